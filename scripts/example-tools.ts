@@ -21,6 +21,8 @@ const programs = {
   cwebp: { probe: ['-version'], packages: ['webp'] },
   ffmpeg: { probe: ['-version'], packages: ['ffmpeg'] },
   tesseract: { probe: ['--version'], packages: ['tesseract-ocr'] },
+  ocrmypdf: { probe: ['--version'], packages: ['ocrmypdf'] },
+  pdftotext: { probe: ['-v'], packages: ['poppler-utils'] },
   make: { probe: ['--version'], packages: ['make'] },
   curl: { probe: ['--json', '{}', '--version'], packages: ['curl'] },
   blender: { probe: ['--version'], packages: ['blender'] },

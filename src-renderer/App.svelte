@@ -33,6 +33,9 @@
   import TopicsView from './views/topics/TopicsView.svelte';
   import ValuesView from './views/values/ValuesView.svelte';
   import { t } from '../shared/language/i18n.ts';
+  import FileDrop from './views/recipes/FileDrop.svelte';
+  import Diagnosis from './views/peers/Diagnosis.svelte';
+  import Dialog from './components/Dialog.svelte';
 
   const { connect }: { connect: Connect } = $props();
   // The connection method is chosen once, when the page opens.
@@ -90,7 +93,7 @@
       <div>
         <!-- The invitation sheet covers this area and shows join requests itself. -->
         {#if app.router.route.item !== 'invite'}<JoinRequests />{/if}
-        {#if overview.self.undecided}<WorkPermissionPrompt swarm={overview.swarm.name} />{/if}
+        <WorkPermissionPrompt swarm={overview.swarm.name} isUndecided={overview.self.undecided} />
         <LocalDrill />
         <Banner {overview} />
         <ApprovalRequests />
@@ -102,11 +105,18 @@
       </main>
     </div>
     <StatusBar {overview} />
+    <!-- On the Send page, dropped files are sent. -->
+    {#if app.router.route.place !== 'send'}<FileDrop />{/if}
   {/if}
 </div>
 
 {#if lost}<DisconnectedBanner />{/if}
 {#if app.paletteOpen}<CommandPalette />{/if}
+{#if app.diagnosisOpen}<Dialog
+    title={t('machines.checkNetwork')}
+    width="wide"
+    onclose={() => (app.diagnosisOpen = false)}><Diagnosis startsAtOnce /></Dialog
+  >{/if}
 {#if app.shortcutsOpen}<ShortcutSheet />{/if}
 <Notices notices={app.notices.list} ondismiss={(id) => app.notices.dismiss(id)} />
 

@@ -1,3 +1,4 @@
+title: Run on every machine
 about: Runs a script on every machine, also on those that are away, when they are back
 fields:
   script: { about: Its file }

@@ -1,4 +1,5 @@
 # Vitest, Jest and Playwright take --shard. The folder goes along as it is, with its node_modules.
+title: Split a test suite
 about: Runs a test suite in parts, each on whichever machine is free
 fields:
   shards: { default: 4, about: How many parts }

@@ -1,8 +1,12 @@
 # Needs Tesseract with its data for the language, and sh. Pages are joined in natural order: 1, 2, 10.
+title: Read text in pictures
 about: Reads the text in scans, and puts all of it into one file
 fields:
   scans: { default: '(?i)**/*.{png,jpg,jpeg,tif,tiff}', about: 'Which scans, by a pattern' }
-  language: { default: eng, about: 'As Tesseract calls it: eng, deu, fra, eng+deu' }
+  language:
+    about: Language
+    default: eng
+    choices: { eng: English, deu: German, fra: French, eng+deu: English and German }
 steps:
   read:
     # --psm 1 also reads pages that lie sideways or upside down.

@@ -1,9 +1,16 @@
 # Needs FFmpeg 4.3 or later. trip/a.mov becomes trip/a-1080p.mp4; videos are never enlarged.
-about: Makes videos that every player and browser shows
+title: Convert video
+about: Makes smaller videos that every player and browser shows
 fields:
   videos: { default: '(?i)**/*.{mov,mp4,m4v,mkv,avi,webm,mts}', about: 'Which videos, by a pattern' }
-  height: { default: 1080, about: Lines of the picture }
-  quality: { default: 22, about: From 18 (large files) to 28 (small ones) }
+  height:
+    about: Size
+    default: 1080
+    choices: { 480: Small (480p), 720: HD (720p), 1080: Full HD (1080p), 2160: 4K (2160p) }
+  quality:
+    about: Quality
+    default: 22
+    choices: { 18: Best, 22: Good, 28: Smallest file }
 # ./ keeps FFmpeg from interpreting - and : in names. H.264 needs an even width and height.
 command: >-
   ffmpeg -nostdin -hide_banner -i ./{file}

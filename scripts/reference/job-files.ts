@@ -15,7 +15,8 @@ import { blocks, code, table } from './markdown.ts';
 const structureKeys: Readonly<Record<string, readonly [string, string]>> = {
   command: ['text or list', 'a command line, a list of arguments, or a multi-line shell script'],
   steps: ['map', 'the jobs of a [workflow](../jobs.md#dependencies-and-workflows) by name; replaces `command`'],
-  fields: ['map', 'parameters by name, each with an optional `default` and `about`; used as `{name}`'],
+  fields: ['map', 'parameters by name, each with an optional `default`, `about` and `choices`; used as `{name}`'],
+  title: ['text', 'the heading of the job’s card in the window'],
   about: ['text', 'a description of the job'],
 };
 

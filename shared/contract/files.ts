@@ -30,6 +30,10 @@ export const files = {
    * `not-authorised`.
    */
   look: procedure.input(z.object({ path: pathSchema })).output(folderSchema),
+  /** Lists the files that `paths` name within `folder`, including those in sub-folders, without hidden and ignored ones. */
+  expand: procedure
+    .input(z.object({ folder: pathSchema, paths: z.array(pathSchema).check(z.maxLength(100_000)) }))
+    .output(z.object({ files: z.array(z.string()) })),
   /**
    * Turns a browser upload (see `uploads.ts`) into a folder that jobs can be submitted from. The folder is retained for
    * a week after its last use. Results that would be written into it go to `results` instead.

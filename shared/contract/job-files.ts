@@ -21,11 +21,19 @@ const templateFieldSchema = z.object({
   about: z.string(),
   /** The default value; null if the field is required. */
   value: z.nullable(z.string()),
+  /** The values that the window offers. The command line accepts others too. */
+  choices: z.optional(z.array(z.object({ value: z.string(), label: z.string() }))),
+  /** The field is part of the job's `each-file` pattern, so dropped files replace it. */
+  selectsFiles: z.optional(z.boolean()),
 });
 export type TemplateField = z.infer<typeof templateFieldSchema>;
 
 const savedJobSchema = z.object({
   name: z.string(),
+  /** The heading of the job's card in the window. */
+  title: z.optional(z.string()),
+  /** The job runs once per file, so it can be used on dropped files. */
+  takesFiles: z.optional(z.boolean()),
   /** A one-sentence description of the job. */
   about: z.string(),
   fields: z.array(templateFieldSchema),

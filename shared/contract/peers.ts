@@ -12,6 +12,7 @@ import { noSharingConditions } from '../domain/sharing-conditions.ts';
 import { absences, coordinationPins, roles } from '../domain/member.ts';
 import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { loads } from './machine-load.ts';
+import { taskStates } from '../domain/task.ts';
 
 export const acceptSchema = z.discriminatedUnion('from', [
   z.object({ from: z.literal('nobody') }),
@@ -29,6 +30,16 @@ export const machineAttributesSchema = z.object({
   diskBytes: z.number(),
   graphics: z.array(z.string()),
   tags: z.array(z.string()),
+});
+
+const assignedTaskSchema = z.object({
+  job: z.number(),
+  index: z.number(),
+  /** The job's name. */
+  name: z.string(),
+  label: z.nullable(z.string()),
+  state: z.enum(taskStates),
+  percent: z.optional(z.number()),
 });
 
 export const peerSchema = z.object({
@@ -52,6 +63,10 @@ export const peerSchema = z.object({
   facts: z.optional(machineAttributesSchema),
   slots: z.nullable(z.number()),
   running: z.number(),
+  /** The number of tasks assigned to the machine, and the first few. Their state is `unknown` while it is unreachable. */
+  assigned: z.optional(z.object({ count: z.number(), first: z.array(assignedTaskSchema) })),
+  /** Whether the machine is reachable and accepts this machine's jobs now. */
+  available: z.optional(z.boolean()),
   /** The last reported CPU usage, from 0 to 1 across all cores; null if not reported. */
   load: z.nullable(z.number()),
   loadAgeMs: z.nullable(z.number()),

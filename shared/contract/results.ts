@@ -47,6 +47,8 @@ export const results = {
       folder: z.nullable(z.string()),
       /** The machine that holds the results, if it is not this one. */
       at: z.optional(nodeRefSchema),
+      /** Whether `reveal` is available: the results are here, and this machine has a desktop. */
+      canReveal: z.optional(z.boolean()),
     }),
   ),
   read: procedure
@@ -59,6 +61,8 @@ export const results = {
     .output(z.object({ base64: z.string(), totalBytes: z.number() })),
   /** Starts downloading the results in `delivery.deferred` of a job of this machine. Follow the job to see them arrive. */
   fetch: procedure.input(z.object({ selector })).output(z.object({ job: z.number(), tasks: z.number() })),
+  /** Opens the folder with a job's results in this machine's file manager. */
+  reveal: procedure.input(z.object({ selector })).output(z.object({})),
   /** Returns a ticket for `resultPath` that works without authentication for a few minutes. */
   download: procedure.input(resultSelectionSchema).output(z.object({ ticket: z.string() })),
 };

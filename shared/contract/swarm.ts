@@ -70,6 +70,8 @@ export const overviewSchema = z.object({
   state: z.enum(swarmStates),
   /** One sentence for the status banner: the problem, since when, and what is blocked. Empty when all is well. */
   message: z.string(),
+  /** Set if `message` starts with a problem of this machine rather than of the swarm. */
+  localProblem: z.optional(z.enum(['disk', 'fault', 'outdated'])),
   members: z.object({ total: z.number(), reachable: z.number() }),
   /** Null unless the machines run different versions. */
   versions: z._default(z.nullable(versionSkewSchema), null),
@@ -92,6 +94,10 @@ export const overviewSchema = z.object({
     /** Used and total task slots across all machines. */
     slotsUsed: z.number(),
     slotsTotal: z.number(),
+    /** The free slots of the machines that accept this machine's jobs now. */
+    slotsFree: z.optional(z.number()),
+    /** Tasks that were active on machines that are now unreachable. They do not count as running. */
+    unconfirmed: z.optional(z.number()),
   }),
   /** The newest jobs, unfinished ones first. Absent from older nodes. */
   latest: z.optional(z.array(jobSchema)),

@@ -228,6 +228,8 @@ export const jobSchema = z.object({
   state: z.enum(taskStates),
   taskCount: z.number(),
   counts: countsSchema,
+  /** How many of the active tasks are on unreachable machines, and may have stopped. Absent for 0. */
+  unconfirmed: z.optional(z.number()),
   /** The number of reruns: attempts beyond the first of each task. */
   extraAttempts: z.number(),
   /** Results that were rejected for a stale fencing token. */
@@ -317,6 +319,8 @@ export const taskSchema = z.object({
   job: z.number(),
   index: z.number(),
   state: z.enum(taskStates),
+  /** The task's machine is unreachable, so `state` is only the last known one. */
+  unconfirmed: z.optional(z.boolean()),
   /** The task's file, line or index. Null on machines that do not hold the manifest. */
   label: z.nullable(z.string()),
   reason: z.string(),
@@ -356,7 +360,6 @@ export const jobDetailSchema = z.object({
   retries: z.number(),
   timeoutMs: z.nullable(z.number()),
   slots: z.number(),
-  /** The `stopAfter` value that the job was submitted with. */
   cores: z.optional(z.number()),
   memoryBytes: z.optional(z.number()),
   /** The only machines that may run the job; absent if any may. */
@@ -473,6 +476,8 @@ const submittedSchema = z.object({
   stdin: z.optional(z.boolean()),
 });
 
+const changedInputsSchema = z.optional(z.object({ paths: z.array(z.string()), count: z.number() }));
+
 export const tasks = {
   submit: procedure.input(submissionSchema).output(submittedSchema),
   /**
@@ -518,7 +523,15 @@ export const tasks = {
       inputBytes: z.number(),
       warnings: warningsSchema,
       first: z.array(z.object({ label: z.string(), argv: z.array(z.string()) })),
-      machines: z.array(z.object({ node: nodeRefSchema, able: z.boolean(), reason: z.string() })),
+      machines: z.array(
+        z.object({
+          node: nodeRefSchema,
+          able: z.boolean(),
+          reason: z.string(),
+          /** The job's executables that the machine lacks, if any. */
+          missing: z.optional(z.array(z.string())),
+        }),
+      ),
       /** Why no machine can run the job now; absent if one can. */
       obstacle: z.optional(z.string()),
       /** No machine in the swarm, online or offline, meets the job's requirements, so it would wait forever. */
@@ -547,9 +560,13 @@ export const tasks = {
     z.object({
       retried: z.number(),
       /** The first input files that have changed since the job was submitted. The tasks still get the old ones. */
-      changedInputs: z.optional(z.object({ paths: z.array(z.string()), count: z.number() })),
+      changedInputs: changedInputsSchema,
     }),
   ),
+  /** The `changedInputs` that `retry` would report, without retrying. */
+  previewRetry: procedure
+    .input(z.object({ selector: selectorSchema }))
+    .output(z.object({ changedInputs: changedInputsSchema })),
   /**
    * Holds or releases a job, and changes its priority. Omitted fields are unchanged, and running tasks continue. Needs
    * feature level 20.

@@ -10,6 +10,8 @@ export interface Translation {
   readonly messages: Messages;
   /** The messages that the node sends in English, by message id. */
   readonly nodeMessages: NodeMessages;
+  /** The texts of the recipes that ship with Skein. Their English is in the job files. */
+  readonly recipes: Readonly<Record<string, string>>;
   /** The lower-case words of times that users type, each with its English equivalent. */
   readonly typed: Readonly<Record<string, string>>;
 }
@@ -50,6 +52,8 @@ function format(source: string, values?: Values): string {
 
 /** Translates a sentence that the node sent in English. It stays English if there is no translation. */
 export const translated = (text: string): string => nodeTranslator?.translate(text) ?? text;
+
+export const recipeTranslation = (id: string): string | undefined => translation?.recipes[id];
 
 /** Converts a typed time, such as “morgen 7:00” or “24.12.2026 18:00”, to the English that the node parses. */
 export const toEnglishTime = (text: string): string =>

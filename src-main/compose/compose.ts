@@ -56,6 +56,7 @@ import { foundSwarm, openMembership, saveMembership } from '../swarm/membership-
 import { version } from '../services/common/version.ts';
 import { omitUndefined, type MachineContext, type SkeinOptions } from './consensus.ts';
 import { openPeer } from './peer.ts';
+import { desktopFileManager } from '../adapters/process/file-manager.ts';
 
 export { openJsonLogger } from '../adapters/system/json-logger.ts';
 export type { SkeinOptions } from './consensus.ts';
@@ -242,6 +243,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
             ? null
             : probeMulticast(identity.id, life.current?.membership.swarm ?? null),
       },
+      fileManager: desktopFileManager(process),
       login: options.commandLine === undefined ? null : createAutostartSwitch(options.home, options.commandLine),
       host: host.service,
       policy,

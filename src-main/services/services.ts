@@ -39,6 +39,7 @@ import { createTopicsService } from './topics/topics-service.ts';
 import { createResultsService } from './files/results-service.ts';
 import { createSandboxService, type SandboxPolicy } from './jobs/run/sandbox-policy.ts';
 import { createTasksService } from './jobs/tasks-service.ts';
+import type { FileManager } from '../ports/file-manager.ts';
 
 export interface ServicesOptions {
   readonly holder: PeerHolder<RunningPeer>;
@@ -47,6 +48,7 @@ export interface ServicesOptions {
   readonly requests: PairingRequests;
   readonly neighbours: Neighbours;
   readonly probe: NetworkProbe;
+  readonly fileManager: FileManager | null;
   readonly login: AutostartSetting | null;
   readonly host: SkeinServices['host'];
   readonly policy: PolicyFile;
@@ -81,7 +83,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
     locks: createLocksService(holder, changes, options.guard),
     consensus: createConsensusService(holder, changes),
     files: createFilesService(options.recentFolders, holder),
-    results: createResultsService(holder, options.clock),
+    results: createResultsService(holder, options.clock, options.fileManager),
     disk: createDiskService(options.kept, changes),
     sandbox: createSandboxService(options.confinement),
     kv,

@@ -36,5 +36,9 @@
     .split {
       grid-template-columns: minmax(0, 1fr);
     }
+    /* Below a long list, the opened item would be out of sight. */
+    .split > :global(:first-child) {
+      order: 1;
+    }
   }
 </style>

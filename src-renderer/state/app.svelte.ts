@@ -28,6 +28,7 @@ import { SubmitDraft } from './submit-draft.svelte.ts';
 import { Appearance } from './theme.svelte.ts';
 import { TrialRun } from './trial-run.svelte.ts';
 import { t } from '../../shared/language/i18n.ts';
+import { LockRequests } from './lock-requests.svelte.ts';
 
 /** More rows than fill the tallest screen, and few enough to be drawn ten times a second. */
 export const tasksPerPage = 50;
@@ -54,6 +55,7 @@ export class App {
   readonly mail = new LiveView<MailView>();
   readonly sending = new LiveView<SendingView>();
   readonly ports = new WindowPortForwards();
+  readonly lockRequests = new LockRequests();
   readonly draft = new SubmitDraft();
   /** The trial run of the job in the submit form. */
   readonly trial = new TrialRun();
@@ -64,6 +66,7 @@ export class App {
   places = $state.raw<Awaited<ReturnType<SkeinClient['files']['places']>> | null>(null);
   paused = $state(false);
   paletteOpen = $state(false);
+  diagnosisOpen = $state(false);
   shortcutsOpen = $state(false);
   /** The job and page that `job` follows. A view of any other job is not shown. */
   jobFollowed = $state.raw<{ readonly selector: string; readonly offset: number } | null>(null);

@@ -24,42 +24,47 @@ export class JobInputFiles {
   coming = $state.raw<BrowserUpload | null>(null);
   taken = $state.raw<ReadyInputFiles | null>(null);
   failure = $state.raw<Failure | null>(null);
+  /** The paths of all files within the folder of `taken`, including those in sub-folders. */
+  names = $state.raw<readonly string[]>([]);
   #upload: string | null = null;
-
-  /** The file names. In the desktop app a folder contributes none, because its contents are unknown. */
-  get names(): readonly string[] {
-    return this.chosen.flatMap(({ isFolder, name, parts }) =>
-      parts.length > 0 ? parts.map(({ path }) => path) : isFolder ? [] : [name],
-    );
-  }
 
   /** Replaces the earlier files. Returns null if that is cancelled, or fails: `failure` then says why. */
   async take(node: NodeUploadClient, chosen: readonly PickedEntry[]): Promise<ReadyInputFiles | null> {
+    if (chosen.length === 0) return null;
     this.leave(node.client);
     this.chosen = chosen;
     const absolutePaths = chosen.flatMap(({ place: path }) => path ?? []);
-    if (absolutePaths.length === chosen.length)
-      return (this.taken = { ...splitCommonFolder(chosen, absolutePaths), results: null });
-    const coming = new BrowserUpload(chosen);
-    this.coming = coming;
-    this.#upload = coming.upload;
     try {
-      await coming.run(node.upload);
-      const { folder, results } = await node.client.files.keepUpload({ upload: coming.upload });
-      if (coming.isGivenUp) return null;
-      const separator = folder.includes('/') ? '/' : '\\';
-      const within = chosen.map(({ name }) => `${folder}${separator}${name}`);
-      const found = splitCommonFolder(chosen, within);
-      // The results folder mirrors the folder that was picked.
-      return (this.taken = { ...found, results: `${results}${found.folder.slice(folder.length)}` });
+      const ready =
+        absolutePaths.length === chosen.length
+          ? { ...splitCommonFolder(chosen, absolutePaths), results: null }
+          : await this.#uploadAll(node, chosen);
+      const paths = ready.files.map((path) => path.replace(/[*][*]$/, '.'));
+      const { files } = await node.client.files.expand({ folder: ready.folder, paths });
+      if (this.chosen !== chosen) return null;
+      [this.names, this.coming] = [files, null];
+      return (this.taken = ready);
     } catch (error) {
-      if (coming.isGivenUp) return null;
+      if (this.chosen !== chosen) return null;
       this.leave(node.client);
       this.failure = failureOf(error);
       return null;
-    } finally {
-      if (this.coming === coming) this.coming = null;
     }
+  }
+
+  async #uploadAll(node: NodeUploadClient, chosen: readonly PickedEntry[]): Promise<ReadyInputFiles> {
+    const coming = new BrowserUpload(chosen);
+    this.coming = coming;
+    this.#upload = coming.upload;
+    await coming.run(node.upload);
+    const { folder, results } = await node.client.files.keepUpload({ upload: coming.upload });
+    const separator = folder.includes('/') ? '/' : '\\';
+    const found = splitCommonFolder(
+      chosen,
+      chosen.map(({ name }) => `${folder}${separator}${name}`),
+    );
+    // The results folder mirrors the folder that was picked.
+    return { ...found, results: `${results}${found.folder.slice(folder.length)}` };
   }
 
   /** Discards the files and deletes their upload. */
@@ -72,7 +77,7 @@ export class JobInputFiles {
   /** Forgets the files without deleting them, since they belong to a job now. */
   clear(): void {
     this.coming?.giveUp();
-    this.chosen = [];
+    this.chosen = this.names = [];
     this.coming = this.taken = this.failure = this.#upload = null;
   }
 }

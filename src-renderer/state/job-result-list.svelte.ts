@@ -13,13 +13,16 @@ export class JobResultList {
   files = $state.raw<readonly ResultFile[]>([]);
   next = $state<number | null>(0);
   failure = $state.raw<Failure | null>(null);
+  /** Whether the node can open the folder in a file manager. */
+  canReveal = $state(false);
   isRead = $state(false);
 
   /** Loads the next page, or starts again if `from` is 0. */
   async read(client: SkeinClient, selector: string, from: number): Promise<void> {
     try {
-      const { folder, at, files, next } = await client.results.list({ selector, from });
+      const { folder, at, files, next, canReveal = false } = await client.results.list({ selector, from });
       this.folder = folder;
+      this.canReveal = canReveal;
       this.at = at?.name ?? '';
       this.files = from === 0 ? files : this.files.concat(files);
       this.next = next;

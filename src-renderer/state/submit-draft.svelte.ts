@@ -97,6 +97,9 @@ export class SubmitDraft {
   /** The value of `cwd` before it was replaced by the folder of the picked files. */
   #ownCwd = '';
 
+  /** Whether the fields under “More” are shown. */
+  showsMore = $state(false);
+
   readonly argv = $derived(splitCommandLine(this.command));
   readonly problems = $derived.by(() => findProblems(this));
   readonly submission = $derived.by(() => toSubmission(this));
@@ -123,6 +126,7 @@ export class SubmitDraft {
       prefer?: readonly string[] | undefined;
     },
   ): void {
+    this.showsMore = true;
     this.name = source.name;
     this.command = quoteShellCommand(source.argv);
     this.outputs = source.outputs.join('\n');
@@ -173,6 +177,7 @@ export class SubmitDraft {
     this.notOn = [submission.notOn ?? []].flat().join(', ');
     this.prefer = [submission.prefer ?? []].flat().join(', ');
     this.#fillEach(each);
+    this.showsMore = true;
     if (schedule === undefined) return;
     this.when = schedule.when.type;
     this.time = schedule.when.text;
@@ -202,16 +207,24 @@ export class SubmitDraft {
     const { files } = this;
     const taken = await files.take(node, chosen);
     // The files may have been passed to another job in the meantime.
-    if (taken === null || files !== this.files) return;
-    this.#ownCwd = this.cwd;
-    this.cwd = taken.folder;
-    this.globs = taken.files.join('\n');
+    if (taken !== null && files === this.files) this.useFiles(files);
+  }
+
+  /** Makes one task for each of the files, which are ready. */
+  useFiles(files: JobInputFiles): void {
+    if (files.taken === null) return;
+    this.#resetFilePaths();
+    this.adoptFiles(files, this.cwd);
+    this.each = 'files';
+    this.cwd = files.taken.folder;
+    this.globs = files.taken.files.join('\n');
   }
 
   /** Discards the dropped or picked files. */
   leaveFiles({ client }: Pick<NodeUploadClient, 'client'>): void {
     this.#resetFilePaths();
     this.files.leave(client);
+    if (this.each === 'files' && this.globs === '') this.each = 'once';
   }
 
   /** Takes over the files of another form whose job was moved into this one. */

@@ -1,4 +1,4 @@
-export const notificationKinds = ['jobs', 'requests', 'questions', 'arrivals', 'plug'] as const;
+export const notificationKinds = ['jobs', 'requests', 'questions', 'arrivals', 'locks', 'plug'] as const;
 export type NotificationKind = (typeof notificationKinds)[number];
 
 interface Store {

@@ -42,6 +42,7 @@ export class InstrumentedPage {
     const page = await browser.newPage({ viewport: { width: 1_280, height: 800 } });
     const watched = new InstrumentedPage(page, await page.context().newCDPSession(page));
     await page.goto(address);
+    await page.waitForSelector('nav a');
     return watched;
   }
 

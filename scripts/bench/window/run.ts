@@ -27,6 +27,9 @@ interface Figures {
 }
 type Results = Partial<Record<WindowRow, Figures>>;
 
+/** A new job in the machine's own job log would trim that log to its usual 1,000 jobs. */
+const inConsensusLog = { atOnce: 4 };
+
 interface Bench {
   readonly options: WindowOptions;
   readonly node: NodeProcess;
@@ -47,7 +50,13 @@ export async function runWindow(options: WindowOptions): Promise<number> {
       browser = await openBrowser();
       const page = await InstrumentedPage.open(browser, node.address);
       const each = { type: 'range', from: 1, to: options.tasks } as const;
-      const { job: busy } = await node.api.tasks.submit({ name: 'Busy', argv: ['sleep', '0.2'], cwd: folder, each });
+      const { job: busy } = await node.api.tasks.submit({
+        name: 'Busy',
+        argv: ['sleep', '0.2'],
+        cwd: folder,
+        each,
+        ...inConsensusLog,
+      });
       for (const row of options.rows) {
         await runRecordingFailure({ failed }, row, async () => {
           await page.reset();
@@ -91,7 +100,7 @@ const rows: Readonly<Record<WindowRow, (bench: Bench) => Promise<Figures>>> = {
     const { linesPerSecond, seconds } = options;
     const lines = linesPerSecond * seconds;
     const argv = [process.execPath, '-e', writer, String(linesPerSecond), String(lines)];
-    const { job } = await node.api.tasks.submit({ name: 'Talkative', argv, cwd: '/' });
+    const { job } = await node.api.tasks.submit({ name: 'Talkative', argv, cwd: '/', ...inConsensusLog });
     await until('its first lines', 60_000, async () => {
       const { totalBytes } = await node.api.tasks.readLog({ selector: String(job), stream: 'stdout' });
       return totalBytes > 0 ? true : null;

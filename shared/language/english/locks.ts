@@ -52,7 +52,7 @@ export const locks = {
   'locks.free': 'free',
   'locks.unknownTooltip': 'No coordinator is reachable; the holder may have changed',
   'locks.unknown': 'unknown',
-  'locks.about': 'Locks across all machines. Each grant has a higher fencing token than the last.',
+  'locks.about': 'A lock lets only one machine at a time use something, such as a printer or a backup disk.',
   'locks.nameOrHolder': 'Name or holder…',
   'locks.filterLocks': 'Filter locks',
   'locks.takeALock': 'Take a lock',
@@ -85,4 +85,8 @@ export const locks = {
   'locks.waitsNoMajority': 'No majority is reachable, so the lock cannot be granted{also}.',
   'locks.waitsForDelay': '{waiter} waits for the lock delay of {holder} to end{also}.',
   'locks.waitsForHolders': '{name} waits for {names}{also}.',
+  'locks.waitForIt': 'Wait for it',
+  'locks.stopWaiting': 'Stop waiting',
+  'locks.fromTheWindow': 'from the window',
+  'locks.youWait': 'You are number {position} in the queue, as long as this window is open. Ahead of you: {names}.',
 };

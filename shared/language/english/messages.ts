@@ -11,6 +11,7 @@ import { mail } from './mail.ts';
 import { newJob } from './new-job.ts';
 import { overview } from './overview.ts';
 import { queues } from './queues.ts';
+import { recipes } from './recipes.ts';
 import { send } from './send.ts';
 import { services } from './services.ts';
 import { settings } from './settings.ts';
@@ -32,6 +33,7 @@ export const messages = {
   ...newJob,
   ...overview,
   ...queues,
+  ...recipes,
   ...send,
   ...services,
   ...settings,

@@ -147,4 +147,5 @@ export const settings = {
   'settings.stateKeptIn': 'State kept in',
   'settings.runningSince': 'Running since',
   'settings.startedAndVersion': '{time}, version {version}',
+  'settings.notifyLock': 'A lock that you waited for is yours',
 };

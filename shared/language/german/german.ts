@@ -2,6 +2,7 @@ import type { Translation } from '../i18n.ts';
 import { messages } from './messages.ts';
 import { nodeMessages } from './node/messages.ts';
 import { timeWords } from './time-words.ts';
+import { recipes } from './shipped-recipes.ts';
 
 /**
  * German texts are as short and plain as the English ones and address the user as „du“. Buttons use the infinitive („Einladen“), hints
@@ -29,4 +30,5 @@ export const german: Translation = {
   messages,
   typed: timeWords,
   nodeMessages,
+  recipes,
 };

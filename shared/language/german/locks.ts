@@ -56,7 +56,8 @@ export const locks: Record<keyof typeof english, string> = {
   'locks.free': 'frei',
   'locks.unknownTooltip': 'Es ist kein Koordinator zu hören; der Inhaber kann gewechselt haben',
   'locks.unknown': 'unbekannt',
-  'locks.about': 'Wer was gerade darf, über alle Rechner hinweg. Jede Vergabe hat ein höheres Token.',
+  'locks.about':
+    'Eine Sperre lässt immer nur einen Rechner etwas benutzen, etwa einen Drucker oder eine Sicherungsplatte.',
   'locks.nameOrHolder': 'Name oder Inhaber…',
   'locks.filterLocks': 'Sperren filtern',
   'locks.takeALock': 'Sperre nehmen',
@@ -90,4 +91,8 @@ export const locks: Record<keyof typeof english, string> = {
   'locks.waitsNoMajority': 'Es ist keine Mehrheit zu hören, darum kann gerade niemand die Sperre bekommen{also}.',
   'locks.waitsForDelay': '{waiter} wartet, bis der Platz von {holder} freigegeben wird{also}.',
   'locks.waitsForHolders': '{name} wartet auf {names}{also}.',
+  'locks.waitForIt': 'Darauf warten',
+  'locks.stopWaiting': 'Nicht mehr warten',
+  'locks.fromTheWindow': 'aus dem Fenster',
+  'locks.youWait': 'Du bist Nummer {position} in der Schlange, solange dieses Fenster offen ist. Vor dir: {names}.',
 };

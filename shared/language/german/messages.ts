@@ -12,6 +12,7 @@ import { mail } from './mail.ts';
 import { newJob } from './new-job.ts';
 import { overview } from './overview.ts';
 import { queues } from './queues.ts';
+import { recipes } from './recipes.ts';
 import { send } from './send.ts';
 import { services } from './services.ts';
 import { settings } from './settings.ts';
@@ -32,6 +33,7 @@ export const messages: Messages = {
   ...newJob,
   ...overview,
   ...queues,
+  ...recipes,
   ...send,
   ...services,
   ...settings,

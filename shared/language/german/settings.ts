@@ -153,4 +153,5 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.stateKeptIn': 'Daten liegen in',
   'settings.runningSince': 'Läuft seit',
   'settings.startedAndVersion': '{time}, Version {version}',
+  'settings.notifyLock': 'Du bekommst eine Sperre, auf die du gewartet hast',
 };

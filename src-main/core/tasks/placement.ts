@@ -168,7 +168,7 @@ export const withoutOwnerPolicy = (worker: Worker): Worker => ({
   limits: undefined,
 });
 
-function isAccepted(submitter: NodeId, { node, accepts }: Worker): boolean {
+export function isAccepted(submitter: NodeId, { node, accepts }: Worker): boolean {
   if (node === submitter || accepts.from === 'everyone') return true;
   return accepts.from === 'listed' && accepts.members.includes(submitter);
 }

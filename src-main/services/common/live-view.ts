@@ -12,6 +12,8 @@ const frameMs = 100;
 const burstFramesMax = 5;
 /** Views are refreshed at this interval because leases and ages change without any event. */
 const tickMs = 1_000;
+/** A view that is costly to build, such as one of thousands of jobs, gets fewer frames and at most this share of the time. */
+const buildShareMax = 0.025;
 const watchersMax = 256;
 
 /** Notifies live views that their data may have changed, rate-limited to ten frames a second after an initial burst. */
@@ -85,15 +87,18 @@ export class ChangeNotifier {
           resolve();
         };
       });
-    /** The rate limiter's virtual time: when the frames sent so far would end if each lasted `frameMs`. */
+    /** The rate limiter's virtual time: when the frames sent so far would end if each lasted its interval. */
     let nextFrameAt = 0;
     try {
       while (!signal.aborted) {
         const shown = this.#sequence;
-        yield await build();
+        const startedAt = this.#clock.now();
+        const view = build();
+        const intervalMs = Math.min(tickMs, Math.max(frameMs, (this.#clock.now() - startedAt) / buildShareMax));
+        yield await view;
         // If a change happened while the reader was busy, do not wait for another.
         if (!signal.aborted && this.#sequence === shown) await new Promise<void>((resolve) => (wake = resolve));
-        nextFrameAt = Math.max(nextFrameAt, this.#clock.now()) + frameMs;
+        nextFrameAt = Math.max(nextFrameAt, this.#clock.now()) + intervalMs;
         const early = nextFrameAt - this.#clock.now() - burstFramesMax * frameMs;
         if (early > 0 && !isDue()) await pause(early);
       }

@@ -3,7 +3,7 @@ import { access, readdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
-import { FailureError, fail, type FailureCode } from '../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, fail, type FailureCode } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
@@ -11,17 +11,33 @@ import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { succeeds } from '../common/succeeds.ts';
 import type { JobUploads } from './inputs/job-uploads.ts';
 import type { RecentFolders } from './inputs/recent-folders.ts';
+import type { ContentStore } from '../../ports/content-store.ts';
+import { InputPatterns } from './inputs/input-patterns.ts';
+import { selectFiles } from './inputs/file-selection.ts';
+import { tasksPerJobMax } from '../../core/machine/limits.ts';
 
 const entriesMax = 500;
 
 /** The `files` API: lists this machine's folders for the job form, and stores files that a browser uploads for it. */
 export function createFilesService(
   recent: RecentFolders,
-  holder: PeerHolder<{ readonly jobUploads: JobUploads }>,
+  holder: PeerHolder<{ readonly jobUploads: JobUploads; readonly store: ContentStore }>,
 ): SkeinServices['files'] {
   return {
     places: async () => ({ home: homedir(), recent: [...recent.list()] }),
     look: async ({ path }) => listFolder(path),
+    expand: async ({ folder, paths }) => {
+      const cwd = absolutePath(folder);
+      const { statReader } = requirePeer(holder).store;
+      const options = {
+        statReader,
+        cwd,
+        inputs: new InputPatterns(cwd, { exclude: ['.*'] }),
+        filesMax: tasksPerJobMax,
+      };
+      const { entries } = unwrapResult(await selectFiles(paths, { ...options, foldersWhole: true, mayMiss: true }));
+      return { files: entries.flatMap(({ type, path }) => (type === 'file' ? path : [])) };
+    },
     keepUpload: async ({ upload }) => requirePeer(holder).jobUploads.keep(upload),
     forgetUpload: async ({ upload }) => {
       await requirePeer(holder).jobUploads.forget(upload);

@@ -18,6 +18,7 @@ import type { RetainedResults } from './results/retained-results.ts';
 import { createLocalResultsReader, wholeFile, type ResultsReader } from './results/results-reader.ts';
 import { JobResults, type JobResultsDependencies } from './results/job-results.ts';
 import type { RemoteResults } from './results/remote-results.ts';
+import type { FileManager } from '../../ports/file-manager.ts';
 
 /** Lifetime of a download ticket: long enough for a browser that asks where to save the file. */
 const ticketLifetimeMs = 10 * 60_000;
@@ -38,13 +39,27 @@ export interface ResultsDependencies extends JobResultsDependencies {
 }
 
 /** The `results` API: lets this machine's user list, read and download the files that jobs returned. */
-export function createResultsService(holder: PeerHolder<ResultsDependencies>, clock: Clock): SkeinServices['results'] {
+export function createResultsService(
+  holder: PeerHolder<ResultsDependencies>,
+  clock: Clock,
+  fileManager: FileManager | null,
+): SkeinServices['results'] {
   return {
     list: async ({ selector, from }) => {
       const peer = requirePeer(holder);
       const { job, folder, reader } = await locateResults(peer, selector);
       const isHere = job.submitter === peer.self;
-      return { folder, ...(await reader.page(from)), at: isHere ? undefined : nodeRef(peer.membership, job.submitter) };
+      return {
+        folder,
+        ...(await reader.page(from)),
+        at: isHere ? undefined : nodeRef(peer.membership, job.submitter),
+        canReveal: isHere && fileManager !== null,
+      };
+    },
+    reveal: async ({ selector }) => {
+      const { folder } = await locateResults(requirePeer(holder), selector);
+      if (folder !== null && (await fileManager?.show(folder)) === true) return {};
+      throw new FailureError(fail('precondition-failed', msg('results.noFileManager')).failure);
     },
     read: async ({ selector, offset, bytesMax, ...file }) => {
       const { reader } = await locateResults(requirePeer(holder), selector);

@@ -4,20 +4,17 @@ import { entryAsStrings } from './entry-values.ts';
 
 const key = 'each-file';
 
-/**
- * The file extensions that a job's `each-file` patterns match, with fields at their defaults. For a workflow, the first
- * step with `each-file` counts.
- */
-export function inputExtensionsOf(
-  entries: readonly JobFileEntry[],
-  templateFields: readonly TemplateField[],
-): string[] {
+/** A job's `each-file` patterns. For a workflow, the first step with `each-file` counts. */
+export function inputPatternsOf(entries: readonly JobFileEntry[]): readonly string[] {
   const steps = entries.find((entry) => entry.key === 'steps')?.entries ?? [];
-  const sections = [entries, ...steps.map((step) => step.entries)];
-  const patterns = sections
+  return [entries, ...steps.map((step) => step.entries)]
     .flatMap((section) => section.find((entry) => entry.key === key) ?? [])
     .slice(0, 1)
     .flatMap(entryAsStrings);
+}
+
+/** The file extensions that the patterns match, with fields at their defaults. */
+export function inputExtensionsOf(patterns: readonly string[], templateFields: readonly TemplateField[]): string[] {
   const defaults = new Map(templateFields.map(({ name, value }) => [name, value ?? '']));
   const filled = patterns.map((pattern) =>
     pattern.replace(/\{([\p{L}\p{N}_-]+)\}/gu, (whole, name: string) => defaults.get(name) ?? whole),

@@ -38,6 +38,7 @@ export const allKeys = [
   'command',
   'steps',
   'fields',
+  'title',
   'about',
   ...fieldKeys.keys(),
   ...eachKeys.keys(),

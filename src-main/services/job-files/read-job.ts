@@ -1,6 +1,6 @@
 import { basename, extname, isAbsolute } from 'node:path';
 import { formatFieldPath } from '../../../shared/contract/input-errors.ts';
-import type { TemplateField } from '../../../shared/contract/job-files.ts';
+import type { SavedJob } from '../../../shared/contract/job-files.ts';
 import { workflowStepSchema } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type CheckedSubmission, type Submission } from '../../../shared/contract/tasks.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
@@ -8,7 +8,7 @@ import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { parseTemplateFields, fillTemplateFields } from './template-fields.ts';
-import { inputExtensionsOf } from './input-extensions.ts';
+import { inputExtensionsOf, inputPatternsOf } from './input-extensions.ts';
 import { parseJobFileEntries, lineLocatorFor, readEntry, type LineLocator, type JobFileEntry } from './yaml-entries.ts';
 import { eachKeys, fieldKeys, scheduleKeys } from './job-file-keys.ts';
 import { readFields } from './read-fields.ts';
@@ -67,21 +67,25 @@ export async function parseJobFile({ text, folder, name, argv, values = {} }: Jo
 }
 
 /** Returns a job file's description, template fields and input extensions. Throws `bad-input` if the text is not a job. */
-export function describeJobFile(text: string): {
-  readonly about: string;
-  readonly fields: TemplateField[];
-  readonly endings: string[];
-} {
+export function describeJobFile(text: string): Omit<SavedJob, 'name' | 'text' | 'by' | 'at'> {
   const place = lineLocatorFor(undefined);
   const entries = parseJobFileEntries(text, place);
-  const about = entries.find(({ key }) => key === 'about');
   if (!entries.some(({ key }) => key === 'command' || key === 'steps'))
     throw usageError(msg('jobFile.noCommandOrSteps'), msg('jobFile.addCommand'));
-  const fields = [...parseTemplateFields(entries, place)];
+  const textOf = (wanted: string): string | undefined => {
+    const entry = entries.find(({ key }) => key === wanted);
+    return entry && readEntry(entry, place, entryAsString);
+  };
+  const patterns = inputPatternsOf(entries);
+  const fields = parseTemplateFields(entries, place).map((field) =>
+    patterns.some((pattern) => pattern.includes(`{${field.name}}`)) ? { ...field, selectsFiles: true } : field,
+  );
   return {
-    about: about === undefined ? '' : readEntry(about, place, entryAsString),
+    title: textOf('title'),
+    about: textOf('about') ?? '',
     fields,
-    endings: inputExtensionsOf(entries, fields),
+    takesFiles: patterns.length > 0,
+    endings: inputExtensionsOf(patterns, fields),
   };
 }
 

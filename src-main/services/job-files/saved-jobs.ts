@@ -51,7 +51,7 @@ async function examples(): Promise<readonly SavedJob[]> {
 }
 
 /** Any member can write arbitrary text under these keys, so an invalid job is listed without a description. */
-function describe(name: string, text: string): Pick<SavedJob, 'name' | 'text' | 'about' | 'fields' | 'endings'> {
+function describe(name: string, text: string): Omit<SavedJob, 'by' | 'at'> {
   try {
     return { name, text, ...describeJobFile(text) };
   } catch (error) {

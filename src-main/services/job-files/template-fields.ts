@@ -5,7 +5,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { fillCommand } from '../common/fill-command.ts';
 import { replaceBraces } from '../common/placeholders.ts';
 import { readEntry, type LineLocator, type JobFileEntry, type JobFileValue } from './yaml-entries.ts';
-import { entryAsString, entryAsArgv } from './entry-values.ts';
+import { entryAsString, entryAsStrings, entryAsArgv } from './entry-values.ts';
 
 /** The built-in placeholders, which fields cannot be named after. */
 const reservedNames = ['file', 'name', 'stem', 'ext', 'dir', 'noext', 'line', 'index', 'machine', 'results'];
@@ -28,7 +28,7 @@ export function parseTemplateFields(entries: readonly JobFileEntry[], locate: Li
           ? msg('jobFile.reservedName', { placeholder: `{${name}}` })
           : msg('jobFile.fieldNameRule'),
       );
-    const unknownKey = parts.find(({ key }) => key !== 'default' && key !== 'about');
+    const unknownKey = parts.find(({ key }) => !['default', 'about', 'choices'].includes(key));
     if (unknownKey !== undefined)
       throw usageError(
         msg('jobFile.unknownFieldKey', { place: locate(unknownKey.line), key: unknownKey.key }),
@@ -41,9 +41,21 @@ export function parseTemplateFields(entries: readonly JobFileEntry[], locate: Li
     // A plain value is shorthand for the field's default.
     if (parts.length === 0)
       return { name, about: '', value: field.value === '' ? null : readEntry(field, locate, entryAsString) };
-    return { name, about: partOf('about') ?? '', value: partOf('default') };
+    const choices = parts.find(({ key }) => key === 'choices');
+    return {
+      name,
+      about: partOf('about') ?? '',
+      value: partOf('default'),
+      ...(choices && { choices: readEntry(choices, locate, readChoices) }),
+    };
   });
 }
+
+/** Choices are a list of values, or a map from each value to its label. */
+const readChoices = (entry: JobFileEntry): NonNullable<TemplateField['choices']> =>
+  entry.entries.length > 0
+    ? entry.entries.map((choice) => ({ value: choice.key, label: entryAsString(choice) }))
+    : entryAsStrings(entry).map((value) => ({ value, label: value }));
 
 /**
  * Substitutes field values into a job file's entries. A value stays a single argument, even inside a shell script.
@@ -89,7 +101,9 @@ export function fillTemplateFields(
         : fillEntry(part, false),
     ),
   });
-  return entries.filter(({ key }) => key !== 'fields' && key !== 'about').map((entry) => fillEntry(entry, true));
+  return entries
+    .filter(({ key }) => !['fields', 'about', 'title'].includes(key))
+    .map((entry) => fillEntry(entry, true));
 }
 
 /** A value like `{stem}.png` needs no quotes: its placeholders are quoted when they are replaced. */

@@ -20,6 +20,7 @@ import { workersOf } from './views/jobs-view.ts';
 import { probeRequiredExecutables, type ProgramAnswer } from './run/required-executables.ts';
 import { findUnmetRequirements } from './views/unmet-requirements.ts';
 import { namesInstalledExecutable } from './run/executable-name.ts';
+import { requiredExecutables } from '../../core/tasks/job-requirements.ts';
 
 const programService = 'program';
 const probeTimeoutMs = 500;
@@ -159,6 +160,19 @@ export async function probePlacementOutlook(
   );
   for (const [node, has] of answers) (has ? where : lacking).add(node);
   return job;
+}
+
+/** For each machine that cannot run the job's executables, those that it lacks or has in the wrong version. */
+export async function missingExecutables(
+  peer: OutlookDependencies,
+  { spec, lacking }: PlacementOutlook,
+): Promise<ReadonlyMap<NodeId, string[]>> {
+  const required = requiredExecutables(spec);
+  const answers = await Promise.all(
+    required.map((text) => probeRequiredExecutables(peer.programs, executableRequirements([text]), [...lacking])),
+  );
+  const missingOn = (node: NodeId): string[] => required.filter((_, at) => answers[at]?.get(node) !== true);
+  return new Map([...lacking].map((node) => [node, missingOn(node)]));
 }
 
 /**

@@ -23,7 +23,7 @@ import { nodeRef, parseJobSelector } from '../common/name-resolution.ts';
 import { labelOf } from '../common/placeholders.ts';
 import { provenanceOf, type Frame, type Provenance } from '../common/provenance.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { probePlacementOutlook, outlookWarnings } from './executable-probe.ts';
+import { probePlacementOutlook, missingExecutables, outlookWarnings } from './executable-probe.ts';
 import { withListFileRead } from './submit/read-task-list.ts';
 import { unschedulableReason } from './views/unschedulable-reason.ts';
 import { workerUnavailableReason } from './views/unavailable-reason.ts';
@@ -168,6 +168,11 @@ export function createTasksService(
       });
       return { retried, ...(retried === 0 || outdated === undefined ? {} : { changedInputs: outdated }) };
     },
+    previewRetry: async ({ selector }) => {
+      const peer = requirePeer(holder);
+      const { job, index } = resolveSelector(peer, selector);
+      return { changedInputs: await changedInputs(peer, job.id, index) };
+    },
     arrange: async ({ selector, held, priority }) => {
       const peer = requirePeer(holder);
       const { job } = resolveSelector(peer, selector);
@@ -278,6 +283,7 @@ async function preview(
   const plan = await planOnly(peer, asked);
   const job = await probePlacementOutlook(peer, plan.spec, taskPlaceholderValues(plan)[0]);
   const unschedulable = findUnmetRequirements(peer, job);
+  const missing = await missingExecutables(peer, job);
   return {
     taskCount: plan.taskCount,
     inputBytes: plan.inputBytes,
@@ -294,6 +300,7 @@ async function preview(
         node: nodeRef(peer.membership, worker.node),
         able: reason === null,
         reason: reason ?? msg('status.eligible'),
+        missing: missing.get(worker.node),
       };
     }),
     obstacle:

@@ -5,7 +5,7 @@ import type { Unavailability } from '../../../shared/domain/sharing-conditions.t
 import { msg } from '../../../shared/language/msg.ts';
 import { formatBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
-import { liveCount } from '../../core/tasks/job.ts';
+import { liveCount, type Job } from '../../core/tasks/job.ts';
 import { noMajorityMessage } from '../common/feature-level-view.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
 import type { CoordinationHistory } from '../consensus/coordination-history.ts';
@@ -24,6 +24,7 @@ import type { Sending } from '../sending/sending.ts';
 import type { ActivityFeed } from './activity-feed.ts';
 import type { HintExchange } from './peer-hints.ts';
 import { outdatedNotice, versionsView } from './version-messages.ts';
+import { availableWorkers, unconfirmedAttempts } from '../jobs/views/machine-work.ts';
 
 const latestMax = 5;
 /** Elections take seconds; one that lasts this long is stuck. */
@@ -54,6 +55,8 @@ export interface LocalNodeInfo {
  * requests.
  */
 type MachineView = Omit<Overview, 'requests' | 'nearby' | 'questions'>;
+
+type Health = Pick<Overview, 'state' | 'message' | 'localProblem'>;
 
 export interface OverviewDependencies extends JobViewDependencies {
   readonly network: PeerNetwork;
@@ -110,14 +113,10 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
   const members = peer.membership.members();
   const role = peer.membership.member(peer.self)?.role;
   const connected = new Set([peer.self, ...peer.network.peers().flatMap((link) => (link.connected ? [link.id] : []))]);
+  const jobs = peer.replica.state().tasks.jobs();
   const quorum = quorumView(peer, connected);
   const reachable = members.filter((member) => connected.has(member.id)).length;
-  const { state, message } = withDiskNotice(
-    local,
-    faultNotice(peer),
-    swarmHealth(peer, quorum, members.length),
-    status.role,
-  );
+  const health = withDiskNotice(local, faultNotice(peer), swarmHealth(peer, quorum, members.length), status.role);
   return {
     version: local.version,
     self: {
@@ -135,8 +134,7 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
       undecided: !local.decided && members.length > 1 && (role === 'worker' || role === 'admin'),
     },
     swarm: { id: peer.membership.swarm, name: peer.membership.genesis.name },
-    state,
-    message,
+    ...health,
     members: { total: members.length, reachable },
     versions: versionsView(peer),
     coordinator: coordinatorView(peer),
@@ -148,19 +146,19 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
       // A lone machine has only one copy of everything, which the state `alone` already says.
       singleCopies: members.length > 1 ? status.singleCopies : null,
     },
-    tasks: countTasks(peer),
-    latest: latestJobs(peer),
+    tasks: countTasks(peer, jobs),
+    latest: latestJobs(peer, jobs),
     locks: countLocks(peer),
     kept: local.kept,
     inbox: peer.sending.inbox.waiting(),
-    insight: explainIdleSlots(peer),
+    insight: explainIdleSlots(peer, jobs),
     activity: [...peer.activity.entries()],
   };
 }
 
-function latestJobs(peer: OverviewDependencies): NonNullable<Overview['latest']> {
-  const jobs = peer.replica.state().tasks.jobs();
-  const [open, over] = [jobs.filter(({ endedAt }) => endedAt === null), jobs.filter(({ endedAt }) => endedAt !== null)];
+function latestJobs(peer: OverviewDependencies, jobs: readonly Job[]): NonNullable<Overview['latest']> {
+  const open = jobs.filter(({ endedAt }) => endedAt === null);
+  const over = jobs.slice(0, latestMax).filter(({ endedAt }) => endedAt !== null);
   return [...open, ...over].slice(0, latestMax).map((job) => jobView(peer, job));
 }
 
@@ -177,13 +175,9 @@ function quorumView(peer: OverviewDependencies, connected: ReadonlySet<string>):
   return { voters, reachable, needed, mayFail: Math.max(0, reachable - needed) };
 }
 
-function swarmHealth(
-  peer: OverviewDependencies,
-  quorum: Overview['quorum'],
-  memberCount: number,
-): { state: Overview['state']; message: string } {
+function swarmHealth(peer: OverviewDependencies, quorum: Overview['quorum'], memberCount: number): Health {
   const { coordinator, config, outdated } = peer.replica.status();
-  if (outdated !== null) return { state: 'degraded', message: outdatedNotice };
+  if (outdated !== null) return { state: 'degraded', message: outdatedNotice, localProblem: 'outdated' };
   const seconds = Math.round(peer.hints.coordinatorSilentMs() / 1_000);
   if (coordinator === null && config === null) {
     return { state: 'electing', message: msg('swarm.waitingForCoordinator') };
@@ -248,17 +242,13 @@ function disputeText(peer: OverviewDependencies): string | null {
 }
 
 /** Puts this machine's own problem first, because that is what its user can fix. */
-function withDiskNotice(
-  local: LocalNodeInfo,
-  fault: string,
-  shown: { readonly state: Overview['state']; readonly message: string },
-  role: Overview['self']['role'],
-): { state: Overview['state']; message: string } {
+function withDiskNotice(local: LocalNodeInfo, fault: string, shown: Health, role: Overview['self']['role']): Health {
   const notice = local.diskNotice(role !== 'learner') || fault;
   if (notice === '') return shown;
-  if (local.diskHalted()) return { state: 'degraded', message: notice };
+  const localProblem = notice === fault ? 'fault' : 'disk';
+  if (local.diskHalted()) return { state: 'degraded', message: notice, localProblem };
   const state = shown.state === 'healthy' || shown.state === 'alone' ? 'degraded' : shown.state;
-  return { state, message: shown.message === '' ? notice : `${notice} ${shown.message}` };
+  return { state, localProblem, message: shown.message === '' ? notice : `${notice} ${shown.message}` };
 }
 
 function coordinatorView(peer: OverviewDependencies): Overview['coordinator'] {
@@ -273,12 +263,24 @@ function coordinatorView(peer: OverviewDependencies): Overview['coordinator'] {
   };
 }
 
-function countTasks(peer: OverviewDependencies): Overview['tasks'] {
+function countTasks(peer: OverviewDependencies, jobs: readonly Job[]): Overview['tasks'] {
   const { tasks } = peer.replica.state();
-  const numbers = { waiting: 0, running: 0, succeeded: 0, failed: 0, slotsUsed: 0, slotsTotal: 0 };
-  for (const { counts } of tasks.jobs()) {
+  const numbers = {
+    waiting: 0,
+    running: 0,
+    succeeded: 0,
+    failed: 0,
+    slotsUsed: 0,
+    slotsTotal: 0,
+    slotsFree: 0,
+    unconfirmed: 0,
+  };
+  for (const job of jobs) {
+    const { counts } = job;
+    const unconfirmed = unconfirmedAttempts(peer, job).length;
+    numbers.unconfirmed += unconfirmed;
     numbers.waiting += counts.waiting;
-    numbers.running += liveCount(counts);
+    numbers.running += liveCount(counts) - unconfirmed;
     numbers.succeeded += counts.succeeded;
     numbers.failed += counts.failed + counts['timed-out'];
   }
@@ -287,6 +289,8 @@ function countTasks(peer: OverviewDependencies): Overview['tasks'] {
     numbers.slotsUsed += Math.min(worker.slots, tasks.takenOn(worker.node).slots);
     numbers.slotsTotal += worker.slots;
   }
+  for (const { node, slots } of availableWorkers(peer))
+    numbers.slotsFree += Math.max(0, slots - tasks.takenOn(node).slots);
   return numbers;
 }
 
@@ -299,11 +303,11 @@ function countLocks(peer: OverviewDependencies): Overview['locks'] {
 }
 
 /** Explains why work is waiting although machines have free slots; empty otherwise. */
-function explainIdleSlots(peer: OverviewDependencies): string {
+function explainIdleSlots(peer: OverviewDependencies, jobs: readonly Job[]): string {
   const { tasks } = peer.replica.state();
-  const idle = workersOf(peer).filter((worker) => worker.slots > tasks.takenOn(worker.node).slots);
+  const idle = availableWorkers(peer).filter((worker) => worker.slots > tasks.takenOn(worker.node).slots);
   if (idle.length === 0) return '';
-  for (const job of tasks.jobs()) {
+  for (const job of jobs) {
     const why = job.counts.waiting > 0 ? whyWaiting(peer, job) : '';
     if (why === '') continue;
     if (idle.length > 1) return msg('swarm.machinesIdle', { count: idle.length, job: job.id, why });

@@ -38,12 +38,12 @@ export function createPeersService(
   holder: PeerHolder<PeersDependencies>,
   changes: ChangeNotifier,
 ): SkeinServices['peers'] {
-  const currentFrame = (): PeersFrame => {
+  const currentFrame = async (): Promise<PeersFrame> => {
     const peer = holder.current;
     return {
       sequence: changes.sequence,
       provenance: provenanceOf(peer),
-      view: peer === null ? { peers: [], versions: null } : peersView(peer),
+      view: peer === null ? { peers: [], versions: null } : await peersView(peer),
     };
   };
   return {

@@ -15,8 +15,9 @@ import type { Replica } from '../replica/replica.ts';
 import type { HintExchange } from './peer-hints.ts';
 import { versionsView } from './version-messages.ts';
 import type { Waker } from './waker.ts';
+import { assignedTasks, availableWorkers, type MachineWorkDependencies } from '../jobs/views/machine-work.ts';
 
-export interface PeersViewDependencies {
+export interface PeersViewDependencies extends MachineWorkDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;
@@ -25,10 +26,15 @@ export interface PeersViewDependencies {
   readonly waker: Waker;
 }
 
-export const peersView = (peer: PeersViewDependencies): PeersView => ({
-  peers: peer.membership.members().map((member) => peerView(peer, member)),
-  versions: versionsView(peer),
-});
+export async function peersView(peer: PeersViewDependencies): Promise<PeersView> {
+  const available = new Set(availableWorkers(peer).map(({ node }) => node));
+  const peers = peer.membership.members().map(async (member) => ({
+    ...peerView(peer, member),
+    available: available.has(member.id),
+    assigned: await assignedTasks(peer, member.id),
+  }));
+  return { peers: await Promise.all(peers), versions: versionsView(peer) };
+}
 
 function peerView(peer: PeersViewDependencies, member: Member): Peer {
   const { id } = member;
@@ -57,12 +63,12 @@ function peerView(peer: PeersViewDependencies, member: Member): Peer {
     memoryBytes: session?.capacity.memoryBytes ?? facts?.memoryBytes ?? null,
     ...attributesView(facts),
     slots: session?.capacity.slots ?? null,
-    running: Math.min(session?.capacity.slots ?? 0, state.tasks.takenOn(id).slots),
+    running: online ? Math.min(session?.capacity.slots ?? 0, state.tasks.takenOn(id).slots) : 0,
     load: load?.load ?? null,
     loadAgeMs: peer.hints.loadAgeMs(id),
     version: program?.version ?? '',
     supports: program?.supports ?? null,
-    accepts: session === null ? msg('swarm.notHere') : formatAcceptPolicy(peer, id, session.capacity),
+    accepts: session === null || !online ? msg('swarm.notHere') : formatAcceptPolicy(peer, id, session.capacity),
     rttMs: self ? 0 : peer.hints.roundTripMs(id),
     addresses: self ? [...peer.network.addresses()] : [...(link?.addresses ?? [])],
     ...(link?.via ? { via: nodeRef(peer.membership, link.via) } : {}),
@@ -96,7 +102,7 @@ function formatAcceptPolicy(peer: PeersViewDependencies, node: NodeId, capacity:
   const only = limits === undefined || limits.only.length === 0 ? 'work' : formatAllowlist(limits.only);
   const { cores, memoryBytes, asks } = limits ?? noLimits;
   return [
-    msg('files.bytesOfTotal', { bytes: only, total: names.join(', ') || msg('swarm.everyMember') }),
+    msg('swarm.acceptsFrom', { what: only, members: names.join(', ') || msg('swarm.everyMember') }),
     ...(cores === undefined ? [] : [cores === 1 ? msg('swarm.atMostOneCore') : msg('swarm.atMostCores', { cores })]),
     ...(memoryBytes === undefined ? [] : [msg('swarm.atMostMemory', { memory: formatIecSize(memoryBytes) })]),
     ...(asks ? [msg('swarm.afterApproval')] : []),

@@ -9,6 +9,7 @@
   import LeaseLeft from './LeaseLeft.svelte';
   import LockState from './LockState.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import WaitForLock from './WaitForLock.svelte';
 
   const { lock, onrelease }: { lock: Lock; onrelease: (holder: LockHolderView) => void } = $props();
   const app = useApp();
@@ -46,6 +47,7 @@
     <LockState {lock} />
     {#if lock.state !== 'free'}<span class="hint">{formatLockUsage(lock)}</span>{/if}
   </div>
+  <WaitForLock {lock} />
 
   <div class="grid gap-2">
     <h3>{lock.holders.length === 1 ? t('locks.holder') : t('locks.holders')}</h3>

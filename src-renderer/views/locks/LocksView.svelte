@@ -29,7 +29,7 @@
     ),
   );
   const opened = $derived(locks?.find((lock) => lock.name === app.router.route.item));
-  let taking = $state(false);
+  const taking = $derived('take' in app.router.route.filters);
   /** The holder at the time the force-release dialog opened. If the holder changes, its token makes the release fail. */
   let releasing = $state.raw<{ lock: Lock; holder: LockHolderView } | null>(null);
 </script>
@@ -39,7 +39,7 @@
     {#if (locks?.length ?? 0) > 0}
       <FilterField of="q" placeholder={t('locks.nameOrHolder')} label={t('locks.filterLocks')} />
     {/if}
-    <button type="button" class="button" disabled={!app.canDecide} onclick={() => (taking = true)}
+    <button type="button" class="button" disabled={!app.canDecide} onclick={() => app.router.filter('take', 'new')}
       ><LockKeyhole size={15} />{t('locks.takeALock')}</button
     >
   </PageHead>
@@ -121,7 +121,7 @@
   </ListWithDetail>
 </div>
 
-{#if taking}<TakeLock onclose={() => (taking = false)} />{/if}
+{#if taking}<TakeLock onclose={() => app.router.filter('take', '')} />{/if}
 {#if releasing}<ForceRelease {...releasing} onclose={() => (releasing = null)} />{/if}
 
 <style>

@@ -2,17 +2,22 @@
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import { t } from '../../../shared/language/i18n.ts';
+  import { requestLock } from './request-lock.ts';
 
   const { onclose }: { onclose: () => void } = $props();
   const app = useApp();
   let name = $state('');
   let label = $state('');
+  const isTaken = $derived(app.locks.view?.locks.some((lock) => lock.name === name.trim() && lock.state !== 'free'));
 
   async function take(): Promise<void> {
     const wanted = name.trim();
-    await app.client.locks.acquire({ name: wanted, label: label.trim() });
+    if (isTaken) void requestLock(app, wanted, label.trim());
+    else {
+      await app.client.locks.acquire({ name: wanted, label: label.trim() });
+      app.notices.good(t('locks.acquired', { name: wanted }), t('locks.acquiredHint'));
+    }
     app.router.go('locks', wanted);
-    app.notices.good(t('locks.acquired', { name: wanted }), t('locks.acquiredHint'));
   }
 </script>
 
@@ -20,7 +25,11 @@
   title={t('locks.takeALock')}
   tone="primary"
   ready={name.trim() !== ''}
-  words={{ keep: t('common.cancel'), act: t('locks.takeIt'), acting: t('common.asking') }}
+  words={{
+    keep: t('common.cancel'),
+    act: isTaken ? t('locks.waitForIt') : t('locks.takeIt'),
+    acting: t('common.asking'),
+  }}
   failureTitle={({ code }) => (code === 'precondition-failed' ? t('locks.alreadyHeld') : t('locks.acquireFailed'))}
   run={take}
   {onclose}

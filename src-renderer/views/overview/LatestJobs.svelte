@@ -8,13 +8,15 @@
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import { jobSegments } from '../tasks/job-filters.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import { shownJobState } from '../parts/state-labels.ts';
 
   const { jobs }: { jobs: readonly Job[] } = $props();
   const app = useApp();
   const now = $derived(app.clock.wallTime);
 
   /** Where a job's results are, or else its status. */
-  const newsOf = ({ counts, delivery, reason }: Job): string =>
+  const newsOf = ({ counts, delivery, reason, endedAt }: Job): string =>
+    endedAt !== null &&
     counts.failed === 0 &&
     delivery !== null &&
     delivery.error === '' &&
@@ -36,7 +38,7 @@
       <li>
         <a href={formatRoute({ place: 'tasks', item: String(job.id), filters: {} })}>
           <span class="name">{job.name}</span>
-          <TaskStateBadge state={job.state} />
+          <TaskStateBadge state={shownJobState(job)} />
           <span class="when"
             >{job.endedAt === null
               ? t('common.forDuration', { age: formatAge(now - job.submittedAt) })
@@ -44,7 +46,7 @@
           >
           <span class="news">{newsOf(job)}</span>
           {#if job.endedAt === null && job.taskCount > 1}
-            <span class="bar"><SegmentedBar segments={jobSegments(job.counts)} total={job.taskCount} /></span>
+            <span class="bar"><SegmentedBar segments={jobSegments(job)} total={job.taskCount} /></span>
             <span class="when"
               >{t('common.partOfTotal', {
                 part: formatNumber(job.counts.succeeded),

@@ -5,17 +5,19 @@
 
   const { overview }: { overview: Overview } = $props();
   const tasks = $derived(overview.tasks);
-  const free = $derived(Math.max(0, tasks.slotsTotal - tasks.slotsUsed));
+  const free = $derived(tasks.slotsFree ?? Math.max(0, tasks.slotsTotal - tasks.slotsUsed));
   const unheard = $derived(overview.state === 'no-quorum');
   const cells = $derived([
     {
       label: t('overview.running'),
       value: formatNumber(tasks.running),
-      note: unheard
-        ? t('overview.onReachableMachines')
-        : tasks.running === 0
-          ? t('overview.nothingRunsNow')
-          : t('overview.inWholeSwarm'),
+      note: tasks.unconfirmed
+        ? t('overview.unconfirmed', { count: tasks.unconfirmed })
+        : unheard
+          ? t('overview.onReachableMachines')
+          : tasks.running === 0
+            ? t('overview.nothingRunsNow')
+            : t('overview.inWholeSwarm'),
     },
     {
       label: t('common.waiting'),
@@ -29,6 +31,7 @@
     {
       label: t('common.failed'),
       value: formatNumber(tasks.failed),
+      isBad: tasks.failed > 0,
       note:
         t('overview.succeededCount', { succeeded: formatNumber(tasks.succeeded) }) +
         (unheard ? t('overview.lastKnownLabel') : ''),
@@ -36,10 +39,7 @@
     {
       label: t('overview.freeSlots'),
       value: formatNumber(free),
-      note: t('common.slotsUsedOfTotal', {
-        slotsUsed: formatNumber(tasks.slotsUsed),
-        slotsTotal: formatNumber(tasks.slotsTotal),
-      }),
+      note: t('overview.forYourJobs'),
     },
   ]);
 </script>
@@ -48,13 +48,8 @@
   {#each cells as cell (cell.label)}
     <div>
       <dt>{cell.label}</dt>
-      <dd class:bad={cell.label === 'Failed' && tasks.failed > 0}>{cell.value}</dd>
+      <dd class:bad={cell.isBad}>{cell.value}</dd>
       <dd class="hint">{cell.note}</dd>
-      {#if cell.label === 'Free slots' && !unheard}
-        <dd class="meter" aria-hidden="true">
-          <span style:inline-size="{tasks.slotsTotal === 0 ? 0 : (tasks.slotsUsed / tasks.slotsTotal) * 100}%"></span>
-        </dd>
-      {/if}
     </div>
   {/each}
 </dl>
@@ -72,36 +67,19 @@
   .strip > div:first-child {
     border-inline-start: 0;
   }
+  dd:not(.hint) {
+    font-size: 24px;
+    font-weight: 650;
+    line-height: 1.25;
+    font-variant-numeric: tabular-nums;
+  }
   dt {
     color: var(--text-soft);
     font-size: 12.5px;
     font-weight: 540;
   }
-  dd:not(.hint, .meter) {
-    font-size: 27px;
-    font-weight: 620;
-    letter-spacing: -0.025em;
-    line-height: 1.25;
-    font-variant-numeric: tabular-nums;
-  }
   .bad {
     color: var(--bad-ink);
-  }
-  .meter {
-    position: absolute;
-    inset-inline: 18px;
-    inset-block-end: 7px;
-    height: 3px;
-    border-radius: 2px;
-    background: var(--quiet-wash);
-    overflow: hidden;
-  }
-  .meter span {
-    display: block;
-    height: 100%;
-    border-radius: 2px;
-    background: var(--accent-fill);
-    transition: inline-size 300ms;
   }
   @media (max-width: 720px) {
     .strip {

@@ -12,11 +12,14 @@
   import PeersTable from './PeersTable.svelte';
   import SwarmRing from './SwarmRing.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import MachineCard from './MachineCard.svelte';
+  import type { Peer } from '../../../shared/contract/peers.ts';
 
   const app = useApp();
   const overview = $derived(app.overview.view);
   const peers = $derived(app.peers.view?.peers ?? null);
-  const shape = $derived(app.router.route.filters['as'] === 'table' ? 'table' : 'picture');
+  const shape = $derived(app.router.route.filters['as'] ?? 'work');
+  const ownFirst = (a: Peer, b: Peer): number => Number(b.self) - Number(a.self) || a.name.localeCompare(b.name);
   const open = (id: string): void => app.router.go('peers', id);
 </script>
 
@@ -26,7 +29,7 @@
       <button type="button" class="button" onclick={() => app.router.go('settings', 'invite')}
         ><UserPlus size={15} />{t('common.invite')}</button
       >
-      <button type="button" class="button button-primary" onclick={() => app.router.go('tasks', 'new')}
+      <button type="button" class="button button-primary" onclick={() => app.router.go('tasks', 'start')}
         ><Plus size={16} />{t('common.newJob')}</button
       >
     </PageHead>
@@ -36,56 +39,76 @@
       <p class="insight"><Lightbulb size={16} />{translated(overview.insight)}</p>
     {/if}
 
+    <section class="card" aria-labelledby="machines-title">
+      <div class="card-head flex-wrap justify-between">
+        <h2 id="machines-title">
+          {t('common.machines')}
+          <span class="hint"
+            >{t('overview.reachableOfTotal', {
+              reachable: overview.members.reachable,
+              total: overview.members.total,
+            })}</span
+          >
+        </h2>
+        <div class="segments" role="group" aria-label={t('common.showMachinesAs')}>
+          <button type="button" aria-pressed={shape === 'work'} onclick={() => app.router.filter('as', '')}
+            >{t('overview.work')}</button
+          >
+          <button type="button" aria-pressed={shape === 'picture'} onclick={() => app.router.filter('as', 'picture')}
+            >{t('overview.picture')}</button
+          >
+          <button type="button" aria-pressed={shape === 'table'} onclick={() => app.router.filter('as', 'table')}
+            >{t('common.table')}</button
+          >
+        </div>
+      </div>
+      <div class="card-body">
+        {#if peers === null}<Skeleton rows={6} />
+        {:else if shape === 'picture'}
+          <SwarmRing {peers} onopen={open} />
+          <p class="legend" aria-hidden="true">
+            <span
+              ><svg width="14" height="12" viewBox="-10 -48 20 14"
+                ><path d="M-9 -35v-9l4.5 4 4.5-6.5 4.5 6.5 4.5-4v9z" /></svg
+              >{t('common.coordinator')}</span
+            >
+            <span><i class="seat">V</i>{t('common.voter')}</span>
+            <span><i class="used"></i>{t('overview.slotsInUse')}</span>
+            <span><i class="cut"></i>{t('overview.unreachable')}</span>
+          </p>
+        {:else if shape === 'table'}<PeersTable {peers} onopen={open} />
+        {:else}<ul class="machines">
+            {#each peers.toSorted(ownFirst) as peer (peer.id)}<MachineCard {peer} />{/each}
+          </ul>{/if}
+      </div>
+    </section>
+
     <div class="columns">
       <div class="column">
-        {#if overview.latest && overview.latest.length > 0}<LatestJobs jobs={overview.latest} />{/if}
-        <section class="card" aria-labelledby="machines-title">
-          <div class="card-head justify-between">
-            <h2 id="machines-title">
-              {t('common.machines')}
-              <span class="hint"
-                >{t('overview.reachableOfTotal', {
-                  reachable: overview.members.reachable,
-                  total: overview.members.total,
-                })}</span
-              >
-            </h2>
-            <div class="segments" role="group" aria-label={t('common.showMachinesAs')}>
-              <button type="button" aria-pressed={shape === 'picture'} onclick={() => app.router.filter('as', '')}
-                >{t('overview.picture')}</button
-              >
-              <button type="button" aria-pressed={shape === 'table'} onclick={() => app.router.filter('as', 'table')}
-                >{t('common.table')}</button
-              >
-            </div>
-          </div>
-          <div class="card-body">
-            {#if peers === null}<Skeleton rows={6} />
-            {:else if shape === 'picture'}
-              <SwarmRing {peers} onopen={open} />
-              <p class="legend" aria-hidden="true">
-                <span
-                  ><svg width="14" height="12" viewBox="-10 -48 20 14"
-                    ><path d="M-9 -35v-9l4.5 4 4.5-6.5 4.5 6.5 4.5-4v9z" /></svg
-                  >{t('common.coordinator')}</span
-                >
-                <span><i class="seat">V</i>{t('common.voter')}</span>
-                <span><i class="used"></i>{t('overview.slotsInUse')}</span>
-                <span><i class="cut"></i>{t('overview.unreachable')}</span>
-              </p>
-            {:else}<PeersTable {peers} onopen={open} />{/if}
-          </div>
-        </section>
+        {#if overview.latest && overview.latest.length > 0}<LatestJobs jobs={overview.latest} />
+        {:else}<p class="first-job">{t('overview.noJobsYet')}</p>{/if}
+        <CoordinatorCard {overview} />
       </div>
       <div class="column">
         <ActivityList activity={overview.activity} />
-        <CoordinatorCard {overview} />
       </div>
     </div>
   </div>
 {/if}
 
 <style>
+  .machines {
+    display: grid;
+    gap: 12px;
+    grid-template-columns: repeat(auto-fit, minmax(min(290px, 100%), 1fr));
+  }
+  .first-job {
+    padding: 28px 24px;
+    border: 1px dashed var(--line-strong);
+    border-radius: var(--radius);
+    color: var(--text-soft);
+    text-align: center;
+  }
   .columns {
     display: grid;
     gap: var(--gap);

@@ -5,6 +5,7 @@
   import type { Overview } from '../../../shared/contract/swarm.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import ReachMachine from '../peers/ReachMachine.svelte';
 
   const { overview }: { overview: Overview } = $props();
   const app = useApp();
@@ -28,6 +29,12 @@
           ? t('app.aloneBanner')
           : t('app.degradedBanner'),
   );
+  /** An unreachable voter, preferably one that can be woken. */
+  const missing = $derived(
+    (app.peers.view?.peers ?? [])
+      .filter(({ voter, state }) => voter && state !== 'online')
+      .toSorted((a, b) => Number(b.wakeable !== undefined) - Number(a.wakeable !== undefined))[0],
+  );
   /** Without a majority the banner cannot be dismissed, because it explains every number on the screen. */
   const shown = $derived(kind !== 'none' && (kind === 'serious' || dismissed !== text));
 </script>
@@ -40,7 +47,24 @@
         type="button"
         class="button button-small"
         onclick={() => app.router.go('settings', 'invite')}>{t('common.inviteAMachine')}</button
-      >{/if}
+      >
+    {:else if overview.localProblem === 'disk'}<button
+        type="button"
+        class="button button-small"
+        onclick={() => app.router.go('settings', null, { section: 'kept' })}>{t('app.freeUpSpace')}</button
+      >
+    {:else if overview.localProblem === 'fault'}<button
+        type="button"
+        class="button button-small"
+        onclick={() => (app.diagnosisOpen = true)}>{t('machines.runDiagnosis')}</button
+      >
+    {:else if overview.localProblem === undefined && missing !== undefined}<ReachMachine peer={missing} />
+    {:else if kind === 'serious'}<button
+        type="button"
+        class="button button-small"
+        onclick={() => app.router.go('consensus')}>{t('app.forceQuorum')}</button
+      >
+    {/if}
     {#if kind !== 'serious'}<button
         type="button"
         class="button button-quiet button-icon button-small"

@@ -6,22 +6,31 @@
   import { localizeKeys, shortcuts } from './shortcuts.ts';
   import { peerStateLabel } from './state-labels.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import { actionsOf } from './actions.ts';
 
   const app = useApp();
   interface Row {
     readonly value: string;
     readonly note: string;
+    /** Another word by which the row is found. */
+    readonly keyword?: string;
     readonly run: () => void;
   }
   /** The most rows shown per group. */
   const rowsMax = 50;
   let typed = $state('');
 
-  const actions = $derived(
-    shortcuts
+  const actions = $derived([
+    ...actionsOf(app).map(({ what, command, run }) => ({
+      value: what,
+      note: command && `skein ${command}`,
+      keyword: command,
+      run,
+    })),
+    ...shortcuts
       .filter((entry) => entry.run !== null && !['j', 'k', 'Ctrl+K', '/'].includes(entry.keys))
       .map((entry) => ({ value: entry.what, note: localizeKeys(entry.keys), run: () => entry.run?.(app) })),
-  );
+  ]);
   const machines = $derived(
     (app.peers.view?.peers ?? []).map((peer) => ({
       value: peer.name,
@@ -65,7 +74,7 @@
   function found(title: string, rows: readonly Row[]): { title: string; rows: readonly Row[]; best: number } {
     if (typed === '') return { title, rows: rows.slice(0, rowsMax), best: 0 };
     const scored = rows
-      .map((row) => ({ row, score: computeCommandScore(row.value, typed) }))
+      .map((row) => ({ row, score: Math.max(computeCommandScore(row.value, typed), row.keyword === typed ? 0.95 : 0) }))
       .filter(({ score }) => score > 0)
       .sort((left, right) => right.score - left.score);
     return { title, rows: scored.slice(0, rowsMax).map(({ row }) => row), best: scored[0]?.score ?? 0 };
@@ -90,9 +99,9 @@
           <Command.Group value={title}>
             <Command.GroupHeading class="palette-title">{title}</Command.GroupHeading>
             <Command.GroupItems>
-              {#each rows as row (row.value)}
-                <!-- Names are unique within their group only. -->
-                <Command.Item value="{title} {row.value}" class="palette-item" onSelect={() => pick(row.run)}>
+              {#each rows as row, at (`${at} ${row.value}`)}
+                <!-- Two machines can have the same name. -->
+                <Command.Item value="{title} {at} {row.value}" class="palette-item" onSelect={() => pick(row.run)}>
                   <span>{row.value}</span><span class="hint">{row.note}</span>
                 </Command.Item>
               {/each}

@@ -248,6 +248,7 @@
       align-self: center;
     }
     .groups {
+      flex-wrap: wrap;
       overflow-x: auto;
     }
     .groups,

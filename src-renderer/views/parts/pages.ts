@@ -23,7 +23,7 @@ interface Page {
   readonly group: 'people' | 'programs';
 }
 
-/** The pages in the order of the navigation rail. `App.svelte` maps each to its component. */
+/** The pages; `pageIds` has their order. `App.svelte` maps each to its component. */
 export const pages: Readonly<Record<PageId, Page>> = {
   overview: { name: t('common.overview'), icon: LayoutDashboard, key: 'o', group: 'people' },
   tasks: { name: t('common.tasks'), icon: ListChecks, key: 't', group: 'people' },
@@ -35,7 +35,7 @@ export const pages: Readonly<Record<PageId, Page>> = {
   topics: { name: t('common.topics'), icon: RadioTower, key: 'i', group: 'programs' },
   mail: { name: t('common.mailboxes'), icon: Mailbox, key: 'm', group: 'programs' },
   table: { name: t('common.hashTable'), icon: Waypoints, key: 'h', group: 'programs' },
-  locks: { name: t('common.locks'), icon: LockKeyhole, key: 'l', group: 'programs' },
+  locks: { name: t('common.locks'), icon: LockKeyhole, key: 'l', group: 'people' },
   values: { name: t('common.values'), icon: Database, key: 'v', group: 'programs' },
   consensus: { name: t('common.consensus'), icon: Vote, key: 'c', group: 'programs' },
 };

@@ -19,6 +19,7 @@ import type { Icon, Tone } from '../../components/Icon.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
 import type { Theme } from '../../state/theme.svelte.ts';
 import { t } from '../../../shared/language/i18n.ts';
+import type { Job } from '../../../shared/contract/tasks.ts';
 
 /** The icon, colour and explanation of each task state. The label is the state's own name, as on the command line. */
 export const taskStateStyles: Readonly<Record<TaskState, { icon: Icon; tone: Tone; meaning: string }>> = {
@@ -91,3 +92,7 @@ export const themeLabels: Readonly<Record<Theme, string>> = {
   light: t('app.light'),
   dark: t('app.dark'),
 };
+
+/** A job whose active tasks are all on unreachable machines is not known to be running. */
+export const shownJobState = ({ state, counts, unconfirmed }: Job): TaskState =>
+  unconfirmed === counts.active ? 'unknown' : state;

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { onMount } from 'svelte';
   import CircleCheck from '@lucide/svelte/icons/circle-check';
   import CircleX from '@lucide/svelte/icons/circle-x';
   import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
@@ -9,11 +10,16 @@
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** Runs network diagnostics for a user who expects a machine and does not see it. */
+  const { startsAtOnce = false }: { startsAtOnce?: boolean } = $props();
   const app = useApp();
   let busy = $state(false);
   let asking = $state(false);
   let findings = $state.raw<readonly Finding[]>([]);
   const icons = { good: CircleCheck, notice: TriangleAlert, bad: CircleX };
+
+  onMount(() => {
+    if (startsAtOnce) void look();
+  });
 
   async function look(): Promise<void> {
     busy = true;
@@ -31,7 +37,7 @@
 
 <div class="grid gap-2">
   <p class="hint" role="status">
-    {t('machines.diagnosisTitle')}
+    {startsAtOnce ? '' : t('machines.diagnosisTitle')}
     {#if busy}{t('machines.diagnosing')}{:else}<button type="button" class="link" onclick={() => void look()}
         >{findings.length === 0 ? t('machines.findOutWhy') : t('machines.lookAgain')}</button
       >{/if}

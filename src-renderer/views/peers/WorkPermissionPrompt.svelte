@@ -3,44 +3,68 @@
   import AutostartSwitch from '../settings/AutostartSwitch.svelte';
   import { describeAcceptPolicy } from '../parts/state-labels.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import { runSampleJob } from './sample-job.ts';
 
   /**
    * Asks once, when other members first appear, whether they may run tasks here. Until the owner answers, none of their
    * tasks run.
    */
-  const { swarm }: { swarm: string } = $props();
+  const { swarm, isUndecided }: { swarm: string; isUndecided: boolean } = $props();
   const app = useApp();
   let busy = $state(false);
+  let offersSample = $state(false);
+
+  // Someone who has found their own job needs no sample.
+  $effect(() => {
+    if (app.router.route.place === 'tasks') offersSample = false;
+  });
 
   async function answer(from: 'nobody' | 'everyone'): Promise<void> {
     busy = true;
     const policy = await app.notices.attempt(() => app.client.policy.set({ accepts: { from } }));
     busy = false;
+    offersSample = policy !== null;
     if (policy !== null)
       app.notices.good(`${describeAcceptPolicy(policy.accepts)}.`, t('machines.permissionChangeHint'));
   }
+
+  function runSample(): void {
+    offersSample = false;
+    void app.notices.attempt(() => runSampleJob(app));
+  }
 </script>
 
-<section aria-labelledby="may-run">
-  <div class="about">
-    <h2 id="may-run">{t('machines.permissionQuestion', { swarm })}</h2>
-    <p>
-      {t('machines.permissionWarning')}
-    </p>
-    <AutostartSwitch />
-  </div>
-  <div class="flex flex-wrap gap-2">
-    <button type="button" class="button" disabled={busy} onclick={() => void answer('nobody')}
-      >{t('machines.permissionOwnOnly')}</button
-    >
-    <button type="button" class="button" onclick={() => app.router.go('settings')}
-      >{t('machines.fromSomeMachines')}</button
-    >
-    <button type="button" class="button button-primary" disabled={busy} onclick={() => void answer('everyone')}
-      >{t('machines.yesFromEveryone')}</button
-    >
-  </div>
-</section>
+{#if isUndecided}<section aria-labelledby="may-run">
+    <div class="about">
+      <h2 id="may-run">{t('machines.permissionQuestion', { swarm })}</h2>
+      <p>
+        {t('machines.permissionWarning')}
+      </p>
+      <AutostartSwitch />
+    </div>
+    <div class="flex flex-wrap gap-2">
+      <button type="button" class="button" disabled={busy} onclick={() => void answer('nobody')}
+        >{t('machines.permissionOwnOnly')}</button
+      >
+      <button type="button" class="button" onclick={() => app.router.go('settings')}
+        >{t('machines.fromSomeMachines')}</button
+      >
+      <button type="button" class="button button-primary" disabled={busy} onclick={() => void answer('everyone')}
+        >{t('machines.yesFromEveryone')}</button
+      >
+    </div>
+  </section>
+{:else if offersSample}
+  <section aria-labelledby="try-sample">
+    <h2 id="try-sample" class="about">{t('machines.ready')}</h2>
+    <div class="flex flex-wrap gap-2">
+      <button type="button" class="button" onclick={() => (offersSample = false)}>{t('machines.notNow')}</button>
+      <button type="button" class="button button-primary" onclick={runSample} {@attach (button) => button.focus()}
+        >{t('machines.runSampleJob')}</button
+      >
+    </div>
+  </section>
+{/if}
 
 <style>
   section {

@@ -10,6 +10,7 @@
     requests: t('common.joinRequestPending'),
     questions: t('settings.notifyApproval'),
     arrivals: t('settings.notifyTransfer'),
+    locks: t('settings.notifyLock'),
     plug: t('settings.notifyDrill'),
   };
 </script>

@@ -15,9 +15,25 @@
   import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
+
+  /** Moves to the card that a link names. Cards appear and grow as their settings load, until the user takes over. */
+  function showSection(page: HTMLElement): (() => void) | undefined {
+    const section = app.router.route.filters['section'];
+    if (section === undefined) return undefined;
+    const sizes = new ResizeObserver(() => {
+      const heading = document.getElementById(`${section}-title`);
+      heading?.setAttribute('tabindex', '-1');
+      heading?.focus();
+      heading?.scrollIntoView();
+    });
+    sizes.observe(page);
+    for (const type of ['pointerdown', 'keydown', 'wheel'])
+      page.addEventListener(type, () => sizes.disconnect(), { once: true, passive: true });
+    return () => sizes.disconnect();
+  }
 </script>
 
-<div class="page narrow">
+<div class="page narrow" {@attach showSection}>
   <PageHead title={t('common.settings')} />
   <PolicyCard />
   <SandboxCard />

@@ -16,11 +16,13 @@
     files: JobInputFiles;
     /** Whether the job still uses these files. */
     isUsed?: boolean;
+    /** Whether the empty drop zone is the main element of its page. */
+    large?: boolean;
     ontake: (chosen: readonly PickedEntry[]) => void;
     onleave: () => void;
   }
   const app = useApp();
-  const { files, isUsed = true, ontake, onleave }: Props = $props();
+  const { files, isUsed = true, large = false, ontake, onleave }: Props = $props();
   let fileButton = $state.raw<HTMLElement | null>(null);
   let filePicker = $state.raw<HTMLInputElement | null>(null);
   let folderPicker = $state.raw<HTMLInputElement | null>(null);
@@ -40,7 +42,7 @@
     fileButton?.focus();
   }
 
-  async function choose(kind: 'files' | 'folder'): Promise<void> {
+  export async function choose(kind: 'files' | 'folder'): Promise<void> {
     const { skein } = window;
     if (skein === undefined) (kind === 'files' ? filePicker : folderPicker)?.click();
     else ontake((await skein.pickFiles(kind)).map((place) => chosenFromPath(place, kind === 'folder')));
@@ -53,7 +55,11 @@
   }
 </script>
 
-<div class="chosen" class:full={files.coming !== null || (isUsed && files.taken !== null)}>
+<div
+  class="chosen"
+  class:large={large && files.chosen.length === 0}
+  class:full={files.coming !== null || (isUsed && files.taken !== null)}
+>
   {#if files.coming}
     {@const { bytes: arrived, total, bytesPerSecond } = files.coming}
     <p class="names"><strong>{names}</strong></p>
@@ -83,7 +89,9 @@
         {t('newJob.uploadHint', { folder: shortPath(files.taken.results) })}
       </p>{/if}
   {:else}
-    <span class="hint">{t('newJob.dropHint')}</span>
+    {#if large}<strong class="w-full">{t('recipes.dropAnywhere')}</strong>{:else}<span class="hint"
+        >{t('newJob.dropHint')}</span
+      >{/if}
     <button bind:this={fileButton} type="button" class="button button-small" onclick={() => void choose('files')}
       ><FileUp size={14} />{t('newJob.chooseFiles')}</button
     >
@@ -136,5 +144,13 @@
   }
   .bad {
     color: var(--bad-ink);
+  }
+  .large {
+    justify-content: center;
+    gap: 14px 8px;
+    padding: 52px 20px;
+    border-width: 2px;
+    font-size: 16px;
+    text-align: center;
   }
 </style>

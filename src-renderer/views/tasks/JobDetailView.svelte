@@ -32,6 +32,10 @@
   import UnreturnedFiles from './UnreturnedFiles.svelte';
   import TaskTable from './TaskTable.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import { shownJobState } from '../parts/state-labels.ts';
+  import TimeSaved from './TimeSaved.svelte';
+  import ReachMachine from '../peers/ReachMachine.svelte';
+  import Dialog from '../../components/Dialog.svelte';
 
   const { selector }: { selector: string } = $props();
   const app = useApp();
@@ -61,6 +65,14 @@
     Math.max(0, Number(filters['task'] ?? (ended ? detail?.tasks[0]?.index : undefined) ?? 0) || 0),
   );
   const again = $derived(job === null ? 0 : job.counts.failed + job.counts.cancelled);
+  /** The estimate of the time saved loads every attempt. */
+  const estimatedTasksMax = 20_000;
+  /** An unreachable machine that the job is waiting for. */
+  const absent = $derived.by(() => {
+    if (job === null || (job.hint === undefined && job.unconfirmed === undefined)) return undefined;
+    const involved = [job.submitter, ...job.where, ...(detail?.on ?? [])].map(({ id }) => id);
+    return app.peers.view?.peers.find(({ id, state }) => state !== 'online' && involved.includes(id));
+  });
   let cancelling = $state(false);
   /** The input files that changed since submission, and that a retry gets in their old state. */
   let changedInputs = $state.raw<readonly string[]>([]);
@@ -77,11 +89,18 @@
     return taskCount === 1 ? 'output' : 'tasks';
   }
 
+  /** Asks first if the retry would get other files than the user has now. */
+  async function checkAndRetry(): Promise<void> {
+    const preview = await app.notices.attempt(() => app.client.tasks.previewRetry({ selector }));
+    if (preview?.changedInputs !== undefined) changedInputs = preview.changedInputs.paths;
+    else if (preview !== null) await retry();
+  }
+
   async function retry(): Promise<void> {
+    changedInputs = [];
     const answer = await app.notices.attempt(() => app.client.tasks.retry({ selector: `${selector}` }));
     if (answer === null) return;
     app.notices.good(t('jobs.tasksRetried', { tasks: answer.retried }));
-    changedInputs = answer.changedInputs?.paths ?? [];
   }
 
   /** Copies the job into the submit form for editing. The job itself never changes. */
@@ -94,11 +113,11 @@
     app.router.go('tasks', 'new');
   }
 
-  async function runAgain(): Promise<void> {
+  async function runAgain(changes: { newOnly?: boolean } = {}): Promise<void> {
     const submitted = await app.notices.attempt(async () => {
       const { submission } = await app.client.tasks.asked({ selector });
       if (submission === null) throw new Error(t('jobs.runAgainNotSubmitter'));
-      return app.client.tasks.submit({ ...submission, skipOwnResults: true });
+      return app.client.tasks.submit({ ...submission, skipOwnResults: true, ...changes });
     });
     changedInputs = [];
     if (submitted !== null) app.router.go('tasks', String(submitted.job));
@@ -151,7 +170,7 @@
   {:else}
     <section class="card summary" aria-label={t('jobs.summary')}>
       <div class="flex flex-wrap items-center gap-x-4 gap-y-2">
-        <TaskStateBadge state={job.state} />
+        <TaskStateBadge state={shownJobState(job)} />
         <p class="reason">{translated(job.reason)}</p>
         {#if job.transfer && !ended}<Meter share={job.transfer.bytes / job.transfer.total} widthPx={140} glides />{/if}
         <span class="hint"
@@ -165,25 +184,29 @@
       </div>
       {#if detail.owner !== undefined}<OwnerSwitch {detail} owner={detail.owner} />
       {:else if job.hint !== undefined}<p class="hint">{translated(job.hint)}</p>{/if}
-      <SegmentedBar segments={jobSegments(job.counts)} total={job.taskCount} />
+      {#if absent !== undefined && (absent.wakeable !== undefined || absent.away === undefined)}<div>
+          <ReachMachine peer={absent} />
+        </div>{/if}
+      <SegmentedBar segments={jobSegments(job)} total={job.taskCount} />
+      {#if job.state === 'succeeded' && job.endedAt !== null && job.delivery !== null && job.taskCount <= estimatedTasksMax}<TimeSaved
+          {selector}
+          tookMs={job.endedAt - job.submittedAt}
+        />{/if}
+      {#if job.counts.failed > 0 && tab === 'results'}<div>
+          <button type="button" class="button" onclick={() => app.router.filter('tab', 'tasks')}
+            >{t('jobs.seeFailures')}</button
+          >
+        </div>{/if}
       {#if job.handover !== undefined}<HandoverNote handover={job.handover} />{/if}
       {#if again > 0 && ended}
         <div class="again">
           <span
-            ><button type="button" class="button" onclick={() => void retry()}
+            ><button type="button" class="button" onclick={() => void checkAndRetry()}
               ><RotateCcw size={15} />{t('jobs.retryUnfinished', { count: formatNumber(again) })}</button
             >
             {t('jobs.retryHint')}</span
           >
           <span>{@render runAgainButton()} {t('jobs.runAgainHint')}</span>
-        </div>
-      {/if}
-      {#if changedInputs.length > 0}
-        <div class="caution flex flex-wrap items-center gap-x-4 gap-y-2">
-          <p class="grow basis-80">
-            {t('jobs.retryChangedFiles', { names: formatNameSummary(changedInputs) })}
-          </p>
-          {@render runAgainButton()}
         </div>
       {/if}
       <dl class="counts">
@@ -195,8 +218,12 @@
         </div>
         <div>
           <dt>{t('jobs.active')}</dt>
-          <dd>{formatNumber(job.counts.active)}</dd>
+          <dd>{formatNumber(job.counts.active - (job.unconfirmed ?? 0))}</dd>
         </div>
+        {#if job.unconfirmed}<div>
+            <dt>{t('jobs.unconfirmed')}</dt>
+            <dd>{formatNumber(job.unconfirmed)}</dd>
+          </div>{/if}
         <div>
           <dt>{t('common.waiting')}</dt>
           <dd>{formatNumber(job.counts.waiting)}</dd>
@@ -205,11 +232,11 @@
           <dt>{t('common.failed')}</dt>
           <dd class:bad={job.counts.failed > 0}>{formatNumber(job.counts.failed)}</dd>
         </div>
-        <div>
+        <div hidden={job.extraAttempts === 0}>
           <dt>{t('jobs.runAgain')}</dt>
           <dd>{formatNumber(job.extraAttempts)}</dd>
         </div>
-        <div>
+        <div hidden={job.refusedResults === 0}>
           <dt title={t('jobs.refusedResultsTooltip')}>{t('jobs.refusedResults')}</dt>
           <dd>{formatNumber(job.refusedResults)}</dd>
         </div>
@@ -273,6 +300,17 @@
   {/if}
 </div>
 
+{#if changedInputs.length > 0}
+  <Dialog title={t('jobs.filesChanged')} onclose={() => (changedInputs = [])}>
+    <p>{t('jobs.retryChangedFiles', { names: formatNameSummary(changedInputs) })}</p>
+    <div class="mt-4 flex flex-wrap justify-end gap-2">
+      <button type="button" class="button" onclick={() => void retry()}>{t('jobs.useOldFiles')}</button>
+      <button type="button" class="button button-primary" onclick={() => void runAgain({ newOnly: true })}
+        >{t('jobs.useCurrentFiles')}</button
+      >
+    </div></Dialog
+  >
+{/if}
 {#if cancelling && job !== null}<CancelJob {job} onclose={() => (cancelling = false)} />{/if}
 
 <style>

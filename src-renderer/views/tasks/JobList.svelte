@@ -26,6 +26,8 @@
     sortJobs,
   } from './job-filters.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import { shownJobState } from '../parts/state-labels.ts';
+  import { rowBudget } from '../../state/row-budget.svelte.ts';
 
   const app = useApp();
   const shownStep = 50;
@@ -37,6 +39,7 @@
   const self = $derived(app.overview.view?.self.id ?? '');
   const order = $derived(jobOrders.find((entry) => entry === filters['sort']) ?? 'newest');
   const found = $derived(sortJobs(filterJobs(jobs ?? [], { tab, search, self }), order, Date.now()));
+  const rows = rowBudget(() => Math.min(shownMax, found.length));
   const counts = $derived(countJobs(jobs ?? [], self));
   const now = $derived(app.clock.wallTime);
 
@@ -47,14 +50,14 @@
 </script>
 
 <div class="page">
-  <PageHead title={t('common.tasks')} source={app.jobs}>
+  <PageHead title={t('common.tasks')} about={t('jobs.about')} source={app.jobs}>
     <button type="button" class="button" onclick={() => app.router.go('peers', null, { as: 'timeline' })}
       ><ChartNoAxesGantt size={15} />{t('common.timeline')}</button
     >
     <button type="button" class="button" onclick={() => app.router.go('tasks', 'saved')}
       ><Bookmark size={15} />{t('common.savedJobs')}</button
     >
-    <button type="button" class="button button-primary" onclick={() => app.router.go('tasks', 'new')}
+    <button type="button" class="button button-primary" onclick={() => app.router.go('tasks', 'start')}
       ><Plus size={16} />{t('common.newJob')}</button
     >
   </PageHead>
@@ -73,7 +76,7 @@
         {#snippet action()}<button
             type="button"
             class="button button-primary"
-            onclick={() => app.router.go('tasks', 'new')}>{t('common.newJob')}</button
+            onclick={() => app.router.go('tasks', 'start')}>{t('common.newJob')}</button
           >{/snippet}
       </EmptyState>
     </section>
@@ -128,7 +131,7 @@
               ></thead
             >
             <tbody>
-              {#each found.slice(0, shownMax) as job (job.id)}
+              {#each found.slice(0, Math.min(shownMax, rows.count)) as job (job.id)}
                 <tr data-row>
                   <td class="name first">
                     <button type="button" class="row-link" onclick={() => app.router.go('tasks', String(job.id))}
@@ -136,9 +139,9 @@
                     >
                     {#if job.command !== job.name}<code class="command" title={job.command}>{job.command}</code>{/if}
                   </td>
-                  <td><TaskStateBadge state={job.state} /></td>
+                  <td><TaskStateBadge state={shownJobState(job)} /></td>
                   <td class="progress wide">
-                    <SegmentedBar segments={jobSegments(job.counts)} total={job.taskCount} />
+                    <SegmentedBar segments={jobSegments(job)} total={job.taskCount} />
                     <span class="hint"
                       >{t('common.partOfTotal', {
                         part: formatNumber(job.counts.succeeded),
@@ -148,7 +151,9 @@
                         : ''}</span
                     >
                   </td>
-                  <td class="why wide">{translated(job.reason)}</td>
+                  <td class="why wide" title={translated(job.reason)}
+                    ><span class="line-clamp-3">{translated(job.reason)}</span></td
+                  >
                   <td class="where" class:minor={job.where.length === 0}
                     >{job.where.length === 0
                       ? '—'
@@ -219,7 +224,7 @@
       width: 10%;
     }
     .jobs th:nth-child(7) {
-      width: 116px;
+      width: 96px;
     }
   }
   .id {

@@ -59,6 +59,12 @@
           <code>{results.folder}</code>{/if}</span
       >
       {#if results.folder !== null}<CopyButton text={results.folder} label={t('jobs.copyFolderPath')} />{/if}
+      {#if !desktop && results.canReveal}<button
+          type="button"
+          class="button button-small"
+          onclick={() => void app.notices.attempt(() => app.client.results.reveal({ selector }))}
+          ><FolderOpen size={14} />{t('jobs.openFolder')}</button
+        >{/if}
       {#if !desktop}<button
           type="button"
           class="button button-small"

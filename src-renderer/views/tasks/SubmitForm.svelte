@@ -6,7 +6,6 @@
   import type { Failure } from '../../../shared/domain/failure.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { droppedFiles } from '../../state/chosen-files.ts';
   import PageHead from '../parts/PageHead.svelte';
   import SubmitFields from './SubmitFields.svelte';
   import SubmitPreview from './SubmitPreview.svelte';
@@ -23,7 +22,6 @@
   const problems = $derived(draft.problems);
   const marginPx = 20;
 
-  let dragging = $state(false);
   let tryButton = $state.raw<HTMLElement | null>(null);
 
   $effect(() => {
@@ -31,20 +29,6 @@
     // If this fails the folder field just starts empty, and validation reports it.
     app.findPlaces().catch((error: unknown) => app.notices.bad(failureOf(error)));
   });
-
-  function drag(event: DragEvent): void {
-    if (event.dataTransfer?.types.includes('Files') !== true) return;
-    event.preventDefault();
-    dragging = event.type !== 'dragleave' || event.relatedTarget !== null;
-  }
-
-  function drop(event: DragEvent): void {
-    dragging = false;
-    if (event.dataTransfer === null || event.dataTransfer.files.length === 0) return;
-    event.preventDefault();
-    const dropped = droppedFiles(event.dataTransfer, window.skein);
-    void app.notices.attempt(async () => draft.takeFiles(app.node, await dropped));
-  }
 
   async function submit(): Promise<void> {
     tried = true;
@@ -100,11 +84,10 @@
   }
 </script>
 
-<svelte:window onkeydown={press} ondragover={drag} ondragleave={drag} ondrop={drop} />
-{#if dragging}<div class="drop" aria-hidden="true"><p>{t('newJob.dropOverlay')}</p></div>{/if}
+<svelte:window onkeydown={press} />
 
 <div class="page">
-  <PageHead title={t('common.newJob')}>
+  <PageHead title={t('recipes.ownCommand')}>
     <button type="button" class="button button-quiet" onclick={() => app.router.go('tasks')}
       ><ArrowLeft size={15} />{t('common.allJobs')}</button
     >
@@ -159,20 +142,6 @@
 </div>
 
 <style>
-  .drop {
-    position: fixed;
-    inset: 12px;
-    z-index: 40;
-    display: grid;
-    place-items: center;
-    border: 2px dashed var(--accent-fill);
-    border-radius: 14px;
-    background: color-mix(in oklab, var(--accent-wash), transparent 18%);
-    color: var(--accent-ink);
-    font-size: 18px;
-    font-weight: 600;
-    pointer-events: none;
-  }
   .columns {
     display: grid;
     grid-template-columns: minmax(0, 1.25fr) minmax(320px, 1fr);

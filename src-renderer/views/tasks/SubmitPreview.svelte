@@ -42,8 +42,6 @@
   }
 </script>
 
-<JobAsText {draft} />
-
 {#if draft.steps === null}
   <section class="card" aria-labelledby="placement-title">
     <div class="card-head"><h2 id="placement-title">{t('newJob.previewTitle')}</h2></div>
@@ -99,6 +97,8 @@
     </div>
   </section>
 {/if}
+
+<JobAsText {draft} />
 
 <style>
   .machines {

@@ -43,7 +43,24 @@
   /** Capped at what fills the tallest screen, because each change recalculates the style of every line. */
   const linesInSight = $derived(Math.min(output.lines.length, 200));
 
+  const worker = $derived(attempts.find(({ number }) => number === (attempt ?? latest))?.node);
+  const isWorkerAway = $derived(app.peers.view?.peers.some(({ id, state }) => id === worker?.id && state !== 'online'));
+
+  function emptyText(): string {
+    if (task?.attempts.length === 0) return output.ended ? t('jobs.neverStarted') : t('jobs.outputNotStarted');
+    if (isWorkerAway && output.source === 'none') return t('jobs.outputUnreachable', { name: worker?.name ?? '' });
+    if (output.ended) return output.source === 'none' ? t('jobs.outputGone') : t('jobs.itWroteNothing');
+    return output.started ? t('jobs.outputPending') : t('jobs.outputLoading');
+  }
+
+  /** Counts how often the task's machine came back while nothing could be shown; the output is then read again. */
+  let returns = $state(0);
   $effect(() => {
+    if (isWorkerAway === false) untrack(() => (returns += Number(output.ended && output.source === 'none')));
+  });
+
+  $effect(() => {
+    void returns;
     const client = app.line.client;
     // A new attempt starts a new stream; `latest` must be read again then.
     if (client === null || (picked === 'latest' && latest < 0)) return;
@@ -71,9 +88,11 @@
 
   /** Following stops when the user scrolls up and resumes at the bottom, so that it never fights the user. */
   function scrolled(): void {
-    if (list === undefined) return;
-    const offset = list.getScrollOffset();
-    const isAtEnd = list.getScrollSize() - list.getViewportSize() - offset < 24;
+    const log = box?.querySelector('.log-list');
+    if (!log) return;
+    // The list's own offset lags behind `keepAtEnd`, which would look like scrolling up.
+    const offset = log.scrollTop;
+    const isAtEnd = log.scrollHeight - log.clientHeight - offset < 24;
     // With fast output, new lines are added before the scroll event fires, so only scrolling up ends following.
     if (isAtEnd || offset < lastOffset) following = isAtEnd;
     lastOffset = offset;
@@ -177,13 +196,7 @@
   >
     {#if output.lines.length === 0}
       <p class="hint none">
-        {output.ended
-          ? t('jobs.itWroteNothing')
-          : task?.attempts.length === 0
-            ? t('jobs.outputNotStarted')
-            : output.started
-              ? t('jobs.outputPending')
-              : t('jobs.outputLoading')}
+        {emptyText()}
       </p>
     {:else}
       <VList

@@ -7,6 +7,7 @@
   import { tasksPerPage, useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import { rowBudget } from '../../state/row-budget.svelte.ts';
 
   interface Props {
     detail: JobDetail;
@@ -23,6 +24,7 @@
   });
   const hasMemory = $derived(detail.tasks.some(({ attempts }) => attempts.at(-1)?.peakBytes !== undefined));
   const last = $derived(Math.min(detail.tasksTotal, offset + detail.tasks.length));
+  const rows = rowBudget(() => detail.tasks.length);
 </script>
 
 <section class="card" aria-label={t('jobs.tasksTitle')}>
@@ -42,7 +44,7 @@
         ></thead
       >
       <tbody>
-        {#each detail.tasks as task, row (task.index)}
+        {#each detail.tasks.slice(0, rows.count) as task, row (task.index - offset)}
           {@const attempt = task.attempts.at(-1)}
           <tr data-row aria-rowindex={offset + row + 2}>
             <td class="name first"
@@ -50,7 +52,7 @@
                 ><span class="id">{detail.job.id}.{task.index}</span>{task.label ?? ''}</button
               ></td
             >
-            <td><TaskStateBadge state={task.state} /></td>
+            <td><TaskStateBadge state={task.unconfirmed ? 'unknown' : task.state} /></td>
             <td class="why wide" class:minor={task.state === 'succeeded'}
               >{#if errors.of(task) !== ''}<code class="error">{errors.of(task)}</code>{/if}{attempt?.outcome !==
                 undefined &&

@@ -2,14 +2,16 @@
   import { useApp } from '../../state/app.svelte.ts';
   import JobDetailView from './JobDetailView.svelte';
   import JobList from './JobList.svelte';
-  import SavedJobs from './SavedJobs.svelte';
+  import SavedJobs from '../recipes/SavedJobs.svelte';
   import SubmitForm from './SubmitForm.svelte';
+  import StartView from '../recipes/StartView.svelte';
 
   const app = useApp();
   const item = $derived(app.router.route.item);
 </script>
 
 {#if item === null}<JobList />
+{:else if item === 'start'}<StartView />
 {:else if item === 'new'}<SubmitForm />
 {:else if item === 'saved'}<SavedJobs />
 {:else}{#key item}<JobDetailView selector={item} />{/key}{/if}

@@ -30,7 +30,8 @@ export function buildJobChain(job: Job, jobs: readonly Job[], plans: readonly Pl
   // There may be thousands of jobs that change ten times a second, but few have dependencies, so filter first.
   const follows = ({ after = [] }: Job): boolean => after.length > 0;
   const followed = new Set([...jobs.filter(follows).map(jobNode), ...planned].flatMap(({ before }) => before));
-  const linked = jobs.filter((each) => each.id === job.id || follows(each) || followed.has(String(each.id)));
+  const isAlone = !follows(job) && !followed.has(String(job.id));
+  const linked = isAlone ? [job] : jobs.filter((each) => follows(each) || followed.has(String(each.id)));
   const known = new Map([...linked.map(jobNode), ...planned].map((one) => [one.key, one]));
   const after = new Map<string, string[]>();
   for (const { key, before } of known.values())

@@ -63,7 +63,10 @@ export function sortJobs(jobs: readonly Job[], order: JobOrder, now: number): re
     case 'oldest':
       return jobs.toReversed();
     case 'name':
-      return jobs.toSorted((left, right) => compareText(textsOf(left).name, textsOf(right).name));
+      return jobs
+        .map((job) => ({ job, key: textsOf(job).name }))
+        .sort((left, right) => compareText(left.key, right.key))
+        .map(({ job }) => job);
     case 'failures':
       return by(({ counts }) => counts.failed);
     case 'longest':
@@ -121,12 +124,13 @@ function matches(job: Job, word: string): boolean {
 }
 
 /** The segments of a job's progress bar, in display order. */
-export function jobSegments(
-  counts: Job['counts'],
-): readonly { label: string; count: number; pattern: 'good' | 'busy' | 'bad' | 'quiet' }[] {
+export function jobSegments({
+  counts,
+  unconfirmed = 0,
+}: Job): readonly { label: string; count: number; pattern: 'good' | 'busy' | 'bad' | 'quiet' }[] {
   return [
     { label: t('jobs.succeededInline'), count: counts.succeeded, pattern: 'good' },
-    { label: t('jobs.activeInline'), count: counts.active, pattern: 'busy' },
+    { label: t('jobs.activeInline'), count: counts.active - unconfirmed, pattern: 'busy' },
     { label: t('jobs.failed'), count: counts.failed, pattern: 'bad' },
     { label: t('jobs.cancelled'), count: counts.cancelled, pattern: 'quiet' },
   ];

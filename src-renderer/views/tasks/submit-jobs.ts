@@ -17,6 +17,7 @@ export interface JobsToSubmit {
 export async function submitJobs(
   { client, notices, router }: Pick<App, 'client' | 'notices' | 'router'>,
   { name, later, ...wanted }: JobsToSubmit,
+  filters: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   const steps = wanted.steps.map((step) => ({ ...step, submission: { ...step.submission, ...fileDefaults } }));
   const [first] = steps;
@@ -45,6 +46,6 @@ export async function submitJobs(
         ...warnings.map(translated),
       ].join(' '),
     );
-    router.go('tasks', String(job));
+    router.go('tasks', String(job), filters);
   }
 }

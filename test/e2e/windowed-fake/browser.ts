@@ -8,9 +8,9 @@ export const chromiumPath = process.env['SKEIN_CHROMIUM'] ?? '/usr/bin/chromium'
 export const hasChromium = existsSync(chromiumPath);
 export const builtPages = fileURLToPath(new URL('../../../out/windowed-fake', import.meta.url));
 
-export const openBrowser = (): Promise<Browser> =>
+export const openBrowser = (executablePath = chromiumPath): Promise<Browser> =>
   chromium.launch({
-    executablePath: chromiumPath,
+    executablePath,
     args: [
       '--no-sandbox',
       '--disable-gpu',

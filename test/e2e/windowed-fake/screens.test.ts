@@ -9,7 +9,7 @@ import { PageCache, type OpenedPage } from './page-cache.ts';
 import { servePages } from './page-server.ts';
 import { screens, type Screen } from './screens.ts';
 
-const wide = { width: 1_360, height: 860 };
+const wide = { width: 1_280, height: 800 };
 /** The screens, ordered so that those with the same fake data variant are adjacent. */
 const byVariant = Object.values(Object.groupBy(screens, ({ variant = '' }) => variant)).flatMap((same) => same ?? []);
 const screenshotFolder = debugScreenshotFolder('windowed-fake');
@@ -71,6 +71,11 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
               () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))),
             );
             if (screen.pictured === true) await page.screenshot({ path: `${pictures}/${screen.name}-${theme}.png` });
+            if (process.env['SKEIN_ALL_SCREENS'] === '1')
+              for (const size of [{ ...wide, width: 420 }, wide]) {
+                await page.setViewportSize(size);
+                await page.screenshot({ path: `${screenshotFolder}/${screen.name}-${theme}-${size.width}.png` });
+              }
             // Only colours depend on the theme, so the dark theme is checked for contrast only.
             found.push(...(await violationsOf(page, theme === 'light' ? null : 'color-contrast')));
           }

@@ -64,14 +64,16 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await drop('large.raw', 9_000_000);
     await window.sees(/iB\/s/);
     expect.soft(await window.screenshot('new-job-coming')).toEqual([]);
-    await page.getByRole('button', { name: 'Give up' }).click();
+    await page.getByRole('button', { name: 'Cancel upload' }).click();
     expect(await window.focused()).toBe('Choose files…');
     await page.unroute('**/api/upload?*');
     await expect.poll(() => readdir(join(folder, 'studio', 'sending', 'uploads')), longTimeout).toEqual([]);
     await drop('small.raw', 5);
     await window.sees('1 file, 5 B');
-    await page.getByRole('button', { name: 'Leave them out' }).click();
+    await page.getByRole('button', { name: 'Clear selection' }).click();
     await expect.poll(() => readdir(join(folder, 'studio', 'sending', 'for-jobs')), longTimeout).toEqual([]);
+    expect(await page.locator('form').locator('input:visible, textarea:visible, select:visible').count()).toBe(4);
+    await page.getByText('More', { exact: true }).click();
     expect(await page.getByLabel('Folder on this machine', { exact: true }).inputValue()).toBe(person);
   }, 120_000);
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { AxeBuilder } from '@axe-core/playwright';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Locator, Page } from 'playwright-core';
 import { docsScreenshotFolder } from '../screenshot-folders.ts';
 
 const pictures = docsScreenshotFolder('windowed-real');
@@ -11,6 +11,7 @@ export class RealWindow {
   static screenshotTimeMs = 0;
   readonly page: Page;
   readonly consoleErrors: string[] = [];
+  clicks = 0;
 
   private constructor(page: Page) {
     this.page = page;
@@ -23,7 +24,7 @@ export class RealWindow {
   /** Opens the one-time address that a node announced. */
   static async open(browser: Browser, address: string): Promise<RealWindow> {
     const context = await browser.newContext({
-      viewport: { width: 1_360, height: 860 },
+      viewport: { width: 1_280, height: 800 },
       colorScheme: 'light',
       reducedMotion: 'reduce',
       locale: 'en-GB',
@@ -37,8 +38,30 @@ export class RealWindow {
     await this.page.evaluate((hash) => (location.hash = hash), route);
   }
 
+  /** Opens the form for a command, with the fields under “More”. */
+  async openWholeForm(): Promise<void> {
+    await this.go('#/tasks/new');
+    await this.page
+      .locator('form details')
+      .first()
+      .evaluate((more) => more.setAttribute('open', ''));
+  }
+
   async sees(text: string | RegExp, withinMs = 60_000): Promise<void> {
     await this.page.getByText(text).first().waitFor({ timeout: withinMs });
+  }
+
+  async click(button: string | RegExp, within: Locator | Page = this.page): Promise<void> {
+    this.clicks += 1;
+    await within.getByRole('button', { name: button }).click({ timeout: 60_000 });
+  }
+
+  /** Drags files or folders from the disk onto the navigation rail. */
+  async drop(...files: string[]): Promise<void> {
+    const session = await this.page.context().newCDPSession(this.page);
+    const data = { items: [], files, dragOperationsMask: 1 };
+    for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
+      await session.send('Input.dispatchDragEvent', { type, x: 100, y: 500, data });
   }
 
   press(...keys: readonly string[]): Promise<void> {

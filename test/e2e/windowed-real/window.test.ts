@@ -79,7 +79,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       if (node === of(1)) expect.soft(await joiner.screenshot('joining')).toEqual([]);
       await page.getByRole('button', { name: 'Same words: let it in' }).click();
       await joiner.sees('This machine belongs to “Workshop” now.');
-      await joiner.page.getByRole('button', { name: 'Yes, from everyone' }).click();
+      await joiner.page.getByRole('button', { name: 'Yes, for all' }).click();
       await joiner.sees('Runs work from everyone');
       return joiner;
     };
@@ -89,7 +89,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await joined.close();
     attic = await join(of(2));
     await studio.press('Escape');
-    await page.getByRole('button', { name: 'Yes, from everyone' }).click();
+    await page.getByRole('button', { name: 'Yes, for all' }).click();
     await studio.sees('Runs work from everyone');
     await until('three voters', 60_000, async () => {
       const { view } = await of(0).api.swarm.overview();
@@ -104,7 +104,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     const { page } = studio;
     await studio.go('#/tasks/new');
     await page.getByRole('textbox', { name: 'Command' }).fill('hostname');
-    await page.getByRole('combobox', { name: 'Machine', exact: true }).selectOption('render-box');
+    await page.getByRole('combobox', { name: 'Machines', exact: true }).selectOption('render-box');
     await studio.press('Control+Enter');
     await studio.sees('succeeded on render-box');
     await expect.poll(() => page.getByRole('log').innerText(), longTimeout).toContain(hostname());
@@ -135,12 +135,11 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     const work = join(folder, 'odd names');
     await mkdir(work);
     for (const name of sixty) await writeFile(join(work, name), name);
-    await studio.go('#/tasks/new');
+    await studio.openWholeForm();
     const command = `sh -c 'sleep 0.4; cat < "$1" > "$1.done"' sh {file}`;
     await page.getByRole('textbox', { name: 'Command' }).fill(command);
     await page.getByRole('combobox', { name: 'Folder on this machine' }).fill(work);
-    await page.getByRole('button', { name: 'Each file' }).click();
-    await page.getByLabel('Files or patterns, one per line').fill('*.txt');
+    await page.getByLabel('names or patterns in').fill('*.txt');
     await page.getByLabel('Name (optional)').fill('Odd names');
     await studio.sees('60 tasks');
     await studio.press('Control+Enter');
@@ -194,7 +193,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
 
   it('prefills the form with a folder, validates the typed path, and lets the user choose another', async () => {
     const { page } = studio;
-    await studio.go('#/tasks/new');
+    await studio.openWholeForm();
     const field = page.getByRole('combobox', { name: 'Folder on this machine' });
     await expect.poll(() => field.inputValue(), longTimeout).not.toBe('');
     await field.fill(join(folder, 'nowhere'));
@@ -218,8 +217,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByRole('textbox', { name: 'Command' }).fill('sh -c "gzip -c {file} > {stem}.gz && wc -c {file}"');
     await page.getByRole('combobox', { name: 'Folder on this machine' }).fill(work);
     await page.getByLabel('Name (optional)').fill('Compress the recordings');
-    await page.getByRole('button', { name: 'Each file' }).click();
-    await page.getByLabel('Files or patterns, one per line').fill('*.txt');
+    await page.getByLabel('names or patterns in').fill('*.txt');
     await page.getByLabel('Bring back').fill('{stem}.gz');
     await studio.sees('12 tasks');
     expect.soft(await studio.screenshot('new-job')).toEqual([]);
@@ -412,7 +410,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
   it('shows the consensus state: ballot, voters with lag and disk latency, history and log tail', async () => {
     const { page } = studio;
     await studio.go('#/consensus');
-    await studio.sees('One of 3 voters can go offline without interrupting work.');
+    await studio.sees('1 of 3 voters can go offline without interrupting work.');
     await expect.poll(() => page.getByRole('row').count(), { timeout: 60_000 }).toBe(4);
     await expect.poll(() => page.locator('tbody').innerText(), { timeout: 60_000 }).toMatch(/render-box[\s\S]* ms/);
     await studio.sees(/has coordinated for/);

@@ -109,6 +109,59 @@ const recipes: Readonly<Record<string, RecipeTest>> = {
     },
   },
 
+  audio: {
+    needs: ['ffmpeg'],
+    async run(user) {
+      await user.sh("ffmpeg -v error -f lavfi -i testsrc=d=0.2 -f lavfi -i sine=d=0.2 './-a 10:30.MOV'");
+      const streams = 'ffprobe -v error -show_entries stream=codec_name -of csv=p=0 "$f"';
+      for (const [format, codec] of Object.entries({ mp3: 'mp3', m4a: 'aac', flac: 'flac' }))
+        expect(await runForEachFile(user, await user.submit(`format=${format}`), streams)).toEqual({
+          [`-a 10:30.${format}`]: codec,
+        });
+    },
+  },
+
+  'searchable-scans': {
+    needs: ['convert', 'ocrmypdf', 'pdftotext'],
+    async run({ sh, submit }) {
+      await sh(`convert -density 300 -units PixelsPerInch -pointsize 14 'label:Electricity bill' -alpha off -depth 8 page.png
+        ocrmypdf -q --tesseract-timeout 0 --output-type pdf page.png 'my bill.PDF'`);
+      expect(await sh("pdftotext 'my bill.PDF' -")).toBe('');
+      expect(await submit()).toEqual(['my bill-searchable.pdf']);
+      expect(await sh("pdftotext 'my bill-searchable.pdf' -")).toContain('Electricity bill');
+    },
+  },
+
+  transcribe: {
+    needs: ['ffmpeg'],
+    // Whisper downloads its model, so a script stands in for it. It names its result as Whisper's ResultWriter does.
+    async run({ folder, sh, submit }) {
+      await sh(`mkdir bin talks; touch a.MP3 'talks/b 1.2.m4a'
+        echo '#!/bin/sh
+        name=$(basename "$1"); echo "$2 $3" > "$7/\${name%.*}.$5"' > bin/whisper; chmod +x bin/whisper`);
+      expect(await submit(`format=srt --env PATH="${folder}/bin:$PATH"`)).toEqual(['a.srt', 'talks/b 1.2.srt']);
+    },
+  },
+
+  blender: {
+    needs: ['blender'],
+    async run({ sh, submit }) {
+      await sh(`mkdir film; blender -b --python-expr "import bpy; s = bpy.context.scene; s.render.engine = 'CYCLES'
+s.cycles.samples = 1; s.cycles.use_denoising = False; s.render.resolution_percentage = 2; s.frame_start = 3; s.frame_end = 5
+bpy.ops.wm.save_as_mainfile(filepath='$PWD/film/my cube.blend')"`);
+      expect(await submit()).toEqual([3, 4, 5].map((frame) => `film/my cube-frames/000${frame}.png`));
+    },
+  },
+
+  compress: {
+    needs: [],
+    async run({ sh, submit }) {
+      await sh("mkdir logs; seq 1000 > 'logs/-a 10:30.log'; echo text > README");
+      expect(await submit()).toEqual(['README.tar.gz', 'logs/-a 10:30.log.tar.gz']);
+      expect(await sh('tar -xzO < logs/*.gz | wc -l')).toBe('1000');
+    },
+  },
+
   sort: {
     needs: [],
     async run({ folder, sh, submit }) {

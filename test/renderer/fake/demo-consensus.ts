@@ -41,7 +41,7 @@ export function demoConsensus(variant: DemoVariant, now: number): ConsensusView 
           mayFail: 0,
           words: '1 of 3 voters can be reached and 2 are needed: no changes can be committed.',
         }
-      : { needed: 2, reachable: 3, mayFail: 1, words: 'One of 3 voters can go offline without interrupting work.' },
+      : { needed: 2, reachable: 3, mayFail: 1, words: '1 of 3 voters can go offline without interrupting work.' },
     replicas: [
       replica(nodes.desk, { ...voter, self: true, saidAgeMs: 0, roundTripMs: 0, incarnation: 'd41c09aa' }),
       replica(nodes.studio, { ...voter, coordinator: !away, reachable: !away, incarnation: '77b0e1f3' }),

@@ -5,7 +5,7 @@ import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts
 import { demoConsensus, demoLog, demoRecovery } from './demo-consensus.ts';
 import { demoLoads } from './demo-loads.ts';
 import { demoLetters, demoMail } from './demo-mail.ts';
-import { demoTimeline, jobDetail, sweepResults } from './demo-jobs.ts';
+import { demoTimeline, jobDetail, sweepResults, withDemoTasks } from './demo-jobs.ts';
 import { demoNights, demoPlans, demoSavedJobs } from './demo-plans.ts';
 import { demoSavedChoices, demoSavedOffers } from './demo-saved-choices.ts';
 import { demoSending } from './demo-transfers.ts';
@@ -31,11 +31,24 @@ import {
   type DrillVariant,
   type DemoVariant,
 } from './demo-swarm.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 const demoVerdicts: Readonly<Record<string, { readonly verdict: string; readonly doneInMs?: number }>> = {
   'ada-desk': { verdict: 'free, but others would finish sooner: 3 of 8 slots used', doneInMs: 410_000 },
   'render-box': { verdict: 'full: 12 of 12 slots used', doneInMs: 134_000 },
   'ben-laptop': { verdict: 'its owner does not accept work from the submitting machine' },
+};
+
+const demoVersions = {
+  level: 1,
+  supports: 2,
+  waitsFor: ['ben-laptop'],
+  words: msg('swarm.upgradeBlocked', { machines: 'ben-laptop' }),
+};
+const diskFull = {
+  state: 'degraded',
+  localProblem: 'disk',
+  message: msg('disk.fullButRunning', { folder: '/home/ada/.skein', space: '12 MiB free, 256 MiB needed' }),
 };
 
 const isUnplugged = (shown: string): shown is DrillVariant => /^(un)?plugged$|^own-plug$/.test(shown);
@@ -49,7 +62,12 @@ export function demoHandlers(
   const variant =
     shown === 'asked' || shown === 'asking'
       ? 'no-quorum'
-      : shown === 'sending' || shown === 'joining' || shown === 'joined' || shown === 'lending' || isUnplugged(shown)
+      : shown === 'sending' ||
+          shown === 'joining' ||
+          shown === 'joined' ||
+          shown === 'lending' ||
+          shown === 'disk-full' ||
+          isUnplugged(shown)
         ? 'full'
         : shown;
   const unplugged = isUnplugged(shown) ? shown : null;
@@ -81,6 +99,7 @@ export function demoHandlers(
       ...demoOverview(variant, now()),
       latest: demoJobs(variant, now()).slice(0, 5),
       ...(shown === 'joined' ? { self: { ...demoOverview(variant, now()).self, undecided: true } } : {}),
+      ...(shown === 'disk-full' ? diskFull : {}),
       requests: shown === 'joining' ? [demoRequest(now())] : [],
       questions: shown === 'lending' ? [demoQuestion(now())] : [],
       nearby: variant === 'founding' ? demoNearby : variant === 'empty' ? demoNearby.slice(0, 1) : [],
@@ -172,7 +191,10 @@ export function demoHandlers(
       return { opened, order: demoRecovery('asking') };
     },
     'swarm.recoverObject': () => ({ objected: 1 }),
-    'peers.watch': live(() => ({ peers: demoPeers(variant, now()) })),
+    'peers.watch': live(() => ({
+      peers: demoPeers(variant, now()).map(withDemoTasks),
+      versions: variant === 'full' ? demoVersions : null,
+    })),
     'outages.watch': live(() => demoOutages(unplugged, openedAt)),
     'outages.preview': () => ({
       stops:

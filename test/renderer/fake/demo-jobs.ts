@@ -1,6 +1,7 @@
 import type { ResultFile } from '../../../shared/contract/results.ts';
 import type { Job, JobDetail, Task, Timeline } from '../../../shared/contract/tasks.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
+import type { Peer } from '../../../shared/contract/peers.ts';
 
 interface Node {
   readonly id: string;
@@ -258,4 +259,14 @@ export function demoTimeline(now: number, { render, studio, attic }: Nodes): Tim
     if (isLost) orphans.push(task);
     slot.free = isLost ? Infinity : end;
   }
+}
+
+/** Gives a machine as many tasks of the running job as it has slots in use. */
+export function withDemoTasks(peer: Peer): Peer {
+  const available = peer.state === 'online';
+  const first = Array.from({ length: Math.min(4, peer.running) }, (_, index) => ({
+    ...{ job: 214, index, name: 'Reel 4, proxies', label: `A004_C${peer.running}${index}.mov` },
+    ...(available ? { state: 'running' as const, percent: 80 - 23 * index } : { state: 'unknown' as const }),
+  }));
+  return { ...peer, available, assigned: { count: peer.running, first } };
 }

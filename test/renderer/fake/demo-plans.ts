@@ -50,14 +50,18 @@ export function demoPlans(now: number): Plan[] {
 }
 
 export const demoSavedJobs = (now: number): SavedJob[] => [
-  {
-    ...{ name: 'pictures', about: 'Makes smaller copies of pictures', text: 'command: cwebp {file}' },
+  ...Object.entries({
+    pictures: ['Shrink photos', 'Makes smaller copies of pictures'],
+    videos: ['Convert video', 'Makes smaller videos that every player and browser shows'],
+    audio: ['Extract audio', 'Saves the sound of videos as audio files'],
+    'searchable-scans': ['Make scans searchable', 'Adds invisible text to scanned PDFs'],
+  }).map(([name, [title, about = '']]) => ({
+    ...{ name, title, about, text: 'command: cwebp {file}', takesFiles: true, by: null, at: null },
     fields: [
-      { name: 'size', about: 'Pixels of the longer side', value: '1600' },
-      { name: 'title', about: 'Stands below each', value: null },
+      { name: 'size', about: 'Size', value: '1600', choices: [{ value: '1600', label: 'Medium (1600 pixels)' }] },
+      { name: 'format', about: 'Format', value: null },
     ],
-    ...{ by: null, at: null },
-  },
+  })),
   {
     ...{ name: 'proxies', about: 'Small copies of a reel, to edit with', text: 'command: ./proxy.sh', fields: [] },
     ...{ by: { id: 'studio', name: 'studio' }, at: now - 3 * dayMs },

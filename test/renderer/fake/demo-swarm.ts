@@ -31,7 +31,7 @@ export type RecoveryVariant = 'asked' | 'asking';
  * Variants of `full` in which users send files, a machine asks to join, this machine has just joined, a job awaits
  * approval, or a drill is running or over.
  */
-export type ActivityVariant = 'sending' | 'joining' | 'joined' | 'lending' | DrillVariant;
+export type ActivityVariant = 'sending' | 'joining' | 'joined' | 'lending' | 'disk-full' | DrillVariant;
 export type DrillVariant = 'unplugged' | 'plugged' | 'own-plug';
 
 /** The nearby machines seen by a machine that has no swarm. */

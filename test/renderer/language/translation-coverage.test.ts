@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { IntlMessageFormat } from 'intl-messageformat';
 import { expect, onTestFinished, test } from 'vitest';
 import { messages as english, type MessageId } from '../../../shared/language/english/messages.ts';
@@ -8,6 +9,7 @@ import { fillTemplate } from '../../../shared/language/msg.ts';
 import { german } from '../../../shared/language/german/german.ts';
 import { nodeTexts } from './node-texts.ts';
 import { windowTexts } from './window-texts.ts';
+import { describeJobFile } from '../../../src-main/services/job-files/read-job.ts';
 
 const { uses, bare } = windowTexts();
 const node = nodeTexts();
@@ -54,7 +56,7 @@ test('every text of the node that can reach the window has a message id', () => 
 });
 
 test('every message of the node is used', () => {
-  expect(nodeIds.filter((id) => !node.used.has(id) && !/^(term|recipe)\./.test(id))).toEqual([]);
+  expect(nodeIds.filter((id) => !node.used.has(id) && !id.startsWith('term.'))).toEqual([]);
 });
 
 test('a reworded text has the placeholders of the stored text', () => {
@@ -77,6 +79,16 @@ test('every message of the node is recognised from its English text and shown in
     return expected.includes(shown) ? [] : [`${id}: ${shown}`];
   });
   expect(wrong).toEqual([]);
+});
+
+test('every text of the shipped recipes has a German translation, and no translation is left over', () => {
+  const folder = new URL('../../../examples/jobs/', import.meta.url);
+  const ids = readdirSync(folder).flatMap((file) => {
+    const { fields } = describeJobFile(readFileSync(new URL(file, folder), 'utf8'));
+    const keys = fields.flatMap(({ name, choices = [] }) => [name, ...choices.map(({ value }) => `${name}.${value}`)]);
+    return ['title', 'about', ...keys].map((key) => file.replace(/yaml$/, key));
+  });
+  expect(Object.keys(german.recipes).sort()).toEqual(ids.sort());
 });
 
 /** Distinct numbers. A placeholder that directly follows another is an optional clause, and is left empty. */

@@ -11,6 +11,7 @@ import { SubmitDraft } from '../../../src-renderer/state/submit-draft.svelte.ts'
 function nodeWith(upload: Upload | null) {
   const forgotten: string[] = [];
   const files = {
+    expand: async () => ({ files: [] }),
     keepUpload: async () => ({ folder: '/state/for-jobs/0123abcd', results: '/home/ada/Downloads/Skein' }),
     forgetUpload: async ({ upload: one }: { readonly upload: string }) => void forgotten.push(one),
   };

@@ -37,7 +37,7 @@ test('a job runs now, at the time given in its file, or after other jobs', async
   const one = { name: '', steps: [{ name: '', submission }] };
   expect(await recordCalls(one)).toEqual([
     ['submit', submission],
-    ['go', 'tasks', '81'],
+    ['go', 'tasks', '81', {}],
   ]);
 
   const later = { when: { type: 'every', text: 'day at 02:00' }, missed: 'skip', overlap: false } as const;
@@ -47,7 +47,7 @@ test('a job runs now, at the time given in its file, or after other jobs', async
     ['go', 'tasks'],
   ]);
 
-  const gathering = { name: '', steps: [{ name: '', submission: { ...submission, gather: ['81'] } }] };
+  const gathering = { name: '', steps: [{ name: '', submission: { ...submission, gather: ['81', {}] } }] };
   const steps = { name: 'report', steps: [{ name: 'pieces', submission }] };
   for (const wanted of [gathering, steps])
     expect(await recordCalls(wanted)).toEqual([

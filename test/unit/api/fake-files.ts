@@ -4,6 +4,7 @@ import type { SkeinServices } from '../../../src-main/api/service-interfaces.ts'
 export const fakeFiles: SkeinServices['files'] = {
   places: async () => ({ home: '/home/anna', recent: [] }),
   look: async ({ path }) => ({ path, parent: null, writable: true, entries: [], total: 0 }),
+  expand: async ({ paths }) => ({ files: paths }),
   keepUpload: async ({ upload }) => ({ folder: `/uploads/${upload}`, results: '/home/anna/Downloads' }),
   forgetUpload: async () => ({}),
 };

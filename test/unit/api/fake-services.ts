@@ -201,7 +201,7 @@ export const consensus: ConsensusView = {
   coordinator: { node: anna, since: noon, reason: 'no voter of higher rank answered' },
   ballot: { epoch: 0, config: 1, round: 3, rank: 100, voter: anna },
   config: { epoch: 0, id: 1, firstSlot: 40, voters: 3 },
-  quorum: { needed: 2, reachable: 3, mayFail: 1, words: 'One of 3 voters can go offline without interrupting work.' },
+  quorum: { needed: 2, reachable: 3, mayFail: 1, words: '1 of 3 voters can go offline without interrupting work.' },
   replicas: [
     {
       node: berta,
@@ -325,6 +325,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       ...fakes.policy,
     },
     tasks: {
+      previewRetry: async () => ({}),
       submit: async () => ({ job: 81, taskCount: 3, inputBytes: 2_048 }),
       submitPrivate: notStubbed('tasks.submitPrivate'),
       readOutput: notStubbed('tasks.readOutput'),
@@ -363,6 +364,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       ...fakes.tasks,
     },
     results: {
+      reveal: async () => ({}),
       list: async () => ({ folder: null, files: [], next: null }),
       read: notStubbed('results.read'),
       download: notStubbed('results.download'),

@@ -9,7 +9,7 @@ it('skein consensus status shows the coordinator, the fault tolerance and recent
   const { code, out } = await cli.skein(['consensus', 'status']);
   expect(code).toBe(0);
   expect(out).toContain('round 3, rank 100, by anna');
-  expect(out).toContain('One of 3 voters can go offline');
+  expect(out).toContain('1 of 3 voters can go offline');
   expect(out).toContain('anna coordinates: no voter of higher rank answered');
 });
 

@@ -12,7 +12,6 @@ import { messaging } from './messaging.ts';
 import { network } from './network.ts';
 import { node } from './node.ts';
 import { placement } from './placement.ts';
-import { recipe } from './recipe.ts';
 import { recovery } from './recovery.ts';
 import { results } from './results.ts';
 import { run } from './run.ts';
@@ -40,7 +39,6 @@ export const nodeMessages = {
   ...network,
   ...node,
   ...placement,
-  ...recipe,
   ...recovery,
   ...results,
   ...run,

@@ -44,4 +44,5 @@ export const results = {
   'results.notWritable': '{what} is not writable.',
   'results.blockedByFile': '{what} cannot be created: a file with that name is in the way.',
   'results.fileChanged': '{name} has changed since it arrived.',
+  'results.noFileManager': 'No file manager can show these results on this machine.',
 } as const;

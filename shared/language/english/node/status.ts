@@ -86,7 +86,7 @@ export const status = {
   'status.allExcluded': 'every machine that could run it is excluded',
   'status.requirementsUnmet': 'no machine meets its requirements; {name} comes closest, but {lacks}',
   'status.needsMajority': 'this job needs a majority of the voters, and no coordinator is reachable',
-  'status.turnOnVoters': 'Turn on the voters that “skein status” names.',
+  'status.turnOnVoters': 'Turn on the machines that are offline.',
   'status.seeDoctor': 'See “skein doctor”.',
   'status.noDeputyYet': '{machine} is unreachable, and no other machine has taken over its jobs yet',
   'status.catchingUp': 'this machine was disconnected and is catching up with the others',

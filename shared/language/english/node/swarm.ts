@@ -116,4 +116,5 @@ export const swarm = {
   'swarm.machineIdle': '{name} has free slots while work of job {job} waits: {why}.',
   'swarm.machinesIdle': '{count} machines have free slots while work of job {job} waits: {why}.',
   'swarm.passAsArguments': 'Pass them as separate arguments: {example}',
+  'swarm.acceptsFrom': '{what} of {members}',
 } as const;

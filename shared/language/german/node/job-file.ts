@@ -43,7 +43,7 @@ export const jobFile: Record<keyof typeof english, string> = {
   'jobFile.invalidFieldName': '<t>{place}</t>: Ein Feld kann nicht „{name}“ heißen.',
   'jobFile.fieldNameRule': 'Beginne mit einem Buchstaben, ohne Leerzeichen.',
   'jobFile.unknownFieldKey': '<t>{place}</t>: Ein Feld hat kein „{key}“.',
-  'jobFile.fieldKeys': 'Es hat eine Vorgabe und einen Satz: about.',
+  'jobFile.fieldKeys': 'Ein Feld kann „default“, „about“ und „choices“ haben.',
   'jobFile.unknownField': 'Es gibt kein Feld „{unknown}“ auszufüllen.',
   'jobFile.noFields': 'Es gibt keine.',
   'jobFile.fieldList': 'Felder sind: {names}.',

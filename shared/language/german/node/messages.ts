@@ -13,7 +13,6 @@ import { messaging } from './messaging.ts';
 import { network } from './network.ts';
 import { node } from './node.ts';
 import { placement } from './placement.ts';
-import { recipe } from './recipe.ts';
 import { recovery } from './recovery.ts';
 import { results } from './results.ts';
 import { run } from './run.ts';
@@ -41,7 +40,6 @@ export const nodeMessages: NodeMessages = {
   ...network,
   ...node,
   ...placement,
-  ...recipe,
   ...recovery,
   ...results,
   ...run,

@@ -46,4 +46,5 @@ export const results: Record<keyof typeof english, string> = {
   'results.notWritable': '{what} darf nicht geschrieben werden.',
   'results.blockedByFile': '{what} kann nicht angelegt werden: Dort ist etwas anderes als ein Ordner.',
   'results.fileChanged': '{name} wurde seit der Ankunft geändert.',
+  'results.noFileManager': 'Kein Dateimanager kann diese Ergebnisse auf diesem Rechner zeigen.',
 };

@@ -92,7 +92,7 @@ export const status: Record<keyof typeof english, string> = {
   'status.allExcluded': 'jeder Rechner, der es ausführen könnte, ist ausgeschlossen',
   'status.requirementsUnmet': 'kein Rechner hat, was es braucht; {name} kommt am nächsten, aber: <t>{lacks}</t>',
   'status.needsMajority': 'dieser Auftrag braucht eine Mehrheit der Wähler, und kein Koordinator ist zu hören',
-  'status.turnOnVoters': 'Schalte die Wähler ein, die „skein status“ nennt.',
+  'status.turnOnVoters': 'Schalte die Rechner ein, die offline sind.',
   'status.seeDoctor': 'Siehe „skein doctor“.',
   'status.noDeputyYet': '{machine} ist nicht erreichbar, und noch hat kein anderer Rechner seine Aufträge übernommen',
   'status.catchingUp': 'dieser Rechner war getrennt und wartet darauf, was die anderen erledigt haben',

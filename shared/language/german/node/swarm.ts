@@ -125,4 +125,5 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.machineIdle': '{name} hat freie Plätze, während Arbeit von Auftrag {job} wartet: <t>{why}</t>.',
   'swarm.machinesIdle': '{count} Rechner haben freie Plätze, während Arbeit von Auftrag {job} wartet: <t>{why}</t>.',
   'swarm.passAsArguments': 'Übergib sie als einzelne Argumente: {example}',
+  'swarm.acceptsFrom': '<t>{what}</t> von <t>{members}</t>',
 };

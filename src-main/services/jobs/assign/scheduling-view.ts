@@ -87,7 +87,7 @@ export class SchedulingView {
 
   isSubmitterPresent({ id, submitter }: Pick<Job, 'id' | 'submitter'>): boolean {
     const store = this.#options.stores.of(id);
-    return store === null || store.owner === null ? this.#isConnected(submitter) : store.writer === submitter;
+    return store === null || store.owner === null ? this.isConnected(submitter) : store.writer === submitter;
   }
 
   needsSubmitter(job: Job): boolean {
@@ -157,11 +157,11 @@ export class SchedulingView {
   #isPresent({ owner, state }: JobStore, node: NodeId): boolean {
     return (
       state.sessions.ofNode(node) !== null &&
-      ((owner !== null && state.levels.level >= resilientJobsLevel) || this.#isConnected(node))
+      ((owner !== null && state.levels.level >= resilientJobsLevel) || this.isConnected(node))
     );
   }
 
-  #isConnected(node: NodeId): boolean {
+  isConnected(node: NodeId): boolean {
     return node === this.#options.self || this.#options.connected().includes(node);
   }
 }

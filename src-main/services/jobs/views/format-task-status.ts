@@ -90,6 +90,7 @@ export function formatJobStatus(
   waiting: string,
   transfer: TaskTransferProgress | null,
   left: string,
+  unconfirmed = 0,
 ): string {
   const { counts, taskCount } = job;
   const done = counts.succeeded + counts.failed + counts.cancelled + counts['timed-out'];
@@ -109,7 +110,7 @@ export function formatJobStatus(
       .join(', ');
     return isStopped ? msg('status.stoppedAfter', { condition: job.spec.stopAfter ?? '', counts: ended }) : ended;
   }
-  const live = counts.assigned + counts.fetching + counts.running + counts.uploading;
+  const live = counts.assigned + counts.fetching + counts.running + counts.uploading - unconfirmed;
   if (live === 0 && counts.waiting > 0) return waiting || msg('status.waitingForMachine');
   const moving = transfer === null ? '' : `, ${msg('status.transferring', { transfer: transferText(transfer) })}`;
   const soon = left === '' ? '' : `, ${left}`;

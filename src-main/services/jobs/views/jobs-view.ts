@@ -4,7 +4,16 @@ import type { Attempt, AttemptOutcome, JobManifest, TaskState } from '../../../.
 import { msg } from '../../../../shared/language/msg.ts';
 import { findAwaitedFasterWorker } from '../../../core/tasks/explain-placement.ts';
 import { describeUnmetDependencies } from '../../../core/tasks/job-dependencies.ts';
-import { narrowJobToTask, liveCount, priorityOf, whyHeldBack, type Job, type Task } from '../../../core/tasks/job.ts';
+import {
+  narrowJobToTask,
+  liveCount,
+  liveTaskStates,
+  type LiveAttempt,
+  priorityOf,
+  whyHeldBack,
+  type Job,
+  type Task,
+} from '../../../core/tasks/job.ts';
 import { describeExecutableAvailability } from '../../../core/tasks/missing-executable.ts';
 import { hasCapacityFor, whyIneligible, type PlacementView, type Worker } from '../../../core/tasks/placement.ts';
 import type { TaskResources } from '../../../core/tasks/task-resources.ts';
@@ -25,6 +34,7 @@ import { formatJobStatus, formatAttemptOutcome, formatTaskStatus } from './forma
 import type { EtaEstimator } from './eta-estimator.ts';
 import { formatTaskSuspension } from './unavailable-reason.ts';
 import { taskItemAt } from '../../files/manifests/long-list.ts';
+import { unconfirmedAttempts } from './machine-work.ts';
 
 export interface TaskPage {
   readonly offset: number;
@@ -52,6 +62,7 @@ export const jobsView = (peer: JobViewDependencies): { jobs: JobView[] } => ({
 export function jobView(peer: JobViewDependencies, job: Job): JobView {
   const { counts } = job;
   const unreachable = unreachableReason(peer, job);
+  const unconfirmed = unconfirmedAttempts(peer, job);
   return {
     id: job.id,
     name: job.spec.name,
@@ -65,6 +76,7 @@ export function jobView(peer: JobViewDependencies, job: Job): JobView {
       failed: counts.failed + counts['timed-out'],
       cancelled: counts.cancelled,
     },
+    unconfirmed: unconfirmed.length || undefined,
     extraAttempts: job.extraAttempts,
     refusedResults: job.refusedResults,
     submitter: nodeRef(peer.membership, job.submitter),
@@ -82,7 +94,7 @@ export function jobView(peer: JobViewDependencies, job: Job): JobView {
     after: job.spec.after === undefined ? undefined : [...job.spec.after],
     lock: job.spec.lock,
     where: [...job.where].map((node) => nodeRef(peer.membership, node)),
-    reason: unreachable !== null && counts.waiting === 0 ? unreachable.reason : reasonOf(peer, job),
+    reason: unreachable !== null && counts.waiting === 0 ? unreachable.reason : reasonOf(peer, job, unconfirmed),
     hint: (unreachable?.hint ?? hintFor(peer, job)) || undefined,
     handover: handoverStatus(peer, job),
     transfer: peer.transfers.progressOf(job.id, null) ?? undefined,
@@ -101,7 +113,9 @@ function deliveryOf({ delivery, membership }: JobViewDependencies, job: Job): Jo
 }
 
 /** The job's status line. A job with a single task shows that task's status. */
-function reasonOf(peer: JobViewDependencies, job: Job): string {
+function reasonOf(peer: JobViewDependencies, job: Job, unconfirmed: readonly LiveAttempt[]): string {
+  if (unconfirmed[0] !== undefined && unconfirmed.length === liveCount(job.counts))
+    return msg('status.workerUnreachable', { name: nodeRef(peer.membership, unconfirmed[0].node).name });
   const only = job.taskCount === 1 && job.counts.waiting === 0 ? peer.replica.state().tasks.task(job.id, 0) : null;
   const transfer = peer.transfers.progressOf(job.id, null);
   const left = peer.timesLeft.format(job);
@@ -110,7 +124,7 @@ function reasonOf(peer: JobViewDependencies, job: Job): string {
     only === null
       ? ''
       : formatTaskSuspension(peer, job, only) || formatTaskStatus(only, name, transfer, peer.progress.of(job.id, 0));
-  if (text === '') return formatJobStatus(job, whyWaiting(peer, job), transfer, left);
+  if (text === '') return formatJobStatus(job, whyWaiting(peer, job), transfer, left, unconfirmed.length);
   return left === '' ? text : `${text}, ${left}`;
 }
 
@@ -252,18 +266,22 @@ function taskView(peer: JobViewDependencies, job: Job, task: Task, manifest: Job
   const item = manifest === null ? undefined : taskItemAt(manifest, task.index);
   const name = (node: Attempt['node']): string => nodeRef(peer.membership, node).name;
   const progress = peer.progress.of(job.id, task.index);
+  const worker = liveTaskStates.has(task.state) ? task.attempts.at(-1)?.node : undefined;
+  const isUnconfirmed = worker !== undefined && !peer.jobs.view.isConnected(worker);
   return {
     job: task.job,
     index: task.index,
     state: task.state,
+    unconfirmed: isUnconfirmed || undefined,
     label: item === undefined ? null : labelOf(item),
     reason:
+      (isUnconfirmed ? msg('status.workerUnreachable', { name: name(worker) }) : undefined) ??
       (task.state === 'waiting' ? unreachableReason(peer, job, task)?.reason : undefined) ??
       (task.state === 'waiting' && task.reason === ''
         ? whyWaiting(peer, narrowJobToTask(job, task.index)) || msg('status.aboutToBeAssigned')
         : formatTaskSuspension(peer, job, task) ||
           formatTaskStatus(task, name, peer.transfers.progressOf(job.id, task.index), progress)),
-    progress: task.state === 'running' ? (progress ?? undefined) : undefined,
+    progress: task.state === 'running' && !isUnconfirmed ? (progress ?? undefined) : undefined,
     attempts: task.attempts.map((attempt) => attemptView(peer, attempt)),
   };
 }

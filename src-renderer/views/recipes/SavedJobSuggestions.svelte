@@ -1,14 +1,14 @@
 <script lang="ts">
   import type { SavedJob } from '../../../shared/contract/job-files.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { suggestSavedJobs } from './suggest-saved-jobs.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { matchRecipes, recipeAbout, recipeTitle } from './recipes.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** `names` are the names of the files that the user dropped or picked. */
   const { names }: { names: readonly string[] } = $props();
   const app = useApp();
   let saved = $state.raw<readonly SavedJob[]>([]);
-  const fitting = $derived(suggestSavedJobs(saved, names));
+  const fitting = $derived(matchRecipes(saved, names).slice(0, 3));
   const isAsked = $derived(names.length > 0);
 
   $effect(() => {
@@ -30,11 +30,11 @@
 {#if fitting.length > 0}
   <div class="offers" role="group" aria-labelledby="offers-title">
     <span class="hint" id="offers-title">{t('newJob.suggestions')}</span>
-    {#each fitting as job (job.name)}<button
+    {#each fitting as { job } (job.name)}<button
         type="button"
         class="button button-small"
-        title={job.by === null ? translated(job.about) : job.about}
-        onclick={() => use(job)}>{t('newJob.useSavedJob', { name: job.name })}</button
+        title={recipeAbout(job)}
+        onclick={() => use(job)}>{t('newJob.useSavedJob', { name: recipeTitle(job) })}</button
       >{/each}
   </div>
 {/if}

@@ -3,33 +3,30 @@
   import Send from '@lucide/svelte/icons/send';
   import Trash from '@lucide/svelte/icons/trash';
   import { untrack } from 'svelte';
-  import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
+  import { failureOf } from '../../../shared/contract/client.ts';
   import type { SavedJob } from '../../../shared/contract/job-files.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import { describePlanTrigger } from '../../../shared/domain/plan.ts';
   import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { JobInputFiles } from '../../state/job-input-files.svelte.ts';
-  import { droppedFiles, type PickedEntry } from '../../state/chosen-files.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
-  import ChosenFiles from './ChosenFiles.svelte';
-  import FolderField from './FolderField.svelte';
-  import { submitJobs } from './submit-jobs.ts';
+  import ChosenFiles from '../tasks/ChosenFiles.svelte';
+  import FolderField from '../tasks/FolderField.svelte';
+  import { submitJobs } from '../tasks/submit-jobs.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
-
-  type Read = Awaited<ReturnType<SkeinClient['jobFiles']['read']>>;
+  import { matchRecipes, readRecipe, recipeAbout, recipeTitle, type ParsedRecipe } from './recipes.ts';
+  import RecipeField from './RecipeField.svelte';
 
   const { job, onforgotten }: { job: SavedJob; onforgotten: () => void } = $props();
   const app = useApp();
-  /** The texts of built-in jobs are translated; those written by users are shown as they are. */
-  const own = (text: string): string => (job.by === null ? translated(text) : text);
   const quietMs = 250;
   let ownFolder = $state(untrack(() => app.places?.recent[0] ?? app.places?.home ?? ''));
   let values = $state<Record<string, string>>({});
   /** Picked files, which replace those that the job's patterns match. */
   const files = $derived(app.savedJobFiles);
   const folder = $derived(files.taken?.folder ?? ownFolder);
-  let read = $state.raw<Read | null>(null);
+  let read = $state.raw<ParsedRecipe | null>(null);
   let failure = $state.raw<Failure | null>(null);
   let busy = $state(false);
   let forgetting = $state(false);
@@ -37,16 +34,14 @@
 
   $effect(() => {
     const client = app.line.client;
-    const given = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));
-    const wanted = { text: job.text, name: job.name, folder, values: given };
-    const chosen = files.taken?.files ?? [];
+    const wanted = { folder, values: { ...values }, files: matchRecipes([job], files.names)[0]?.files ?? files.names };
     if (client === null || folder === '') return;
     const abort = new AbortController();
     const timer = setTimeout(() => {
-      client.jobFiles.read(wanted, { signal: abort.signal }).then(
+      readRecipe(client, job, wanted, abort.signal).then(
         (answer) => {
           if (abort.signal.aborted) return;
-          read = withFiles(answer, chosen);
+          read = answer;
           failure = null;
         },
         (error: unknown) => {
@@ -62,35 +57,10 @@
     };
   });
 
-  /** Applies the picked files to the first step that runs over files. */
-  function withFiles(answer: Read, chosen: readonly string[]): Read {
-    const first = answer.steps.find(({ submission }) => submission.each?.type === 'files');
-    if (chosen.length === 0 || first === undefined) return answer;
-    const each = { type: 'files' as const, globs: [...chosen] };
-    const steps = answer.steps.map((step) =>
-      step === first ? { ...step, submission: { ...step.submission, each } } : step,
-    );
-    return { ...answer, steps };
-  }
-
-  const take = (chosen: readonly PickedEntry[] | Promise<readonly PickedEntry[]>): Promise<unknown> =>
-    app.notices.attempt(async () => {
-      const some = await chosen;
-      if (some.length > 0) await files.take(app.node, some);
-    });
-
-  function drop(event: DragEvent): void {
-    event.preventDefault();
-    if (event.dataTransfer !== null) void take(droppedFiles(event.dataTransfer, window.skein));
-  }
-
-  async function submit({ name, steps, later }: Read): Promise<void> {
+  async function submit({ name, steps, later }: ParsedRecipe): Promise<void> {
     busy = true;
     try {
-      const named = steps.map((step) =>
-        step.name === '' ? { ...step, submission: { name: job.name, ...step.submission } } : step,
-      );
-      await submitJobs(app, { name, steps: named, later });
+      await submitJobs(app, { name, steps, later });
       files.clear();
     } catch (error) {
       failure = failureOf(error);
@@ -99,7 +69,7 @@
     }
   }
 
-  function edit({ steps: [only], later }: Read): void {
+  function edit({ steps: [only], later }: ParsedRecipe): void {
     if (only === undefined) return;
     app.draft.fill(only.submission, later);
     app.draft.adoptFiles(files, ownFolder);
@@ -117,16 +87,14 @@
 <form
   class="card"
   aria-label={job.name}
-  ondragover={(event) => event.preventDefault()}
-  ondrop={drop}
   onsubmit={(event) => {
     event.preventDefault();
     if (read !== null) void submit(read);
   }}
 >
-  <div class="card-head"><h2>{job.name}</h2></div>
+  <div class="card-head"><h2>{recipeTitle(job)}</h2></div>
   <div class="card-body parts">
-    {#if job.about !== ''}<p>{own(job.about)}</p>{/if}
+    {#if job.about !== ''}<p>{recipeAbout(job)}</p>{/if}
     <FolderField
       bind:value={
         () => folder,
@@ -139,23 +107,15 @@
     />
     {#if takesFiles || files.chosen.length > 0}<ChosenFiles
         {files}
-        ontake={(chosen) => void take(chosen)}
+        ontake={(chosen) => void app.notices.attempt(() => files.take(app.node, chosen))}
         onleave={() => files.leave(app.client)}
       />{/if}
-    {#each job.fields as { name, about, value } (name)}
-      <label
-        ><span class="label">{name} <span class="hint">{own(about)}</span></span><input
-          class="field"
-          value={values[name] ?? ''}
-          oninput={(event) => (values[name] = event.currentTarget.value)}
-          placeholder={value ?? ''}
-          required={value === null}
-          autocomplete="off"
-          autocapitalize="off"
-          spellcheck="false"
-        /></label
-      >
-    {/each}
+    {#each job.fields.filter(({ selectsFiles }) => !selectsFiles || files.taken === null) as field (field.name)}<RecipeField
+        {job}
+        {field}
+        isFree
+        bind:value={values[field.name]}
+      />{/each}
     {#if read}
       <div class="grid gap-1" aria-live="polite">
         <span class="label"

@@ -8,7 +8,8 @@
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import SavedJobForm from './SavedJobForm.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import { recipeAbout } from './recipes.ts';
 
   const app = useApp();
   let jobs = $state.raw<readonly SavedJob[] | null>(null);
@@ -46,8 +47,7 @@
               type="button"
               aria-current={job === chosen}
               onclick={() => app.router.filter('job', job === chosen ? '' : job.name)}
-              ><strong>{job.name}</strong><span>{job.by === null ? translated(job.about) : job.about}</span><span
-                class="hint"
+              ><strong>{job.name}</strong><span>{recipeAbout(job)}</span><span class="hint"
                 >{job.by === null ? t('newJob.comesWithSkein') : t('newJob.savedBy', { name: job.by.name })}</span
               ></button
             >

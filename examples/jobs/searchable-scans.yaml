@@ -1,0 +1,13 @@
+# Needs OCRmyPDF, and Tesseract's data for the language. Pages that already have text are left as they are.
+title: Make scans searchable
+about: Adds invisible text to scanned PDFs, so that you can search and copy it
+fields:
+  scans: { default: '(?i)**/*.{pdf,tif,tiff}', about: 'Which scans, by a pattern' }
+  language:
+    about: Language
+    default: eng
+    choices: { eng: English, deu: German, fra: French, spa: Spanish, ita: Italian }
+command: ocrmypdf -l {language} --skip-text --rotate-pages --image-dpi 300 ./{file} ./{unique}-searchable.pdf
+each-file: '{scans}'
+exclude: ['*-searchable.pdf', '*-searchable (from *'] # results of earlier runs
+output: '{unique}-searchable.pdf'

@@ -1,0 +1,20 @@
+export const recipes = {
+  'recipes.about':
+    'Choose files and what to do with them. Each file becomes a task, and your machines share the tasks.',
+  'recipes.ownCommand': 'Run my own command',
+  'recipes.ownCommandAbout': 'Runs any program, once or for each file',
+  'recipes.whatSkeinCanDo': 'What your machines can do',
+  'recipes.whatToDo': 'What should be done with them?',
+  'recipes.dropOverlay': 'Drop to choose what to do with these files',
+  'recipes.dropAnywhere': 'Drop files or folders anywhere in this window',
+  'recipes.runsOn': 'Runs on {names}',
+  'recipes.notOn': 'Not on {names}',
+  'recipes.noMachineCan': 'No machine can do this yet',
+  'recipes.install': 'Install {program} on {machine} ({system})',
+  'recipes.copyCommand': 'Copy the command',
+  'recipes.afterInstalling': 'If it is still not found afterwards, add it to the PATH and restart Skein there.',
+  'recipes.checkAgain': 'Check again',
+  'recipes.checkingMachines': 'Checking which machines can do this…',
+  'recipes.start': 'Start',
+  'recipes.moreSettings': 'More settings',
+};

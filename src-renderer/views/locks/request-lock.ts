@@ -1,0 +1,16 @@
+import { t } from '../../../shared/language/i18n.ts';
+import type { App } from '../../state/app.svelte.ts';
+import { formatRoute } from '../../state/router.svelte.ts';
+
+/** Takes a lock, waiting for it if necessary, and tells the user when it is theirs, whatever page they are on by then. */
+export async function requestLock(app: App, name: string, label: string): Promise<void> {
+  const lock = app.locks.view?.locks.find((each) => each.name === name);
+  const isHeld = await app.notices.attempt(() =>
+    app.lockRequests.acquire(app.client, name, label, lock?.permits ?? null),
+  );
+  if (isHeld !== true) return;
+  const [title, hint] = [t('locks.acquired', { name }), t('locks.acquiredHint')];
+  app.notices.good(title, hint);
+  if (!document.hasFocus())
+    app.news.tell('locks', title, hint, formatRoute({ place: 'locks', item: name, filters: {} }));
+}

@@ -1,0 +1,94 @@
+<script lang="ts">
+  import Bookmark from '@lucide/svelte/icons/bookmark';
+  import { failureOf } from '../../../shared/contract/client.ts';
+  import type { SavedJob } from '../../../shared/contract/job-files.ts';
+  import type { Failure } from '../../../shared/domain/failure.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import FailureCard from '../../components/FailureCard.svelte';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { JobInputFiles } from '../../state/job-input-files.svelte.ts';
+  import PageHead from '../parts/PageHead.svelte';
+  import ChosenFiles from '../tasks/ChosenFiles.svelte';
+  import RecipeCard from './RecipeCard.svelte';
+  import RecipeHead from './RecipeHead.svelte';
+  import { matchRecipes, recipeCatalog } from './recipes.ts';
+
+  const app = useApp();
+  const files = $derived(app.savedJobFiles);
+  let jobs = $state.raw<readonly SavedJob[]>([]);
+  let failure = $state.raw<Failure | null>(null);
+  let picker = $state.raw<ChosenFiles>();
+  /** The recipe that was clicked before there were files. Its card comes first. */
+  let wanted = $state('');
+  const matches = $derived(
+    matchRecipes(jobs, files.names).toSorted((a, b) => Number(b.job.name === wanted) - Number(a.job.name === wanted)),
+  );
+
+  $effect(() => {
+    if (app.line.client === null) return;
+    Promise.all([app.client.jobFiles.saved(), app.findPlaces()]).then(
+      ([saved]) => ([jobs, failure] = [saved.jobs, null]),
+      (error: unknown) => (failure = failureOf(error)),
+    );
+  });
+
+  function pickFor({ name }: SavedJob): void {
+    wanted = name;
+    void picker?.choose('files');
+  }
+
+  function runOwnCommand(): void {
+    if (files.taken !== null) {
+      app.draft.useFiles(files);
+      app.savedJobFiles = new JobInputFiles();
+    }
+    app.router.go('tasks', 'new');
+  }
+</script>
+
+<div class="page">
+  <PageHead title={t('common.newJob')} about={t('recipes.about')}>
+    <button type="button" class="button" onclick={() => app.router.go('tasks', 'saved')}>
+      <Bookmark size={15} />{t('common.savedJobs')}
+    </button>
+  </PageHead>
+  <ChosenFiles
+    bind:this={picker}
+    large
+    {files}
+    ontake={(chosen) => void app.notices.attempt(() => files.take(app.node, chosen))}
+    onleave={() => files.leave(app.client)}
+  />
+  {#if failure}<FailureCard title={t('newJob.savedJobsLoadFailed')} {failure} />{/if}
+  {#if files.chosen.length === 0 || files.taken !== null}
+    <h2>{files.taken === null ? t('recipes.whatSkeinCanDo') : t('recipes.whatToDo')}</h2>
+    <div class="cards" class:wide={files.taken !== null}>
+      {#if files.taken === null}
+        {#each recipeCatalog(jobs) as job (job.name)}
+          <button type="button" class="card" onclick={() => pickFor(job)}><RecipeHead {job} /></button>
+        {/each}
+      {:else}
+        {#each matches as match (match.job.name)}<RecipeCard {...match} folder={files.taken.folder} />{/each}
+      {/if}
+      <button type="button" class="card" onclick={runOwnCommand}><RecipeHead /></button>
+    </div>
+  {/if}
+</div>
+
+<style>
+  .cards {
+    display: grid;
+    gap: var(--gap);
+    grid-template-columns: repeat(auto-fill, minmax(min(290px, 100%), 1fr));
+  }
+  .wide {
+    grid-template-columns: repeat(auto-fill, minmax(min(420px, 100%), 1fr));
+  }
+  .card {
+    display: flex;
+    padding: 16px 18px;
+  }
+  .card:hover {
+    background: var(--surface-hover);
+  }
+</style>

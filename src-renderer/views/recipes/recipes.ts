@@ -1,0 +1,102 @@
+import type { SkeinClient } from '../../../shared/contract/client.ts';
+import type { SavedJob, TemplateField } from '../../../shared/contract/job-files.ts';
+import { recipeTranslation } from '../../../shared/language/i18n.ts';
+
+export type ParsedRecipe = Awaited<ReturnType<SkeinClient['jobFiles']['read']>>;
+
+export interface RecipeMatch {
+  readonly job: SavedJob;
+  /** The files that the recipe can use. */
+  readonly files: readonly string[];
+}
+
+/** The shipped recipes that most people come for, in the order of their cards. */
+export const featuredRecipes = ['pictures', 'videos', 'audio', 'searchable-scans', 'transcribe', 'blender', 'compress'];
+
+const cardSettingsMax = 3;
+
+/** Groups of file extensions: a tool that accepts the first of a group usually accepts the others. */
+const extensionFamilies = [
+  'jpg jpeg png webp avif gif bmp tif tiff heic heif',
+  'mp4 m4v mov mkv webm avi mpg mpeg mts wmv',
+  'mp3 flac wav ogg opus m4a aac aiff',
+].map((endings) => endings.split(' '));
+
+const extensionOf = (name: string): string => /\.([^./\\]+)$/.exec(name)?.[1]?.toLowerCase() ?? '';
+
+/** Users' own recipes come first, then the featured ones. */
+const rankOf = ({ name, by }: SavedJob): number =>
+  by !== null ? -1 : featuredRecipes.includes(name) ? featuredRecipes.indexOf(name) : featuredRecipes.length;
+
+/** The recipes to offer before any files are chosen. */
+export const recipeCatalog = (jobs: readonly SavedJob[]): readonly SavedJob[] =>
+  jobs
+    .filter((job) => job.takesFiles === true && rankOf(job) < featuredRecipes.length)
+    .toSorted((one, other) => rankOf(one) - rankOf(other));
+
+/** The recipes that can use at least one of the files, best fit first. Those for any kind of file come last. */
+export function matchRecipes(jobs: readonly SavedJob[], files: readonly string[]): readonly RecipeMatch[] {
+  const isGeneric = ({ endings = [] }: SavedJob): number => Number(endings.length === 0);
+  return jobs
+    .filter(({ takesFiles }) => takesFiles === true)
+    .map((job) => {
+      const { endings = [] } = job;
+      const related = extensionFamilies.filter(([first = '']) => endings.includes(first));
+      const accepted = new Set([...endings, ...related.flat()]);
+      return { job, files: accepted.size === 0 ? files : files.filter((file) => accepted.has(extensionOf(file))) };
+    })
+    .filter((match) => match.files.length > 0)
+    .sort(
+      (a, b) => isGeneric(a.job) - isGeneric(b.job) || b.files.length - a.files.length || rankOf(a.job) - rankOf(b.job),
+    );
+}
+
+/** The fields that a recipe's card shows: required ones first. The others are under “More settings”. */
+export const cardSettings = ({ fields }: SavedJob): readonly TemplateField[] =>
+  fields
+    .filter(({ selectsFiles }) => selectsFiles !== true)
+    .toSorted((one, other) => Number(other.value === null) - Number(one.value === null))
+    .slice(0, cardSettingsMax);
+
+/** The texts of shipped recipes are translated; those written by users are shown as they are. */
+export const recipeText = ({ name, by }: SavedJob, key: string, text: string): string =>
+  (by === null ? recipeTranslation(`${name}.${key}`) : undefined) ?? text;
+
+export const recipeTitle = (job: SavedJob): string => recipeText(job, 'title', job.title ?? job.name);
+
+export const recipeAbout = (job: SavedJob): string => recipeText(job, 'about', job.about);
+
+export interface RecipeInput {
+  readonly folder: string;
+  readonly values: Readonly<Record<string, string>>;
+  /** Replaces the recipe's own `each-file` patterns, unless it is empty. */
+  readonly files: readonly string[];
+}
+
+/** Turns a recipe into jobs that are named after it. Throws a FailureError. */
+export async function readRecipe(
+  client: SkeinClient,
+  job: SavedJob,
+  { folder, values, files }: RecipeInput,
+  signal?: AbortSignal,
+): Promise<ParsedRecipe> {
+  const given = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));
+  // A required pattern needs some value, although the files replace it.
+  for (const { name, selectsFiles, value } of job.fields)
+    if (selectsFiles === true && value === null && files.length > 0) given[name] ??= '*';
+  const parsed = await client.jobFiles.read(
+    { text: job.text, name: job.name, folder, values: given },
+    signal && { signal },
+  );
+  const first =
+    files.length === 0 ? undefined : parsed.steps.find(({ submission }) => submission.each.type === 'files');
+  const steps = parsed.steps.map((step) => ({
+    ...step,
+    submission: {
+      ...(step.name === '' && { name: recipeTitle(job) }),
+      ...step.submission,
+      ...(step === first && { each: { type: 'files' as const, globs: [...files] } }),
+    },
+  }));
+  return { ...parsed, steps };
+}

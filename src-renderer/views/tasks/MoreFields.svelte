@@ -1,0 +1,420 @@
+<script lang="ts">
+  import { jobFields } from '../../../shared/domain/job-fields.ts';
+  import { decodeTableFile } from '../../format/table-file.ts';
+  import CheckBox from '../../components/CheckBox.svelte';
+  import FolderField from './FolderField.svelte';
+  import WhenFields from './WhenFields.svelte';
+  import type { DraftProblem, EachKind, SubmitDraft } from '../../state/submit-draft.svelte.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+
+  const { draft, problems }: { draft: SubmitDraft; problems: readonly DraftProblem[] } = $props();
+  const { kind: retries } = jobFields.retries;
+  const { kind: slots } = jobFields.slots;
+  const eachKinds: readonly { kind: EachKind; word: string }[] = [
+    { kind: 'once', word: t('newJob.once') },
+    { kind: 'files', word: t('newJob.eachFile') },
+    { kind: 'lines', word: t('newJob.eachLine') },
+    { kind: 'rows', word: t('newJob.eachRow') },
+    { kind: 'range', word: t('newJob.numbers') },
+    { kind: 'machines', word: t('newJob.eachMachine') },
+    { kind: 'messages', word: t('newJob.eachMessage') },
+  ];
+  const wrong = (field: string): boolean => problems.some((problem) => problem.field === field);
+  let isUnread = $state(false);
+  async function takeTable(file: File | undefined): Promise<void> {
+    if (file === undefined) return;
+    const text = await decodeTableFile(file);
+    isUnread = text === null;
+    if (text !== null) draft.rows = text;
+  }
+</script>
+
+<div class="grid gap-4 min-w-0">
+  <section class="card part">
+    <h2>{t('newJob.whatToRun')}</h2>
+    <div>
+      <label
+        ><span class="label">{t('common.name')} <span class="hint">{t('newJob.optional')}</span></span><input
+          class="field"
+          bind:value={draft.name}
+          maxlength="120"
+          placeholder={t('newJob.holidayPhotos')}
+        /></label
+      >
+    </div>
+    <FolderField bind:value={draft.cwd} label={t('newJob.localFolder')} invalid={wrong('cwd')} />
+  </section>
+
+  <section class="card part">
+    <div class="flex flex-wrap items-center justify-between gap-3">
+      <h2 id="each-title">{t('newJob.howOften')}</h2>
+      <div class="segments" role="group" aria-labelledby="each-title">
+        {#each eachKinds as entry (entry.kind)}<button
+            type="button"
+            aria-pressed={draft.each === entry.kind}
+            onclick={() => (draft.each = entry.kind)}>{entry.word}</button
+          >{/each}
+      </div>
+    </div>
+    {#if draft.each === 'files'}
+      <p class="hint">
+        {t('newJob.filesHintStart')} <code>{'{file}'}</code>
+        {t('newJob.filesHintEnd')}
+      </p>
+    {:else if draft.each === 'lines'}
+      <label
+        ><span class="label">{t('newJob.linesEachBecomes')} <code>{'{line}'}</code></span><textarea
+          class="field mono"
+          rows="4"
+          bind:value={draft.lines}
+          aria-invalid={wrong('lines')}
+          spellcheck="false"></textarea></label
+      >
+    {:else if draft.each === 'rows'}
+      <label
+        ><span class="label">{t('newJob.rowsLabel')}</span><textarea
+          class="field mono"
+          rows="4"
+          bind:value={draft.rows}
+          aria-invalid={wrong('rows')}
+          placeholder="name,size&#10;holiday,1200"
+          spellcheck="false"></textarea></label
+      >
+      <CheckBox checked={draft.hasHeader} text={t('newJob.headerRow')} onchange={(on) => (draft.hasHeader = on)} />
+      <label
+        ><span class="label">{t('newJob.rowsFromFile')}</span><input
+          type="file"
+          class="field"
+          accept=".csv,.tsv,.txt,.json,.jsonl"
+          onchange={(event) => void takeTable(event.currentTarget.files?.[0])}
+        /></label
+      >
+      {#if isUnread}<p class="bad" role="alert">
+          {t('newJob.rowsNotUtf8')}
+        </p>{/if}
+      <p class="hint">
+        {t('newJob.rowsFormats')} <code>{'{name}'}</code>
+        {t('newJob.rowsPlaceholderHint')}
+      </p>
+    {:else if draft.each === 'range'}
+      <label
+        ><span class="label">{t('newJob.numbers')}</span><input
+          class="field mono"
+          bind:value={draft.numbers}
+          aria-invalid={wrong('numbers')}
+          placeholder={t('newJob.numbersPlaceholder')}
+          autocomplete="off"
+        /></label
+      >
+      <p class="hint"><code>{'{index}'}</code> {t('newJob.isTheNumber')}</p>
+    {:else if draft.each === 'messages'}
+      <label
+        ><span class="label">{t('common.queue')}</span><input
+          class="field"
+          bind:value={draft.queue}
+          aria-invalid={wrong('queue')}
+          maxlength="200"
+          placeholder="photos"
+          autocomplete="off"
+        /></label
+      >
+      <p class="hint">
+        {t('newJob.queueHint')}
+      </p>
+    {:else if draft.each === 'machines'}
+      <p class="hint">
+        {t('newJob.eachMachineHint')} <code>{'{machine}'}</code>
+        {t('newJob.eachMachineHintEnd')}
+      </p>
+    {:else}<p class="hint">{t('newJob.onceHint')}</p>{/if}
+    {#if draft.each !== 'once' && draft.each !== 'messages'}<CheckBox
+        checked={draft.newOnly}
+        text={t('newJob.onlyNew')}
+        onchange={(on) => (draft.newOnly = on)}
+      />{/if}
+    {#if draft.firstOnly}<CheckBox
+        checked
+        text={t('newJob.onlyFirst')}
+        onchange={() => (draft.firstOnly = false)}
+      />{/if}
+  </section>
+
+  <WhenFields {draft} invalid={wrong('time')} />
+
+  <section class="card part">
+    <h2>{t('newJob.files')}</h2>
+    <div class="two">
+      <label
+        ><span class="label">{t('newJob.sharedInputs')}</span><textarea
+          class="field mono"
+          rows="2"
+          bind:value={draft.inputs}
+          placeholder="settings.json"
+          spellcheck="false"></textarea></label
+      >
+      <label
+        ><span class="label">{t('newJob.bringBack')}</span><textarea
+          class="field mono"
+          rows="2"
+          bind:value={draft.outputs}
+          disabled={draft.noOutput}
+          placeholder={draft.noOutput ? '' : t('newJob.allOutputs')}
+          spellcheck="false"></textarea></label
+      >
+    </div>
+    <div class="two">
+      <CheckBox checked={draft.gitignore} text={t('newJob.useGitignore')} onchange={(on) => (draft.gitignore = on)} />
+      <CheckBox checked={draft.noOutput} text={t('newJob.noOutputs')} onchange={(on) => (draft.noOutput = on)} />
+    </div>
+    <label
+      ><span class="label">{t('newJob.doNotSend')} <span class="hint">{t('newJob.excludeHint')}</span></span><textarea
+        class="field mono"
+        rows="1"
+        bind:value={draft.exclude}
+        placeholder="node_modules"
+        spellcheck="false"></textarea></label
+    >
+    <label
+      ><span class="label"
+        >{t('newJob.resultsOfJob')}
+        <span class="hint">{t('newJob.resultsOfJobHint', { placeholder: '{results}' })}</span></span
+      ><input
+        class="field"
+        bind:value={draft.gather}
+        placeholder={t('newJob.resultsOfJobPlaceholder')}
+        autocapitalize="off"
+        spellcheck="false"
+      /></label
+    >
+    <CheckBox checked={draft.overwrite} text={t('newJob.overwrite')} onchange={(on) => (draft.overwrite = on)} />
+    <label
+      ><span class="label">{t('newJob.notifyQueue')} <span class="hint">{t('newJob.optional')}</span></span><input
+        class="field"
+        bind:value={draft.resultsTo}
+        maxlength="200"
+        placeholder={t('newJob.itsName')}
+        autocomplete="off"
+      /></label
+    >
+  </section>
+
+  <section class="card part">
+    <h2>{t('common.where')}</h2>
+    <div class="two">
+      <label>
+        <span class="label">{t('newJob.chooseBy')}</span>
+        <select class="field" bind:value={draft.policy}>
+          <option value="fastest">{t('newJob.strategyFastest')}</option>
+          <option value="least-loaded">{t('newJob.strategyLeastLoaded')}</option>
+          <option value="round-robin">{t('newJob.strategyRoundRobin')}</option>
+          <option value="spread">{t('newJob.strategySpread')}</option>
+          <option value="pack">{t('newJob.strategyPack')}</option>
+          <option value="decentralized">{t('newJob.strategyDecentralized')}</option>
+          <option value="balanced">{t('newJob.strategyBalanced')}</option>
+        </select>
+      </label>
+    </div>
+
+    <label
+      ><span class="label">{t('newJob.itNeeds')}</span><input
+        class="field mono"
+        bind:value={draft.needs}
+        placeholder="gpu, ram>=8G, os=linux, tag:studio, ffmpeg>=6"
+        autocapitalize="off"
+        spellcheck="false"
+      /></label
+    >
+    <div class="two">
+      <label
+        ><span class="label">{t('newJob.prefer')} <span class="hint">{t('newJob.preferHint')}</span></span><input
+          class="field"
+          bind:value={draft.prefer}
+          placeholder={t('newJob.preferPlaceholder')}
+          autocapitalize="off"
+          spellcheck="false"
+        /></label
+      >
+      <label
+        ><span class="label">{t('common.neverOn')}</span><input
+          class="field"
+          bind:value={draft.notOn}
+          placeholder={t('newJob.machinesWithCommas')}
+          autocapitalize="off"
+          spellcheck="false"
+        /></label
+      >
+    </div>
+    <div class="two">
+      <label
+        ><span class="label">{t('common.memoryPerTask')} <span class="hint">{t('newJob.atMost')}</span></span><input
+          class="field"
+          bind:value={draft.memory}
+          aria-invalid={wrong('memory')}
+          placeholder={t('newJob.memoryPlaceholder')}
+          autocapitalize="off"
+          spellcheck="false"
+        /></label
+      >
+      <label
+        ><span class="label">{t('common.coresPerTask')}</span><input
+          type="number"
+          class="field"
+          min={jobFields.cores.kind.least}
+          bind:value={draft.copied.cores}
+          aria-invalid={wrong('cores')}
+          placeholder={t('newJob.coresPlaceholder')}
+        /></label
+      >
+    </div>
+    <div class="two">
+      <label
+        ><span class="label">{t('common.lock')} <span class="hint">{t('newJob.lockHint')}</span></span><input
+          class="field"
+          bind:value={draft.lock}
+          aria-invalid={wrong('lock')}
+          maxlength="200"
+        /></label
+      >
+      <label
+        ><span class="label">{t('common.slotsPerTask')}</span><input
+          type="number"
+          class="field"
+          min={slots.least}
+          max={slots.most}
+          bind:value={draft.slots}
+          aria-invalid={wrong('slots')}
+        /></label
+      >
+    </div>
+    <div class="two">
+      <label
+        ><span class="label">{t('newJob.beginAfterJob')}</span><input
+          class="field"
+          bind:value={draft.after}
+          aria-invalid={wrong('after')}
+          placeholder={t('newJob.afterPlaceholder')}
+          autocapitalize="off"
+          spellcheck="false"
+        /></label
+      >
+      <label
+        ><span class="label">{t('newJob.tasksAtOnce')} <span class="hint">{t('newJob.parallelHint')}</span></span><input
+          type="number"
+          class="field"
+          min={jobFields.atOnce.kind.least}
+          bind:value={draft.copied.atOnce}
+          aria-invalid={wrong('atOnce')}
+          placeholder={t('newJob.parallelPlaceholder')}
+        /></label
+      >
+    </div>
+    <div class="two">
+      <label>
+        <span class="label">{t('common.priority')}</span>
+        <select class="field" bind:value={draft.priority}>
+          <option value="high">{t('newJob.priorityHigh')}</option>
+          <option value="">{t('newJob.priorityNormal')}</option>
+          <option value="low">{t('newJob.priorityLow')}</option>
+        </select>
+      </label>
+      <label>
+        <span class="label">{t('common.filesAndOutput')}</span>
+        <select class="field" bind:value={() => draft.copied.private === true, (on) => (draft.copied.private = on)}>
+          <option value={false}>{t('newJob.visibilitySwarm')}</option>
+          <option value={true}>{t('newJob.visibilityPrivate')}</option>
+        </select>
+      </label>
+    </div>
+  </section>
+
+  <section class="card part">
+    <h2>{t('newJob.ifItFails')}</h2>
+    <div class="two">
+      <label
+        ><span class="label">{t('common.retries')}</span><input
+          type="number"
+          class="field"
+          min={retries.least}
+          max={retries.most}
+          bind:value={draft.retries}
+          aria-invalid={wrong('retries')}
+        /></label
+      >
+      <label
+        ><span class="label">{t('newJob.timeoutLabel')}</span><input
+          class="field"
+          inputmode="decimal"
+          bind:value={draft.timeoutMinutes}
+          aria-invalid={wrong('timeout')}
+          placeholder={t('newJob.noLimit')}
+        /></label
+      >
+    </div>
+    {#if draft.each !== 'once'}
+      <div class="two">
+        <label
+          ><span class="label">{t('newJob.haltLabel')}</span><input
+            class="field"
+            bind:value={draft.stopAfter}
+            placeholder={t('newJob.haltPlaceholder')}
+            autocapitalize="off"
+            spellcheck="false"
+          /></label
+        >
+        <label
+          ><span class="label">{t('newJob.relativeTimeoutLabel')}</span><input
+            type="number"
+            class="field"
+            min={jobFields.timeoutUsual.kind.least}
+            bind:value={draft.copied.timeoutUsual}
+            aria-invalid={wrong('timeoutUsual')}
+            placeholder="5"
+          /></label
+        >
+      </div>
+    {/if}
+    <CheckBox
+      checked={draft.copied.once === true}
+      text={t('newJob.atMostOnce')}
+      onchange={(on) => (draft.copied.once = on)}
+    />
+    <p class="hint">
+      {draft.copied.once === true ? t('newJob.atMostOnceHint') : t('newJob.atLeastOnceHint')}
+    </p>
+    <details>
+      <summary class="hint">{t('common.environment')}</summary>
+      <label class="mt-2 block"
+        ><span class="label">{t('newJob.envPlaceholder')}</span><textarea
+          class="field mono"
+          rows="2"
+          bind:value={draft.env}
+          aria-invalid={wrong('env')}
+          spellcheck="false"></textarea></label
+      >
+    </details>
+  </section>
+</div>
+
+<style>
+  .part {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: 12px;
+    padding: 16px 18px 18px;
+  }
+  .mono {
+    font-family: var(--font-mono);
+    font-size: 12.5px;
+  }
+  .two {
+    display: grid;
+    gap: 12px;
+    grid-template-columns: repeat(auto-fit, minmax(min(200px, 100%), 1fr));
+  }
+  .bad {
+    color: var(--bad-ink);
+  }
+  summary {
+    min-height: 24px;
+  }
+</style>

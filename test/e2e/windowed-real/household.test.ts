@@ -1,0 +1,125 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Browser, Locator } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { buildRenderer } from '../../../scripts/build-renderer.ts';
+import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
+import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
+import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
+import { RealWindow } from './real-window.ts';
+
+const soon = { timeout: 60_000 };
+
+describe.skipIf(!hasChromium)('the window in a household of three machines', () => {
+  let browser: Browser;
+  let swarm: LocalSwarm;
+  let window: RealWindow;
+  let [desk, studio, laptop] = [] as unknown as [NodeProcess, NodeProcess, NodeProcess];
+
+  beforeAll(async () => {
+    const flags = ['--ui', await buildRenderer(), '--slots', '2'];
+    const build = (name: string, home: string) => new NodeProcess({ name, home, flags });
+    [browser, swarm] = await Promise.all([
+      openBrowser(),
+      LocalSwarm.found({ name: 'Home', machines: ['desk', 'studio', 'laptop'], build }),
+    ]);
+    [desk, studio, laptop] = swarm.nodes as [NodeProcess, NodeProcess, NodeProcess];
+    window = await RealWindow.open(browser, desk.address);
+  }, 240_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    await swarm?.dispose();
+  });
+
+  const card = (name: string): Locator => window.page.getByRole('listitem', { name, exact: true });
+  const figure = (label: string): Promise<string | null> =>
+    window.page.locator(`dt:text-is("${label}") + dd`).textContent();
+
+  it('counts only the slots of machines that accept this one’s jobs as free', async () => {
+    await expect.poll(() => figure('Free slots'), soon).toBe('6');
+    await laptop.api.policy.set({ accepts: { from: 'nobody' } });
+    await card('laptop').getByText('Not available for your jobs: only its own work').waitFor();
+    await expect.poll(() => figure('Free slots'), soon).toBe('4');
+    await laptop.api.policy.set({ accepts: { from: 'everyone' } });
+  });
+
+  it('waits for a lock by keyboard, shows who is ahead, and shows it on its holder', async () => {
+    const first = await studio.api.locks.acquire({ name: 'printer' });
+    const second = laptop.api.locks.acquire({ name: 'printer', waitMs: 120_000 });
+    await card('studio').getByRole('link', { name: 'printer' }).press('Enter');
+    const waiters = async () => (await desk.api.locks.show({ name: 'printer' })).view.waiters.length;
+    await expect.poll(waiters, soon).toBe(1);
+    await window.page.getByRole('button', { name: 'Wait for it' }).press('Enter');
+    await window.sees(/number 2 in the queue.*Ahead of you: studio.*laptop/);
+    expect.soft(await window.screenshot('lock-waiting')).toEqual([]);
+    expect(await window.focused()).toBe('Stop waiting');
+    await window.press('Enter');
+    await expect.poll(waiters, soon).toBe(1);
+    await window.press('Enter');
+    await expect.poll(waiters, soon).toBe(2);
+    await window.go('#/overview');
+    await studio.api.locks.release(first);
+    await laptop.api.locks.release(await second);
+    await card('desk').getByRole('link', { name: 'printer' }).waitFor();
+  });
+
+  it('finds an action in the palette', async () => {
+    await window.press('Control+k');
+    await window.page.getByRole('combobox', { name: 'Search and commands' }).fill('invite');
+    await window.page.getByRole('option', { name: /Invite a machine/, selected: true }).waitFor();
+    await window.press('Enter');
+    await window.sees('Make an invitation');
+    await window.press('Escape');
+  });
+
+  it('asks before a retry would use old files', async () => {
+    await writeFile(join(swarm.folder, 'list.txt'), 'broken');
+    const argv = ['sh', '-c', 'grep fixed list.txt > found.txt'];
+    const { job } = await desk.api.tasks.submit({
+      name: 'Check the list',
+      argv,
+      cwd: swarm.folder,
+      inputs: ['list.txt'],
+      outputs: ['found.txt'],
+    });
+    await writeFile(join(swarm.folder, 'list.txt'), 'fixed\n');
+    await window.go(`#/tasks/${job}`);
+    await window.click(/^Retry/);
+    await window.sees('These files have changed since the job was submitted: list.txt');
+    await window.click('Use the current files');
+    await expect.poll(() => readFile(join(swarm.folder, 'found.txt'), 'utf8'), soon).toBe('fixed\n');
+  });
+
+  it('does not show the tasks of a dead machine as running, or their output as empty', async () => {
+    const cwd = swarm.folder;
+    const ended = await laptop.api.tasks.submit({ name: 'Report', argv: ['echo', 'all is well'], cwd, on: 'laptop' });
+    const { job } = await desk.api.tasks.submit({
+      name: 'Backup',
+      argv: ['sleep', '100'],
+      cwd,
+      on: 'laptop',
+      lock: 'archive',
+    });
+    await studio.api.tasks.submit({ name: 'Render', argv: ['sleep', '100'], cwd, on: 'studio' });
+    await window.go('#/overview');
+    await card('laptop').getByRole('link', { name: 'Backup running' }).waitFor();
+    await card('studio').getByRole('link', { name: 'Render running' }).waitFor();
+    await expect.poll(() => figure('Tasks running'), soon).toBe('2');
+
+    // Without a majority, the log cannot record that the machines are gone.
+    await Promise.all([laptop.kill(), studio.kill()]);
+    await card('laptop').getByRole('link', { name: 'Backup unknown' }).waitFor();
+    await expect.poll(() => figure('Tasks running'), soon).toBe('0');
+    expect(await figure('Free slots')).toBe('2');
+    await window.page.getByRole('status').filter({ hasText: 'No majority' }).getByRole('button').waitFor();
+    expect.soft(await window.screenshot('machines-lost')).toEqual([]);
+    await window.go(`#/tasks/${job}`);
+    await window.sees('Out of contact');
+    expect.soft(await window.screenshot('job-out-of-contact')).toEqual([]);
+    await window.go(`#/tasks/${ended.job}`);
+    await window.sees('The output is on laptop, which cannot be reached');
+    await laptop.start();
+    await window.page.locator('#job-part').getByText('all is well').waitFor(soon);
+  });
+});

@@ -27,6 +27,8 @@
   let at = $state(0);
   let wrap = $state(false);
   let following = $state(true);
+  /** Left to estimate this, the list would shrink after its first lines, which looks like scrolling up. */
+  const linePx = 20;
   let lastOffset = 0;
   let list = $state<VListHandle>();
   let box = $state<HTMLElement>();
@@ -202,6 +204,7 @@
       <VList
         bind:this={list}
         data={output.lines}
+        itemSize={linePx}
         getKey={(_line, row) => row}
         onscroll={scrolled}
         onscrollend={keepAtEnd}

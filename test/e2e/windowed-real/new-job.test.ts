@@ -72,7 +72,9 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await window.sees('1 file, 5 B');
     await page.getByRole('button', { name: 'Clear selection' }).click();
     await expect.poll(() => readdir(join(folder, 'studio', 'sending', 'for-jobs')), longTimeout).toEqual([]);
-    expect(await page.locator('form').locator('input:visible, textarea:visible, select:visible').count()).toBe(4);
+    expect(
+      await page.locator('form').locator('input:visible:not([type=file]), textarea:visible, select:visible').count(),
+    ).toBe(4);
     await page.getByText('More', { exact: true }).click();
     expect(await page.getByLabel('Folder on this machine', { exact: true }).inputValue()).toBe(person);
   }, 120_000);

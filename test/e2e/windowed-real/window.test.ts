@@ -349,7 +349,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await studio.go(`#/tasks/${job}`);
     await studio.sees('attic could run it if its owner allows it');
     await page.getByRole('button', { name: 'Submit it for any machine…' }).click();
-    await studio.sees('What to run');
+    await studio.sees('Run my own command');
     await studio.press('Control+Enter');
     await studio.sees(/succeeded on (studio|render-box)/);
     await of(2).api.policy.set({ accepts: { from: 'everyone' } });
@@ -439,7 +439,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await expect.poll(() => page.evaluate(() => location.hash), longTimeout).toMatch(/#\/peers\//);
     await studio.sees('Addresses');
     await studio.press('n');
-    await studio.sees('What to run');
+    await studio.sees('Run my own command');
     await page.getByRole('textbox', { name: 'Command' }).focus();
     await page.keyboard.type('echo by-keyboard-alone');
     await studio.press('Control+Enter');

@@ -144,6 +144,8 @@ export function jobDetail(
       : isSorted
         ? { tasks: failedFirstPage(tasks, job, page.offset, page.limit), total: job.taskCount }
         : tasks.tasksPage(job.id, page.offset, page.limit, page.state);
+  // Unless each task has its own machine, all wait for the same reason.
+  const waitReason = job.spec.eachMachine === true ? undefined : whyWaiting(peer, job);
   return {
     job: jobView(peer, job),
     argv: [...job.spec.argv],
@@ -159,7 +161,7 @@ export function jobDetail(
     ...placementConstraintsView(peer, job.spec),
     owner: blockingOwner(peer, job),
     manifest: job.manifest,
-    tasks: found.tasks.map((task) => taskView(peer, job, task, manifest)),
+    tasks: found.tasks.map((task) => taskView(peer, job, task, manifest, waitReason)),
     tasksTotal: found.total,
   };
 }
@@ -262,7 +264,13 @@ function formatFasterMachine(peer: WaitReasonDependencies, job: Job): string {
   return sooner === null ? '' : msg('status.fasterMachineExpected', { machine: sooner });
 }
 
-function taskView(peer: JobViewDependencies, job: Job, task: Task, manifest: JobManifest | null): TaskView {
+function taskView(
+  peer: JobViewDependencies,
+  job: Job,
+  task: Task,
+  manifest: JobManifest | null,
+  waitReason?: string,
+): TaskView {
   const item = manifest === null ? undefined : taskItemAt(manifest, task.index);
   const name = (node: Attempt['node']): string => nodeRef(peer.membership, node).name;
   const progress = peer.progress.of(job.id, task.index);
@@ -278,7 +286,7 @@ function taskView(peer: JobViewDependencies, job: Job, task: Task, manifest: Job
       (isUnconfirmed ? msg('status.workerUnreachable', { name: name(worker) }) : undefined) ??
       (task.state === 'waiting' ? unreachableReason(peer, job, task)?.reason : undefined) ??
       (task.state === 'waiting' && task.reason === ''
-        ? whyWaiting(peer, narrowJobToTask(job, task.index)) || msg('status.aboutToBeAssigned')
+        ? (waitReason ?? whyWaiting(peer, narrowJobToTask(job, task.index))) || msg('status.aboutToBeAssigned')
         : formatTaskSuspension(peer, job, task) ||
           formatTaskStatus(task, name, peer.transfers.progressOf(job.id, task.index), progress)),
     progress: task.state === 'running' && !isUnconfirmed ? (progress ?? undefined) : undefined,

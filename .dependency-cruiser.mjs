@@ -66,7 +66,7 @@ const modules = {
       '^src-main/(runtime|ports|swarm|core)/',
       '^src-main/windows/(cmd-quoting|code-page)\\.ts$',
       '^src-main/(api/service-interfaces\\.ts$|os/)',
-      npm('csv-parse', 'client-zip', 'croner', 'ignore', 'yaml', 'zod'),
+      npm('chokidar', 'csv-parse', 'client-zip', 'croner', 'ignore', 'yaml', 'zod'),
     ],
   ],
   api: ['^src-main/api/', [...domain, ...contract, '^src-main/services/', npm('@orpc', 'zod')]],
@@ -81,7 +81,7 @@ const modules = {
       '^src-main/(api|ports|windows)/',
       '^src-main/compose',
       '^src-main/hosts/[a-z-]+\\.ts$',
-      npm('@orpc', 'ws', '@types/ws', 'zod'),
+      npm('@orpc', 'prom-client', 'ws', '@types/ws', 'zod'),
     ],
   ],
   'hosts-cli': [
@@ -91,7 +91,7 @@ const modules = {
       ...windows,
       '^src-main/(hosts/[a-z-]+\\.ts$|os/)',
       '^src-main/adapters/process/tracked-tree\\.ts$',
-      npm('commander', '@orpc', 'uqr', 'ws', '@types/ws'),
+      npm('commander', 'csv-stringify', '@orpc', 'uqr', 'ws', '@types/ws'),
     ],
   ],
   'hosts-client': [
@@ -156,9 +156,9 @@ const serviceFolders = {
   recovery: ['common', 'replica'],
   disk: ['common', 'replica', 'files'],
   sending: ['common', 'replica', 'files'],
-  jobs: ['common', 'replica', 'locks', 'files', 'queues'],
+  jobs: ['common', 'replica', 'locks', 'calls', 'files', 'queues'],
   'job-files': ['common', 'replica'],
-  plans: ['common', 'replica', 'jobs'],
+  plans: ['common', 'replica', 'files', 'jobs'],
   consensus: ['common', 'replica', 'locks', 'recovery', 'disk'],
   doctor: ['common'],
   swarm: [

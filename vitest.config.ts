@@ -14,6 +14,7 @@ const heavy = [
 /** Integration tests that need large swarms, long timeouts or external tools. `npm run test:slow` runs them. */
 const slowIntegration = [
   'docs/*',
+  'large-work/*',
   ...['balanced-jobs', 'decentralized-jobs', 'divergence', 'examples', 'kinds-of-jobs', 'many-machines'],
   ...['memory-and-cores', 'million-task-results', 'mixed-versions', 'owner-approval', 'quorum-recovery'],
   ...['removed-member', 'restored-backup', 'unreachable-machines', 'uptime-evidence', 'wake-on-lan'],

@@ -23,6 +23,7 @@ const recordFile = join(builds, 'record.json');
 const sources = [
   'shared',
   'src-main/hosts',
+  'src-main/os',
   'scripts/build-desktop.ts',
   'package-lock.json',
   'node_modules/.skein-set-up',
@@ -65,7 +66,9 @@ function build(node) {
   renameSync(`${folder}.json`, recordFile);
   for (const name of readdirSync(builds)) {
     const other = join(builds, name);
-    if (other !== recordFile && !kept.includes(other)) rmSync(other, { recursive: true, force: true });
+    // A recent one may belong to another command that is building right now.
+    const isOld = statSync(other, { throwIfNoEntry: false })?.mtimeMs < Date.now() - 600_000;
+    if (isOld && other !== recordFile && !kept.includes(other)) rmSync(other, { recursive: true, force: true });
   }
   return file;
 }

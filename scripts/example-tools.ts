@@ -23,6 +23,7 @@ const programs = {
   tesseract: { probe: ['--version'], packages: ['tesseract-ocr'] },
   ocrmypdf: { probe: ['--version'], packages: ['ocrmypdf'] },
   pdftotext: { probe: ['-v'], packages: ['poppler-utils'] },
+  qpdf: { probe: ['--version'], packages: ['qpdf'] },
   make: { probe: ['--version'], packages: ['make'] },
   curl: { probe: ['--json', '{}', '--version'], packages: ['curl'] },
   blender: { probe: ['--version'], packages: ['blender'] },

@@ -1,6 +1,6 @@
 /** Finds executables on this system, and installs Debian packages where that is allowed. */
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants, existsSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 /** Folders of administration tools, which a user's PATH may not include. */
@@ -40,4 +40,15 @@ export function installPackages(packages: readonly string[], msMax: number): boo
     });
     return result.status === 0;
   });
+}
+
+/** A tool that Debian ships with a server. The package is only unpacked, so no server starts. Null if it is unavailable. */
+export function unpackedTool(name: string, debianPackage: string): string | null {
+  const cwd = join(import.meta.dirname, '..', 'node_modules', '.cache', debianPackage);
+  const tool = findSystemTool(name) ?? join(cwd, 'usr', 'bin', name);
+  if (!existsSync(tool) && mayInstallPackages()) {
+    mkdirSync(cwd, { recursive: true });
+    spawnSync('sh', ['-c', 'apt-get download "$0" && dpkg -x ./*.deb .', debianPackage], { cwd, timeout: 120_000 });
+  }
+  return existsSync(tool) ? tool : null;
 }

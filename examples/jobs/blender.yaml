@@ -7,5 +7,7 @@ fields:
     about: Format
     default: PNG
     choices: { PNG: PNG, JPEG: JPEG, OPEN_EXR: OpenEXR }
-command: blender -b ./{file} -o //{stem}-frames/ -F {format} -x 1 -a
+# Each task renders every twelfth frame, counted from the scene's own first one.
+command: blender -b ./{file} -o //{stem}-frames/ -F {format} -x 1 -s +{part} -j 12 -a
+each: { part: 0-11 }
 each-file: '{scenes}'

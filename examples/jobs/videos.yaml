@@ -17,5 +17,6 @@ command: >-
   -vf 'scale=iw:min(ih\,{height}):force_original_aspect_ratio=decrease:force_divisible_by=2'
   -c:v libx264 -crf {quality} -pix_fmt yuv420p -c:a aac -movflags +faststart ./{unique}-{height}p.mp4
 each-file: '{videos}'
+split: auto # a few long videos are cut into pieces, so that all machines help
 exclude: ['*-[0-9]*[0-9]p.mp4', '*-[0-9]*[0-9]p (from *'] # results of earlier runs
 output: '{unique}-{height}p.mp4'

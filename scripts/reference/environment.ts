@@ -38,6 +38,8 @@ export const variableGroups: readonly VariableGroup[] = [
       SKEIN_FENCING_TOKEN: 'the fencing token of the job’s `--lock`, or else of this attempt',
       SKEIN_PEER: 'the ID of the machine that runs the task',
       SKEIN_PROGRESS: 'the file in which the task reports progress; `skein progress` writes to it',
+      PORT: 'the value of `--port`, if given',
+      CUDA_VISIBLE_DEVICES: 'with `--gpus`, the task’s cards',
       SKEIN_CORES: 'the value of `--cores`, if given',
       SKEIN_MEMORY: 'the value of `--memory` in bytes, if given',
       ...Object.fromEntries(
@@ -88,6 +90,16 @@ export const variableGroups: readonly VariableGroup[] = [
     variables: {
       SKEIN_TREE: 'marks the processes of a task, lock holder or queue consumer, so that Skein can stop all of them',
       SKEIN_FOLDER: 'passes a folder to the script that adds the command line to `PATH` on Windows',
+    },
+  },
+  {
+    title: 'When a job ends',
+    intro: 'Skein sets these for an `--on-end` command.',
+    variables: {
+      SKEIN_JOB: 'the job’s ID',
+      SKEIN_JOB_NAME: 'its name',
+      SKEIN_JOB_STATE: 'how it ended, such as `succeeded`',
+      SKEIN_RESULTS: 'the folder with its results',
     },
   },
 ];

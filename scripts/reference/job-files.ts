@@ -16,6 +16,7 @@ const structureKeys: Readonly<Record<string, readonly [string, string]>> = {
   command: ['text or list', 'a command line, a list of arguments, or a multi-line shell script'],
   steps: ['map', 'the jobs of a [workflow](../jobs.md#dependencies-and-workflows) by name; replaces `command`'],
   fields: ['map', 'parameters by name, each with an optional `default`, `about` and `choices`; used as `{name}`'],
+  'each-result': ['text', 'in a step: one task per result of this earlier step, as soon as it exists'],
   title: ['text', 'the heading of the job’s card in the window'],
   about: ['text', 'a description of the job'],
 };

@@ -14,6 +14,8 @@ export interface EachOptions {
   readonly eachMessage?: string;
   readonly eachMachine?: boolean;
   readonly array?: string;
+  /** The items of a list end with a null byte instead of a line break. */
+  readonly null?: boolean;
   readonly encoding?: string;
   /** False if the first row of a table is data. */
   readonly header?: boolean;
@@ -25,6 +27,7 @@ export interface ListSource {
   readonly source: string;
   /** The list's encoding, if it is not UTF-8 and does not declare one. */
   readonly encoding: string | undefined;
+  readonly isNullSeparated?: boolean;
 }
 
 /** What differs between the command line and a job file. */
@@ -53,8 +56,13 @@ export async function parseEachOptions(options: EachOptions, context: EachOption
     throw usageError(msg('input.encodingWithoutList', { dashes }), msg('input.useEncodingWithList', { dashes }));
   if (options.header === false && eachRow === undefined)
     throw usageError(msg('input.noHeaderWithoutTable', { dashes }), msg('input.useWithEachRow', { dashes }));
-  if (eachFile) return { type: 'files', globs: [...eachFile] };
-  if (eachLine !== undefined) return { type: 'lines', lines: await readLines(eachLine, encoding, context) };
+  const readItems = (flag: string, source: string): Promise<string[]> =>
+    readLines({ name: dashes + flag, source, encoding, isNullSeparated: options.null === true }, context);
+  if (eachFile) {
+    const piped = eachFile.includes('-') ? await readItems('each-file', '-') : [];
+    return { type: 'files', globs: eachFile.flatMap((glob) => (glob === '-' ? piped.filter(Boolean) : glob)) };
+  }
+  if (eachLine !== undefined) return { type: 'lines', lines: await readItems('each-line', eachLine) };
   if (eachRow !== undefined) {
     const name = `${dashes}each-row`;
     const text = await context.readList({ name, source: eachRow, encoding });
@@ -67,9 +75,10 @@ export async function parseEachOptions(options: EachOptions, context: EachOption
   return array === undefined ? undefined : parseArrayOption(array, `${dashes}array`);
 }
 
-async function readLines(source: string, encoding: string | undefined, context: EachOptionsContext): Promise<string[]> {
-  const name = `${context.dashes}each-line`;
-  const lines = splitLines(await context.readList({ name, source, encoding }));
+async function readLines(list: ListSource, context: EachOptionsContext): Promise<string[]> {
+  const { name, source } = list;
+  const text = await context.readList(list);
+  const lines = list.isNullSeparated === true ? text.split('\0').filter(Boolean) : splitLines(text);
   if (lines.length === 0) throw usageError(msg('input.noLines', { flag: name, source }), msg('input.giveLines'));
   if (lines.length > linesMax) {
     throw usageError(

@@ -29,6 +29,7 @@ export const machineAttributesSchema = z.object({
   memoryBytes: z.number(),
   diskBytes: z.number(),
   graphics: z.array(z.string()),
+  vram: z.optional(z.array(z.number())),
   tags: z.array(z.string()),
 });
 
@@ -39,6 +40,7 @@ const assignedTaskSchema = z.object({
   name: z.string(),
   label: z.nullable(z.string()),
   state: z.enum(taskStates),
+  keepRunning: z.optional(z.boolean()),
   percent: z.optional(z.number()),
 });
 
@@ -290,6 +292,8 @@ export const policy = {
   pause: procedure
     .input(z.object({ forMs: z.nullable(z.number().check(z.gte(1_000), z.lte(31_536_000_000))) }))
     .output(ownerPolicySchema),
+  /** Pauses this machine and starts to move its tasks that have `state` or `keepRunning`. Returns their number. */
+  drain: procedure.output(z.object({ moving: z.number() })),
   resume: procedure.output(ownerPolicySchema),
   /** Lists the saved jobs that the owner can allow, each with the commands that this would permit. */
   offers: procedure.output(z.array(savedJobOptionSchema)),

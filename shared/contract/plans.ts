@@ -11,9 +11,9 @@ const stepsMax = 100;
 const text = (charsMax: number) => z.string().check(z.minLength(1), z.maxLength(charsMax));
 
 export const scheduleTimeSchema = z.object({
-  /** `every`: recurring, such as `day at 02:00`, `15 minutes` or a cron expression. `at`: once, such as `tomorrow 7:00`. */
-  type: z.enum(['every', 'at']),
-  text: text(200),
+  /** `every`: recurring, such as `day at 02:00`, `15 minutes` or a cron expression. `at`: once, such as `tomorrow 7:00`. `watch`: for each new or changed file that matches this pattern. */
+  type: z.enum(['every', 'at', 'watch']),
+  text: text(4_096),
   /** A name such as Europe/Berlin, or a POSIX rule such as `CET-1CEST,M3.5.0,M10.5.0/3`. */
   timeZone: text(100),
 });
@@ -30,6 +30,8 @@ const stepSchema = z.object({
   ),
   /** A sentence that says what the step waits for or why it will not run; empty once it runs. */
   waits: z._default(z.string(), ''),
+  /** The step has `eachResult`, and may still get further jobs. */
+  isFeeding: z.optional(z.boolean()),
 });
 
 const planRunSchema = z.object({
@@ -45,6 +47,9 @@ const planRunSchema = z.object({
 });
 export type PlanRun = z.infer<typeof planRunSchema>;
 
+const watchFailureSchema = z.object({ file: z.string(), job: z.number(), task: z.number(), reason: z.string() });
+export type WatchFailure = z.infer<typeof watchFailureSchema>;
+
 export const planSchema = z.object({
   /** Unique on this machine only. */
   id: z.number(),
@@ -54,6 +59,8 @@ export const planSchema = z.object({
   when: z.union([scheduleTimeSchema, dependencyTriggerSchema]),
   /** Present for a workflow step. */
   step: z.optional(stepSchema),
+  /** For a watched folder: how many files are incomplete or unreadable, which failed, and why it cannot be listed. */
+  watch: z.optional(z.object({ waiting: z.number(), failed: z.array(watchFailureSchema), error: z.string() })),
   state: z.enum(planStates),
   /** Null while the plan is paused and after it has finished. */
   nextAt: z.nullable(wallTimeSchema),
@@ -126,6 +133,8 @@ export const plans = {
   resume: procedure.input(selected).output(planSchema),
   /** Submits the plan's job immediately, leaving the plan unchanged. */
   now: procedure.input(selected).output(z.object({ job: z.number() })),
+  /** Processes the failed files of a watched folder again, as they are now. */
+  retry: procedure.input(selected).output(z.object({ retried: z.number() })),
   /** Removes the plan. Jobs that are already running continue. */
   remove: procedure.input(selected).output(planSchema),
 };

@@ -4,7 +4,7 @@ import { balancePolicies } from '../domain/balance-policies.ts';
 import { failureSchema, nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 /** Names are lower-cased so that registration and lookup always match. */
-const serviceName = z
+export const serviceNameSchema = z
   .string()
   .check(z.toLowerCase(), z.regex(/^[a-z0-9][a-z0-9._-]{0,62}$/, 'takes letters, digits and . _ -, up to 63 of them'));
 
@@ -33,7 +33,7 @@ export type Service = z.infer<typeof serviceSchema>;
 const servicesViewSchema = z.object({ services: z.array(serviceSchema) });
 
 const instanceSelection = {
-  name: serviceName,
+  name: serviceNameSchema,
   /** Name or id of the one machine to use. */
   on: z.optional(machineText),
   policy: z._default(z.enum(balancePolicies), 'two-random'),
@@ -50,7 +50,7 @@ export const services = {
   offer: procedure
     .input(
       z.object({
-        name: serviceName,
+        name: serviceNameSchema,
         target: z.union([
           /** Without `host`, both loopback addresses are tried for each connection. */
           z.object({ port: portSchema, host: z.optional(z.enum(['127.0.0.1', '::1'])) }),

@@ -22,7 +22,8 @@ const digitsSchema = intInRange({ least: 0, most: 15 });
 const copiedFieldSchemas = Object.fromEntries(
   copiedFieldNames.map((name) => {
     const { kind } = jobFields[name];
-    return [name, z.optional(kind.type === 'switch' ? z.boolean() : intInRange(kind))];
+    const plain = { switch: z.boolean(), text: text(4_096), texts: z.array(text(65_536)).check(z.maxLength(100)) };
+    return [name, z.optional(kind.type === 'count' ? intInRange(kind) : plain[kind.type])];
   }),
 ) as unknown as {
   [Name in keyof CopiedFields]-?: z.ZodMiniOptional<z.ZodMiniType<CopiedFields[Name], CopiedFields[Name]>>;
@@ -154,6 +155,8 @@ export const submissionSchema = z.object({
    * arrived; `plans.follow` waits for them.
    */
   gather: z.optional(z.array(text(200)).check(z.maxLength(jobDependenciesMax))),
+  /** For a step of `plans.follow`: one task per result of this earlier step, as soon as it exists. Needs feature level 34. */
+  eachResult: z.optional(text(100)),
   /** Filled in by the node for the steps of `plans.follow`. */
   workflow: z.optional(workflowSchema),
   lock: z.optional(text(200)),
@@ -243,6 +246,7 @@ export const jobSchema = z.object({
   held: z.optional(z.boolean()),
   atOnce: z.optional(z.number()),
   once: z.optional(z.boolean()),
+  keepRunning: z.optional(z.boolean()),
   timeoutUsual: z.optional(z.number()),
   private: z.optional(z.boolean()),
   assign: z.optional(z.enum(assigners)),
@@ -323,6 +327,8 @@ export const taskSchema = z.object({
   unconfirmed: z.optional(z.boolean()),
   /** The task's file, line or index. Null on machines that do not hold the manifest. */
   label: z.nullable(z.string()),
+  /** The task's values from `--each` lists or table columns. */
+  parameters: z.optional(z.record(z.string(), z.string())),
   reason: z.string(),
   /** The progress that the task reports with `skein progress`. */
   progress: z.optional(z.object({ percent: z.number(), text: z.string() })),

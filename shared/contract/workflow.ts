@@ -1,4 +1,5 @@
 import * as z from 'zod/mini';
+import { handOnModes } from '../domain/task.ts';
 
 /** Tasks of earlier jobs that `newOnly` left out of a run: their results count as results of that run. */
 export const reusedTasksSchema = z.array(
@@ -10,6 +11,19 @@ export const reusedTasksSchema = z.array(
 );
 export type ReusedTasks = z.infer<typeof reusedTasksSchema>;
 
+const handedFilesSchema = z.optional(
+  z.array(
+    z.object({
+      path: z.string(),
+      hash: z.string().check(z.regex(/^[0-9a-f]{64}$/)),
+      at: z.int(),
+      bytes: z.int(),
+      mode: z.int(),
+      modifiedMs: z.nullable(z.number()),
+    }),
+  ),
+);
+
 /** A job's position among the steps of its workflow. */
 export const workflowSchema = z.object({
   /** The job names of all steps, by which results of earlier runs are recognised. */
@@ -18,5 +32,9 @@ export const workflowSchema = z.object({
   upstream: z.array(
     z.object({ job: z.optional(z.int()), reused: z.optional(reusedTasksSchema), isGathered: z.boolean() }),
   ),
+  handOn: z.optional(z.enum(handOnModes)),
+  /** Results of earlier steps that are on their workers: those that get a task each, and those that every task gets. */
+  each: handedFilesSchema,
+  gathered: handedFilesSchema,
 });
 export type Workflow = z.infer<typeof workflowSchema>;

@@ -97,6 +97,8 @@ export interface TaskInputSummary {
   readonly hasInput: boolean;
   /** Whether the task's files include symbolic links, which could point to the worker's own files. */
   readonly hasLinks: boolean;
+  /** A batch repeats arguments, which makes it a different command. */
+  readonly isBatch?: boolean;
 }
 
 export const awaitingConsentReason = msg('placement.awaitingApproval');
@@ -132,10 +134,11 @@ function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork
 function whyInputsNotAllowed(
   allowed: readonly AllowedCommand[],
   program: string,
-  { values, hasInput, hasLinks }: TaskInputSummary,
+  { values, hasInput, hasLinks, isBatch }: TaskInputSummary,
 ): string | null {
   const name = namesOf(allowed);
   if (hasInput && !allowed.some(({ input }) => input)) return msg('placement.onlyWithoutStdin', { name });
+  if (isBatch === true) return msg('placement.onlyAllowedCommand', { program, names: name });
   if (hasLinks) return msg('placement.onlyWithoutLinks', { name });
   const odd = values.find((value) => !isSafeValue(value, isCommandLauncher(program)));
   if (odd === undefined) return null;

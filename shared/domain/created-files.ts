@@ -1,6 +1,6 @@
 import type { JobSpec } from './task.ts';
 
-type Outputs = Pick<JobSpec, 'outputs' | 'createdFiles'>;
+type Outputs = Pick<JobSpec, 'outputs' | 'createdFiles' | 'handOn'>;
 
 /**
  * If the files that one task created exceed either limit, they stay on its worker until they are fetched. The worker
@@ -12,8 +12,9 @@ export const createdFilesLimits = { bytes: 1_024 ** 3, fileCount: 10_000 } as co
 export const deferredDays = 7;
 export const deferredMs = deferredDays * 24 * 3_600_000;
 
-export const returnsFiles = ({ outputs, createdFiles }: Outputs): boolean =>
-  outputs.length > 0 || createdFiles === true;
+/** Whether the job's tasks send files to the submitter. */
+export const returnsFiles = ({ outputs, createdFiles, handOn }: Outputs): boolean =>
+  handOn !== 'only' && (outputs.length > 0 || createdFiles === true);
 
 /** The patterns that limit what a task may send back. */
 export const outputPatterns = ({ outputs, createdFiles }: Outputs): readonly string[] =>

@@ -12,10 +12,10 @@ export interface JobField {
   readonly help: string;
   readonly kind: FieldKind;
   /**
-   * The value goes unchanged from the submission to the job's spec. The API schema, the `JobSpec` member and the state
-   * of the submit form then follow from this row. Only for switches and counts.
+   * The API schema and the state of the submit form follow from this row, and with `spec` also a member of `JobSpec` that
+   * gets the value unchanged. Only for switches, counts and texts.
    */
-  readonly copied?: true;
+  readonly copied?: 'submission' | 'spec';
 }
 
 /**
@@ -101,7 +101,7 @@ export const jobFields = {
   },
   needs: {
     flag: '--needs <what>',
-    help: 'run only on machines that meet these comma-separated requirements: gpu, ram>=8G, cores>=4, disk>=50G, os=linux, arch=arm64, tag:studio, ffmpeg>=6',
+    help: 'run only on machines that meet these comma-separated requirements: gpu, vram>=12G, ram>=8G, cores>=4, disk>=50G, os=linux, arch=arm64, tag:studio, ffmpeg>=6',
     kind: { type: 'text' },
   },
   notOn: {
@@ -129,19 +129,19 @@ export const jobFields = {
     flag: '--timeout-usual <n>',
     help: 'stop a task that takes n times longer than is typical for the job, once five of its tasks have succeeded',
     kind: { type: 'count', least: 2, most: 1_000 },
-    copied: true,
+    copied: 'spec',
   },
   once: {
     flag: '--once',
     help: 'never restart a task automatically, even if its machine is lost; for work that must not run twice',
     kind: { type: 'switch' },
-    copied: true,
+    copied: 'spec',
   },
   atOnce: {
     flag: '--at-once <n>',
     help: 'maximum number of the job’s tasks that run at the same time, across all machines',
     kind: { type: 'count', least: 1, most: 1_000_000 },
-    copied: true,
+    copied: 'spec',
   },
   memoryBytes: {
     flag: '--memory <size>',
@@ -152,7 +152,7 @@ export const jobFields = {
     flag: '--cores <n>',
     help: 'CPU cores to reserve for each task; the number is passed on to the program',
     kind: { type: 'count', least: 1, most: 1_024 },
-    copied: true,
+    copied: 'spec',
   },
   slots: {
     flag: '--slots <n>',
@@ -168,29 +168,107 @@ export const jobFields = {
     flag: '--private',
     help: 'let only this machine and the machines that run the job read its files and output; all members can still see the command',
     kind: { type: 'switch' },
-    copied: true,
+    copied: 'spec',
+  },
+  gpus: {
+    flag: '--gpus <n>',
+    help: 'graphics cards that each task gets for itself, through CUDA_VISIBLE_DEVICES and its relatives',
+    kind: { type: 'count', least: 1, most: 16 },
+    copied: 'spec',
+  },
+  state: {
+    flag: '--state <dir>',
+    help: 'folder, relative to the task’s folder, that is copied to other machines as it changes and restored when the task restarts anywhere',
+    kind: { type: 'text' },
+    copied: 'spec',
+  },
+  keepRunning: {
+    flag: '--keep-running',
+    help: 'restart the program whenever it exits or its machine is lost, until the job is cancelled',
+    kind: { type: 'switch' },
+    copied: 'spec',
+  },
+  replicas: {
+    flag: '--replicas <n>',
+    help: 'with --keep-running: number of copies, on different machines if possible',
+    kind: { type: 'count', least: 1, most: 100 },
+    copied: 'submission',
+  },
+  port: {
+    flag: '--port <port>',
+    help: 'port that the program listens on (passed as PORT); it becomes a service with the job’s --name, for skein forward and skein call',
+    kind: { type: 'count', least: 1, most: 65_535 },
+    copied: 'spec',
+  },
+  stdoutTo: {
+    flag: '--stdout <file>',
+    help: 'return each task’s standard output as this file, of any size; placeholders allowed',
+    kind: { type: 'text' },
+    copied: 'spec',
+  },
+  matrix: {
+    flag: '--each <name=values>',
+    help: 'one task per value, such as lr=0.1,0.01 or seed=1-5, used as {lr}; repeat it for every combination, also with files, lines or rows',
+    kind: { type: 'texts' },
+    copied: 'submission',
+  },
+  batch: {
+    flag: '--batch <n>',
+    help: 'give each task up to n files, lines or numbers; an argument with a placeholder is repeated for each',
+    kind: { type: 'count', least: 1, most: 1_000 },
+    copied: 'submission',
+  },
+  split: {
+    flag: '--split <size>',
+    help: 'cut each file into pieces of 30s, 100M, 10000lines or 20pages, run the command on each piece and join the results; “auto” splits videos when that helps',
+    kind: { type: 'text' },
+    copied: 'submission',
+  },
+  onEnd: {
+    flag: '--on-end <command>',
+    help: 'shell command to run on this machine when the job has ended and its results have arrived',
+    kind: { type: 'text' },
+    copied: 'submission',
+  },
+  webhook: {
+    flag: '--webhook <url>',
+    help: 'address to POST a JSON summary to when the job has ended',
+    kind: { type: 'text' },
+    copied: 'submission',
   },
 } as const satisfies Readonly<Record<string, JobField>>;
 
 export type JobFieldName = keyof typeof jobFields;
 
-type CopiedFieldName = {
-  [Name in JobFieldName]: (typeof jobFields)[Name] extends { copied: true } ? Name : never;
+type CopiedFieldName<To = string> = {
+  [Name in JobFieldName]: (typeof jobFields)[Name] extends { copied: To } ? Name : never;
 }[JobFieldName];
 
 /** The values of the fields that are marked `copied`. */
 export type CopiedFields = {
-  [Name in CopiedFieldName]?: { switch: boolean; count: number }[(typeof jobFields)[Name]['kind']['type']] | undefined;
+  [Name in CopiedFieldName]?:
+    | { switch: boolean; count: number; text: string; texts: string[] }[(typeof jobFields)[Name]['kind']['type']]
+    | undefined;
 };
+
+export type SpecFields = Pick<CopiedFields, CopiedFieldName<'spec'>>;
 
 export const copiedFieldNames = Object.entries<JobField>(jobFields).flatMap(([name, { copied }]) =>
   copied ? [name as CopiedFieldName] : [],
 );
 
 /** Picks the copied fields that are set. A switch that is off is omitted, so that it needs no feature level. */
-export const copiedFieldsOf = (source: Readonly<CopiedFields>): CopiedFields =>
+export const copiedFieldsOf = (source: Readonly<CopiedFields>, names = copiedFieldNames): CopiedFields =>
   Object.fromEntries(
-    copiedFieldNames.flatMap((name) => ((source[name] ?? false) === false ? [] : [[name, source[name]]])),
+    names.flatMap((name) =>
+      source[name] === false || String(source[name] ?? '') === '' ? [] : [[name, source[name]]],
+    ),
+  );
+
+export const specFieldsOf = (source: Readonly<CopiedFields>): SpecFields =>
+  copiedFieldsOf(
+    source,
+    copiedFieldNames.filter((name) => jobFields[name].copied === 'spec'),
   );
 
 /** Returns the flag without its value, such as `--name`. */

@@ -7,7 +7,7 @@ import { msg } from '../language/msg.ts';
 export type Requirement =
   | { readonly type: 'system'; readonly os: string }
   | { readonly type: 'processor'; readonly arch: string }
-  | { readonly type: 'cores' | 'memory' | 'disk'; readonly least: number }
+  | { readonly type: 'cores' | 'memory' | 'disk' | 'vram'; readonly least: number }
   /** `named` is part of the card's name; empty if any card will do. */
   | { readonly type: 'graphics'; readonly named: string }
   | { readonly type: 'tag'; readonly tag: string }
@@ -90,6 +90,8 @@ export function parseRequirement(text: string): Result<Requirement> {
     case 'ram':
     case 'memory':
       return atLeast(text, sign, 'memory', parseByteSize(value));
+    case 'vram':
+      return atLeast(text, sign, 'vram', parseByteSize(value));
     case 'disk':
       return atLeast(text, sign, 'disk', parseByteSize(value));
     default:
@@ -126,7 +128,7 @@ const oneOf = (
 const atLeast = (
   text: string,
   sign: string,
-  type: 'cores' | 'memory' | 'disk',
+  type: 'cores' | 'memory' | 'disk' | 'vram',
   least: number | null,
 ): Result<Requirement> => (sign === '>=' && least !== null ? ok({ type, least }) : unreadable(text));
 
@@ -156,6 +158,15 @@ export const describeUnmetRequirements = (needs: readonly string[], attributes: 
     return need.ok ? (whyUnmet(need.value, attributes) ?? []) : msg('placement.unknownRequirement', { text });
   });
 
+/** A “16 GB” card with error correction reports 15 GiB, but one of 11 GB must not pass for 12. */
+const vramTolerance = 0.93;
+
+/** Whether a graphics card with this much memory meets the `vram` requirements among `needs`. */
+export const hasRequiredVram = (needs: readonly string[], bytes: number): boolean =>
+  needs
+    .map(parseRequirement)
+    .every((need) => !need.ok || need.value.type !== 'vram' || bytes >= vramTolerance * need.value.least);
+
 function whyUnmet(need: Requirement, attributes: MachineAttributes): string | null {
   switch (need.type) {
     case 'system':
@@ -176,6 +187,12 @@ function whyUnmet(need: Requirement, attributes: MachineAttributes): string | nu
       return attributes.diskBytes >= need.least
         ? null
         : msg('placement.lessDisk', { free: gibibytes(attributes.diskBytes), needed: gibibytes(need.least) });
+    case 'vram': {
+      const largest = Math.max(0, ...(attributes.vram ?? []));
+      return largest >= vramTolerance * need.least
+        ? null
+        : msg('placement.lessVram', { vram: gibibytes(largest), needed: gibibytes(need.least) });
+    }
     case 'graphics':
       if (attributes.graphics.some((card) => card.toLowerCase().replace(/\s+/g, '').includes(need.named))) return null;
       return msg('placement.noGraphicsCard', { vendor: need.named === '' ? '' : `${need.named} ` });

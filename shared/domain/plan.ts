@@ -49,15 +49,20 @@ export function describePlanTrigger({
   type,
   text,
 }: {
-  readonly type: 'every' | 'at' | 'after';
+  readonly type: 'every' | 'at' | 'watch' | 'after';
   readonly text: string;
 }): string {
   if (type === 'after') return text === '' ? msg('schedule.immediately') : msg('schedule.after', { text });
+  if (type === 'watch') return msg('schedule.watching', { pattern: text });
   return type === 'at' ? 'once' : msg('schedule.every', { text: text.trim().replace(/^every /i, '') });
 }
 
 /** The scheduling flags of `skein submit`, which the window also shows. */
 export const planFlags = {
+  watch: {
+    flag: '--watch <glob>',
+    help: 'one task for each new or changed file that matches, from now on; quote the pattern. Files that are already there count as new, unless you add --missed skip',
+  },
   every: {
     flag: '--every <time>',
     help: 'run on a schedule, with the current files each time: “day at 02:00”, “monday at 9:00”, “weekday at 18:30”, “hour”, “15 minutes”, or a cron expression',
@@ -78,13 +83,14 @@ export const isWorkflow = ([first]: readonly {
 
 /** The schedule of a job that does not run immediately, in the submitter's local time. */
 export interface JobSchedule {
-  readonly when: { readonly type: 'every' | 'at'; readonly text: string };
+  readonly when: { readonly type: 'every' | 'at' | 'watch'; readonly text: string };
   readonly missed: MissedRunPolicy;
   readonly overlap: boolean;
 }
 
 /** The values of `planFlags` as the user entered them. */
 export interface ScheduleOptions {
+  readonly watch?: string;
   readonly every?: string;
   readonly at?: string;
   readonly missed?: string;
@@ -100,7 +106,7 @@ export function parseScheduleOptions(
   dashes: string,
   fallback: JobSchedule | null = null,
 ): JobSchedule | null {
-  const { every, at, missed = fallback?.missed ?? 'run', overlap = fallback?.overlap === true } = options;
+  const { watch, every, at, missed = fallback?.missed ?? 'run', overlap = fallback?.overlap === true } = options;
   if (every !== undefined && at !== undefined)
     throw usageError(msg('schedule.everyAndAt', { dashes }), msg('schedule.onePlanEach'));
   const known = missedRunPolicies.find((word) => word === missed);
@@ -109,6 +115,14 @@ export function parseScheduleOptions(
       msg('schedule.invalidMissed', { dashes, missed }),
       msg('messaging.choosePolicy', { choices: missedRunPolicies.join(', ') }),
     );
+  if (watch !== undefined && (every ?? at) !== undefined)
+    throw usageError(
+      msg('input.mutuallyExclusive', {
+        names: ['watch', every === undefined ? 'at' : 'every'].map((name) => dashes + name).join(' and '),
+      }),
+      msg('schedule.onePlanEach'),
+    );
+  if (watch !== undefined) return { when: { type: 'watch', text: watch }, missed: known, overlap };
   if (every !== undefined) return { when: { type: 'every', text: every }, missed: known, overlap };
   if (at !== undefined) return { when: { type: 'at', text: at }, missed: known, overlap };
   if (fallback !== null) return { ...fallback, missed: known, overlap };

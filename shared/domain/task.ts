@@ -1,5 +1,5 @@
 import type { ContentHash, FencingToken, JobId, LockName, NodeId, QueueName, SessionId, WallTime } from './ids.ts';
-import { jobFields, type CopiedFields } from './job-fields.ts';
+import { jobFields, type SpecFields } from './job-fields.ts';
 
 /** The task states, shared by the log, the window and the command line. */
 export const taskStates = [
@@ -91,8 +91,16 @@ export interface JobFiles {
   readonly gathered?: readonly JobId[] | undefined;
 }
 
+export const handOnModes = ['only', 'also'] as const;
+
+/** How long a program with `--state` gets to save before a planned move. Copying what it saved may take as long again. */
+export const saveStateMs = 30_000;
+
+/** Whether a task can continue on another machine without losing much work. */
+export const isMovable = ({ state, keepRunning }: JobSpec): boolean => state !== undefined || keepRunning === true;
+
 /** A job's specification as stored in the log. Large data is in the manifest, referenced by hash. */
-export interface JobSpec extends Readonly<CopiedFields> {
+export interface JobSpec extends Readonly<SpecFields> {
   readonly name: string;
   /**
    * The executable and its arguments, with the placeholders `{file} {name} {stem} {ext} {index} {line}`. Never
@@ -104,6 +112,8 @@ export interface JobSpec extends Readonly<CopiedFields> {
   readonly outputs: readonly string[];
   /** Instead of `outputs`, returns whatever a task created or changed. Supported from feature level 34. */
   readonly createdFiles?: boolean | undefined;
+  /** A later workflow step takes the results from the workers: `only` there, or `also` besides the submitter. From feature level 34. */
+  readonly handOn?: (typeof handOnModes)[number] | undefined;
   readonly lock: LockName | null;
   /** Additional attempts after a failure, 0 to 100. A lost machine or a refusal does not count as a retry. */
   readonly retries: number;
@@ -189,6 +199,8 @@ export interface TaskItem {
    * level 4. If absent, such names are not treated as placeholders.
    */
   readonly named?: Readonly<Record<string, string>> | undefined;
+  /** The further elements of a task that handles several. Supported from feature level 34. */
+  readonly more?: readonly Omit<TaskItem, 'inputs' | 'more'>[] | undefined;
   readonly inputs: readonly StagedEntry[];
 }
 

@@ -26,6 +26,10 @@ import { SubmissionRecords } from '../services/files/results/submission-records.
 import type { SwarmHome } from '../services/common/home-paths.ts';
 import type { MachineContext } from './consensus.ts';
 import type { StackWithJobs } from './job-logs.ts';
+import { whyIneligible } from '../core/tasks/placement.ts';
+import { HeldFiles } from '../services/files/transfer/held-files.ts';
+import { runTool } from '../adapters/process/local-tool.ts';
+import { Pieces } from '../services/files/pieces/pieces.ts';
 
 /** The components that move files between machines and into folders. */
 export interface FileParts {
@@ -36,6 +40,8 @@ export interface FileParts {
   readonly uploader: ResultUploader;
   readonly tailSender: TailSender;
   readonly keptResults: RetainedResults;
+  readonly pieces: Pieces;
+  readonly held: HeldFiles;
   readonly inputCopies: InputReplicator;
   readonly submissions: SubmissionRecords;
   readonly copies: PromisedCopies;
@@ -83,7 +89,9 @@ export function createFileParts(
     const job = replica.state().tasks.job(id);
     return job !== null && !jobs.view.isSubmitterPresent(job);
   };
+  const pieces = new Pieces({ home: home.pieces, store, runTool });
   const delivery = new ResultDelivery({
+    pieces,
     ...common,
     isRemoved,
     keptBesides: async (attempt) =>
@@ -131,7 +139,22 @@ export function createFileParts(
     stores: jobs.stores,
     view: jobs.view,
   });
+  const held = new HeldFiles({
+    ...{ ...offline, home: home.held },
+    holdersFor: (id) => {
+      const job = replica.state().tasks.job(id);
+      const able = jobs.view
+        .workers()
+        .flatMap((worker) => (job && whyIneligible(job, worker) === null ? worker.node : []));
+      return transport
+        .connected()
+        .filter((node) => (membership.member(node)?.role ?? 'observer') !== 'observer')
+        .sort((one, other) => Number(able.includes(other)) - Number(able.includes(one)));
+    },
+  });
   return {
+    held,
+    pieces,
     keptResults,
     inputCopies,
     exchange,

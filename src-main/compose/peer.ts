@@ -1,13 +1,10 @@
-import { mayProbeVersion } from '../../shared/domain/accept-limits.ts';
 import { unwrapResult } from '../../shared/domain/failure.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import { join } from 'node:path';
 import { graphicsCards } from '../adapters/process/graphics-cards.ts';
-import { detectExecutableVersion } from '../adapters/process/executable-version.ts';
 import { loadMeter } from '../adapters/system/load-meter.ts';
 import { createAttributeProbe } from '../adapters/system/machine-attributes.ts';
 import { createWakeOnLan } from '../adapters/system/wake-on-lan.ts';
-import { hasProgram, programPath } from '../adapters/system/executable-search.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import type { Capacity } from '../core/state-machine/command.ts';
 import { classifyRetainedBlobs, findRetentionReasons } from '../services/disk/retained-blobs.ts';
@@ -15,14 +12,10 @@ import { removeStaleWorkFolders } from '../services/files/task-folders/attempt-f
 import { fetchDeferredResults } from '../services/files/results/fetch-deferred-results.ts';
 import { JobUploads } from '../services/files/inputs/job-uploads.ts';
 import { BrowserUploads } from '../services/files/inputs/browser-uploads.ts';
-import type { SchedulingView } from '../services/jobs/assign/scheduling-view.ts';
-import type { JobStores } from '../services/jobs/log/job-store.ts';
-import { TaskExecutor, policyRejectionReason } from '../services/jobs/run/task-executor.ts';
+import { TaskExecutor } from '../services/jobs/run/task-executor.ts';
 import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
-import { ExecutableProbe } from '../services/jobs/executable-probe.ts';
 import { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
 import { LoadQueries } from '../services/load/load-queries.ts';
-import { withLoadRecording } from '../services/load/load-recording-runner.ts';
 import { TransferInbox } from '../services/sending/transfer-inbox.ts';
 import { TransferOutbox } from '../services/sending/transfer-outbox.ts';
 import { TransferStore } from '../services/sending/transfer-store.ts';
@@ -42,7 +35,6 @@ import { QuorumRecovery } from '../services/recovery/quorum-recovery.ts';
 import { RecoveryOrderStore } from '../services/recovery/recovery-order-store.ts';
 import { describeOrderChange } from '../services/recovery/recovery-view.ts';
 import { advertisedCapacity, advertisedWakeInfo, type CapacityContext } from '../services/swarm/advertised-capacity.ts';
-import { effectivePolicy } from '../services/swarm/owner-policy.ts';
 import { AutoWaker } from '../services/swarm/auto-waker.ts';
 import { Waker } from '../services/swarm/waker.ts';
 import { AttributePublisher } from '../services/replica/attribute-publisher.ts';
@@ -58,6 +50,15 @@ import { createCallParts, createMailParts, createTopics } from './messaging.ts';
 import { createFileParts, type FileParts } from './file-transfer.ts';
 import { createMessageParts } from './queues.ts';
 import { runsWindows } from '../services/files/manifests/windows-modes.ts';
+import { graphicsMax } from '../../shared/domain/machine-attributes.ts';
+import { findGpus } from '../adapters/process/gpus.ts';
+import { localSockets } from '../adapters/system/local-sockets.ts';
+import { GpuAllocator } from '../services/jobs/run/gpu-allocator.ts';
+import { TaskServices } from '../services/jobs/run/task-services.ts';
+import { runTool } from '../adapters/process/local-tool.ts';
+import { JobHooks } from '../services/jobs/job-hooks.ts';
+import { jobView } from '../services/jobs/views/jobs-view.ts';
+import { createExecutableProbe, createExecutor } from './execution.ts';
 
 /** How long a session lives without renewals. */
 const sessionTtlMs = 20_000;
@@ -92,10 +93,13 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     cards: () => signal.cards(),
     call: async (card) => !machine.cable.isOut && signal.call(card),
   };
+  const graphics = graphicsCards();
+  const gpus = graphics.then(async ({ length }) => (await findGpus(length > 0)).slice(0, graphicsMax));
+  const survey = createAttributeProbe(opening.home.root, () => graphics);
   const description = new AttributePublisher({
     replica,
     sessionManager,
-    survey: createAttributeProbe(opening.home.root, graphicsCards),
+    survey: async () => ({ ...(await survey()), vram: (await gpus).map(({ memoryBytes }) => memoryBytes) }),
     tags: () => machine.policy.current.tags,
     wakeable: () => advertisedWakeInfo(machine, standingOf(opened), wakeSignal.cards()),
     logger: machine.logger,
@@ -109,7 +113,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   });
   const files = createFileParts(machine, base, opening.home, jobs);
   await removeStaleWorkFolders(opening.home.attempts, machine.logger);
-  const executor = createExecutor(machine, base, {
+  const executor: TaskExecutor = createExecutor(machine, base, {
     ...files,
     sessionManager,
     lostLocks,
@@ -117,8 +121,10 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     stores: jobs.stores,
     view: jobs.view,
     attemptsHome: opening.home.attempts,
+    gpus: new GpuAllocator(gpus),
+    services: new TaskServices(localSockets, (...wanted) => calls.offers.register(...wanted), machine.logger),
   });
-  const programs = createProgramQuestions(machine, base);
+  const programs = createExecutableProbe(machine, base);
   const reach = new ReachabilityProbe({
     streams: network.streams,
     connected: () => network.transport.connected(),
@@ -173,6 +179,8 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   const plans = new PlanScheduler({
     ...{ self, replica, clock: systemClock, logger: machine.logger },
     store: keptPlans,
+    held: files.held,
+    peer: () => peer,
     submit: (submission, options) =>
       submitJob(peer, withoutRemovedMachines(submission, membership), {
         ...options,
@@ -181,6 +189,11 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     isDelivering: (id) => (files.delivery.stateOf(id)?.pending ?? 0) > 0,
     fetchResults: (id, signal) => fetchDeferredResults(peer, id, signal),
     changed: () => machine.changes.changed(),
+    report: (text) => activity.record('task', text),
+  });
+  const hooks = new JobHooks({
+    ...{ replica, runTool, clock: systemClock, logger: machine.logger, home: opening.home.hooks },
+    viewOf: (job) => jobView(peer, job),
     report: (text) => activity.record('task', text),
   });
   const recovery = await createRecovery(machine, opened, opening.home.root);
@@ -232,6 +245,8 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     lostLocks.stop();
     for (const part of [
       files.keptResults,
+      files.held,
+      hooks,
       files.inputCopies,
       jobUploads,
       sending.outbox,
@@ -275,6 +290,8 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     jobs,
     faults,
     keptResults: files.keptResults,
+    pieces: files.pieces,
+    hooks,
     sessionManager,
     description,
     ownLocks,
@@ -313,7 +330,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     journalBytes,
     stop,
   };
-  await files.keptResults.open();
+  await Promise.all([files.keptResults.open(), files.held.open()]);
   await jobs.logs.start();
   unwrapResult(await base.start());
   for (const part of [
@@ -338,6 +355,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     part.start();
 
   plans.start();
+  await hooks.open();
   return { peer };
 }
 
@@ -402,60 +420,6 @@ async function createSendingParts(
         classifyRetainedBlobs(await findRetentionReasons({ ...common, records: submissions, copies, tasks })),
     }),
   };
-}
-
-function createExecutor(
-  { policy, sharing, runner, confinement, logger, store, load, stayAwake }: MachineContext,
-  { self, replica, network, membership }: StackWithJobs,
-  parts: Pick<FileParts, 'exchange' | 'manifests' | 'transfers' | 'progress' | 'uploader' | 'tailSender' | 'inputs'> & {
-    readonly sessionManager: SessionManager;
-    readonly lostLocks: LockDelayReleaser;
-    readonly faults: LocalFaultBreaker;
-    readonly stores: JobStores;
-    readonly view: SchedulingView;
-    readonly attemptsHome: string;
-  },
-): TaskExecutor {
-  return new TaskExecutor({
-    ...parts,
-    self,
-    swarm: membership.swarm,
-    replica,
-    store,
-    runner: stayAwake.watchRunner(withLoadRecording(runner, load)),
-    confinement,
-    hasProgram,
-    programPath,
-    versionOf: confinement.guardVersionProbe(detectExecutableVersion),
-    clock: systemClock,
-    logger,
-    killGraceMs: parts.sessionManager.graceMs,
-    policy: () => effectivePolicy(policy.current, systemClock.wall()),
-    rest: () => sharing.rest,
-    checkAvailability: () => sharing.refresh(),
-    roleOf: (id) => membership.member(id)?.role ?? null,
-    connected: () => network.transport.connected(),
-  });
-}
-
-function createProgramQuestions(
-  { policy, confinement }: MachineContext,
-  { self, network, membership }: StackWithJobs,
-): ExecutableProbe {
-  return new ExecutableProbe({
-    self,
-    hasProgram,
-    versionOf: confinement.guardVersionProbe(detectExecutableVersion),
-    streams: network.streams,
-    connected: () => network.transport.connected(),
-    accepts: (id) =>
-      policyRejectionReason(
-        effectivePolicy(policy.current, systemClock.wall()),
-        { id, role: membership.member(id)?.role ?? null },
-        self,
-      ) === null,
-    mayStart: (program, submitter) => mayProbeVersion(policy.current.limits, submitter, program),
-  });
 }
 
 async function createRecovery(

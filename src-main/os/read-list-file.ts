@@ -31,12 +31,13 @@ export function decodeListFile(bytes: Buffer, list: ListSource): string {
       'Split it, and submit a job for each part.',
     );
   }
-  const encoding = encodingFromBom(bytes) ?? list.encoding ?? guessEncoding(bytes);
+  const encoding =
+    encodingFromBom(bytes) ?? list.encoding ?? (list.isNullSeparated === true ? 'utf-8' : guessEncoding(bytes));
   const text = decodeText(bytes, encoding, list);
-  if (text.includes('\0')) {
+  if (text.includes('\0') && list.isNullSeparated !== true) {
     throw usageError(
       `${describeList(list)} is no text: it holds zero bytes`,
-      'Give one entry a line. If it is text, say how it is written, such as --encoding utf-16le.',
+      'Give one entry a line, or add -0 for the output of find -print0. If it is text, say how it is written, such as --encoding utf-16le.',
     );
   }
   return text;

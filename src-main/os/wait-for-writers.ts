@@ -12,6 +12,8 @@ const roundsMax = 6;
 /** Older files are not searched for among the open files of other processes. */
 const recentMs = 60_000;
 
+export const detectsOpenFiles = process.platform === 'linux';
+
 interface FileState {
   readonly bytes: number;
   readonly modifiedMs: number;
@@ -88,15 +90,19 @@ function statFile(source: string | number): FileState | null {
  * Finds writers that pause, such as a slow download. Only Linux exposes open files cheaply, and only for the user's own
  * processes.
  */
-async function openForWriting(files: readonly SeenFile[]): Promise<readonly string[]> {
-  if (files.length === 0 || process.platform !== 'linux') return [];
+export async function openForWriting(
+  files: readonly SeenFile[],
+  access: 'write-only' | 'any' = 'write-only',
+): Promise<readonly string[]> {
+  if (files.length === 0 || !detectsOpenFiles) return [];
   const wanted = new Map(files.map(({ absolute }) => [readableName(absolute), absolute]));
   const found: string[] = [];
   const check = async (descriptor: string): Promise<void> => {
     const path = wanted.get(await readlink(descriptor));
     // The permissions of the link show the mode in which the file was opened. Editors and databases that merely keep a file open
     // can also read it, so only write-only counts.
-    if (path !== undefined && ((await lstat(descriptor)).mode & 0o600) === 0o200) found.push(path);
+    if (path !== undefined && ((await lstat(descriptor)).mode & (access === 'any' ? 0o200 : 0o600)) === 0o200)
+      found.push(path);
   };
   const processes = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
   for (const pid of processes) {

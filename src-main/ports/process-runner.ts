@@ -48,7 +48,12 @@ export type ProcessExit = (
   /** `isShared`: the processes under the shared limit exceeded it together, though none did alone. */
   | { readonly type: 'over-memory'; readonly tookBytes: number; readonly isShared: boolean }
   /** `reason` is set if the caller did not request the kill. */
-  | { readonly type: 'killed'; readonly reason?: string }
+  | {
+      readonly type: 'killed';
+      readonly reason?: string;
+      /** The process handled the signal and exited with code 0. */
+      readonly isGraceful?: boolean;
+    }
 ) & {
   /** Output dropped at the end of each stream because the disk was full. */
   readonly dropped: DroppedOutput;

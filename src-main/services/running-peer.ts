@@ -44,6 +44,8 @@ import type { SessionManager } from './replica/session-manager.ts';
 import type { RemoteResults } from './files/results/remote-results.ts';
 import type { SubmissionRecords } from './files/results/submission-records.ts';
 import type { PeerNetwork } from './common/peer-network.ts';
+import type { Pieces } from './files/pieces/pieces.ts';
+import type { JobHooks } from './jobs/job-hooks.ts';
 
 /** All components that exist while this machine is a member of a swarm. */
 export interface RunningPeer {
@@ -56,6 +58,8 @@ export interface RunningPeer {
   readonly jobs: JobManager;
   readonly faults: LocalFaultBreaker;
   readonly keptResults: RetainedResults;
+  readonly pieces: Pieces;
+  readonly hooks: JobHooks;
   readonly sessionManager: SessionManager;
   readonly description: AttributePublisher;
   readonly ownLocks: ExclusiveLocks;

@@ -20,7 +20,7 @@ export interface CommandLineSubmission extends Readonly<Partial<Record<JobFieldN
 
 /** A job's schedule, in the shape of the API contract. */
 export interface CommandLineSchedule {
-  readonly when: { readonly type: 'every' | 'at'; readonly text: string };
+  readonly when: { readonly type: 'every' | 'at' | 'watch'; readonly text: string };
   readonly missed: string;
   readonly overlap: boolean;
 }

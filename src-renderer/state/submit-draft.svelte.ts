@@ -331,7 +331,8 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   if (draft.policy === 'balanced' && draft.lock.trim() !== '') add('lock', t('newJob.lockNeedsCoordinator'));
   if (draft.policy === 'balanced' && splitNames(draft.after).length > 0)
     add('after', t('newJob.dependencyNeedsCoordinator'));
-  if (draft.when !== 'now' && draft.time.trim() === '') add('time', t('newJob.scheduleRequired'));
+  if (draft.when !== 'now' && draft.time.trim() === '')
+    add('time', draft.when === 'watch' ? t('newJob.watchPatternRequired') : t('newJob.scheduleRequired'));
   if (draft.timeoutMinutes.trim() !== '' && !(minutesOf(draft) > 0)) add('timeout', t('newJob.invalidMinutes'));
   return problems;
 }
@@ -348,7 +349,7 @@ function toSchedule(draft: SubmitDraft): {
   if (draft.when === 'now') return null;
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   return {
-    when: { type: draft.when, text: toEnglishTime(draft.time), timeZone },
+    when: { type: draft.when, text: draft.when === 'watch' ? draft.time.trim() : toEnglishTime(draft.time), timeZone },
     missed: draft.skipMissed ? 'skip' : 'run',
     overlap: draft.when === 'every' && draft.overlap,
   };
@@ -380,7 +381,7 @@ function toSubmission(draft: SubmitDraft): Submission {
     ...fileDefaults,
     ...(splitLines(draft.exclude).length === 0 ? {} : { exclude: splitLines(draft.exclude) }),
     ...(draft.gitignore ? { gitignore: true } : {}),
-    each: eachOf(draft),
+    each: draft.when === 'watch' ? { type: 'files', globs: [draft.time.trim()] } : eachOf(draft),
     outputs: draft.noOutput ? [] : splitLines(draft.outputs),
     ...(draft.noOutput ? { noOutput: true } : {}),
     ...given('outputFolder', draft.outputFolder.trim()),

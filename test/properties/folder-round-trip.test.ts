@@ -82,6 +82,7 @@ beforeAll(async () => {
     ...unlimitedDiskSpace,
   });
   delivery = new ResultDelivery({
+    pieces: { join: () => expect.unreachable('nothing is split') },
     ...here,
     changed: () => undefined,
     keptBesides: nothingRetained,

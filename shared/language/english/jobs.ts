@@ -219,4 +219,7 @@ export const jobs = {
   'jobs.useOldFiles': 'Use the old files',
   'jobs.useCurrentFiles': 'Use the current files',
   'jobs.seeFailures': 'See what failed',
+  'jobs.newFilesIn': 'new files in {folder}',
+  'jobs.watching': 'watching',
+  'jobs.retryFiles': 'Retry {count} failed',
 };

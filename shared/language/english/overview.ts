@@ -53,4 +53,5 @@ export const overview = {
   'overview.unconfirmed': '{count, number} more on unreachable machines',
   'overview.forYourJobs': 'for your jobs',
   'overview.noJobsYet': 'Drop photos, videos or other files anywhere in this window to start your first job.',
+  'overview.keptRunning': 'kept running',
 };

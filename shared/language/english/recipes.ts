@@ -17,4 +17,6 @@ export const recipes = {
   'recipes.checkingMachines': 'Checking which machines can do this…',
   'recipes.start': 'Start',
   'recipes.moreSettings': 'More settings',
+  'recipes.watchFolder': 'Do this for every new file in this folder',
+  'recipes.watchedFolder': 'Folder to watch',
 };

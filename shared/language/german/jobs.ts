@@ -221,4 +221,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.useOldFiles': 'Alte Dateien nehmen',
   'jobs.useCurrentFiles': 'Aktuelle Dateien nehmen',
   'jobs.seeFailures': 'Fehler ansehen',
+  'jobs.newFilesIn': 'neue Dateien in {folder}',
+  'jobs.watching': 'wird überwacht',
+  'jobs.retryFiles': '{count} fehlgeschlagene wiederholen',
 };

@@ -57,4 +57,5 @@ export const overview: Record<keyof typeof english, string> = {
   'overview.forYourJobs': 'für deine Aufträge',
   'overview.noJobsYet':
     'Zieh Fotos, Videos oder andere Dateien in dieses Fenster, um deinen ersten Auftrag zu starten.',
+  'overview.keptRunning': 'läuft dauerhaft',
 };

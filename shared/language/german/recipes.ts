@@ -19,4 +19,6 @@ export const recipes: Record<keyof typeof english, string> = {
   'recipes.checkingMachines': 'Prüfe, welche Rechner das können …',
   'recipes.start': 'Starten',
   'recipes.moreSettings': 'Mehr Einstellungen',
+  'recipes.watchFolder': 'Für jede neue Datei in diesem Ordner ausführen',
+  'recipes.watchedFolder': 'Zu überwachender Ordner',
 };

@@ -81,7 +81,7 @@ export type HelperExit =
   | { readonly type: 'signalled'; readonly signal: string }
   | { readonly type: 'timed-out' }
   | { readonly type: 'over-memory'; readonly tookBytes: number; readonly isShared: boolean }
-  | { readonly type: 'killed'; readonly reason?: string };
+  | { readonly type: 'killed'; readonly reason?: string; readonly isGraceful?: boolean };
 
 export type HelperReport =
   | { readonly type: 'ready' }

@@ -66,6 +66,7 @@ export class SupervisedProcess {
   #output: OutputCapture | null = null;
   #memory: WatchedMemory | null = null;
   #killReason: HelperExit | null = null;
+  #killAtMs = Infinity;
   #exited = false;
   #isSuspended = false;
   #limit: PausableTimeout | null = null;
@@ -135,13 +136,17 @@ export class SupervisedProcess {
   }
 
   kill(graceMs: number, reason: HelperExit = { type: 'killed' }): void {
-    if (this.#exited || this.#killReason !== null) return;
-    this.#killReason = reason;
+    // A later call can only shorten the grace period, as when a lease ends while the program is saving its state.
+    if (this.#exited || performance.now() + graceMs >= this.#killAtMs) return;
+    const isFirst = this.#killReason === null;
+    this.#killReason ??= reason;
+    this.#killAtMs = performance.now() + graceMs;
+    clearTimeout(this.#killTimer);
     if (graceMs <= 0) {
       this.#signal('SIGKILL');
       return;
     }
-    this.#signal('SIGTERM');
+    if (isFirst) this.#signal('SIGTERM');
     this.#killTimer = setTimeout(() => this.#signal('SIGKILL'), graceMs);
   }
 
@@ -192,7 +197,9 @@ export class SupervisedProcess {
     clearTimeout(watchTimer);
     clearTimeout(this.#killTimer);
     this.#memory?.stop();
-    await this.#finish(this.#killReason ?? own);
+    const exit = this.#killReason ?? own;
+    const isGraceful = own.type === 'exited' && own.exitCode === 0 && process.platform !== 'win32';
+    await this.#finish(exit.type === 'killed' && isGraceful ? { ...exit, isGraceful } : exit);
   }
 
   /**

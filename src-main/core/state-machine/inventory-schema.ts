@@ -15,8 +15,9 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { DescribedMachine } from '../inventory/inventory.ts';
 import { idCharsMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import { acceptLimits } from './accept-limits-schema.ts';
-import { added, count, list, record, required, shapesOf, text, type FieldsOf } from './schema.ts';
+import { added, count, list, record, required, shapesOf, text, boxedList, type FieldsOf } from './schema.ts';
 import { branded, isText, objectOf } from './shape-guards.ts';
+import { upcomingLevel } from '../levels/feature-levels.ts';
 
 /** The same limit as the settings form for this field. */
 const hoursCharsMax = 1_000;
@@ -43,6 +44,7 @@ export const machineAttributeFields: FieldsOf<MachineAttributes> = {
   diskBytes: required(6, count),
   graphics: list(7, text(nameCharsMax), graphicsMax),
   tags: list(8, text(tagCharsMax), tagsMax),
+  vram: added(10, boxedList('Vram', count, graphicsMax), upcomingLevel),
   wake: added(9, wakeable, { level: wakeLevel, what: msg('feature.wakeOnLan') }),
 };
 

@@ -14,13 +14,20 @@ import {
   privateJobsLevel,
   taskResourcesLevel,
   stopAfterLevel,
+  handOnModes,
   type AttemptOutcome,
   type JobFiles,
   type JobMessages,
   type JobSpec,
 } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { amongLevel, jobMessagesLevel, priorityLevel, safeDefaultsLevel } from '../levels/feature-levels.ts';
+import {
+  amongLevel,
+  jobMessagesLevel,
+  priorityLevel,
+  safeDefaultsLevel,
+  upcomingLevel,
+} from '../levels/feature-levels.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
 import {
   added,
@@ -106,6 +113,12 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   memoryBytes: added(26, count, { level: taskResourcesLevel, what: msg('feature.memory') }),
   files: added(27, jobFiles, { level: taskResourcesLevel, what: msg('feature.fileSizes') }),
   createdFiles: added(28, flag, { level: safeDefaultsLevel, what: msg('feature.createdFiles') }),
+  gpus: added(29, count, { level: upcomingLevel, what: '--gpus' }),
+  state: added(30, anyText, { level: upcomingLevel, what: '--state' }),
+  keepRunning: added(31, flag, { level: upcomingLevel, what: '--keep-running' }),
+  port: added(32, count, { level: upcomingLevel, what: '--port' }),
+  stdoutTo: added(33, anyText, { level: upcomingLevel, what: '--stdout' }),
+  handOn: added(34, enumeration(handOnModes), { level: upcomingLevel, what: 'each-result' }),
   once: added(23, flag, { level: jobControlLevel, what: msg('feature.once') }),
   assign: added(14, enumeration(assigners), { level: privateJobsLevel, what: msg('feature.decentralized') }),
   messages: added(15, jobMessages, { level: jobMessagesLevel, what: msg('feature.messageJob') }),

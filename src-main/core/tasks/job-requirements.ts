@@ -4,6 +4,7 @@ import {
   describeUnmetRequirements,
   parseRequirement,
   executableRequirements,
+  hasRequiredVram,
 } from '../../../shared/domain/job-requirements.ts';
 import { formatIecSize, toSizeOption } from '../../../shared/domain/byte-sizes.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
@@ -21,8 +22,8 @@ export function unmetJobRequirements(
   spec: JobSpec,
   attributes: MachineAttributes | null | undefined,
 ): readonly string[] {
-  const { needs = [], cores = 0, memoryBytes = 0 } = spec;
-  const isPlain = cores === 0 && memoryBytes === 0;
+  const { needs = [], cores = 0, memoryBytes = 0, gpus = 0 } = spec;
+  const isPlain = cores === 0 && memoryBytes === 0 && gpus === 0;
   if (isPlain && (needs.length === 0 || needs.length === executableRequirements(needs).length)) return [];
   if (attributes === null || attributes === undefined) return [msg('placement.attributesUnknown')];
   const unmet = [...describeUnmetRequirements(needs, attributes)];
@@ -30,6 +31,8 @@ export function unmetJobRequirements(
   const memory = memoryForTasks(attributes);
   if (memory < memoryBytes)
     unmet.push(msg('placement.tooLittleMemory', { memory: formatIecSize(memory), needed: toSizeOption(memoryBytes) }));
+  const count = (attributes.vram ?? []).filter((bytes) => hasRequiredVram(needs, bytes)).length;
+  if (count < gpus) unmet.push(msg('placement.tooFewGpus', { count, needed: gpus }));
   return unmet;
 }
 
@@ -39,6 +42,7 @@ export const withoutRequirements = (spec: JobSpec): JobSpec => ({
   needs: undefined,
   cores: undefined,
   memoryBytes: undefined,
+  gpus: undefined,
 });
 
 /** The executables that a job needs, formatted for messages: the declared ones and the one that it runs. */

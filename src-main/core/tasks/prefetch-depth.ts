@@ -19,7 +19,7 @@ const recentWindowMs = 500;
 
 /** Returns the prefetch depth after a task took `tookMs`. A quick task ends before its worker reports it as running. */
 function perSlotAfter({ spec }: Job, tookMs: number, wasSeenRunning: boolean, perSlot: number): number {
-  if (tookMs > shortTaskMs) return 1;
+  if (tookMs > shortTaskMs || spec.keepRunning === true) return 1;
   if (wasSeenRunning) return shortTasksPerSlot;
   // Run-once tasks are not prefetched deeply, because all that a lost machine held would fail.
   const thresholdMs = perSlot === tinyTasksPerSlot ? queuedTinyTaskMs : tinyTaskMs;

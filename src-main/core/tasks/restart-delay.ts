@@ -1,5 +1,5 @@
 import type { WallTime } from '../../../shared/domain/ids.ts';
-import type { JobSpec } from '../../../shared/domain/task.ts';
+import { isMovable, type JobSpec } from '../../../shared/domain/task.ts';
 import { requeuedTasks } from './job-record.ts';
 import { isExclusive, isOpen, type Task } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
@@ -31,11 +31,13 @@ export const awaitsLeaseEnd = (job: MutableJob, now: WallTime): boolean =>
  * still running, and the longer it has run, the more a duplicate would waste. `graceMs` is the least time that such a
  * machine is given.
  */
-export function restartDelayMs({ once }: JobSpec, task: Task, now: WallTime, graceMs: number): number {
+export function restartDelayMs(spec: JobSpec, task: Task, now: WallTime, graceMs: number): number {
   // The absolute value keeps a clock that is far behind the writer's from holding a task back for long.
   const left = (since: number, delayMs: number): number => Math.min(delayMs, delayMsMax) - Math.abs(now - since);
   const delays = task.attempts.filter(isOpen).map(({ startedAt, silentSince = now }) => {
-    if (once === true) return Infinity;
+    if (spec.once === true) return Infinity;
+    // Little work is lost by moving these, so they do not wait longer the longer they have run.
+    if (isMovable(spec)) return left(silentSince, spec.keepRunning === true ? graceMs / 15 : graceMs / 2);
     return left(
       silentSince,
       startedAt === null
@@ -44,11 +46,21 @@ export function restartDelayMs({ once }: JobSpec, task: Task, now: WallTime, gra
     );
   });
   const { endedAt = null, state, outcome } = task.attempts.at(-1) ?? {};
-  if (endedAt !== null && state === 'lost' && task.lost >= lostAttemptsMax)
+  if (endedAt !== null && state === 'failed' && spec.keepRunning === true) delays.push(left(endedAt, backOffMs(task)));
+  if (endedAt !== null && !isMovable(spec) && state === 'lost' && task.lost >= lostAttemptsMax)
     delays.push(left(endedAt, graceMs * 2 ** (task.lost - lostAttemptsMax)));
   if (endedAt !== null && outcome?.type === 'broken' && task.broken > promptRestarts)
     delays.push(left(endedAt, Math.min(2 * graceMs, 500 * 2 ** (task.broken - promptRestarts))));
   if (endedAt !== null && outcome?.type === 'returned' && task.attemptCount > promptRestarts)
     delays.push(left(endedAt, graceMs / 15));
   return Math.max(0, ...delays);
+}
+
+/** Doubles from a second to a minute while a kept-running program keeps ending soon after its start. */
+function backOffMs({ attempts }: Task): number {
+  const steadyMs = 60_000;
+  const lastSteady = attempts.findLastIndex(
+    ({ assignedAt, endedAt }) => (endedAt ?? Infinity) - assignedAt >= steadyMs,
+  );
+  return Math.min(steadyMs, 500 * 2 ** (attempts.length - 1 - lastSteady));
 }

@@ -41,12 +41,14 @@ export interface RetryContext {
   readonly isBound: boolean;
   /** Whether the task must not run twice. */
   readonly isOnce: boolean;
+  readonly keepsRunning?: boolean | undefined;
 }
 
 const noPenalty = { usesRetry: false, isBroken: false, avoidMachine: false, excludeMachine: null };
 
 export function judgeAttempt(outcome: AttemptOutcome, context: RetryContext): AttemptVerdict {
-  const verdict = judgeUnconstrained(outcome, context);
+  const verdict =
+    (context.keepsRunning === true ? judgeKeptRunning(outcome) : null) ?? judgeUnconstrained(outcome, context);
   const mayHaveStarted = outcome.type === 'broken' && outcome.unstarted !== true;
   if (context.isOnce && verdict.isBroken && mayHaveStarted)
     return { ...verdict, task: 'failed', reason: mayHaveRun(reasonIn(outcome)) };
@@ -57,6 +59,19 @@ export function judgeAttempt(outcome: AttemptOutcome, context: RetryContext): At
 const reasonIn = (outcome: AttemptOutcome): string => (outcome.type === 'broken' ? outcome.reason : '');
 
 const mayHaveRun = (why: string): string => msg('stored.mayHaveRun', { why });
+
+/** A program that is kept running restarts however it ended. Null for outcomes to which the usual rules apply. */
+function judgeKeptRunning(outcome: AttemptOutcome): AttemptVerdict | null {
+  const restart = (what: string, avoidMachine = false): AttemptVerdict => ({
+    ...{ ...noPenalty, attempt: 'failed', task: 'waiting', avoidMachine },
+    reason: msg('stored.willRestart', { what }),
+  });
+  if (outcome.type === 'exited')
+    return restart(msg('stored.exitCode', { exitCode: outcome.exitCode }), outcome.exitCode !== 0);
+  if (outcome.type === 'signalled') return restart(msg('stored.signalled', { signal: outcome.signal }));
+  if (outcome.type === 'timed-out') return restart(msg('stored.timedOut'));
+  return outcome.type === 'broken' && outcome.exitCode === undefined ? restart(outcome.reason, true) : null;
+}
 
 function judgeUnconstrained(outcome: AttemptOutcome, context: RetryContext): AttemptVerdict {
   switch (outcome.type) {

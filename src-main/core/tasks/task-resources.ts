@@ -10,15 +10,17 @@ export interface TaskResources {
   readonly slots: number;
   readonly cores: number;
   readonly memoryBytes: number;
+  readonly gpus: number;
 }
 
-export const noResources: TaskResources = { slots: 0, cores: 0, memoryBytes: 0 };
+export const noResources: TaskResources = { slots: 0, cores: 0, memoryBytes: 0, gpus: 0 };
 
 /** The resources of one task. If the job does not specify cores, each slot counts as one core. */
-export const resourcesPerTask = ({ slots, cores = slots, memoryBytes = 0 }: JobSpec): TaskResources => ({
+export const resourcesPerTask = ({ slots, cores = slots, memoryBytes = 0, gpus = 0 }: JobSpec): TaskResources => ({
   slots,
   cores,
   memoryBytes,
+  gpus,
 });
 
 /** A task's resources and its submitter, which matters because owners may use all of their own machines. */
@@ -48,30 +50,34 @@ export const machineCapacity = (slots: number, attributes: MachineAttributes | n
   slots,
   cores: attributes ? Math.max(slots, attributes.cores) : Infinity,
   memoryBytes: attributes ? memoryForTasks(attributes) : Infinity,
+  gpus: attributes ? (attributes.vram?.length ?? 0) : Infinity,
 });
 
 /** The part of a machine's capacity that its owner shares with other members. */
 export const sharedCapacity = (
-  { slots, cores, memoryBytes }: TaskResources,
+  { slots, cores, memoryBytes, gpus }: TaskResources,
   { cores: coresMax = Infinity, memoryBytes: memoryMax = Infinity }: Partial<AcceptLimits> = {},
-): TaskResources => ({ slots, cores: Math.min(cores, coresMax), memoryBytes: Math.min(memoryBytes, memoryMax) });
+): TaskResources => ({ slots, cores: Math.min(cores, coresMax), memoryBytes: Math.min(memoryBytes, memoryMax), gpus });
 
 export const addResources = (resources: TaskResources, other: TaskResources): TaskResources => ({
   slots: resources.slots + other.slots,
   cores: resources.cores + other.cores,
   memoryBytes: resources.memoryBytes + other.memoryBytes,
+  gpus: resources.gpus + other.gpus,
 });
 
 export const subtractResources = (resources: TaskResources, other: TaskResources): TaskResources => ({
   slots: resources.slots - other.slots,
   cores: resources.cores - other.cores,
   memoryBytes: resources.memoryBytes - other.memoryBytes,
+  gpus: resources.gpus - other.gpus,
 });
 
 export const scaleResources = (resources: TaskResources, factor: number): TaskResources => ({
   slots: resources.slots * factor,
   cores: resources.cores * factor,
   memoryBytes: resources.memoryBytes * factor,
+  gpus: resources.gpus * factor,
 });
 
 /** Describes the resource that is too scarce for `wanted` in addition to `used`; null if it fits. */
@@ -85,11 +91,14 @@ export function describeShortage(capacity: TaskResources, used: TaskResources, w
       used: formatIecSize(used.memoryBytes),
       total: formatIecSize(capacity.memoryBytes),
     });
-  return null;
+  return used.gpus + wanted.gpus > capacity.gpus
+    ? msg('placement.gpusInUse', { used: used.gpus, total: capacity.gpus })
+    : null;
 }
 
 /** Whether `wanted` fits into `capacity` in addition to `used`. */
 export const fitsCapacity = (capacity: TaskResources, used: TaskResources, wanted: TaskResources): boolean =>
   used.slots + wanted.slots <= capacity.slots &&
   used.cores + wanted.cores <= capacity.cores &&
-  used.memoryBytes + wanted.memoryBytes <= capacity.memoryBytes;
+  used.memoryBytes + wanted.memoryBytes <= capacity.memoryBytes &&
+  used.gpus + wanted.gpus <= capacity.gpus;

@@ -295,6 +295,7 @@ export class TaskTable {
       movesPastMissingExecutable: rules.movesPastMissingExecutable,
       isBound,
       isOnce,
+      keepsRunning: job.spec.keepRunning,
     });
     makeDeciding(task, patchAttempt(task, attempt, { state: verdict.attempt, endedAt: at, outcome }));
     applyVerdict(job, task, attempt.node, verdict);

@@ -32,7 +32,11 @@ export async function dryRun(context: CliContext, steps: readonly Step[]): Promi
   return exitCodes.done;
 }
 
-const predecessorsOf = ({ after, submission }: Step): readonly string[] => [...after, ...(submission.gather ?? [])];
+const predecessorsOf = ({ after, submission }: Step): readonly string[] => [
+  ...after,
+  ...(submission.gather ?? []),
+  ...[submission.eachResult ?? []].flat(),
+];
 
 /** Returns null for a step that depends on results that earlier steps have not produced yet. */
 async function previewStep(context: CliContext, step: Step): Promise<DryRun | null> {
@@ -44,7 +48,9 @@ async function previewStep(context: CliContext, step: Step): Promise<DryRun | nu
     if (code === 'already-exists' && step.submission.newOnly === true)
       return { taskCount: 0, inputBytes: 0, warnings: [message], files: [], tasks: [], resultsFolder: null };
     const needsEarlierResults =
-      code === 'not-found' || code === 'precondition-failed' || step.submission.gather !== undefined;
+      code === 'not-found' ||
+      code === 'precondition-failed' ||
+      (step.submission.gather ?? step.submission.eachResult) !== undefined;
     if (needsEarlierResults && predecessorsOf(step).length > 0) return null;
     throw error;
   }

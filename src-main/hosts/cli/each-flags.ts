@@ -5,7 +5,7 @@ export function addEachFlags(command: Command): Command {
   return command
     .option(
       '--each-file <glob...>',
-      'one task per file. Placeholders: {file} is its path in the task’s folder (so is {} if the command has no {file}, {name}, {stem} or {ext}); {noext} or {.} drops the extension; {unique} does too, but gives a-jpg and a-png if names would collide; {dir} is its folder. Without a placeholder, the file is the last argument',
+      'one task per file (“-” reads their names from standard input). Placeholders: {file} is its path in the task’s folder (so is {} if the command has no {file}, {name}, {stem} or {ext}); {noext} or {.} drops the extension; {unique} does too, but gives a-jpg and a-png if names would collide; {dir} is its folder. Without a placeholder, the file is the last argument',
     )
     .option(
       '--each-line <file>',
@@ -15,6 +15,7 @@ export function addEachFlags(command: Command): Command {
       '--each-row <file>',
       'one task per row of a CSV, TSV or JSON Lines file (“-” for standard input); {column} is a cell, by column name or number (from 1)',
     )
+    .option('-0, --null', 'with --each-file - or --each-line: items end with a null byte, as from find -print0')
     .option('--no-header', 'with --each-row: treat the first row as data; the columns are {1}, {2} and so on')
     .option(
       '--each-message <queue>',

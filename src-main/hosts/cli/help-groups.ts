@@ -5,7 +5,7 @@ type HelpGroups = Readonly<Record<string, string>>;
 
 const commandGroups: HelpGroups = {
   'Get started:': 'init invite join status open',
-  'Run jobs:': 'run submit ps show logs wait cancel retry again explain fetch',
+  'Run jobs:': 'run submit split ps show logs wait cancel retry again explain fetch',
   'Manage jobs:': 'hold release priority plans plan save saved unsave progress',
   'Send files:': 'send inbox',
   'Manage the swarm:': 'peer nearby requests approve deny invitations uninvite wake leave',
@@ -17,15 +17,18 @@ const commandGroups: HelpGroups = {
 };
 
 const jobFlagGroups: HelpGroups = {
+  'Pieces:': '--by --to --pipe --header',
   'General:': '--name --wait --dry-run --env --cwd --no-stdin --private',
   'Many tasks:':
-    '--each-file --each-line --each-row --array --each-machine --each-message --no-header --encoding --first-only --new-only',
+    '--each-file --each-line --each-row --array --each --batch --split --null --each-machine --each-message --no-header --encoding --first-only --new-only',
   'Input files:': '--input --exclude --gitignore',
-  'Results:': '--output --no-output --into --overwrite --results-to',
+  'Results:': '--output --no-output --stdout --keep-order --joblog --into --overwrite --results-to',
   'Where to run:': '--on --not-on --needs --prefer --policy --assign',
-  'Resources:': '--cores --memory --slots --at-once --priority',
+  'Resources:': '--cores --memory --gpus --slots --at-once --priority',
   'Failures and time limits:': '--retries --timeout --timeout-usual --stop-after --once',
-  'When to run:': '--after --gather --lock --every --at --missed --overlap',
+  'When to run:': '--after --gather --lock --watch --every --at --missed --overlap',
+  'Long-running programs:': '--state --keep-running --replicas --port',
+  'When it ends:': '--on-end --webhook',
   'Job files:': '--file --saved --yes',
 };
 

@@ -11,9 +11,10 @@ import { rootFolder } from '../working-folder.ts';
 import type { CliContext } from './cli-context.ts';
 import { controlRequest } from './control-request.ts';
 import { ownPackage } from './own-package.ts';
+import { saveStateMs } from '../../../shared/domain/task.ts';
 
 const startTimeoutMs = 30_000;
-const stopTimeoutMs = 20_000;
+const stopTimeoutMs = 20_000 + 2 * saveStateMs;
 const pollEveryMs = 50;
 const logTailBytes = 2_000;
 /** With less free disk space than this, the node cannot even write its log. */

@@ -51,7 +51,7 @@ export async function resolveRequestedJobs(
   const [first, ...others] = steps;
   if (first === undefined) throw usage('there is nothing to run', 'Add a command.');
   for (const { submission } of steps) await requireFilterSupport(context, submission);
-  const hasTime = flags.every !== undefined || flags.at !== undefined;
+  const hasTime = (flags.every ?? flags.at ?? flags.watch) !== undefined;
   const isFollowing = isWorkflow(steps);
   if (hasTime && first.name !== '')
     throw usage('a workflow with several steps cannot be scheduled', 'Its steps start now and run in order.');

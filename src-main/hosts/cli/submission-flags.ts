@@ -3,7 +3,14 @@ import { Option, type Command } from 'commander';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { parseEachOptions, type EachOptions, type ListSource } from '../../../shared/contract/each-options.ts';
 import { hasRawBytes, readableName } from '../../../shared/domain/file-name-encoding.ts';
-import { fileDefaults, flagName, jobFields, type FieldKind, type JobField } from '../../../shared/domain/job-fields.ts';
+import {
+  fileDefaults,
+  flagName,
+  jobFields,
+  type FieldKind,
+  type JobField,
+  type JobFieldName,
+} from '../../../shared/domain/job-fields.ts';
 import type { ScheduleOptions } from '../../../shared/domain/plan.ts';
 import { argvLengthMax } from '../../../shared/domain/task.ts';
 import { parseFieldValue } from '../../../shared/domain/job-field-values.ts';
@@ -31,8 +38,9 @@ const collect = (value: string, before: readonly string[] | undefined): readonly
 const repeatableKinds: ReadonlySet<string> = new Set(['texts', 'machines', 'variables'] satisfies FieldKind['type'][]);
 
 /** Adds the flags that describe a single task's requirements and options. */
-export function addTaskFlags(command: Command): Command {
-  for (const { flag, help, kind } of Object.values<JobField>(jobFields)) {
+export function addTaskFlags(command: Command, without: readonly JobFieldName[] = []): Command {
+  for (const [name, { flag, help, kind }] of Object.entries<JobField>(jobFields)) {
+    if (without.some((omitted) => omitted === name)) continue;
     if (repeatableKinds.has(kind.type)) command.option(flag, help, collect);
     // Commander would otherwise treat --no-output as the negation of --output.
     else if (kind.type === 'switch') command.addOption(Object.assign(new Option(flag, help), { negate: false }));
@@ -47,7 +55,7 @@ export function addTaskFlags(command: Command): Command {
 export const passesInput = (flags: SubmissionFlags): boolean =>
   flags.stdin !== false &&
   flags.eachMessage === undefined &&
-  ![flags.eachLine, flags.eachRow, flags.file].includes('-');
+  ![flags.eachLine, flags.eachRow, flags.file, ...(flags.eachFile ?? [])].includes('-');
 
 /** Builds the API submission that the flags describe. Throws `bad-input`, naming the offending flag. */
 export async function buildSubmission(context: CliContext, flags: SubmissionFlags): Promise<Submission> {

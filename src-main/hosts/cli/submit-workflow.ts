@@ -49,27 +49,27 @@ async function waitForSteps(
 ): Promise<number> {
   const codes: number[] = [];
   const jobs: unknown[] = [];
-  for (const plan of plans) {
-    const run = await waitForStepRun(context, plan);
-    for (const warning of run.warnings ?? [])
-      if (!printedWarnings.some((text) => text.endsWith(warning)))
-        context.note(context.paint('warn', `${nameOf(plan)}: ${warning}`));
-    if (run.job === null) {
-      context.note(`${nameOf(plan)}: ${planRunLabels[run.state]}. ${run.reason}`);
-      codes.push(run.state === 'succeeded' ? exitCodes.done : exitCodes.taskCancelled);
-      continue;
+  for (const plan of plans)
+    for (const run of await waitForStepRuns(context, plan)) {
+      for (const warning of run.warnings ?? [])
+        if (!printedWarnings.some((text) => text.endsWith(warning)))
+          context.note(context.paint('warn', `${nameOf(plan)}: ${warning}`));
+      if (run.job === null) {
+        context.note(`${nameOf(plan)}: ${planRunLabels[run.state]}. ${run.reason}`);
+        codes.push(run.state === 'succeeded' ? exitCodes.done : exitCodes.taskCancelled);
+        continue;
+      }
+      const detail = await waitForJob(context, String(run.job), null);
+      reportJobOutcome(context, detail);
+      jobs.push(detail.job);
+      codes.push(outcomeExitCode(detail, false));
     }
-    const detail = await waitForJob(context, String(run.job), null);
-    reportJobOutcome(context, detail);
-    jobs.push(detail.job);
-    codes.push(outcomeExitCode(detail, false));
-  }
   if (!context.outJson('Jobs', { jobs })) context.out(plans.map(({ id }) => id).join(' '));
   return codes.find((code) => code !== exitCodes.done) ?? exitCodes.done;
 }
 
-/** Waits until a step has a job, or is known to get none, and returns its run. */
-async function waitForStepRun(context: CliContext, { id }: Plan): Promise<PlanRun> {
+/** Waits until a step has all its jobs, or is known to get none, and returns its runs. */
+async function waitForStepRuns(context: CliContext, { id }: Plan): Promise<readonly PlanRun[]> {
   const stop = new AbortController();
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
@@ -78,8 +78,9 @@ async function waitForStepRun(context: CliContext, { id }: Plan): Promise<PlanRu
     for await (const { view } of await client.plans.watch(undefined, { signal: stop.signal })) {
       const plan = view.plans.find((each) => each.id === id);
       const run = plan?.runs[0];
-      if (plan === undefined) return { dueAt: 0, state: 'cancelled', job: null, reason: 'It was removed.' };
-      if (run !== undefined && run.state !== 'submitting') return run;
+      if (plan === undefined) return [{ dueAt: 0, state: 'cancelled', job: null, reason: 'It was removed.' }];
+      if (run !== undefined && run.state !== 'submitting' && plan.step?.isFeeding !== true)
+        return plan.step?.isFeeding === false ? plan.runs.toReversed() : [run];
       const reason = [plan.step?.waits, run?.reason].find(Boolean) ?? 'Its files are being collected.';
       const message = `${nameOf(plan)}: ${reason}`;
       if (line.isVisible) line.show(message);

@@ -11,9 +11,10 @@ import { claimHome } from './home-claim.ts';
 import { startNodeHost, type NodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 import { parseNodeOptions, type NodeOptions } from './node-options.ts';
+import { saveStateMs } from '../../../shared/domain/task.ts';
 
 /** A shutdown that takes longer than this is cut short. Nothing is lost, because all acknowledged data is on disk. */
-const stopWithinMs = 10_000;
+const stopWithinMs = 10_000 + 2 * saveStateMs;
 
 const executableStamp = fileStamp(import.meta.filename);
 

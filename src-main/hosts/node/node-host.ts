@@ -59,6 +59,7 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
     ...{ httpApi, rpcSockets, callRoute, apiToken, uiFolder: options.uiFolder, log },
     takeUpload: options.takeUpload,
     resultDownload: options.resultDownload,
+    services: options.services,
   });
   try {
     const control = await startControlSocket({

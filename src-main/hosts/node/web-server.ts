@@ -24,6 +24,7 @@ import { serveStatic } from './static-files.ts';
 import { stopServer } from './stop-server.ts';
 import { receiveUpload } from './upload-route.ts';
 import { readBody, checkHostAndOrigin, sendFailure, sendJson, setSecurityHeaders } from './web-guard.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
 
 /** The server listens on loopback only, so other machines cannot connect. */
 const loopback = '127.0.0.1';
@@ -34,6 +35,7 @@ const sessionRequestBytesMax = 4_096;
 export interface WebServerOptions {
   readonly httpApi: HttpApi;
   readonly callRoute: CallRoute;
+  readonly services: SkeinServices;
   readonly takeUpload: UploadHandler | undefined;
   readonly resultDownload: ResultDownload | undefined;
   readonly rpcSockets: RpcSockets;
@@ -121,6 +123,12 @@ async function answer(site: Site, request: IncomingMessage, response: ServerResp
   // The download URL itself is the credential, because a browser sends no custom headers with a download.
   if (path.startsWith(resultPath) && request.method === 'GET')
     return sendResult(site.resultDownload, request, response);
+  if (path === '/metrics') {
+    if (!hasBearer(site, request)) return refuseUnauthenticated(response);
+    const { renderMetrics, metricsContentType } = await import('./metrics.ts');
+    const text = await renderMetrics(site.services, { signal: new AbortController().signal });
+    return void response.setHeader('content-type', metricsContentType).end(text);
+  }
   if (path.startsWith(serviceCallPath)) {
     if (!hasBearer(site, request)) return refuseUnauthenticated(response);
     return site.callRoute(request, response);

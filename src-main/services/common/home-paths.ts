@@ -23,4 +23,10 @@ export interface SwarmHome {
    * get their files.
    */
   readonly plans: string;
+  /** Records of the checkpoints and intermediate results that this machine holds. */
+  readonly held: string;
+  /** End-of-job commands and webhooks that are still due. */
+  readonly hooks: string;
+  /** Scratch space for cutting and joining files. */
+  readonly pieces: string;
 }

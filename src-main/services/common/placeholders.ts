@@ -2,7 +2,10 @@ import { posix } from 'node:path';
 import type { TaskItem } from '../../../shared/domain/task.ts';
 
 /** The values of one task's placeholders. */
-export type PlaceholderValues = Pick<TaskItem, 'index' | 'file' | 'line' | 'named'>;
+export type PlaceholderValues = Pick<TaskItem, 'index' | 'file' | 'line' | 'named' | 'more'>;
+
+/** The elements of a task: one, unless it is a batch. */
+export const elementsOf = (task: PlaceholderValues): readonly PlaceholderValues[] => [task, ...(task.more ?? [])];
 
 /** `ext` is without its dot; `stem` is the last part of the path without `ext`. */
 export const placeholderNames = ['file', 'name', 'stem', 'ext', 'index', 'line'] as const;

@@ -27,6 +27,7 @@ export const eachKeys: ReadonlyMap<string, Kind> = new Map([
 
 /** The keys that schedule a job. */
 export const scheduleKeys: ReadonlyMap<string, Kind> = new Map([
+  ['watch', 'text'],
   ['every', 'text'],
   ['at', 'text'],
   ['missed', 'text'],
@@ -37,6 +38,7 @@ export const scheduleKeys: ReadonlyMap<string, Kind> = new Map([
 export const allKeys = [
   'command',
   'steps',
+  'each-result',
   'fields',
   'title',
   'about',
@@ -53,7 +55,7 @@ const keySynonyms = new Map([
   ['args', 'command'],
   ['environment', 'env'],
   ['files', 'each-file'],
-  ['matrix', 'each-line'],
+  ['matrix', 'each'],
   ['folder', 'cwd'],
   ['working-dir', 'cwd'],
   ['working-directory', 'cwd'],

@@ -6,7 +6,7 @@ import { parseFieldValue } from '../../../shared/domain/job-field-values.ts';
 import { readListFile } from '../../os/read-list-file.ts';
 import { withErrorLocation, readEntry, type LineLocator, type JobFileEntry } from './yaml-entries.ts';
 import { eachKeys, fieldKeys, kindOfKey, scheduleKeys } from './job-file-keys.ts';
-import { entryAsStrings, entryAsFlagValue, entryAsArgv } from './entry-values.ts';
+import { entryAsStrings, entryAsFlagValue, entryAsArgv, entryAsString } from './entry-values.ts';
 
 /** The fields that a job file sets for one job. */
 export interface ParsedJobFields {
@@ -35,6 +35,9 @@ export async function readFields(
   for (const whole of entries)
     readEntry(whole, place, (entry) => {
       if (entry.key === 'command') fields['argv'] = entryAsArgv(entry);
+      else if (entry.key === 'each-result') fields['eachResult'] = entryAsString(entry);
+      else if (entry.key === 'each' && entry.entries.length > 0)
+        rawValues.set(entry.key, entry.entries.map(asEachFlag));
       else rawValues.set(entry.key, entryAsFlagValue(kindOfKey(entry.key), entry));
       const field = fieldKeys.get(entry.key);
       if (field !== undefined)
@@ -102,3 +105,9 @@ const asCommanderFlags = <Typed>(rawValues: ReadonlyMap<string, unknown>, keys: 
   ) as Typed;
 
 const camelCase = (key: string): string => key.replace(/-./g, (dashed) => dashed.slice(1).toUpperCase());
+
+/** Turns `lr: [0.1, 0.01]` into the flag's `lr=0.1,0.01`. */
+const asEachFlag = (list: JobFileEntry): string =>
+  `${list.key}=${entryAsStrings(list)
+    .map((value) => (Array.isArray(list.value) ? value.replaceAll(',', '\\,') : value))
+    .join()}`;

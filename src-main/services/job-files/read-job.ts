@@ -119,7 +119,7 @@ async function readSteps(
         }),
         msg('jobFile.stepsFollowSteps'),
       );
-    for (const entry of entries.filter(({ key }) => key === 'after' || key === 'gather'))
+    for (const entry of entries.filter(({ key }) => ['after', 'gather', 'each-result'].includes(key)))
       readEntry(entry, place, (dependencies) => checkDependencies(name, entryAsStrings(dependencies), steps));
     const { after = [], ...submission } = special.submission;
     const env = { ...general.submission.env, ...submission.env };

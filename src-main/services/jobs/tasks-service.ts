@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
-import { jobId, type JobId } from '../../../shared/domain/ids.ts';
+import { jobId, type JobId, type ContentHash } from '../../../shared/domain/ids.ts';
 import { submissionSchema, type CheckedSubmission, type JobDetail } from '../../../shared/contract/tasks.ts';
 import type { Command } from '../../core/state-machine/command.ts';
 import { hasStarted, priorityOf, type Job } from '../../core/tasks/job.ts';
@@ -46,6 +46,7 @@ import {
   planWarnings,
   type SubmitDependencies,
 } from './submit/submit-job.ts';
+import { usesHandedFiles, withSampleFile } from './submit/handed-files.ts';
 
 const previewTasks = 5;
 /** About as many attempts as the window can load and draw without a noticeable pause. */
@@ -156,7 +157,7 @@ export function createTasksService(
     retry: async ({ selector }) => {
       const peer = requirePeer(holder);
       const { job, index } = parseJobSelector(peer.replica.state(), peer.self, selector);
-      await reopen(peer, job);
+      const reopened = await reopen(peer, job);
       const by = nodeRef(peer.membership, peer.self).name;
       // Checked before the retry, after which the tasks no longer count as failed.
       const outdated = await changedInputs(peer, job, index);
@@ -166,6 +167,7 @@ export function createTasksService(
         indices: index === null ? null : [index],
         by,
       });
+      if (retried > 0 && reopened?.submission) await peer.hooks.add(reopened.manifest, reopened.submission);
       return { retried, ...(retried === 0 || outdated === undefined ? {} : { changedInputs: outdated }) };
     },
     previewRetry: async ({ selector }) => {
@@ -259,11 +261,18 @@ async function* stdinRequests(
 }
 
 /** Prepares a local job for a retry. Throws `not-found` if its files were evicted since it ended. */
-async function reopen(peer: TasksDependencies, id: JobId): Promise<void> {
+async function reopen(
+  peer: TasksDependencies,
+  id: JobId,
+): Promise<{ manifest: ContentHash; submission: CheckedSubmission | undefined } | null> {
   const job = peer.replica.state().tasks.job(id);
-  if (job === null || job.submitter !== peer.self || job.counts.succeeded === job.taskCount) return;
+  if (job === null || job.submitter !== peer.self || job.counts.succeeded === job.taskCount) return null;
   const { manifest } = job;
-  if (await peer.manifests.hasFilesOf(manifest)) return peer.submissions.recordEnded(manifest, false);
+  const submission = submissionSchema.safeParse(await peer.submissions.readRequest(manifest)).data;
+  if ((submission && usesHandedFiles(submission)) || (await peer.manifests.hasFilesOf(manifest))) {
+    await peer.submissions.recordEnded(manifest, false);
+    return { manifest, submission };
+  }
   const message = msg('status.filesEvicted', { id });
   throw new FailureError(fail('not-found', message, msg('submit.submitAgain')).failure);
 }
@@ -273,7 +282,11 @@ async function planOnly(peer: TasksDependencies, asked: CheckedSubmission): Prom
   const input = await withListFileRead(await withCurrentList(peer, asked));
   checkAssigner(input);
   checkFirstOnly(input);
-  return planFor(peer, input, previewQueueMessages(peer, input));
+  return planFor(
+    peer,
+    input.eachResult === undefined ? input : withSampleFile(input),
+    previewQueueMessages(peer, input),
+  );
 }
 
 async function preview(

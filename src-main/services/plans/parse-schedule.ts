@@ -7,7 +7,7 @@ import { cron, type TimeExpression, type DueTimes } from './cron-times.ts';
 import { parseRecurrence } from './parse-recurrence.ts';
 import { parseOneOffTime } from './parse-one-off-time.ts';
 
-const examples: Readonly<Record<ScheduleTime['type'], string>> = {
+const examples: Partial<Record<ScheduleTime['type'], string>> = {
   every: msg('schedule.recurrenceExamples'),
   at: msg('schedule.timeExamples'),
 };

@@ -5,6 +5,7 @@ import {
   fail,
   toFailure,
   unwrapResult,
+  usageError,
   type Failure,
   type FailureCode,
 } from '../../../shared/domain/failure.ts';
@@ -18,7 +19,7 @@ import type { Logger } from '../../ports/logger.ts';
 import { pause, withBackoff } from '../common/backoff.ts';
 import { AllUpToDateError } from '../jobs/submit/skip-up-to-date.ts';
 import { noTimeoutMs, type Replica } from '../replica/replica.ts';
-import type { StoredPlan, PlanStore } from './plan-store.ts';
+import type { StoredPlan, PlanStore, Batch } from './plan-store.ts';
 import type { DueTimes } from './cron-times.ts';
 import { isSameSchedule } from './duplicate-schedules.ts';
 import { hasNoMachineLeft } from './removed-machines.ts';
@@ -26,6 +27,11 @@ import { isRunUnfinished, runStateInLog } from './run-state.ts';
 import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
 import { parseSchedule, parseFutureSchedule } from './parse-schedule.ts';
 import type { StepReadiness } from './step-readiness.ts';
+import type { HeldFiles } from '../files/transfer/held-files.ts';
+import type { ResultsPeer } from '../jobs/submit/recorded-results.ts';
+import { Feeds, hasFeed, withBatchSeen } from './feeds.ts';
+import { FolderFeed, stampsOf, watchedFiles } from './folder-feed.ts';
+import { handedResults, resultFeed, succeededTasksOf } from './result-feed.ts';
 
 /**
  * The longest interval between clock checks. Timers alone are unreliable, because the clock may stop or be set while
@@ -72,6 +78,8 @@ export interface PlanSchedulerOptions {
   readonly isDelivering: (job: JobId) => boolean;
   /** Fetches a job's large results that were left on the workers. Throws a FailureError if a worker cannot send them. */
   readonly fetchResults: (job: JobId, signal: AbortSignal) => Promise<unknown>;
+  readonly held: Pick<HeldFiles, 'readList' | 'release'>;
+  readonly peer: () => ResultsPeer;
   readonly changed: () => void;
   /** Records an event in the activity feed. */
   readonly report: (text: string) => void;
@@ -95,6 +103,7 @@ export class PlanScheduler {
   /** The ids of plans whose due run is being started. */
   readonly #busy = new Set<number>();
   readonly #steps: WorkflowSteps;
+  readonly #feeds: Feeds;
   #cancelPoll: (() => void) | null = null;
   #unsubscribe: (() => void) | null = null;
   /** Whether any workflow step is waiting; steps are triggered by job events rather than by time. */
@@ -104,12 +113,21 @@ export class PlanScheduler {
   constructor(options: PlanSchedulerOptions) {
     this.#options = options;
     this.#steps = new WorkflowSteps(options);
+    const { signal } = this.#stopping;
+    this.#feeds = new Feeds({
+      ...options,
+      open: (plan, wake) =>
+        plan.shown.step === undefined
+          ? new FolderFeed({ ...options, update: (...change) => this.#update(...change) }, plan, wake)
+          : resultFeed({ ...options, signal, steps: this.#steps, finish: (...end) => this.#finishFeed(...end) }),
+      submit: (id, batch) => this.#submitBatch(id, batch),
+    });
   }
 
   start(): void {
     for (const { shown } of this.#options.store.list()) {
       const run = shown.runs.find(({ state }) => state === 'submitting');
-      if (run !== undefined) void this.#submitWithRetry(shown.id, wallTime(run.dueAt), submitBackoff.triesMax);
+      if (run !== undefined) void this.#submitWithRetry(shown.id, wallTime(run.dueAt), triesOf(shown));
     }
     this.#unsubscribe = this.#options.replica.onJobEvent(() => this.#schedulePoll());
     this.#poll();
@@ -117,6 +135,7 @@ export class PlanScheduler {
 
   async stop(): Promise<void> {
     this.#stopping.abort();
+    this.#feeds.follow([]);
     this.#unsubscribe?.();
     this.#cancelPoll?.();
     await this.#options.store.close();
@@ -150,7 +169,12 @@ export class PlanScheduler {
   async add({ submission, when, missed, overlap }: NewPlan): Promise<{ plan: Plan; existing: boolean }> {
     const { store, clock } = this.#options;
     const since = clock.wall();
-    const next = unwrapResult(parseFutureSchedule(when, since)).after(since);
+    const isWatch = when.type === 'watch';
+    const seen =
+      isWatch && missed === 'skip'
+        ? stampsOf(await watchedFiles(this.#options.peer(), submission, when.text))
+        : undefined;
+    const next = isWatch ? null : unwrapResult(parseFutureSchedule(when, since)).after(since);
     const { name = '', argv, cwd } = submission;
     const shown = { name, command: quoteShellCommand(argv), folder: cwd, when, nextAt: next, missed, overlap };
     const duplicate = store.list().find((plan) => isSameSchedule(plan, { shown, submission }));
@@ -159,6 +183,7 @@ export class PlanScheduler {
       shown: { ...shown, state: 'active', runs: [] },
       submission,
       since,
+      seen,
       manifest: null,
     });
     this.#poll();
@@ -189,7 +214,7 @@ export class PlanScheduler {
     const store = this.#options.store.get(plan.id);
     const next = plan.nextAt ?? (store && timesOf(store).after(this.#options.clock.wall()));
     const isStep = store !== null && this.#steps.readiness(store) !== null;
-    if (next === null && !isStep) throw isOver(plan);
+    if (next === null && !isStep && plan.when.type !== 'watch') throw isOver(plan);
     return this.#updateAndPoll(plan.id, { state: 'active', nextAt: next });
   }
 
@@ -198,7 +223,9 @@ export class PlanScheduler {
    * later.
    */
   async now(selector: string): Promise<{ readonly job: number }> {
-    const { plan } = this.find(selector);
+    const { plan, submission } = this.find(selector);
+    if (hasFeed({ shown: plan, submission }))
+      throw usageError(msg('schedule.runsByItself', plan), msg('schedule.retryFailedFiles', plan));
     const blocker = blockerOf(plan);
     if (blocker !== null || this.#busy.has(plan.id))
       throw new FailureError(
@@ -226,10 +253,21 @@ export class PlanScheduler {
     return { job: run.job };
   }
 
+  /** Makes the failed files of a watched folder count as new. */
+  async retry(selector: string): Promise<{ readonly retried: number }> {
+    const { id, watch } = this.find(selector).plan;
+    const failed = new Set(watch?.failed.map(({ file }) => file));
+    const seen = Object.entries(this.#options.store.get(id)?.seen ?? {}).filter(([file]) => !failed.has(file));
+    if (watch !== undefined)
+      await this.#update(id, { watch: { ...watch, failed: [] } }, { seen: Object.fromEntries(seen) });
+    return { retried: failed.size };
+  }
+
   /** Removes a plan. Jobs that it has already submitted keep running. */
   async remove(selector: string): Promise<Plan> {
     const { plan } = this.find(selector);
     await this.#options.store.remove(plan.id);
+    this.#poll();
     this.#options.changed();
     return plan;
   }
@@ -251,6 +289,7 @@ export class PlanScheduler {
     const now = clock.wall();
     let waitMs = pollMs;
     this.#hasSteps = false;
+    this.#feeds.follow(store.list());
     for (const plan of store.list()) {
       this.#recordAndPrune(plan, now);
       const readiness = plan.shown.state === 'active' ? this.#steps.readiness(plan) : null;
@@ -271,6 +310,8 @@ export class PlanScheduler {
   /** Records how runs ended before the log forgets their jobs, and removes plans that finished long ago. */
   #recordAndPrune(plan: StoredPlan, now: WallTime): void {
     const { id, state, runs } = plan.shown;
+    const done = this.#steps.releasable(plan);
+    if (done.length > 0) void this.#update(id, {}, { handOn: undefined }).then(() => this.#options.held.release(done));
     const known = runs.map((run) => ({ ...run, state: runStateInLog(this.#options.replica, run) ?? run.state }));
     const isOver = state === 'over' || this.#steps.readiness(plan)?.type === 'missed';
     // A step that succeeded is listed only briefly, since its job can be looked up instead.
@@ -299,7 +340,11 @@ export class PlanScheduler {
         : readiness?.type === 'waits'
           ? readiness.reason
           : '';
-    return { ...shown, runs, step: { ...shown.step, waits } };
+    return {
+      ...shown,
+      runs,
+      step: { ...shown.step, waits, ...(hasFeed(plan) && { isFeeding: readiness?.type === 'waits' }) },
+    };
   }
 
   /**
@@ -334,6 +379,26 @@ export class PlanScheduler {
       );
     await saved;
     if (!isMissed) await this.#submitWithRetry(id, now, submitBackoff.triesMax);
+  }
+
+  async #submitBatch(id: number, batch: Batch): Promise<boolean> {
+    const shown = this.#options.store.get(id)?.shown;
+    if (shown === undefined) return false;
+    const dueAt = wallTime(Math.max(this.#options.clock.wall(), (shown.runs[0]?.dueAt ?? 0) + 1));
+    const run: PlanRun = { dueAt, state: 'submitting', job: null, reason: '' };
+    // Later steps need all jobs of a step, so its runs are never trimmed.
+    const earlier = shown.runs.filter(({ job }) => job !== null);
+    await this.#update(id, { runs: shown.step === undefined ? withRun(earlier, run) : [run, ...earlier] }, { batch });
+    const failure = await this.#submitWithRetry(id, dueAt, triesOf(shown));
+    if (failure !== null && shown.step !== undefined) await this.#finishFeed(id, null);
+    return failure === null;
+  }
+
+  async #finishFeed(id: number, failure: Failure | null): Promise<void> {
+    const runs = this.#options.store.get(id)?.shown.runs ?? [];
+    const reason = [failure?.message, failure?.hint].join(' ').trim();
+    const refused: PlanRun = { dueAt: this.#options.clock.wall(), state: 'refused', job: null, reason };
+    await this.#updateAndPoll(id, { state: 'over', runs: failure === null ? runs : [refused, ...runs] });
   }
 
   async #startDueRun(id: number, due: WallTime): Promise<void> {
@@ -400,12 +465,18 @@ export class PlanScheduler {
       const { job, warnings = [] }: Submitted = known === null ? await this.#newJob(plan) : { job: known };
       const waited = clock.wall() - startedAt > lateMs ? msg('schedule.ranLate') : '';
       const reason = startedAt - due > lateMs ? missedReason : waited;
-      await this.#updateRun(id, due, { state: 'going', job, reason, ...(warnings.length > 0 && { warnings }) });
+      await this.#updateRun(
+        id,
+        due,
+        { state: 'going', job, reason, ...(warnings.length > 0 && { warnings }) },
+        withBatchSeen(store.get(id), job),
+      );
       return null;
     } catch (error) {
       if (!(error instanceof AllUpToDateError)) return toFailure(error);
       const reason = error.failure.message;
-      if (plan.shown.step === undefined) await this.#updateRun(id, due, { state: 'left-out', reason });
+      if (plan.shown.step === undefined)
+        await this.#updateRun(id, due, { state: 'left-out', reason }, withBatchSeen(store.get(id)));
       else {
         // Mark the step as succeeded so that later steps proceed with the results of earlier runs.
         this.recordUpToDate(error);
@@ -425,8 +496,19 @@ export class PlanScheduler {
     if (signal.aborted || store.get(plan.shown.id) === null)
       throw new FailureError(fail('cancelled', msg('schedule.stepStopped')).failure);
     const recorded = (manifest: ContentHash): Promise<void> => store.change(plan.shown.id, { manifest });
-    const submission = plan.shown.step === undefined ? plan.submission : this.#steps.submission(plan);
-    return submit({ ...submission, skipOwnResults: true }, { signal, timeoutMs: noTimeoutMs, recorded });
+    const handed = await Promise.all(
+      this.#steps
+        .handedSources(plan)
+        .map((jobs) => handedResults({ ...this.#options, signal }, succeededTasksOf(this.#options, jobs))),
+    );
+    const submission =
+      plan.shown.step === undefined
+        ? (plan.batch ?? plan).submission
+        : this.#steps.submission(plan, handed.length === 0 ? undefined : handed.flat());
+    return submit(
+      { ...submission, skipOwnResults: plan.batch === undefined },
+      { signal, timeoutMs: noTimeoutMs, recorded },
+    );
   }
 
   /** The job submitted before a restart, if it reached the log. Throws if that cannot be determined yet. */
@@ -466,7 +548,7 @@ export class PlanScheduler {
     id: number,
     due: WallTime,
     change: Partial<PlanRun>,
-    more: Pick<StoredPlan, 'reused'> = {},
+    more: Pick<StoredPlan, 'reused' | 'seen' | 'batch'> = {},
   ): Promise<void> {
     const { store } = this.#options;
     const runs = store.get(id)?.shown.runs.map((run) => (run.dueAt === due ? { ...run, ...change } : run));
@@ -495,10 +577,13 @@ export class PlanScheduler {
   }
 }
 
+/** A watched folder is listed anew instead of retrying, since one of the files may be gone. */
+const triesOf = ({ when }: Plan): number => (when.type === 'watch' ? 1 : submitBackoff.triesMax);
+
 const never: DueTimes = { after: () => null };
 
 const timesOf = ({ shown, since }: StoredPlan): DueTimes =>
-  shown.when.type === 'after' ? never : unwrapResult(parseSchedule(shown.when, since));
+  shown.when.type === 'after' || shown.when.type === 'watch' ? never : unwrapResult(parseSchedule(shown.when, since));
 
 const nameOf = ({ id, name }: Plan): string => (name === '' ? msg('schedule.plan', { id }) : `“${name}”`);
 

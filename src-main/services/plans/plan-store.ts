@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import * as z from 'zod/mini';
 import { planSchema, type Plan } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { reusedTasksSchema, type ReusedTasks } from '../../../shared/contract/workflow.ts';
@@ -12,10 +13,19 @@ import { listStateFolder } from '../common/folder-entries.ts';
 import { parseJson } from '../common/node-record.ts';
 import { isRecord } from '../common/stream-messages.ts';
 import { parseSchedule } from './parse-schedule.ts';
+import { handOnModes, type JobSpec } from '../../../shared/domain/task.ts';
 
 /** The limit is generous because a single submission's list may take 32 MiB. */
 const fileBytesMax = 256 * 1_024 * 1_024;
 const plansMax = 1_000;
+
+const seenSchema = z.record(z.string(), z.object({ stamp: z.string(), job: z.optional(z.number()) }));
+/** The elements of a feed that need no further task: in which version they were seen, and the job that got them. */
+export type Seen = z.infer<typeof seenSchema>;
+
+const batchSchema = z.object({ submission: submissionSchema, seen: seenSchema });
+/** New elements of a feed, and the job for them. */
+export type Batch = z.infer<typeof batchSchema>;
 
 export interface StoredPlan {
   readonly shown: Plan;
@@ -26,6 +36,11 @@ export interface StoredPlan {
   readonly manifest: ContentHash | null;
   /** For a step that had nothing new to do: the earlier tasks whose results are passed to later steps. */
   readonly reused?: ReusedTasks | undefined;
+  readonly seen?: Seen | undefined;
+  /** The batch being submitted. It is added to `seen` in the write that records its job, so it gets exactly one. */
+  readonly batch?: Batch | undefined;
+  /** Set while workers hold this step's results for later steps. */
+  readonly handOn?: JobSpec['handOn'];
 }
 
 type UnnumberedPlan = Omit<StoredPlan, 'shown'> & { readonly shown: Omit<Plan, 'id'> };
@@ -162,12 +177,15 @@ function parsePlan(document: unknown): StoredPlan | null {
   const submission = submissionSchema.safeParse(document['submission']);
   if (!shown.success || !submission.success || typeof since !== 'number') return null;
   const { when } = shown.data;
-  if (when.type !== 'after' && !parseSchedule(when, wallTime(since)).ok) return null;
+  if (when.type !== 'after' && when.type !== 'watch' && !parseSchedule(when, wallTime(since)).ok) return null;
   return {
     shown: shown.data,
     submission: submission.data,
     since: wallTime(since),
     manifest: typeof manifest === 'string' ? contentHash(manifest) : null,
+    seen: seenSchema.safeParse(document['seen']).data,
+    batch: batchSchema.safeParse(document['batch']).data,
+    handOn: handOnModes.find((mode) => mode === document['handOn']),
     reused: reusedTasksSchema.safeParse(document['reused']).data,
   };
 }

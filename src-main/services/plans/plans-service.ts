@@ -1,6 +1,8 @@
+import { stat } from 'node:fs/promises';
+import { posix, resolve } from 'node:path';
 import type { PlansView } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import { FailureError, fail, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, toFailure, unwrapResult, usageError } from '../../../shared/domain/failure.ts';
 import type { WallTime, NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
@@ -11,8 +13,11 @@ import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { requireSubmitter } from '../jobs/submit/submit-job.ts';
 import { similarScheduleWarnings } from './duplicate-schedules.ts';
 import { jobNameOf } from './step-dependencies.ts';
-import type { PlanScheduler } from './plan-scheduler.ts';
+import type { PlanScheduler, NewPlan } from './plan-scheduler.ts';
 import { parseFutureSchedule } from './parse-schedule.ts';
+import { withSampleFile } from '../jobs/submit/handed-files.ts';
+import { refuseTogether } from '../jobs/submit/refuse-together.ts';
+import { watchRoot } from './folder-feed.ts';
 
 const timesShown = 3;
 
@@ -41,11 +46,17 @@ export function createPlansService(
   });
   const plans = () => requirePeer(holder).plans;
   return {
-    add: async ({ submission, when, missed, overlap }, call) => {
+    add: async ({ missed, overlap, ...asked }, call) => {
       requireSubmitter(requirePeer(holder));
-      unwrapResult(parseFutureSchedule(when, clock.wall()));
+      const isWatch = asked.when.type === 'watch';
+      const { submission, when } = isWatch ? await asWatch(asked) : asked;
+      if (!isWatch) unwrapResult(parseFutureSchedule(when, clock.wall()));
       const { ticket: _ticket, isFollowed: _isFollowed, ...request } = submission;
-      const warnings = await previewWarnings(preview, { ...request, skipOwnResults: true }, call);
+      const warnings = await previewWarnings(
+        preview,
+        isWatch ? withSampleFile(request) : { ...request, skipOwnResults: true },
+        call,
+      );
       const { plan, existing } = await plans().add({ submission: request, when, missed, overlap });
       if (existing) return { plan, existing, warnings: [msg('schedule.alreadyPlanned', { id: plan.id }), ...warnings] };
       return { plan, warnings: [...similarScheduleWarnings(plan, plans().list()), ...warnings] };
@@ -56,7 +67,7 @@ export function createPlansService(
       const workflow = { jobNames: request.steps.map((step) => jobNameOf(request.name, step)), upstream: [] };
       for (const { name, submission, after } of request.steps) {
         const { gather = [], ...alone } = submission;
-        const isFirst = after.length === 0 && gather.length === 0;
+        const isFirst = after.length === 0 && gather.length === 0 && submission.eachResult === undefined;
         // A list that an earlier step has yet to create cannot be previewed.
         const found =
           !isFirst && alone.list
@@ -85,6 +96,7 @@ export function createPlansService(
     pause: async ({ selector }) => plans().pause(selector),
     resume: async ({ selector }) => plans().resume(selector),
     now: async ({ selector }) => plans().now(selector),
+    retry: async ({ selector }) => plans().retry(selector),
     remove: async ({ selector }) => plans().remove(selector),
   };
 }
@@ -110,4 +122,24 @@ async function previewWarnings(
     if (isNow || failure.code === 'bad-input' || failure.code === 'not-authorised') throw error;
     return [msg('schedule.couldNotRun', { message: failure.message })];
   }
+}
+
+/** Makes a job run over the files of its watch pattern. A folder stands for the files in it. Throws `bad-input`. */
+async function asWatch({
+  submission,
+  when,
+}: Pick<NewPlan, 'submission' | 'when'>): Promise<Pick<NewPlan, 'submission' | 'when'>> {
+  const { cwd, each } = submission;
+  refuseTogether('--watch', { '--each-…': each.type !== 'once' && each.type !== 'files' });
+  const isFolder = (path: string): Promise<boolean> =>
+    stat(path).then(
+      (found) => found.isDirectory(),
+      () => false,
+    );
+  const text = (await isFolder(resolve(cwd, when.text)))
+    ? posix.join(when.text.replace(/[*?[(]/g, '[$&]'), '*')
+    : when.text;
+  const root = watchRoot(cwd, text);
+  if (!(await isFolder(root))) throw usageError(msg('files.noSuchFolder', { path: root }), msg('files.checkSpelling'));
+  return { when: { ...when, text }, submission: { ...submission, each: { type: 'files', globs: [text] } } };
 }

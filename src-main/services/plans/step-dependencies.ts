@@ -16,9 +16,10 @@ export interface NewStep {
   readonly after: readonly string[];
 }
 
-/** All of a step's dependencies as entered, starting with those it gathers results from, which must succeed. */
+/** All of a step's dependencies as entered, starting with those it gathers results from, which must succeed, and ending with that of `each-result`. */
 export const dependenciesOf = ({ submission, after }: NewStep): readonly string[] => [
   ...new Set([...(submission.gather ?? []), ...after]),
+  ...(submission.eachResult === undefined ? [] : [submission.eachResult]),
 ];
 
 /** A step's job name, such as `film/sheet`, unless the step sets its own. Empty for a single unnamed step. */
@@ -44,14 +45,17 @@ export function resolveStepDependencies(
   const indexByName = new Map(steps.map(({ name }, index) => [name, index]));
   if (indexByName.size < steps.length)
     throw usageError(msg('schedule.duplicateStepName'), msg('schedule.useUniqueNames'));
-  const gathered = steps.flatMap(({ submission }) => submission.gather ?? []);
+  const gathered = steps.flatMap(({ submission }) => [
+    ...(submission.gather ?? []),
+    ...[submission.eachResult ?? []].flat(),
+  ]);
   const ended = gathered.find((text) => text.includes(':'));
   if (ended !== undefined)
     throw usageError(msg('schedule.nothingToGather', { dependency: ended }), msg('schedule.gatherNeedsSuccess'));
   const hasNoResults = (text: string): boolean => {
     const step = steps[indexByName.get(text) ?? -1]?.submission;
     if (step === undefined) return isJob(text) && !jobOf(text).hasResults;
-    return step.noOutput === true || !returnsFiles(step);
+    return step.noOutput === true || !(returnsFiles(step) || step.stdoutTo !== undefined);
   };
   const withoutResults = gathered.find(hasNoResults);
   if (withoutResults !== undefined)

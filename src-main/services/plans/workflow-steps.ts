@@ -16,6 +16,8 @@ import type { StoredPlan, PlanStore } from './plan-store.ts';
 import { dependenciesOf, jobNameOf, resolveStepDependencies, type NewStep } from './step-dependencies.ts';
 import { isRunUnfinished, runStateInLog } from './run-state.ts';
 import { stepReadinessOf, type DependencyStatus, type StepReadiness } from './step-readiness.ts';
+import type { PlanRun } from '../../../shared/contract/plans.ts';
+import { checkStepInputs, handOnOf } from './step-handover.ts';
 
 export interface WorkflowStepsOptions {
   readonly self: NodeId;
@@ -58,6 +60,8 @@ export class WorkflowSteps {
   ): Promise<{ plans: readonly StoredPlan[]; going: boolean }> {
     const { store, replica, self } = this.#options;
     const steps = requested.map((step) => this.#withUpToDate(step));
+    checkStepInputs(steps);
+    const handOn = steps.map((step) => handOnOf(step, steps));
     const links = resolveStepDependencies(steps, (selector) => {
       const { job: id } = parseJobSelector(replica.state(), self, selector);
       const job = replica.state().tasks.job(id);
@@ -93,18 +97,66 @@ export class WorkflowSteps {
           step: { group: first, after: (links[index] ?? []).map((link) => withPlanId(link, first)), waits: '' },
           ...{ state: 'active', nextAt: null, missed: 'run', overlap: false, runs: [] },
         },
-        ...{ submission, since, manifest: null },
+        ...{ submission, since, manifest: null, handOn: handOn[index] },
       })),
     );
     return { plans, going: false };
   }
 
   /** A step's readiness; null for a plan that is not a step or has already started. */
-  readiness({ shown }: StoredPlan): StepReadiness | null {
+  readiness(plan: StoredPlan): StepReadiness | null {
+    const { shown, submission } = plan;
+    if (submission.eachResult !== undefined) return shown.state === 'over' ? null : this.#feedReadiness(plan);
     const isDone = shown.runs.some(({ state }) => state !== 'left-out');
     return shown.step === undefined || isDone
       ? null
       : stepReadinessOf(shown.step.after, (awaited) => this.#dependencyStatus(awaited));
+  }
+
+  /** The jobs whose results a step with `each-result` takes; null while its other dependencies are not met. */
+  feedSource({
+    shown,
+  }: StoredPlan): { readonly jobs: readonly JobId[]; readonly isOver: boolean; readonly hasSucceeded: boolean } | null {
+    const [source, ...others] = shown.step?.after.toReversed() ?? [];
+    if (source === undefined || stepReadinessOf(others, (link) => this.#dependencyStatus(link)).type !== 'come')
+      return null;
+    const { state } = this.#dependencyStatus(source);
+    return { jobs: this.#jobsOf(source), isOver: state !== 'open', hasSucceeded: state === 'succeeded' };
+  }
+
+  /** The jobs of the gathered steps whose results are on their workers, step by step. */
+  handedSources({ shown, submission }: StoredPlan): readonly (readonly JobId[])[] {
+    const gathered = shown.step?.after.slice(0, new Set(submission.gather).size) ?? [];
+    return gathered.filter((link) => this.#isHanded(link)).map((link) => this.#jobsOf(link));
+  }
+
+  /** The jobs of a step whose handed results are no longer needed, because every step that follows it has succeeded. */
+  releasable({ shown: { id }, handOn }: StoredPlan): readonly JobId[] {
+    if (handOn === undefined) return [];
+    const readers = this.#options.store
+      .list()
+      .filter(({ shown }) => shown.step?.after.some(({ plan, end }) => plan === id && end === 'succeeded'));
+    const isDone = readers.every(
+      ({ shown }) => this.#dependencyStatus({ plan: shown.id, end: 'succeeded' }).state === 'succeeded',
+    );
+    return isDone ? this.#jobsOf({ plan: id }) : [];
+  }
+
+  /** Such a step is never started as a whole: its feed submits its jobs. */
+  #feedReadiness(plan: StoredPlan): StepReadiness {
+    const readiness = stepReadinessOf(plan.shown.step?.after ?? [], (link) => this.#dependencyStatus(link));
+    if (readiness.type === 'missed' || this.feedSource(plan) === null) return readiness;
+    return { type: 'waits', reason: msg('schedule.followsResults'), isDelivering: false };
+  }
+
+  #isHanded({ plan = 0 }: Pick<StepDependency, 'plan'>): boolean {
+    return this.#options.store.get(plan)?.handOn !== undefined;
+  }
+
+  /** Oldest first. */
+  #jobsOf({ plan, job }: Omit<StepDependency, 'end'>): readonly JobId[] {
+    const jobs = plan === undefined ? [job] : (this.#options.store.get(plan)?.shown.runs ?? []).map((run) => run.job);
+    return jobs.flatMap((id) => (typeof id === 'number' ? jobId(id) : [])).reverse();
   }
 
   /** Whether other steps of the same workflow are still waiting or running. */
@@ -122,15 +174,23 @@ export class WorkflowSteps {
    * Builds a step's submission, including the job ids of its dependencies so that every machine can show the workflow's
    * structure.
    */
-  submission({ shown, submission }: StoredPlan): CheckedSubmission {
+  submission(plan: StoredPlan, handed: Workflow['gathered']): CheckedSubmission {
+    const { shown, handOn } = plan;
+    const { submission } = plan.batch ?? plan;
     const { gather = [], assign } = submission;
-    const links = shown.step?.after ?? [];
+    const links = this.#awaitedLinks(plan);
     const jobs = links.map((awaited) => ({ ...awaited, ...this.#dependencyStatus(awaited) }));
     // Gathered dependencies come first in the list.
     const gatheredCount = new Set(gather).size;
-    const gathered = jobs.slice(0, gatheredCount).flatMap(({ job }) => (job === null ? [] : String(job)));
+    const gathered = jobs
+      .slice(0, gatheredCount)
+      .filter((link) => !this.#isHanded(link))
+      .flatMap(({ job }) => (job === null ? [] : String(job)));
     const group = this.#options.store.list().filter((plan) => plan.shown.step?.group === shown.step?.group);
     const workflow = {
+      ...submission.workflow,
+      ...(handOn && { handOn }),
+      ...(handed && { gathered: handed }),
       jobNames: group.flatMap((plan) => plan.submission.name ?? []),
       upstream: [...(submission.workflow?.upstream ?? []), ...this.#upstream(links, gatheredCount, new Set())],
     };
@@ -149,11 +209,13 @@ export class WorkflowSteps {
   }
 
   /** The jobs whose results a step may read. One that runs because a job failed needs none of them. */
-  sourcesOf({ shown }: StoredPlan): readonly JobId[] {
-    return (shown.step?.after ?? []).flatMap((link) => {
-      const { job } = this.#dependencyStatus(link);
-      return job === null || link.end === 'failed' ? [] : jobId(job);
-    });
+  sourcesOf(plan: StoredPlan): readonly JobId[] {
+    return this.#awaitedLinks(plan).flatMap((link) => (link.end === 'failed' ? [] : this.#jobsOf(link)));
+  }
+
+  /** The dependencies that have ended before any job of the step starts. */
+  #awaitedLinks({ shown, submission }: StoredPlan): readonly StepDependency[] {
+    return (shown.step?.after ?? []).slice(0, submission.eachResult === undefined ? undefined : -1);
   }
 
   #withUpToDate(step: NewStep): NewStep {
@@ -175,8 +237,9 @@ export class WorkflowSteps {
   #upstream(links: readonly StepDependency[], gatheredCount: number, visited: Set<number>): Workflow['upstream'] {
     return links.flatMap((link, at): Workflow['upstream'] => {
       const isGathered = at < gatheredCount;
-      const { job } = this.#dependencyStatus(link);
-      if (job !== null) return [{ job, isGathered }];
+      if (this.#isHanded(link)) return [];
+      const jobs = this.#jobsOf(link);
+      if (jobs.length > 0) return jobs.map((job) => ({ job, isGathered }));
       const plan = this.#options.store.get(link.plan ?? 0);
       if (plan === null || (visited.has(plan.shown.id) && !isGathered)) return [];
       visited.add(plan.shown.id);
@@ -195,10 +258,21 @@ export class WorkflowSteps {
 
   #dependencyStatus({ plan: id, job, end }: StepDependency): DependencyStatus {
     if (id === undefined) return this.#jobStatus(job ?? 0, msg('node.job', { job: job ?? '' }), end);
-    const shown = this.#options.store.get(id)?.shown;
-    const run = shown?.runs[0];
-    const name = shown?.name ?? msg('schedule.plan', { id });
-    if (shown === undefined) return { state: 'failed', name, job: null };
+    const plan = this.#options.store.get(id);
+    if (plan === null) return { state: 'failed', name: msg('schedule.plan', { id }), job: null };
+    const { name, runs } = plan.shown;
+    if (plan.submission.eachResult === undefined) return this.#runStatus(runs[0], name, end);
+    const readiness = this.readiness(plan);
+    const all = runs.filter(({ state }) => state !== 'left-out').map((run) => this.#runStatus(run, name, end));
+    if (readiness !== null) all.push({ state: readiness.type === 'missed' ? 'failed' : 'open', name, job: null });
+    return (
+      all.find(({ state }) => state === 'open') ??
+      all.find(({ state }) => state === 'failed') ??
+      this.#runStatus(runs[0], name, end)
+    );
+  }
+
+  #runStatus(run: PlanRun | undefined, name: string, end: StepDependency['end']): DependencyStatus {
     if (run === undefined || run.state === 'submitting') return { state: 'open', name, job: null };
     if (run.job !== null)
       return this.#jobStatus(

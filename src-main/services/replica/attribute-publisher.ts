@@ -1,6 +1,6 @@
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import { wakeLevel, type WakeOnLanInfo } from '../../../shared/domain/wake-on-lan.ts';
-import { inventoryLevel } from '../../core/levels/feature-levels.ts';
+import { inventoryLevel, upcomingLevel } from '../../core/levels/feature-levels.ts';
 import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { AttributeProbe } from '../../ports/attribute-probe.ts';
@@ -52,7 +52,13 @@ export class AttributePublisher {
     this.#isPublishing = true;
     try {
       const wake = level < wakeLevel ? null : wakeable();
-      const facts = { ...(await survey()), tags: tags(), ...(wake === null ? {} : { wake }) };
+      const { vram = [], ...surveyed } = await survey();
+      const facts = {
+        ...surveyed,
+        ...(level >= upcomingLevel && vram.length > 0 && { vram }),
+        tags: tags(),
+        ...(wake === null ? {} : { wake }),
+      };
       const session = sessionManager.held;
       const node = session === null ? undefined : replica.state().sessions.get(session)?.node;
       if (session === null || node === undefined) return;

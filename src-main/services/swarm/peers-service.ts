@@ -225,6 +225,11 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     },
     pause: async ({ forMs }) =>
       paused({ until: forMs === null ? null : wallTime(clock.wall() + forMs) }, msg('swarm.paused')),
+    drain: async () => {
+      const { executor } = requirePeer(holder);
+      await paused({ until: null }, msg('swarm.paused'));
+      return { moving: executor.moveTasks(msg('run.drained')) };
+    },
     resume: async () => paused(null, msg('swarm.resumed')),
     offers: async () => listAllowableSavedJobs(requirePeer(holder)),
     questions: async () => pendingApprovals(requirePeer(holder), policy.current, clock.wall()),

@@ -82,8 +82,8 @@ function peerView(peer: PeersViewDependencies, member: Member): Peer {
 /** Omits the Wake-on-LAN hardware addresses, which only the machines that do the waking need. */
 function attributesView(facts: MachineAttributes | null): Pick<Peer, 'facts'> {
   if (facts === null) return {};
-  const { wake: _wake, graphics, tags, ...others } = facts;
-  return { facts: { ...others, graphics: [...graphics], tags: [...tags] } };
+  const { wake: _wake, graphics, tags, vram, ...others } = facts;
+  return { facts: { ...others, graphics: [...graphics], tags: [...tags], vram: vram && [...vram] } };
 }
 
 function wakeableOf(peer: PeersViewDependencies, node: NodeId): Pick<Peer, 'wakeable'> {

@@ -27,6 +27,9 @@ const swarmParts = [
   'book',
   'shared-books',
   'kept-results',
+  'held',
+  'hooks',
+  'pieces',
   'plans',
   'table.json',
 ] as const;
@@ -44,6 +47,9 @@ export const swarmHome = (root: string): SwarmHome => ({
   legacyJobLog: join(root, 'book'),
   jobLogs: join(root, 'shared-books'),
   keptResults: join(root, 'kept-results'),
+  held: join(root, 'held'),
+  hooks: join(root, 'hooks'),
+  pieces: join(root, 'pieces'),
   plans: join(root, 'plans'),
 });
 

@@ -55,6 +55,9 @@
             {#if task.label !== null}<span class="hint">{task.name}</span>{/if}</span
           >
           {#if task.percent !== undefined}<span class="chip tone-accent">{Math.round(task.percent)} %</span>
+          {:else if task.keepRunning && task.state === 'running'}<span class="chip tone-good"
+              >{t('overview.keptRunning')}</span
+            >
           {:else}<TaskStateBadge state={task.state} />{/if}
         </a>
       </li>

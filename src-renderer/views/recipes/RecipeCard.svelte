@@ -2,15 +2,17 @@
   import Play from '@lucide/svelte/icons/play';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
-  import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import CheckBox from '../../components/CheckBox.svelte';
   import { formatBytes } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { submitJobs } from '../tasks/submit-jobs.ts';
+  import FolderField from '../tasks/FolderField.svelte';
+  import { addPlan, submitJobs } from '../tasks/submit-jobs.ts';
+  import RecipeCommands from './RecipeCommands.svelte';
   import RecipeField from './RecipeField.svelte';
   import RecipeHead from './RecipeHead.svelte';
   import RecipeMachines from './RecipeMachines.svelte';
-  import { cardSettings, readRecipe, recipeTitle, type ParsedRecipe, type RecipeMatch } from './recipes.ts';
+  import { cardSettings, readRecipe, readWatch, recipeTitle, type ParsedRecipe, type RecipeMatch } from './recipes.ts';
 
   type Preview = Awaited<ReturnType<SkeinClient['tasks']['preview']>>;
 
@@ -22,6 +24,9 @@
   let failure = $state.raw<Failure | null>(null);
   let checks = $state(0);
   let busy = $state(false);
+  let watches = $state(false);
+  /** A browser does not say where dropped files came from, so the user may have to choose. */
+  let watched = $derived(window.skein === undefined ? '' : folder);
 
   const available = $derived(app.peers.view?.peers.map((peer) => peer.available).join());
   /** Without its program the job would fail at once. For any other obstacle it just waits. */
@@ -51,7 +56,9 @@
     event.preventDefault();
     busy = true;
     try {
-      await submitJobs(app, await readRecipe(app.client, job, { folder, values, files }), { tab: 'results' });
+      const now = await readRecipe(app.client, job, { folder, values, files });
+      if (watches) await addPlan(app, ...(await readWatch(app.client, job, { folder: watched, values, files })));
+      await submitJobs(app, now, { tab: 'results' });
       app.savedJobFiles.clear();
     } catch (error) {
       failure = failureOf(error);
@@ -65,18 +72,24 @@
   {#if job.by !== null && job.by.id !== app.overview.view?.self.id}
     <!-- It will run as this user's job, so they see what another machine put into it. -->
     <p class="hint">{t('newJob.savedBy', { name: job.by.name })}</p>
-    {#each parsed?.steps ?? [] as step (step.name)}
-      <code class="code-block">{quoteShellCommand(step.submission.argv)}</code>
-    {/each}
+    <RecipeCommands steps={parsed?.steps ?? []} />
   {/if}
   <div class="settings">
     {#each cardSettings(job) as field (field.name)}<RecipeField {job} {field} bind:value={values[field.name]} />{/each}
   </div>
+  {#if parsed?.steps.length === 1}
+    <CheckBox checked={watches} text={t('recipes.watchFolder')} onchange={(on) => (watches = on)} />
+    {#if watches}<FolderField bind:value={watched} label={t('recipes.watchedFolder')} />{/if}
+  {/if}
   {#if failure !== null}<p class="caution" role="alert">{translated(failure.message)}</p>{/if}
   {#if preview !== null}<RecipeMachines machines={preview.machines} oncheck={() => (checks += 1)} />
   {:else if failure === null}<p class="hint">{t('recipes.checkingMachines')}</p>{/if}
   <div class="mt-auto flex flex-wrap items-center gap-x-3 gap-y-1">
-    <button type="submit" class="button button-primary" disabled={busy || preview === null || lacksProgram}>
+    <button
+      type="submit"
+      class="button button-primary"
+      disabled={busy || preview === null || lacksProgram || (watches && watched.trim() === '')}
+    >
       <Play size={15} />{busy ? t('newJob.submitting') : t('recipes.start')}
     </button>
     <span class="hint grow">

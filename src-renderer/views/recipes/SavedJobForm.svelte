@@ -7,7 +7,6 @@
   import type { SavedJob } from '../../../shared/contract/job-files.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import { describePlanTrigger } from '../../../shared/domain/plan.ts';
-  import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { JobInputFiles } from '../../state/job-input-files.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
@@ -16,6 +15,7 @@
   import { submitJobs } from '../tasks/submit-jobs.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import { matchRecipes, readRecipe, recipeAbout, recipeTitle, type ParsedRecipe } from './recipes.ts';
+  import RecipeCommands from './RecipeCommands.svelte';
   import RecipeField from './RecipeField.svelte';
 
   const { job, onforgotten }: { job: SavedJob; onforgotten: () => void } = $props();
@@ -123,8 +123,7 @@
             command: read.later ? translated(describePlanTrigger(read.later.when)) : '',
           })}</span
         >
-        {#each read.steps as step (step.name)}<code class="code-block">{quoteShellCommand(step.submission.argv)}</code
-          >{/each}
+        <RecipeCommands steps={read.steps} />
       </div>
     {/if}
     {#if failure}<p class="bad" role="alert">{translated(failure.message)} {translated(failure.hint ?? '')}</p>{/if}

@@ -1,6 +1,8 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { SavedJob, TemplateField } from '../../../shared/contract/job-files.ts';
 import { recipeTranslation } from '../../../shared/language/i18n.ts';
+import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { JobSchedule } from '../../../shared/domain/plan.ts';
 
 export type ParsedRecipe = Awaited<ReturnType<SkeinClient['jobFiles']['read']>>;
 
@@ -24,6 +26,10 @@ const extensionFamilies = [
 
 const extensionOf = (name: string): string => /\.([^./\\]+)$/.exec(name)?.[1]?.toLowerCase() ?? '';
 
+/** Empty for a recipe that takes any file. */
+const acceptedExtensions = ({ endings = [] }: SavedJob): ReadonlySet<string> =>
+  new Set([...endings, ...extensionFamilies.filter(([first = '']) => endings.includes(first)).flat()]);
+
 /** Users' own recipes come first, then the featured ones. */
 const rankOf = ({ name, by }: SavedJob): number =>
   by !== null ? -1 : featuredRecipes.includes(name) ? featuredRecipes.indexOf(name) : featuredRecipes.length;
@@ -40,9 +46,7 @@ export function matchRecipes(jobs: readonly SavedJob[], files: readonly string[]
   return jobs
     .filter(({ takesFiles }) => takesFiles === true)
     .map((job) => {
-      const { endings = [] } = job;
-      const related = extensionFamilies.filter(([first = '']) => endings.includes(first));
-      const accepted = new Set([...endings, ...related.flat()]);
+      const accepted = acceptedExtensions(job);
       return { job, files: accepted.size === 0 ? files : files.filter((file) => accepted.has(extensionOf(file))) };
     })
     .filter((match) => match.files.length > 0)
@@ -99,4 +103,18 @@ export async function readRecipe(
     },
   }));
   return { ...parsed, steps };
+}
+
+/** A recipe of one step as a watch on the files that arrive in `input.folder` from now on. Throws a FailureError. */
+export async function readWatch(
+  client: SkeinClient,
+  job: SavedJob,
+  input: RecipeInput,
+): Promise<[Submission, JobSchedule]> {
+  const { path: folder } = await client.files.look({ path: input.folder.trim() });
+  const [step] = (await readRecipe(client, job, { ...input, folder })).steps;
+  if (step === undefined) throw new Error(`${job.name} has no step`);
+  const extensions = [...acceptedExtensions(job)].join(',');
+  const text = extensions === '' ? '*' : `(?i)*.${extensions.includes(',') ? `{${extensions}}` : extensions}`;
+  return [step.submission, { when: { type: 'watch', text }, missed: 'skip', overlap: false }];
 }

@@ -3,6 +3,7 @@
   import { decodeTableFile } from '../../format/table-file.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import FolderField from './FolderField.svelte';
+  import LargeJobFields from './LargeJobFields.svelte';
   import WhenFields from './WhenFields.svelte';
   import type { DraftProblem, EachKind, SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
@@ -393,6 +394,8 @@
       >
     </details>
   </section>
+
+  <LargeJobFields {draft} {problems} />
 </div>
 
 <style>

@@ -69,10 +69,15 @@
     <ul>
       {#each plans as plan (plan.id)}
         {@const last = plan.runs[0]}
+        {@const failed = plan.watch?.failed ?? []}
         <li>
           <div class="what">
             <strong title={plan.command}>{nameOf(plan)}</strong>
-            <span class="hint">{translated(describePlanTrigger(plan.when))}</span>
+            <span class="hint"
+              >{plan.when.type === 'watch' && plan.when.text.startsWith('(?i)*.')
+                ? t('jobs.newFilesIn', { folder: plan.folder })
+                : translated(describePlanTrigger(plan.when))}</span
+            >
           </div>
           <div class="next">
             {#if plan.nextAt === null}<span class="hint"
@@ -80,7 +85,9 @@
                   ? t('common.paused')
                   : plan.state === 'over'
                     ? t('jobs.over')
-                    : t('jobs.planWaiting')}</span
+                    : plan.when.type === 'watch'
+                      ? translated(plan.watch?.error ?? '') || t('jobs.watching')
+                      : t('jobs.planWaiting')}</span
               >
             {:else}<span class="hint">{t('jobs.next')}</span> {formatMoment(plan.nextAt)}{/if}
           </div>
@@ -107,12 +114,21 @@
             {/if}
           </div>
           <div class="acts">
-            <button
-              type="button"
-              class="button button-small"
-              disabled={busy === plan.id}
-              onclick={() => void runNow(plan)}><Zap size={14} />{t('jobs.runNow')}</button
-            >
+            {#if failed.length > 0}<button
+                type="button"
+                class="button button-small"
+                disabled={busy === plan.id}
+                onclick={() => void change(plan, (selector) => app.client.plans.retry({ selector }))}
+                >{t('jobs.retryFiles', { count: failed.length })}</button
+              >
+            {:else if plan.when.type !== 'watch' && plan.step?.isFeeding === undefined}
+              <button
+                type="button"
+                class="button button-small"
+                disabled={busy === plan.id}
+                onclick={() => void runNow(plan)}><Zap size={14} />{t('jobs.runNow')}</button
+              >
+            {/if}
             {#if plan.state !== 'over'}<button
                 type="button"
                 class="button button-small"
@@ -130,6 +146,9 @@
               onclick={() => (removing = plan)}><Trash size={14} /></button
             >
           </div>
+          {#each failed.slice(-runsShown) as { file, job, reason } (file)}<a class="failure" href="#/tasks/{job}"
+              >{file}: {translated(reason)}</a
+            >{/each}
         </li>
       {/each}
     </ul>
@@ -163,6 +182,12 @@
     gap: 6px 16px;
     padding: 10px 16px;
     border-block-start: 1px solid var(--line);
+  }
+  .failure {
+    grid-column: 1 / -1;
+    min-height: 24px;
+    color: var(--bad-ink);
+    overflow-wrap: anywhere;
   }
   .what {
     display: grid;

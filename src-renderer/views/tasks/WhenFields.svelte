@@ -13,6 +13,7 @@
     { kind: 'now', word: t('newJob.now') },
     { kind: 'at', word: t('newJob.onceLater') },
     { kind: 'every', word: t('newJob.againAndAgain') },
+    { kind: 'watch', word: t('newJob.forNewFiles') },
   ] as const;
   const examples = {
     at: [t('newJob.exampleTomorrow'), t('newJob.exampleInTwoHours'), t('newJob.exampleFriday')],
@@ -30,7 +31,7 @@
     const when = draft.plan?.when;
     const client = app.line.client;
     answer = null;
-    if (when === undefined || when.text === '' || client === null) return;
+    if (when === undefined || when.type === 'watch' || when.text === '' || client === null) return;
     const abort = new AbortController();
     const timer = setTimeout(() => {
       client.plans.times(when, { signal: abort.signal }).then(
@@ -61,7 +62,23 @@
         >{/each}
     </div>
   </div>
-  {#if draft.when !== 'now'}
+  {#if draft.when === 'watch'}
+    <label
+      ><span class="label">{t('newJob.watchPattern')}</span><input
+        class="field"
+        bind:value={draft.time}
+        aria-invalid={invalid}
+        placeholder="inbox/*.pdf"
+        autocapitalize="off"
+        spellcheck="false"
+      /></label
+    >
+    <CheckBox
+      checked={!draft.skipMissed}
+      text={t('newJob.watchExisting')}
+      onchange={(on) => (draft.skipMissed = !on)}
+    />
+  {:else if draft.when !== 'now'}
     <label
       ><span class="label">{draft.when === 'at' ? t('newJob.at') : t('newJob.every')}</span><input
         class="field"

@@ -5,6 +5,7 @@ import { formatBytes } from '../../format/bytes.ts';
 import { formatMoment } from '../../format/time.ts';
 import type { App } from '../../state/app.svelte.ts';
 import { t, translated } from '../../../shared/language/i18n.ts';
+import type { Submission } from '../../../shared/contract/tasks.ts';
 
 /** One job or several steps, with an optional schedule, as `jobFiles.read` returns them. */
 export interface JobsToSubmit {
@@ -24,11 +25,7 @@ export async function submitJobs(
   if (first === undefined) return;
   const { submission } = first;
   if (later) {
-    const when = { ...later.when, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone };
-    const { plan, warnings } = await client.plans.add({ ...later, submission, when });
-    const next =
-      plan.nextAt === null ? t('newJob.itIsPlanned') : t('newJob.nextRunAt', { time: formatMoment(plan.nextAt) });
-    notices.good(next, warnings.map(translated).join(' '));
+    await addPlan({ client, notices }, submission, later);
     router.go('tasks');
   } else if (isWorkflow(steps)) {
     const { going, warnings } = await client.plans.follow({ name, steps });
@@ -48,4 +45,20 @@ export async function submitJobs(
     );
     router.go('tasks', String(job), filters);
   }
+}
+
+/** Adds a schedule or a watched folder, and shows a confirmation. */
+export async function addPlan(
+  { client, notices }: Pick<App, 'client' | 'notices'>,
+  submission: Submission,
+  later: JobSchedule,
+): Promise<void> {
+  const when = { ...later.when, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone };
+  const { plan, warnings } = await client.plans.add({ ...later, submission: { ...submission, ...fileDefaults }, when });
+  const next =
+    plan.nextAt === null ? t('newJob.itIsPlanned') : t('newJob.nextRunAt', { time: formatMoment(plan.nextAt) });
+  notices.good(
+    when.type === 'watch' ? t('newJob.watching', { folder: plan.folder }) : next,
+    warnings.map(translated).join(' '),
+  );
 }

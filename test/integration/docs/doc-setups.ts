@@ -49,6 +49,7 @@ export const replacements: readonly (readonly [RegExp, string])[] = [
   [/ffmpeg>=\d+/, 'ffmpeg>=4'],
   [/(--http|--tcp) \d+/, '$1 "$WEB_PORT"'],
   [/\b(81|JOB)\b/g, '$$JOB'],
+  [/ --port \d+/, ''],
   [/\bTASK\b/, '0'],
 ];
 
@@ -110,6 +111,17 @@ export const setups: readonly Setup[] = [
   },
 
   // Jobs
+  { for: /--watch /, after: 'eventually test -e packed/notes/monday.txt.gz; skein plan remove notes' },
+  {
+    for: /^skein plan \w+ notes/,
+    before: "skein submit --name notes --watch '*.none' -- cat",
+    after: 'skein plan remove notes || true',
+  },
+  {
+    for: /--keep-running/,
+    after: 'eventually called serve.sh; cat "$OUT" >> ~/given-jobs; skein cancel "$(cat "$OUT")"',
+  },
+  { for: /-f words.yaml/, after: 'sort list.txt | cmp sorted.txt' },
   { for: /81:failed|^skein retry /, before: 'job -- false; skein wait $JOB || true' },
   { for: /--gather 81/, before: "job --each-file '*.png' --output '{stem}.gif' -- convert {file} {stem}.gif" },
   { for: /^skein (cancel|priority|hold|release) /, before: 'job -- sleep 60', after: 'skein cancel $JOB || true' },

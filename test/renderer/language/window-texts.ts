@@ -13,7 +13,7 @@ const visibleAttributes =
 const nonProseElements = /^(code|kbd|style|script)$/;
 /** Names, commands and example input, which are the same in every language. */
 const sameEverywhere =
-  /^(Skein|Language \/ Sprache|V|GiB|&[a-z]+;|skein[ :].*|ffmpeg.*|\*\..*|settings\.json|name,size\nholiday,1200|photos|node_modules|nightly-backup|config\/colour|studio, fast|gpu, ram.*|command: .*|cwebp .*|\{stem\}.*)$/s;
+  /^(Skein|Language \/ Sprache|V|GiB|&[a-z]+;|skein[ :].*|ffmpeg.*|\*\..*|settings\.json|name,size\nholiday,1200|lr=.*|inbox\/.*|photos|node_modules|nightly-backup|config\/colour|studio, fast|gpu, ram.*|command: .*|cwebp .*|\{stem\}.*)$/s;
 
 /** A call of `t`. */
 interface MessageUse {

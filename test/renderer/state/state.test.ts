@@ -275,7 +275,10 @@ describe('the submit form', () => {
       ...Object.fromEntries(
         copiedFieldNames.map((name) => {
           const { kind } = jobFields[name];
-          return [name, kind.type === 'switch' || kind.least];
+          return [
+            name,
+            kind.type === 'count' ? kind.least : { switch: true, text: 'a b', texts: ['a=1,2', 'b=3'] }[kind.type],
+          ];
         }),
       ),
       ...{ memoryBytes: 1_500_000_000, exclude: ['*.log'], gitignore: true, ...fileDefaults },

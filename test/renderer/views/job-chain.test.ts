@@ -14,7 +14,9 @@ it('lists only the jobs and steps of one dependency chain, each below its depend
   const jobs = [job(7), job(5, ['3:succeeded', '4:ended']), job(4, ['3:succeeded']), job(3), job(2)];
   const plans = [step(1, '', [], 3), step(2, 'It waits.', [{ plan: 1, end: 'succeeded' }], null)];
   const shown = (id: number) =>
-    buildJobChain(job(id), jobs, plans).map(({ key, depth, waits }) => [key, depth, waits].join(' ').trim());
+    buildJobChain(jobs.find((each) => each.id === id) ?? some, jobs, plans).map(({ key, depth, waits }) =>
+      [key, depth, waits].join(' ').trim(),
+    );
   expect(shown(4)).toEqual(['3 0', '4 1', '5 2', 'plan 2 1 It waits.']);
   expect(shown(5)).toEqual(shown(4));
   expect(shown(7)).toEqual(['7 0']);

@@ -311,6 +311,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       ...fakes.peers,
     },
     policy: {
+      drain: notStubbed('policy.drain'),
       get: async () => ({ accepts: { from: 'nobody' }, slots: 4 }),
       set: async ({ accepts, slots }) => ({ accepts: accepts ?? { from: 'nobody' }, slots: slots ?? 4 }),
       pause: async ({ forMs }) => ({
@@ -452,6 +453,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       list: async () => framed({ plans: [samplePlan] }),
       watch: (call) => stayOpen([framed({ plans: [samplePlan] })], call),
       add: notStubbed('plans.add'),
+      retry: notStubbed('plans.retry'),
       follow: notStubbed('plans.follow'),
       times: notStubbed('plans.times'),
       show: notStubbed('plans.show'),

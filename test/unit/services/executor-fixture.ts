@@ -17,6 +17,10 @@ import { jobsOver } from './fake-jobs.ts';
 import type { FakeProcessRunner } from './fake-process-runner.ts';
 import { emptyTable, type LocalReplica, type ManualClock, silentLogger, quietTransfers } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
+import { localSockets } from '../../../src-main/adapters/system/local-sockets.ts';
+import { HeldFiles } from '../../../src-main/services/files/transfer/held-files.ts';
+import { GpuAllocator } from '../../../src-main/services/jobs/run/gpu-allocator.ts';
+import { TaskServices } from '../../../src-main/services/jobs/run/task-services.ts';
 
 interface Fixture {
   readonly root: string;
@@ -59,6 +63,12 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
   });
   const lostLocks = new LockDelayReleaser({ ...common, sessionManager, earlierTasksEnded: true });
 
+  const exchange = new BlobExchange({
+    ...{ ...common, ...emptyTable },
+    lines,
+    level: () => supportedLevel,
+    jobs: () => replica.state().tasks.jobs(),
+  });
   const executor: TaskExecutor = new TaskExecutor({
     ...jobsOver(replica, { clock, sessionManager, connected: () => [nodeId('other')] }),
     faults: new LocalFaultBreaker(clock, () => undefined),
@@ -66,12 +76,16 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     swarm,
     lostLocks,
     attemptsHome: join(root, 'attempts'),
-    exchange: new BlobExchange({
-      ...{ ...common, ...emptyTable },
-      lines,
-      level: () => supportedLevel,
-      jobs: () => replica.state().tasks.jobs(),
+    exchange,
+    held: new HeldFiles({
+      ...common,
+      exchange,
+      home: join(root, 'held'),
+      takes: async () => true,
+      holdersFor: () => [],
     }),
+    gpus: new GpuAllocator(Promise.resolve([])),
+    services: new TaskServices(localSockets, async function* () {}, silentLogger),
     manifests: new ManifestStore(store),
     transfers: quietTransfers(clock),
     progress: { follow: () => () => undefined },

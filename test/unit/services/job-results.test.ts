@@ -59,6 +59,7 @@ describe('results', () => {
 
   const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery =>
     new ResultDelivery({
+      pieces: { join: () => expect.unreachable('nothing is split') },
       manifests: new ManifestStore(store),
       self: replica.self,
       replica,

@@ -33,6 +33,11 @@ const deferred = new Map<number, Failure | null>();
 /** Creates and starts the scheduler, as a node does at start-up. */
 async function start(): Promise<void> {
   plans = new PlanScheduler({
+    held: {
+      readList: () => expect.unreachable('no step hands on results'),
+      release: () => expect.unreachable('nothing is held'),
+    },
+    peer: () => expect.unreachable('no folder is watched'),
     ...{ self: replica.self, replica, clock, logger: silentLogger },
     store: await PlanStore.open(home, silentLogger),
     submit: async (asked, { signal, recorded }) => {

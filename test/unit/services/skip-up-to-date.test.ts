@@ -34,6 +34,7 @@ beforeEach(async () => {
   replica = new LocalReplica();
   submissions = new SubmissionRecords(join(home, 'submissions'));
   delivery = new ResultDelivery({
+    pieces: { join: () => expect.unreachable('nothing is split') },
     ...{ self: replica.self, replica, store, records: submissions, manifests },
     ...{ clock: new ManualClock(), logger: silentLogger, changed: () => undefined },
     keptBesides: () => expect.unreachable('these tasks have no results'),

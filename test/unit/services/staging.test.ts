@@ -233,6 +233,7 @@ describe('files between submitter and worker', () => {
     await records.write(work.manifest, { folder, perTask: false });
     const deliveryOf = (): ResultDelivery =>
       new ResultDelivery({
+        pieces: { join: () => expect.unreachable('nothing is split') },
         manifests: new ManifestStore(own),
         self: replica.self,
         replica,

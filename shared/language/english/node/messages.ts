@@ -16,6 +16,7 @@ import { recovery } from './recovery.ts';
 import { results } from './results.ts';
 import { run } from './run.ts';
 import { schedule } from './schedule.ts';
+import { split } from './split.ts';
 import { status } from './status.ts';
 import { stored } from './stored.ts';
 import { submit } from './submit.ts';
@@ -43,6 +44,7 @@ export const nodeMessages = {
   ...results,
   ...run,
   ...schedule,
+  ...split,
   ...status,
   ...stored,
   ...submit,

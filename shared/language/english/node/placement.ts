@@ -91,4 +91,7 @@ export const placement = {
   'placement.noGraphicsCard': 'has no {vendor}graphics card',
   'placement.noTag': 'has no tag {tag}',
   'placement.waitingCount': '{waiting} waiting.',
+  'placement.gpusInUse': 'its tasks have {used} of {total} graphics cards',
+  'placement.tooFewGpus': 'has {count} of the {needed} suitable graphics cards that a task takes',
+  'placement.lessVram': 'has {vram} of {needed} GiB graphics memory',
 } as const;

@@ -47,4 +47,10 @@ export const run = {
   'run.notExecutableOnWindows':
     'Windows runs only .exe, .cmd, .bat and .ps1 files, and scripts that name their interpreter',
   'run.interpreterMissing': 'it is a script for {name}, which is not in the PATH of this machine',
+  'run.noSpaceForState': 'There is not enough disk space for the saved state of the task.',
+  'run.portInUse': 'port {port} is already in use on that machine',
+  'run.portNotAllowed': 'its owner restricts the work of others, so it opens no ports for them',
+  'run.drained': 'its machine is being drained',
+  'run.shuttingDown': 'its machine is shutting down',
+  'run.toolFailed': '{program} has failed: {reason}',
 } as const;

@@ -70,4 +70,16 @@ export const schedule = {
   'schedule.invalidMissed': '{dashes}missed cannot be “{missed}”',
   'schedule.onlyForSchedules': '{dashes}missed and {dashes}overlap apply only to scheduled jobs',
   'schedule.setSchedule': 'Set a schedule with {dashes}every.',
+  'schedule.resultsUnreachable': 'The results of job {job} are on machines that cannot be reached.',
+  'schedule.sameResultName': 'Several tasks of the previous step made a file called {path}.',
+  'schedule.nameResultsApart': 'Give each result its own name, for example with {example}.',
+  'schedule.noIndex': '{step} gets its files as they appear, so {placeholder} has no fixed meaning there.',
+  'schedule.resultsWithoutGather': '{step} uses {placeholder}, but gathers no step.',
+  'schedule.resultsNotInFolder': '{step} reads your folder, but the results of {earlier} stay on the workers.',
+  'schedule.useGatherOrEachResult':
+    'Use “gather” for all results of a step at once, or “each-result” for one task per result.',
+  'schedule.followsResults': 'It runs for each result as it appears.',
+  'schedule.watching': 'for each new file: {pattern}',
+  'schedule.runsByItself': 'Plan {id} starts by itself when there is something new.',
+  'schedule.retryFailedFiles': 'To process failed files again: skein plan retry {id}',
 } as const;

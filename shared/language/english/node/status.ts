@@ -77,7 +77,7 @@ export const status = {
   'status.eligibleMachines': 'the {machines} that may run it',
   'status.machineCount': '{count} machines',
   'status.slotsTaken': 'all slots of {machines} are taken',
-  'status.resourcesTaken': 'other tasks are using the memory or the cores of {machines}',
+  'status.resourcesTaken': 'other tasks are using the memory, cores or graphics cards of {machines}',
   'status.fasterMachineExpected': '{machine} is expected to finish it sooner than the free machines',
   'status.aboutToBeAssigned': 'about to be assigned',
   'status.suspendedOn': 'suspended on {name}: {unavailability}',
@@ -111,4 +111,6 @@ export const status = {
   'status.andOthers': 'and others',
   'status.noEligibleMachine': 'no machine may run it ({reasons}{more})',
   'status.underOneSecond': 'less than 1 s',
+  'status.onEndFailed': 'The --on-end command of job {job} failed: {reason}',
+  'status.webhookFailed': 'The webhook of job {job} was not delivered: {reason}',
 } as const;

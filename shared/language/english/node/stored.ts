@@ -179,4 +179,5 @@ export const stored = {
   'stored.jobTooLarge': 'the command, environment and outputs of the job take up to {bytes} bytes; {max} is the most',
   'stored.useInputFile': 'Put long arguments into an input file.',
   'stored.releaseSomeLocks': 'Release some, or use fewer different names.',
+  'stored.willRestart': '{what}; it will be restarted',
 } as const;

@@ -95,4 +95,7 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.noGraphicsCard': 'hat keine {vendor}Grafikkarte',
   'placement.noTag': 'hat nicht das Schlagwort {tag}',
   'placement.waitingCount': '{waiting} wartend.',
+  'placement.gpusInUse': 'seine Aufgaben haben {used} von {total} Grafikkarten',
+  'placement.tooFewGpus': 'hat {count} der {needed} passenden Grafikkarten, die eine Aufgabe braucht',
+  'placement.lessVram': 'hat {vram} von {needed} GiB Grafikspeicher',
 };

@@ -50,4 +50,10 @@ export const run: Record<keyof typeof english, string> = {
   'run.notExecutableOnWindows':
     'Windows führt nur .exe-, .cmd-, .bat- und .ps1-Dateien sowie Skripte aus, die ihren Interpreter nennen',
   'run.interpreterMissing': 'es ist ein Skript für {name}, das nicht im PATH dieses Rechners liegt',
+  'run.noSpaceForState': 'Für den gespeicherten Stand der Aufgabe ist nicht genug Platz.',
+  'run.portInUse': 'Port {port} ist auf jenem Rechner schon belegt',
+  'run.portNotAllowed': 'sein Besitzer schränkt fremde Arbeit ein, daher öffnet er dafür keine Ports',
+  'run.drained': 'ihr Rechner wird geräumt',
+  'run.shuttingDown': 'ihr Rechner fährt herunter',
+  'run.toolFailed': '{program} ist gescheitert: {reason}',
 };

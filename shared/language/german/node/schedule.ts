@@ -76,4 +76,18 @@ export const schedule: Record<keyof typeof english, string> = {
   'schedule.invalidMissed': '{dashes}missed kann nicht „{missed}“ sein',
   'schedule.onlyForSchedules': '{dashes}missed und {dashes}overlap sind für Aufträge, die später laufen',
   'schedule.setSchedule': 'Sag mit {dashes}every, wann.',
+  'schedule.resultsUnreachable': 'Die Ergebnisse von Auftrag {job} liegen auf unerreichbaren Rechnern.',
+  'schedule.sameResultName': 'Mehrere Aufgaben des vorigen Schritts haben eine Datei namens {path} erzeugt.',
+  'schedule.nameResultsApart': 'Gib jedem Ergebnis einen eigenen Namen, etwa mit {example}.',
+  'schedule.noIndex':
+    '{step} bekommt seine Dateien, sobald sie entstehen, daher hat {placeholder} dort keine feste Bedeutung.',
+  'schedule.resultsWithoutGather': '{step} benutzt {placeholder}, sammelt aber keinen Schritt ein.',
+  'schedule.resultsNotInFolder':
+    '{step} liest deinen Ordner, aber die Ergebnisse von {earlier} bleiben auf den ausführenden Rechnern.',
+  'schedule.useGatherOrEachResult':
+    'Nimm „gather“ für alle Ergebnisse eines Schritts auf einmal oder „each-result“ für eine Aufgabe je Ergebnis.',
+  'schedule.followsResults': 'Er läuft für jedes Ergebnis, sobald es da ist.',
+  'schedule.watching': 'für jede neue Datei: {pattern}',
+  'schedule.runsByItself': 'Plan {id} startet von selbst, wenn es etwas Neues gibt.',
+  'schedule.retryFailedFiles': 'Gescheiterte Dateien erneut verarbeiten: skein plan retry {id}',
 };

@@ -83,7 +83,7 @@ export const status: Record<keyof typeof english, string> = {
   'status.eligibleMachines': '<t>{machines}</t>, die es ausführen dürfen',
   'status.machineCount': '{count} Rechner',
   'status.slotsTaken': 'alle Plätze sind belegt: <t>{machines}</t>',
-  'status.resourcesTaken': 'andere Aufgaben haben den Speicher oder die Kerne: <t>{machines}</t>',
+  'status.resourcesTaken': 'Speicher, Kerne oder Grafikkarten sind belegt (<t>{machines}</t>)',
   'status.fasterMachineExpected': '{machine} ist damit eher fertig als die Rechner, die frei sind',
   'status.aboutToBeAssigned': 'wird gleich zugeteilt',
   'status.suspendedOn': 'steht auf {name} still: <t>{unavailability}</t>',
@@ -118,4 +118,6 @@ export const status: Record<keyof typeof english, string> = {
   'status.andOthers': 'und andere',
   'status.noEligibleMachine': 'kein Rechner darf es ausführen (<t>{reasons}</t><t>{more}</t>)',
   'status.underOneSecond': 'weniger als 1 s',
+  'status.onEndFailed': 'Der --on-end-Befehl von Auftrag {job} ist gescheitert: <t>{reason}</t>',
+  'status.webhookFailed': 'Der Webhook von Auftrag {job} wurde nicht zugestellt: {reason}',
 };

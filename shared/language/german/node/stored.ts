@@ -183,4 +183,5 @@ export const stored: Record<keyof typeof english, string> = {
     'Befehl, Umgebung und Ergebnisse des Auftrags brauchen bis zu {bytes} Bytes; erlaubt sind {max}',
   'stored.useInputFile': 'Schreib lange Argumente in eine Eingabedatei.',
   'stored.releaseSomeLocks': 'Gib einige frei, oder benutze weniger verschiedene Namen.',
+  'stored.willRestart': '<t>{what}</t>; wird neu gestartet',
 };

@@ -9,8 +9,8 @@ import { outputRetentionHelp, describeMissingOutput, readLog } from '../task-out
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { withWaitNotice } from '../wait-notice.ts';
 import { OutputTranscoder } from '../../../windows/code-page.ts';
+import { listTasks } from '../job-tasks.ts';
 
-const tasksPerPage = 1_000;
 const failedStates: ReadonlySet<TaskState> = new Set(['failed', 'timed-out', 'lost']);
 const newline = 0x0a;
 
@@ -49,20 +49,6 @@ async function logs(context: CliContext, flags: LogFlags, selector: string): Pro
     else code = (await printOneOfMany(context, flags, task, number)) ?? code;
   }
   return code;
-}
-
-/** Yields a job's tasks in order, fetching them page by page. */
-async function* listTasks(
-  context: CliContext,
-  selector: string,
-): AsyncGenerator<{ readonly task: Task; readonly isOnlyOne: boolean }> {
-  const { client } = await context.node();
-  for (let offset = 0; ; offset += tasksPerPage) {
-    const { tasks, job, tasksTotal } = (await client.tasks.show({ selector, offset, limit: tasksPerPage })).view;
-    const isOnlyOne = selectsOneTask(selector) || job.taskCount === 1;
-    for (const task of tasks) yield { task, isOnlyOne };
-    if (isOnlyOne || offset + tasks.length >= tasksTotal || tasks.length === 0) return;
-  }
 }
 
 /** Prints one task's output as part of a job's. Returns an exit code if the output could not be read, otherwise null. */

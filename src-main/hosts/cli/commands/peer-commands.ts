@@ -11,6 +11,7 @@ import { formatTimeSpan } from '../format.ts';
 import { addAcceptCommand } from './accept-command.ts';
 import { addPeerShow, addTagCommand, addWakeCommand } from './machine-commands.ts';
 import { addDrillCommands } from './drill-commands.ts';
+import { addDrainCommand } from './drain-command.ts';
 
 /** Adds `skein peer` and the commands that control what this machine does for other members. */
 export function addPeerCommands(program: Command, run: ActionFactory): void {
@@ -27,6 +28,7 @@ export function addPeerCommands(program: Command, run: ActionFactory): void {
     .argument('<host[:port]>', 'such as desk.local, 192.168.1.20 or [fd00::20]:41731')
     .description('connect to a member that is not found automatically, and remember its address')
     .action(run((context, _flags, address: string) => connect(context, address)));
+  addDrainCommand(peer, run);
   peer
     .command('revoke')
     .argument('<machine>', 'machine name or id')

@@ -11,7 +11,7 @@ import { withInputFile } from '../standard-input.ts';
 import type { Paint } from '../terminal-colours.ts';
 import { passesInput, type SubmissionFlags } from '../submission-flags.ts';
 import { formatTable } from '../format-table.ts';
-import { formatLocalTime } from '../format.ts';
+import { formatLocalTime, formatCountOf } from '../format.ts';
 
 export function addPlanFlags(command: Command): Command {
   for (const { flag, help } of Object.values(planFlags)) command.option(flag, help);
@@ -23,7 +23,7 @@ export function addPlanCommands(program: Command, run: ActionFactory): void {
   program
     .command('plans')
     .alias('schedules')
-    .description('list this machine’s schedules and workflow steps, with their last runs')
+    .description('list this machine’s schedules, watched folders and workflow steps, with their last runs')
     .summary('list schedules and workflow steps')
     .action(run(list));
   const plan = program
@@ -37,6 +37,9 @@ export function addPlanCommands(program: Command, run: ActionFactory): void {
   );
   add('now', 'submit the plan’s job now and print the job id').action(
     run((context, _flags, selector: string) => runNow(context, selector)),
+  );
+  add('retry', 'process the failed files of a watched folder again').action(
+    run((context, _flags, selector: string) => retry(context, selector)),
   );
   for (const [verb, description] of [
     ['pause', 'skip runs until skein plan resume'],
@@ -92,7 +95,7 @@ async function list(context: CliContext): Promise<number> {
       String(plan.id),
       plan.name === '' ? plan.command : plan.name,
       describePlanTrigger(plan.when),
-      plan.nextAt === null ? displayState(plan) : formatLocalTime(plan.nextAt),
+      plan.nextAt === null ? (formatWatch(plan) ?? displayState(plan)) : formatLocalTime(plan.nextAt),
       plan.runs[0] === undefined ? plan.step?.waits || '—' : formatLastRun(plan.runs[0], context.paint),
     ]),
     names: plans.map(({ id }) => String(id)),
@@ -109,7 +112,7 @@ async function show(context: CliContext, selector: string): Promise<number> {
     ['plan', `${plan.id} ${plan.name}`.trim()],
     [
       'when',
-      plan.when.type === 'after'
+      plan.when.type === 'after' || plan.when.type === 'watch'
         ? describePlanTrigger(plan.when)
         : `${describePlanTrigger(plan.when)}, ${plan.when.timeZone}`,
     ],
@@ -117,7 +120,7 @@ async function show(context: CliContext, selector: string): Promise<number> {
     ['command', plan.command],
     ['folder', plan.folder],
   ];
-  if (plan.step === undefined)
+  if (plan.step === undefined && plan.when.type !== 'watch')
     rows.push(
       ['missed', plan.missed === 'run' ? 'runs once when this machine is back' : 'skipped'],
       ['overlap', plan.overlap ? 'runs may overlap' : 'skipped while the previous run is active'],
@@ -135,6 +138,22 @@ async function show(context: CliContext, selector: string): Promise<number> {
     ]),
   );
   for (const warning of plan.runs[0]?.warnings ?? []) context.note(context.paint('warn', `Last run: ${warning}`));
+  const { failed = [] } = plan.watch ?? {};
+  if (failed.length === 0) return exitCodes.done;
+  context.out('');
+  context.table(
+    ['FAILED FILE', 'TASK', 'REASON'],
+    failed.map(({ file, job, task, reason }) => [file, `${job}.${task}`, reason]),
+  );
+  context.note(`See why: skein logs TASK --stderr; process them again: skein plan retry ${plan.id}`);
+  return exitCodes.done;
+}
+
+async function retry(context: CliContext, selector: string): Promise<number> {
+  const { client } = await context.node();
+  const { retried } = await client.plans.retry({ selector });
+  if (!context.outJson('Retried', { selector, retried }))
+    context.note(retried === 0 ? 'No file has failed.' : `Processing ${formatCountOf(retried, 'file')} again.`);
   return exitCodes.done;
 }
 
@@ -161,10 +180,27 @@ async function change(context: CliContext, verb: 'pause' | 'resume' | 'remove', 
 const displayState = ({ state, step, runs }: Plan): string =>
   step === undefined || state !== 'active' ? state : runs.length === 0 ? 'waits' : 'stopped';
 
-function formatNextRun({ id, state, nextAt, step }: Plan): string {
+/** The state of an active watch; null for other plans. */
+function formatWatch({
+  when,
+  state,
+  watch: { waiting, failed, error } = { waiting: 0, failed: [], error: '' },
+}: Plan): string | null {
+  if (when.type !== 'watch' || state !== 'active') return null;
+  return [
+    error || 'Watching',
+    waiting > 0 && `${waiting} still being written`,
+    failed.length > 0 && `${failed.length} failed`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+}
+
+function formatNextRun(plan: Plan): string {
+  const { id, state, nextAt, step } = plan;
   if (step !== undefined && step.waits !== '') return step.waits;
   if (nextAt !== null) return `Runs next on ${formatLocalTime(nextAt)}`;
-  return state === 'paused' ? `Paused. To resume: skein plan resume ${id}` : 'Over';
+  return state === 'paused' ? `Paused. To resume: skein plan resume ${id}` : (formatWatch(plan) ?? 'Over');
 }
 
 const formatRunState = ({ state }: PlanRun, paint: Paint): string =>

@@ -37,6 +37,7 @@ Examples:
   tail -f log | skein run -- grep error`,
       )
       .summary('run a command in the swarm and show its output'),
+    ['split', 'matrix', 'batch', 'replicas'],
   )
     .usage('[options] -- COMMAND…')
     .addHelpText('after', inputHelp)

@@ -15,7 +15,7 @@ import { dryRun } from '../dry-run.ts';
 import { addEachFlags } from '../each-flags.ts';
 import { submitWorkflow } from '../submit-workflow.ts';
 import { resolveRequestedJobs } from '../requested-jobs.ts';
-import { reportHandover, submitWithProgress, type Submitted } from '../submit-job.ts';
+import { submitWithProgress, type Submitted } from '../submit-job.ts';
 import { formatTaskState } from '../terminal-colours.ts';
 import { addTaskFlags, passesInput, type SubmissionFlags } from '../submission-flags.ts';
 import { parseSizeArgument } from '../parse-size.ts';
@@ -28,15 +28,14 @@ import { reportJobOutcome, resultRemarks, waitForJob } from '../wait-for-job.ts'
 import { addLogsCommand } from './logs-command.ts';
 import { addPlanFlags, scheduleJob } from './plan-commands.ts';
 import { formatTimeAgo, formatArgv, formatCountOf, formatTimeSpan } from '../format.ts';
-
-interface WaitFlags {
-  readonly wait?: boolean;
-}
+import { jobTable } from '../job-table.ts';
+import { reportSubmission, type WaitFlags } from '../report-submission.ts';
 
 interface ShowFlags {
   readonly offset?: string;
   readonly limit?: string;
   readonly asFile?: boolean;
+  readonly csv?: boolean;
 }
 
 /** Adds the commands that submit, inspect and control jobs. */
@@ -59,6 +58,8 @@ Examples:
       '-f, --file <file>',
       'read the job from a YAML or JSON file (“-” for standard input); flags override the file',
     )
+    .option('-k, --keep-order', 'wait, and print the output of each task as a whole, in the order of the tasks')
+    .option('--joblog <file>', 'wait, and write a CSV table of each task’s parameters, exit code, duration and machine')
     .option('--saved <name>', 'run a saved job (see skein saved)')
     .option('-y, --yes', 'run a job saved by another machine without asking for confirmation')
     .argument('[field=value...]', 'values for the fields of a job file or saved job, such as size=800')
@@ -76,6 +77,7 @@ Examples:
     .description('show a job’s tasks and attempts')
     .option('--offset <n>', 'first task to show')
     .option('--limit <n>', 'number of tasks to show')
+    .option('--csv', 'print a table of each task’s parameters, exit code, duration and machine')
     .option('--as-file', 'print the job as a job file for skein submit -f')
     .action(run((context, flags: ShowFlags, id: string) => show(context, flags, id)));
   addLogsCommand(program, run);
@@ -118,9 +120,15 @@ async function submit(
   words: readonly string[],
 ): Promise<number> {
   const requested = await resolveRequestedJobs(context, flags, words);
-  if (flags.dryRun === true) return dryRun(context, [requested.first, ...requested.others]);
   const { later, isFollowing } = requested;
   const { submission } = requested.first;
+  if (later?.when.type === 'watch') submission.each ??= { type: 'files', globs: [later.when.text] };
+  if (flags.dryRun === true) return dryRun(context, [requested.first, ...requested.others]);
+  if ((later !== null || isFollowing) && (flags.keepOrder ?? flags.joblog) !== undefined)
+    throw usage(
+      '--keep-order and --joblog need a single job that runs now',
+      'Afterwards, use: skein logs JOB, skein show JOB --csv',
+    );
   if (later !== null) {
     if (flags.wait === true)
       throw usage('--wait cannot be used with a scheduled job', 'Check its runs with: skein plans');
@@ -134,6 +142,7 @@ async function submit(
         return done;
       })
     : submitNew(context, submission));
+  if (submission.port !== undefined) context.note(`To reach it from any machine: skein forward ${submission.name}`);
   return reportSubmission(context, submitted, flags);
 }
 
@@ -180,29 +189,6 @@ async function submitNew(context: CliContext, submission: Submission): Promise<S
   }
 }
 
-async function reportSubmission(context: CliContext, submitted: Submitted | null, flags: WaitFlags): Promise<number> {
-  if (submitted === null) {
-    context.outJson('Submission', { id: null, taskCount: 0, inputBytes: 0, warnings: [] });
-    return exitCodes.done;
-  }
-  const { job, taskCount, inputBytes, warnings = [] } = submitted;
-  for (const warning of warnings) context.note(context.paint('warn', warning));
-  if (flags.wait === true) {
-    context.note(`Job ${job}: ${formatCountOf(taskCount, 'task')}, ${formatIecSize(inputBytes)} of input.`);
-    const detail = await waitForJob(context, String(job), null);
-    reportJobOutcome(context, detail);
-    if (!context.outJson('Job', detail.job)) context.out(String(job));
-    return outcomeExitCode(detail, false);
-  }
-  if (context.outJson('Submission', { id: job, taskCount, inputBytes, warnings })) return exitCodes.done;
-  context.out(String(job));
-  context.note(
-    `${formatCountOf(taskCount, 'task')}, ${formatIecSize(inputBytes)} of input. Next: skein wait ${job}, skein show ${job}`,
-  );
-  await reportHandover(context, job);
-  return exitCodes.done;
-}
-
 async function listJobs(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.tasks.list();
@@ -238,6 +224,10 @@ const jobRow = (context: CliContext, job: Job): string[] => [
 
 async function show(context: CliContext, flags: ShowFlags, selector: string): Promise<number> {
   const { client } = await context.node();
+  if (flags.csv === true) {
+    for await (const row of jobTable(context, selector)) context.outRaw(row.slice(0, -1));
+    return exitCodes.done;
+  }
   if (flags.asFile === true) {
     const { text } = await client.jobFiles.write({ submission: await originalSubmission(context, selector) });
     if (!context.outJson('JobFile', { text })) context.outRaw(text.trimEnd());

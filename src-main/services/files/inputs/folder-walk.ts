@@ -6,6 +6,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { FileStatReader, FileStat, FileStamp } from '../../../ports/file-stats.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { IgnoreRules } from './ignore-rules.ts';
+import type { StoredFile } from '../../../ports/content-store.ts';
 
 /** A local file and its `/`-separated path in a task's folder. */
 export interface SelectedFile extends FileStamp {
@@ -14,6 +15,8 @@ export interface SelectedFile extends FileStamp {
   readonly absolute: string;
   /** Permission bits. */
   readonly mode: number;
+  /** Set if the bytes are not to be read from `absolute`: for a piece of that file, or a result on a worker. */
+  readonly stored?: StoredFile;
 }
 
 export type SelectedEntry = SelectedFile | StagedLink | StagedFolder;

@@ -84,7 +84,7 @@ export class InputPatterns {
 }
 
 /** The glob for `fs.glob`, which has no option to ignore case, and the folder in which its wildcards begin. */
-function parseGlob(pattern: string): { readonly glob: string; readonly start: string } {
+export function parseGlob(pattern: string): { readonly glob: string; readonly start: string } {
   const isFolded = pattern.startsWith(ignoreCase);
   const text = isFolded ? pattern.slice(ignoreCase.length) : pattern;
   const literalPart = text.split(wildcard, 1)[0] ?? '';

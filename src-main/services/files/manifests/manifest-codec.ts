@@ -91,13 +91,19 @@ function parseItem(entry: Readonly<Record<string, unknown>>): TaskItem | null {
   if (inputs === null || typeof index !== 'number' || !Number.isSafeInteger(index)) return null;
   if ((file !== undefined && typeof file !== 'string') || (line !== undefined && typeof line !== 'string')) return null;
   const named = entry['named'] === undefined ? undefined : parseNames(entry['named']);
-  if (named === null) return null;
+  const more = Array.isArray(entry['more'])
+    ? entry['more'].map((element) =>
+        isRecord(element) ? parseItem({ ...element, inputs: [], more: undefined }) : null,
+      )
+    : [];
+  if (named === null || !more.every((element) => element !== null)) return null;
   return {
     index,
     inputs,
     ...(file === undefined ? {} : { file }),
     ...(line === undefined ? {} : { line }),
     ...(named === undefined ? {} : { named }),
+    ...(more.length === 0 ? {} : { more }),
   };
 }
 

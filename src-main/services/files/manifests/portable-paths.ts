@@ -41,3 +41,7 @@ function sanitizeWindowsName(name: string): string {
   const sanitized = name.replace(/[<>:"|?*\\\p{Cc}]/gu, '_').replace(/[. ]+$/, (end) => '_'.repeat(end.length));
   return windowsDeviceNames.test(sanitized) ? `_${sanitized}` : sanitized;
 }
+
+/** Whether a path stays below the folder that it is relative to, on every system. */
+export const isPlainRelativePath = (path: string): boolean =>
+  path.split('/').every((part) => !/^[. ]*$|[\\:\0]/.test(part));

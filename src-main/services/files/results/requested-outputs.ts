@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
-import { expandPattern, expandPlaceholders } from '../../common/placeholders.ts';
+import { expandPattern, expandPlaceholders, elementsOf } from '../../common/placeholders.ts';
 import { lossyName } from '../../../os/fs-path.ts';
 import { compileGlobMatcher, type GlobMatcher } from './glob-matcher.ts';
 
@@ -12,15 +12,17 @@ import { compileGlobMatcher, type GlobMatcher } from './glob-matcher.ts';
 export function partitionRequestedOutputs(
   entries: readonly StagedEntry[],
   outputs: readonly string[],
-  item: TaskItem,
+  task: TaskItem,
 ): { readonly asked: readonly StagedEntry[]; readonly strange: readonly StagedEntry[] } {
-  const tests = outputs.flatMap((output): readonly GlobMatcher[] => {
-    let asPattern: GlobMatcher | undefined;
-    return [
-      isUnder(normalizePattern(expandPlaceholders(output, item))),
-      (path) => (asPattern ??= compileGlobMatcher(normalizePattern(expandPattern(output, item))))(path),
-    ];
-  });
+  const tests = elementsOf(task).flatMap((item) =>
+    outputs.flatMap((output): readonly GlobMatcher[] => {
+      let asPattern: GlobMatcher | undefined;
+      return [
+        isUnder(normalizePattern(expandPlaceholders(output, item))),
+        (path) => (asPattern ??= compileGlobMatcher(normalizePattern(expandPattern(output, item))))(path),
+      ];
+    }),
+  );
   const { true: asked = [], false: strange = [] } = Object.groupBy(entries, ({ path }) =>
     tests.some((test) => test(lossyName(path))) ? 'true' : 'false',
   );

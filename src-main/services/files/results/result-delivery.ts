@@ -31,6 +31,8 @@ import {
   type SubmissionRecords,
 } from './submission-records.ts';
 import { runsWindows } from '../manifests/windows-modes.ts';
+import type { Pieces } from '../pieces/pieces.ts';
+import { PieceResults } from './piece-results.ts';
 
 const concurrentPlacementsMax = 4;
 /**
@@ -51,6 +53,7 @@ export interface ResultDeliveryOptions {
   readonly store: ContentStore;
   readonly records: SubmissionRecords;
   readonly manifests: ManifestStore;
+  readonly pieces: Pick<Pieces, 'join'>;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Returns the blobs that the store must retain, not counting this attempt's results. */
@@ -140,6 +143,7 @@ export class ResultDelivery {
   readonly #states = new Map<JobId, JobDelivery>();
   readonly #gate = new ConcurrencyLimiter(concurrentPlacementsMax);
   readonly #placer: ResultPlacer;
+  readonly #pieces: PieceResults;
   readonly #inFlightMax: number;
   readonly #stopping = new AbortController();
   readonly #running = new Set<Promise<void>>();
@@ -152,6 +156,7 @@ export class ResultDelivery {
     this.#options = options;
     this.#sweep = new EarliestTimer(options.clock, () => this.#rerunLost());
     this.#inFlightMax = options.inHandMax ?? defaultInFlightMax;
+    this.#pieces = new PieceResults(options, (task) => this.#startDelivery(task));
     this.#placer = new ResultPlacer(options.store, options.records, options.manifests);
   }
 
@@ -402,6 +407,10 @@ export class ResultDelivery {
     let waitMs = firstRetryMs;
     while (this.#isWanted(delivery)) {
       try {
+        if (hasRecord(delivery) && !(await this.#pieces.isReady(delivery, task, this.#stopping.signal))) {
+          delivery.pending.delete(task.name);
+          return changed();
+        }
         const list = (await records.listOf(manifest, task.name)) ?? task.list;
         const contents = await this.#gate.run(async () =>
           this.#stopping.signal.aborted ? null : this.#place(delivery, { ...task, list }),

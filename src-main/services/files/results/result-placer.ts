@@ -62,6 +62,7 @@ export class ResultPlacer {
     jobs: readonly ResultsJob[],
   ): Promise<PlacedResults> {
     const asked = await this.#requestedEntries(job, task);
+    if (asked.length === 0 && job.record.splits !== undefined) return { contents: [], remarks: [] };
     const entries = task.isFromWindows ? await withPosixModes(asked, this.#store) : asked;
     const from = formatProducer(job, task.index);
     const own = await this.ownFolder(job, task);

@@ -11,7 +11,7 @@ import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import type { ByteStream, ByteStreams } from '../../../ports/streams.ts';
 import type { Replica } from '../../replica/replica.ts';
-import type { StoredOutputs } from '../task-folders/attempt-folder.ts';
+import { outputFilesMax, type StoredOutputs } from '../task-folders/attempt-folder.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import { withBackoff } from '../../common/backoff.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
@@ -19,7 +19,13 @@ import { expireSoon } from '../../common/retention-periods.ts';
 import { readAfterKeepAlives } from '../../common/transfer-keepalive.ts';
 import type { RateLimit } from '../transfer/rate-limit.ts';
 import { encodePrivateList } from '../manifests/private-lists.ts';
-import { totalFileBytes, serializeEntries, filesOf, summarizeEntries } from '../manifests/staged-entries.ts';
+import {
+  totalFileBytes,
+  serializeEntries,
+  filesOf,
+  summarizeEntries,
+  parseStagedEntries,
+} from '../manifests/staged-entries.ts';
 import {
   breakOnAbort,
   chunkBytesMax,
@@ -249,3 +255,7 @@ function parseReceipt(message: unknown): OutputSummary {
     throw malformed('a receipt that is none');
   return { manifest: contentHash(manifest), fileCount, bytes };
 }
+
+/** The entries as the submitter parses them, so that both sides compute the same list hash. */
+export const asReceived = (entries: StoredOutputs['entries']): StoredOutputs['entries'] =>
+  parseStagedEntries(JSON.parse(JSON.stringify(serializeEntries(entries))), outputFilesMax) ?? [];

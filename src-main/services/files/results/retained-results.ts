@@ -17,19 +17,19 @@ import { expireSoon } from '../../common/retention-periods.ts';
 import { parseJson } from '../../common/node-record.ts';
 import { isRecord, malformed, StreamReader, writeMessage } from '../../common/stream-messages.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { outputFilesMax, type StoredOutputs } from '../task-folders/attempt-folder.ts';
+import { type StoredOutputs } from '../task-folders/attempt-folder.ts';
 import type { BlobExchange } from '../transfer/blob-exchange.ts';
-import { parseAttemptKey, parseRemarks, concurrentResultUploadsMax, storeResultList } from './result-uploader.ts';
-import { readOutputList } from '../manifests/manifest-codec.ts';
 import {
-  totalFileBytes,
-  parseStagedEntries,
-  serializeEntries,
-  filesOf,
-  isHash,
-  summarizeEntries,
-} from '../manifests/staged-entries.ts';
+  parseAttemptKey,
+  parseRemarks,
+  concurrentResultUploadsMax,
+  storeResultList,
+  asReceived,
+} from './result-uploader.ts';
+import { readOutputList } from '../manifests/manifest-codec.ts';
+import { totalFileBytes, filesOf, isHash, summarizeEntries } from '../manifests/staged-entries.ts';
 import { requestRemoteCopy, withTransferKeepAlive } from '../../common/transfer-keepalive.ts';
+import { fetchListedFiles } from '../transfer/fetch-listed-files.ts';
 
 const service = 'keep-results';
 const requestService = 'send-results';
@@ -155,9 +155,7 @@ export class RetainedResults {
     isDeferred = false,
   ): Promise<OutputSummary> {
     const { remarks } = outputs;
-    // Round-trip the entries through JSON, so that the submitter computes the same list hash.
-    const entries =
-      parseStagedEntries(JSON.parse(JSON.stringify(serializeEntries(outputs.entries))), outputFilesMax) ?? [];
+    const entries = asReceived(outputs.entries);
     const isPrivate = spec.private === true;
     const list = await storeResultList(this.#options.store, entries, { owner: isPrivate ? submitter : null, hold });
     const result = { key, submitter, list, remarks, madeAt: this.#options.clock.wall(), isDeferred };
@@ -212,26 +210,15 @@ export class RetainedResults {
     try {
       const isKept =
         isTheirs &&
-        (await withTransferKeepAlive(stream, clock, (signal) => this.#fetch(result, stream.peer, hold, signal)));
+        (await withTransferKeepAlive(stream, clock, (signal) =>
+          fetchListedFiles(this.#options, result.list, stream.peer, hold, signal),
+        ));
       if (isKept) await this.#persist(result);
       await writeMessage(stream, { kept: isKept });
       await stream.closeWrite();
     } finally {
       hold.release();
     }
-  }
-
-  async #fetch({ list }: RetainedResult, from: NodeId, hold: BlobPin, signal: AbortSignal): Promise<boolean> {
-    const { exchange, store, takes } = this.#options;
-    const options = { sources: () => [from], signal };
-    hold.keep([list]);
-    unwrapResult(await exchange.fetch([list], { ...options, isLittle: true }));
-    const files = filesOf(await readOutputList(store, list));
-    if (!(await takes(totalFileBytes(files)))) return false;
-    hold.keep(files.map(({ hash }) => hash));
-    const lengths = new Map(files.map(({ hash, bytes }) => [hash, bytes]));
-    unwrapResult(await exchange.fetch([...lengths.keys()], { ...options, lengths }));
-    return true;
   }
 
   /** The record is on disk when this resolves. */

@@ -10,6 +10,7 @@ import { outputFilesMax } from '../task-folders/attempt-folder.ts';
 import { AttemptNumberMap } from './attempt-names.ts';
 import { streamFileLines, AppendOnlyFile } from './append-only-file.ts';
 import { parseStagedEntries, serializeEntries, isHash } from '../manifests/staged-entries.ts';
+import { splitFileSchema, type SplitFile } from '../pieces/file-format.ts';
 
 /**
  * Where a submission's outputs go. Written to disk before the job enters the log, so that a restarted node can always
@@ -35,6 +36,7 @@ export interface SubmissionRecord {
   readonly listsResults?: boolean;
   /** Whether short result lists are stored in this record: a list blob costs as much as a small result. */
   readonly listsFew?: boolean;
+  readonly splits?: readonly SplitFile[] | undefined;
 }
 
 /** An attempt's results: the hash of the blob that lists them, or the list itself. */
@@ -48,6 +50,8 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly delivered: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
   /** Attempts for which a message was sent to the `resultsTo` queue. */
   readonly published: ReadonlySet<string>;
+  /** The attempts whose own results were replaced when the pieces of their file were joined. */
+  readonly joined: ReadonlySet<string>;
   /** Sentences for the user about where outputs were placed. */
   readonly remarks: readonly string[];
   /** Whether the job had ended when the log was last checked. Failed tasks may still be rerun. */
@@ -73,6 +77,7 @@ interface LiveHistory extends SubmissionRecord {
   readonly received: AttemptNumberMap;
   readonly delivered: AttemptNumberMap;
   readonly published: Set<string>;
+  readonly joined: Set<string>;
   readonly remarks: string[];
   ended: boolean;
 }
@@ -153,10 +158,19 @@ export class SubmissionRecords {
 
   /** The event is on disk when this resolves; from then on the sender may delete the outputs. */
   async recordReceived(manifest: ContentHash, name: string, { list, remarks }: Received): Promise<void> {
+    if ((await this.#historyOf(manifest))?.joined.has(name) === true) return;
     await this.recordRemarks(manifest, remarks);
     const text = typeof list === 'string' ? list : JSON.stringify(serializeEntries(list));
     const at = await this.#append(manifest, `received ${name} ${text}`, true);
     (await this.#historyOf(manifest))?.received.set(name, at);
+  }
+
+  /** Replaces the results of a piece's attempt for good. Throws on disk errors. */
+  async recordJoined(manifest: ContentHash, name: string, list: readonly StagedEntry[]): Promise<void> {
+    const event = ['joined', name, JSON.stringify(serializeEntries(list))].join(' ');
+    const at = await this.#append(manifest, event, list.length > 0);
+    const history = await this.#historyOf(manifest);
+    if (history !== null) applyEvent(history, at, event);
   }
 
   /** Not synced: losing this event in a crash only repeats a placement, which is idempotent. */
@@ -246,6 +260,7 @@ const newHistory = (record: SubmissionRecord): LiveHistory => ({
     received: new AttemptNumberMap(),
     delivered: new AttemptNumberMap(),
     published: new Set(),
+    joined: new Set(),
     remarks: [],
     ended: false,
   },
@@ -265,6 +280,9 @@ function parseRecordLine(line: string): LiveHistory | null {
     sharedIn: isHash(record['sharedIn']) ? record['sharedIn'] : undefined,
     listsResults: record['listsResults'] === true,
     listsFew: record['listsFew'] === true,
+    splits: Array.isArray(record['splits'])
+      ? record['splits'].flatMap((split) => splitFileSchema.safeParse(split).data ?? [])
+      : undefined,
   });
 }
 
@@ -272,6 +290,7 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
   // A line cut short by a crash fails to parse and is ignored.
   const received = parseReceivedEvent(event);
   if (received !== null) history.received.set(received.name, at);
+  if (received !== null && event.startsWith('joined')) history.joined.add(received.name);
   const [, delivered] = /^delivered (\d+#\d+)$/.exec(event) ?? [];
   if (delivered !== undefined) history.delivered.set(delivered);
   const remark = event.startsWith(remarkPrefix) ? parseJson(event.slice(remarkPrefix.length)) : null;
@@ -283,7 +302,7 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
 
 /** Returns null for any other kind of event. */
 function parseReceivedEvent(event: string): { readonly name: string; readonly list: ResultList } | null {
-  const [, name, text = ''] = /^received (\d+#\d+) (.+)$/s.exec(event) ?? [];
+  const [, name, text = ''] = /^(?:received|joined) (\d+#\d+) (.+)$/s.exec(event) ?? [];
   if (name === undefined) return null;
   const list = isHash(text) ? text : parseStagedEntries(parseJson(text), outputFilesMax);
   return list === null ? null : { name, list };

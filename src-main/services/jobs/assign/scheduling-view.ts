@@ -137,7 +137,7 @@ export class SchedulingView {
     const isSplit =
       this.#options.stores.of(job.id)?.owner !== null && !this.isSubmitterPresent(job) && this.isResilient(job);
     for (const task of (isSplit ? waitingTasksFromEnd : waitingTasks)(job, this.startableTasks(job)))
-      if (!task.attempts.some(isOpen) && this.delayMs(job, task) === 0) yield task;
+      if ((job.spec.keepRunning === true || !task.attempts.some(isOpen)) && this.delayMs(job, task) === 0) yield task;
   }
 
   #sessionFor(job: Job, node: NodeId): SessionId | null {

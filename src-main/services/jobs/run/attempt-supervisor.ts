@@ -1,5 +1,5 @@
 import type { NodeId, SessionId } from '../../../../shared/domain/ids.ts';
-import type { Attempt, AttemptOutcome } from '../../../../shared/domain/task.ts';
+import { isMovable, type Attempt, type AttemptOutcome } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { taskRulesOf } from '../../../core/state-machine/state.ts';
 import { stageOf } from '../../../core/tasks/attempts.ts';
@@ -13,6 +13,7 @@ import type { JobStore, JobStores, StoreEvent } from '../log/job-store.ts';
 import { AttemptReporter } from './attempt-reporter.ts';
 import type { AttemptEnd } from './run-attempt.ts';
 import { queuedTooLong } from './task-backlog.ts';
+import { PlannedMove } from './planned-move.ts';
 
 /** An attempt that this machine has accepted. */
 export interface SupervisedAttempt {
@@ -59,6 +60,7 @@ export class AttemptSupervisor {
   readonly #reports = new Map<JobStore, AttemptReporter>();
   /** The sessions of this process. Attempts of any other session died with an earlier process. */
   readonly #sessions = new Set<SessionId>();
+  readonly #keptRunning = new Set<RunningAttempt>();
   readonly #unfinished = new Set<Promise<void>>();
   #unsubscribe: (() => void) | null = null;
 
@@ -87,12 +89,24 @@ export class AttemptSupervisor {
       reports.flush();
       reports.stop();
     }
+    this.moveTasks(msg('run.shuttingDown'));
     for (const { stop } of this.#running.values()) stop.abort('this machine is stopping');
     await Promise.all(this.#unfinished);
   }
 
+  /** Stops the attempts that can continue elsewhere, giving them time to save. Returns their number. */
+  moveTasks(why: string): number {
+    const movable = [...this.#running.values()].filter(
+      ({ work, state }) => isMovable(work.spec) && state !== 'uploading',
+    );
+    for (const { stop } of movable) stop.abort(new PlannedMove(why));
+    return movable.length;
+  }
+
   #onEvent(event: StoreEvent, store: JobStore): void {
     if (event.type !== 'applied') return this.#reconcile(store);
+    for (const { work, stop } of this.#keptRunning)
+      if (isSurplusReplica(store, work)) stop.abort(msg('run.attemptReplaced'));
     for (const change of event.events) {
       if (!('node' in change) || change.node !== this.#options.self) continue;
       if (change.type === 'session-opened') this.#reconcile(store);
@@ -109,6 +123,7 @@ export class AttemptSupervisor {
       if (running.store !== store) continue;
       if (!isAttemptOpen(store, work.key)) stop.abort('it is no longer assigned to this machine');
       else if (running.state !== 'uploading' && lacksLease(store, work)) stop.abort(leaseLost);
+      else if (isSurplusReplica(store, work)) stop.abort(msg('run.attemptReplaced'));
       else if (running.state === 'fetching' && mayBeInterrupted(store, work)) stop.abort(callerAway);
     }
     for (const [name, ended] of this.#ended)
@@ -158,6 +173,7 @@ export class AttemptSupervisor {
     const { key, spec } = work;
     const reports = this.#reporterFor(store);
     this.#running.set(attemptId(key), running);
+    if (spec.keepRunning === true) this.#keptRunning.add(running);
     const end = await this.#options.run({
       work,
       stop,
@@ -169,6 +185,7 @@ export class AttemptSupervisor {
       },
     });
     this.#running.delete(attemptId(key));
+    this.#keptRunning.delete(running);
     this.#report(store, key, isResilient ? { ...end, outcome: refineOutcome(end.outcome, running) } : end);
     await this.#options.cleanUp(work, end);
   }
@@ -205,6 +222,13 @@ const attemptId = ({ job, index, token }: AttemptKey): string => `${job}.${index
 const lacksLease = (store: JobStore, { spec, session }: AttemptWork): boolean =>
   isExclusive(spec) && !store.holdsLease(session);
 
+/** Two attempts of a kept-running task meet when a lost machine returns. Neither would ever finish, so the older stops. */
+function isSurplusReplica({ state }: JobStore, { key, spec }: AttemptWork): boolean {
+  const task = spec.keepRunning === true ? state.tasks.task(key.job, key.index) : null;
+  const own = findAttemptByKey(task, key)?.number ?? Infinity;
+  return task?.attempts.some((other) => other.state === 'running' && other.number > own) === true;
+}
+
 /** Whether a `skein run` could have been interrupted without this machine being notified. */
 const mayBeInterrupted = ({ state, owner, writer }: JobStore, { key }: AttemptWork): boolean =>
   state.tasks.job(key.job)?.attended === true && (writer === null || (owner !== null && writer !== owner));
@@ -216,7 +240,10 @@ const mayBeInterrupted = ({ state, owner, writer }: JobStore, { key }: AttemptWo
 function refineOutcome(outcome: AttemptOutcome, { state, stop, work }: RunningAttempt): AttemptOutcome {
   const isOnce = work.spec.once === true;
   if (outcome.type !== 'broken' || (isOnce && state !== 'fetching')) return outcome;
-  if ([leaseLost, queuedTooLong, callerAway].includes(String(stop.signal.reason)))
+  if (
+    stop.signal.reason instanceof PlannedMove ||
+    [leaseLost, queuedTooLong, callerAway, msg('run.attemptReplaced')].includes(String(stop.signal.reason))
+  )
     return returnedOutcome(outcome.reason, true);
   return isOnce ? { ...outcome, unstarted: true } : outcome;
 }

@@ -3,6 +3,7 @@ import { fail, FailureError, type Failure } from '../../../../shared/domain/fail
 import type { FencingToken, LockName, NodeId } from '../../../../shared/domain/ids.ts';
 import {
   taskResourcesLevel,
+  saveStateMs,
   type AttemptOutcome,
   type JobManifest,
   type JobSpec,
@@ -36,17 +37,24 @@ import { adaptInputsToPlatform } from './adapt-inputs.ts';
 import { taskCommand } from './task-command.ts';
 import { windowsScriptFailure } from './windows-script-check.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
-import { expandPattern } from '../../common/placeholders.ts';
+import { expandPattern, elementsOf, expandPlaceholders } from '../../common/placeholders.ts';
 import { findMissingExecutable } from './required-executables.ts';
 import { missingExecutableHint, namesInstalledExecutable } from './executable-name.ts';
 import { StdinSource, resolveProcessStdin } from '../task-stdin.ts';
 import { sharedMemoryLimitMessage, memoryLimitMessage } from './memory-limit-messages.ts';
 import { taskItemAt } from '../../files/manifests/long-list.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import { moveStdoutTo } from '../../files/task-folders/paths-inside.ts';
+import type { HeldFiles } from '../../files/transfer/held-files.ts';
+import { Checkpoints } from './checkpoints.ts';
+import { PlannedMove } from './planned-move.ts';
 
 /** How much of each output stream of an attempt is retained: its start and its end. */
 const outputBytesMax = 64 * 1_024 * 1_024;
 /** How long a failed attempt waits for the submitter to take its partial outputs. */
 const partialUploadTimeoutMs = 60_000;
+
+type Variables = Readonly<Record<string, string>>;
 
 /** What an attempt needs from the machine it runs on. */
 export interface AttemptContext {
@@ -71,6 +79,8 @@ export interface AttemptContext {
   /** The feature level of the swarm. */
   level(): number;
   readonly store: ContentStore;
+  readonly held: Pick<HeldFiles, 'put' | 'latestCheckpoint'>;
+  readonly clock: Clock;
   readonly runner: Pick<ProcessRunner, 'start'>;
   /** Whether the process runs in the sandbox and sees nothing outside its folder. */
   readonly isConfined: boolean;
@@ -91,8 +101,12 @@ export interface AttemptContext {
     signal: AbortSignal,
     program: (lock: TaskLock) => Promise<Value>,
   ): Promise<Value>;
-  /** Runs `program` once this machine has capacity for the task. */
-  withCapacity<Value>(work: AttemptWork, signal: AbortSignal, program: () => Promise<Value>): Promise<Value>;
+  /** Runs `program` once this machine has capacity for the task, with the variables that select its graphics cards. */
+  withCapacity<Value>(
+    work: AttemptWork,
+    signal: AbortSignal,
+    program: (variables: Variables) => Promise<Value>,
+  ): Promise<Value>;
   /** Uploads the outputs and resolves once the submitter has them on disk. Until then they are held here. */
   deliver(work: AttemptWork, outputs: StoredOutputs, hold: BlobPin, signal: AbortSignal): Promise<OutputSummary>;
   /**
@@ -151,16 +165,17 @@ export async function runAttempt(work: AttemptWork, context: AttemptContext, sig
     const reusesFolder = isWorthReusing(manifest.shared);
     if (!reusesFolder) await context.prepareFolder(files);
     let startedAt = 0;
-    const program = (lock: TaskLock | null): Promise<ProcessExit | AttemptEnd> => {
-      startedAt = Date.now();
-      return runProcess(work, { manifest, item, lock }, context, signal);
-    };
-    const exit = await context.withCapacity(work, signal, async () => {
+    const exit = await context.withCapacity(work, signal, async (variables) => {
+      const program = (lock: TaskLock | null): Promise<ProcessExit | AttemptEnd> => {
+        startedAt = Date.now();
+        return runProcess(work, { manifest, item, lock, variables, hold }, context, signal);
+      };
       if (reusesFolder) await context.prepareFolder(files);
       return work.spec.lock === null ? program(null) : context.underLock(work, work.spec.lock, signal, program);
     });
     if ('outcome' in exit) return exit;
-    const mayHaveLeft = exit.type === 'exited' && exit.exitCode === 0 && !returnsFiles(work.spec);
+    const mayHaveLeft =
+      exit.type === 'exited' && exit.exitCode === 0 && !returnsFiles(work.spec) && work.spec.handOn === undefined;
     const isAsked = mayHaveLeft && isInLeftoverSample(work.key.index, context.succeeded());
     const hasLeft = isAsked && (await recordLeftoverFiles(context.folder, { ...context, inputs }));
     const end = await returnOutputs(work, { item, inputs, exit, hold, startedAt }, context, signal);
@@ -175,9 +190,17 @@ export async function runAttempt(work: AttemptWork, context: AttemptContext, sig
   }
 }
 
+interface PreparedTask {
+  readonly manifest: JobManifest;
+  readonly item: TaskItem;
+  readonly lock: TaskLock | null;
+  readonly variables: Variables;
+  readonly hold: BlobPin;
+}
+
 async function runProcess(
   work: AttemptWork,
-  { manifest, item, lock }: { readonly manifest: JobManifest; readonly item: TaskItem; readonly lock: TaskLock | null },
+  { manifest, item, lock, variables, hold }: PreparedTask,
   context: AttemptContext,
   signal: AbortSignal,
 ): Promise<ProcessExit | AttemptEnd> {
@@ -193,14 +216,18 @@ async function runProcess(
   const argv = taskCommand(spec.argv, item);
   const unusable = await windowsScriptFailure(argv, context.folder.work);
   if (unusable !== null) return notStarted(unusable, work, item, context);
+  const { state, stdoutTo } = spec;
+  const checkpoints =
+    state === undefined ? null : new Checkpoints(work, { ...context, folder: context.folder.work, state });
+  await checkpoints?.restore(hold, stop);
   const started = await context.runner.start({
     input: await resolveProcessStdin(manifest, context.folder, () => input.parts()),
     argv,
     cwd: context.folder.work,
-    env: taskEnvironment(work, item, context.self, lock?.token ?? work.key.token, context.folder),
+    env: { ...taskEnvironment(work, item, context.self, lock?.token ?? work.key.token, context.folder), ...variables },
     stdoutPath: context.folder.stdout,
     stderrPath: context.folder.stderr,
-    outputBytesMax,
+    outputBytesMax: stdoutTo === undefined ? outputBytesMax : Number.MAX_SAFE_INTEGER,
     isFollowed: manifest.isFollowed === true,
     timeoutMs: context.timeLimit(work),
     memoryBytes: spec.memoryBytes,
@@ -210,15 +237,27 @@ async function runProcess(
   });
   if (!started.ok) return notStarted(started.failure, work, item, context);
   context.progressed('running');
-  const kill = (): void => started.value.kill(context.killGraceMs);
-  stop.addEventListener('abort', kill, { once: true });
+  const maySave = (): boolean =>
+    state !== undefined && signal.reason instanceof PlannedMove && lock?.lost.aborted !== true;
+  const kill = (): void => {
+    if (maySave()) started.value.hold(false);
+    started.value.kill(maySave() ? saveStateMs : context.killGraceMs);
+  };
+  const causes = lock === null ? [signal] : [signal, lock.lost];
+  for (const cause of causes) cause.addEventListener('abort', kill, { once: true });
   if (stop.aborted) kill();
+  const saving = checkpoints?.follow(started.value.exit, stop);
   const stopTracking = context.trackProcess(started.value, argv);
   const exit = await started.value.exit;
   stopTracking();
   input.stop();
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
-  stop.removeEventListener('abort', kill);
+  for (const cause of causes) cause.removeEventListener('abort', kill);
+  await saving;
+  const willRestart = spec.keepRunning === true && exit.type === 'exited' && exit.exitCode === 0;
+  if (willRestart || (maySave() && exit.type === 'killed' && exit.isGraceful === true))
+    await checkpoints?.finish(AbortSignal.timeout(saveStateMs));
+  if (stdoutTo !== undefined) await moveStdoutTo(context.folder, expandPlaceholders(stdoutTo, item));
   if (lock?.lost.aborted === true) return broken(msg('run.lockRevoked', { lock: spec.lock ?? '' }), true);
   if (exit.type === 'killed' && !signal.aborted && input.failure !== null) return broken(input.failure.message, false);
   return exit;
@@ -240,7 +279,9 @@ async function returnOutputs(
 ): Promise<AttemptEnd> {
   const outcome = outcomeOf(ended.exit, work.spec, signal, context.level());
   const good = outcome.type === 'exited' && outcome.exitCode === 0;
-  if (outcome.type === 'broken' || !returnsFiles(work.spec)) return { outcome, outputs: null };
+  const { handOn } = work.spec;
+  if (outcome.type === 'broken' || !(returnsFiles(work.spec) || (handOn !== undefined && good)))
+    return { outcome, outputs: null };
   const isNamed = work.spec.outputs.length > 0;
   if (isNamed) context.progressed('uploading');
   if (!good) {
@@ -253,8 +294,21 @@ async function returnOutputs(
     if (isDiskFailure(outputs.failure)) throw new FailureError(outputs.failure);
     // A process that succeeds without producing its outputs would do the same on any machine.
     const isItsOwn = code === 'not-found' || code === 'limit-reached' || code === 'not-authorised';
-    if (isItsOwn) await returnPartialOutputs(work, ended, context, signal);
+    if (isItsOwn && handOn !== 'only') await returnPartialOutputs(work, ended, context, signal);
     return broken(message, !isItsOwn && mayWorkElsewhere(outputs.failure));
+  }
+  if (handOn !== undefined) {
+    const { entries } = outputs.value;
+    // The submitter has to be there for the next step anyway, so its own results need no second copy.
+    const copies = work.submitter === context.self ? 0 : 1;
+    const list = await context.held.put(work, entries, {
+      kind: 'intermediate',
+      workMs: 0,
+      copies,
+      hold: ended.hold,
+      signal,
+    });
+    if (handOn === 'only') return { outcome, outputs: { manifest: list, ...summarizeEntries(entries) } };
   }
   if (!isNamed) {
     // The log does not say which tasks of a long job have results, so its submitter expects a list from each.
@@ -298,7 +352,9 @@ const collectOutputs = (
 ): ReturnType<typeof storeOutputs> => {
   const options = { store, hold, level: level(), inputs, startedAt };
   if (spec.createdFiles === true) return storeCreatedFiles(folder, options);
-  const patterns = spec.outputs.map((pattern) => expandPattern(pattern, item));
+  const patterns = elementsOf(item).flatMap((element) =>
+    spec.outputs.map((pattern) => expandPattern(pattern, element)),
+  );
   return storeOutputs(folder, patterns, { ...options, complete, isConfined });
 };
 

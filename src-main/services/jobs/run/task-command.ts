@@ -1,6 +1,14 @@
 import { fillCommand, type CmdJoining } from '../../common/fill-command.ts';
-import { expandPlaceholders, isPathPlaceholder, type PlaceholderValues } from '../../common/placeholders.ts';
+import {
+  expandPlaceholders,
+  isPathPlaceholder,
+  elementsOf,
+  placeholderValuesIn,
+  type PlaceholderValues,
+} from '../../common/placeholders.ts';
 import { wrapNonUtf8Arguments } from './non-utf8-arguments.ts';
+import { shellScriptsIn } from '../../common/shell-scripts.ts';
+import { cmdCommandIndex } from '../../../windows/cmd-quoting.ts';
 
 /**
  * The command of one task as it is started: placeholders are replaced, and quoted where a shell will parse them. Throws `bad-input`
@@ -20,10 +28,29 @@ export const quotedCommand = (
   values: PlaceholderValues,
   joinsCmd: CmdJoining,
 ): readonly string[] =>
-  fillCommand(
-    (mark) =>
-      argv.map((word) =>
-        expandPlaceholders(word, values, (text, name) => mark({ text, isPath: isPathPlaceholder(name, values) })),
-      ),
-    joinsCmd,
+  fillCommand((mark) => {
+    const expand: Expand = (text, element) =>
+      expandPlaceholders(text, element, (value, name) =>
+        mark({ text: value, isPath: isPathPlaceholder(name, element) }),
+      );
+    return values.more === undefined ? argv.map((word) => expand(word, values)) : expandBatch(argv, values, expand);
+  }, joinsCmd);
+
+type Expand = (text: string, element: PlaceholderValues) => string;
+
+/** Repeats each argument, or each word of a shell script, that mentions the element, as `parallel -X` does. */
+function expandBatch(argv: readonly string[], task: PlaceholderValues, expand: Expand): string[] {
+  const isNumbered = (task.file ?? task.line) === undefined;
+  const repeat = (text: string): string[] => {
+    const mentionsElement = placeholderValuesIn(isNumbered ? text : text.replaceAll('{index}', ''), task).length > 0;
+    return (mentionsElement ? elementsOf(task) : [task]).map((element) => expand(text, element));
+  };
+  const scripts = shellScriptsIn(argv);
+  return argv.flatMap((word, at) =>
+    scripts.some(({ from, to }) => from <= at && at < to) || (at === cmdCommandIndex(argv) && at === argv.length - 1)
+      ? word.replace(shellWord, (each) => repeat(each).join(' '))
+      : repeat(word),
   );
+}
+
+const shellWord = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s;|&<>()])+/gs;

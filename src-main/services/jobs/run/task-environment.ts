@@ -64,7 +64,7 @@ export function taskEnvironment(
   folder: Pick<AttemptFolder, 'progress'>,
 ): Readonly<Record<string, string>> {
   const env: Record<string, string> = { ...baseEnvironment };
-  const { cores, memoryBytes } = work.spec;
+  const { cores, memoryBytes, port } = work.spec;
   if (cores !== undefined) for (const name of threadCountVariables) env[name] = String(cores);
   for (const [name, value] of Object.entries(work.spec.env))
     env[existingSpelling(env, name)] = expandPlaceholders(value, item);
@@ -75,6 +75,7 @@ export function taskEnvironment(
     SKEIN_FENCING_TOKEN: String(token),
     SKEIN_PEER: self,
     SKEIN_PROGRESS: folder.progress,
+    ...(port === undefined ? {} : { PORT: String(port) }),
     ...(cores === undefined ? {} : { SKEIN_CORES: String(cores) }),
     ...(memoryBytes === undefined ? {} : { SKEIN_MEMORY: String(memoryBytes) }),
   });

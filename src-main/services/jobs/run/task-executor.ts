@@ -10,7 +10,7 @@ import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId, SwarmId } from '../../../../shared/domain/ids.ts';
 import type { AcceptPolicy, Role } from '../../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
-import type { AttemptOutcome, JobSpec, StagedFile } from '../../../../shared/domain/task.ts';
+import { isMovable, type AttemptOutcome, type JobSpec, type StagedFile } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { attemptOwner } from '../../../core/tasks/job.ts';
@@ -54,6 +54,10 @@ import type { TaskProgress } from '../output/task-progress.ts';
 import { acquireLock } from '../../locks/acquire-lock.ts';
 import { unavailableMessage } from '../../common/unavailability.ts';
 import { runsWindows } from '../../files/manifests/windows-modes.ts';
+import type { HeldFiles } from '../../files/transfer/held-files.ts';
+import type { GpuAllocator } from './gpu-allocator.ts';
+import { PlannedMove } from './planned-move.ts';
+import type { TaskServices } from './task-services.ts';
 
 export interface TaskExecutorOptions {
   readonly self: NodeId;
@@ -74,6 +78,9 @@ export interface TaskExecutorOptions {
   readonly hasProgram: ExecutableCheck;
   readonly programPath: ExecutableResolver;
   readonly versionOf: ExecutableVersionProbe;
+  readonly held: HeldFiles;
+  readonly gpus: GpuAllocator;
+  readonly services: TaskServices;
   readonly uploader: ResultUploader;
   readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
   readonly inputs: Pick<StdinStreams, 'of'>;
@@ -162,6 +169,11 @@ export class TaskExecutor {
     this.#suspender.update();
   }
 
+  /** Starts to move the tasks that can continue elsewhere. Returns their number. */
+  moveTasks(why: string): number {
+    return this.#supervisor.moveTasks(why);
+  }
+
   start(): void {
     this.#supervisor.start();
   }
@@ -228,9 +240,12 @@ export class TaskExecutor {
   #rejectionReason(work: AttemptWork, given?: TaskInputSummary): string | null {
     const { policy, roleOf, self, confinement } = this.#options;
     const submitter = { id: work.submitter, role: roleOf(work.submitter) };
+    // A port could lead to any program of the owner, which is more than a restricted machine allows.
+    const opensPort = work.spec.port !== undefined && work.submitter !== self;
     return (
       this.#signatures.refusalOf(work, work.key.job) ??
       policyRejectionReason(policy(), submitter, self) ??
+      (opensPort && (confinement.isOn || restrictsCommands(policy().limits)) ? msg('run.portNotAllowed') : null) ??
       (work.submitter === self ? null : (whyLimited(policy().limits, { ...work, given }) ?? confinement.refusal()))
     );
   }
@@ -271,6 +286,10 @@ export class TaskExecutor {
       manifests,
       exchange,
       progress,
+      held,
+      gpus,
+      services,
+      clock,
     } = this.#options;
     const folder = attemptFolder(attemptsHome, work.key);
     const isOwn = work.submitter === self;
@@ -285,7 +304,11 @@ export class TaskExecutor {
       trackProcess: (program, argv) => {
         const isPrivate = work.spec.private === true;
         const endFollowing = progress.follow({ key: work.key, folder, argv, isPrivate });
-        const untrack = isOwn ? null : this.#suspender.track(work, program, (reason) => stop.abort(reason));
+        const untrack = isOwn
+          ? null
+          : this.#suspender.track(work, program, (why) =>
+              stop.abort(isMovable(work.spec) ? new PlannedMove(why) : why),
+            );
         return () => {
           endFollowing();
           untrack?.();
@@ -298,6 +321,8 @@ export class TaskExecutor {
       level: () => replica.state().levels.level,
       killGraceMs,
       store,
+      held,
+      clock,
       runner: isOwn ? runner : this.#runnerForOthers(work, folder),
       isConfined: confinement.isOn && !isOwn,
       isFromWindows: runsWindows(replica.state(), work.submitter),
@@ -331,7 +356,7 @@ export class TaskExecutor {
         const endWait = this.#backlog.add(of, (reason) => stop.abort(reason), attempt.isResilient);
         const begin = (): ReturnType<typeof program> => {
           endWait();
-          return program();
+          return gpus.use(of.spec, signal, (variables) => services.use(of.spec, () => program(variables)));
         };
         return this.#capacity.use(resourcesPerTask(of.spec), !isOwn, signal, begin).finally(endWait);
       },

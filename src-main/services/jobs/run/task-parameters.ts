@@ -9,6 +9,7 @@ export const taskParameters = (
   item: TaskItem,
 ): TaskInputSummary => ({
   values: argv.flatMap((within) => placeholderValuesIn(within, item).map((text) => ({ text, within }))),
+  isBatch: item.more !== undefined,
   hasInput: stdin !== undefined,
   hasLinks: [shared, item.inputs].some((entries) => entries.some(({ type }) => type === 'link')),
 });

@@ -27,8 +27,12 @@ interface TrackedTask {
   heldAt: Instant | null;
 }
 
-/** The resources that a suspended task releases. It keeps its memory. */
-const releasedShare = ({ spec }: AttemptWork): TaskResources => ({ ...resourcesPerTask(spec), memoryBytes: 0 });
+/** The resources that a suspended task releases. It keeps its memory and graphics cards. */
+const releasedShare = ({ spec }: AttemptWork): TaskResources => ({
+  ...resourcesPerTask(spec),
+  memoryBytes: 0,
+  gpus: 0,
+});
 
 /**
  * Suspends other members' processes while this machine is unavailable, which frees their slots, and resumes them
@@ -62,9 +66,15 @@ export class TaskSuspender {
   /** Called when the machine's availability may have changed. */
   update(): void {
     const { limiter, clock, rest } = this.#options;
-    const isUnavailable = rest() !== null;
+    const reason = rest();
+    const isUnavailable = reason !== null;
     for (const task of this.#tasks) {
       if (isUnavailable === (task.heldAt !== null)) continue;
+      // A suspended server would leave its callers hanging.
+      if (reason !== null && task.work.spec.keepRunning === true) {
+        task.leave(unavailableMessage(reason, clock.wall()));
+        continue;
+      }
       task.program.hold(isUnavailable);
       task.heldAt = isUnavailable ? clock.now() : null;
       if (isUnavailable) limiter.release(releasedShare(task.work));

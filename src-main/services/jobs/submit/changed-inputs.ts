@@ -11,6 +11,7 @@ import { differences } from './planned-files.ts';
 import { isSameJob, ResultIndex } from './result-index.ts';
 import { filesOfItem } from './submission-plan.ts';
 import { planFor, type SubmissionPlanDependencies } from './submit-job.ts';
+import { usesHandedFiles } from './handed-files.ts';
 
 const pathsShown = 10;
 
@@ -33,7 +34,10 @@ export async function changedInputs(
   const retried = manifest.items.filter((_, at) =>
     index === null ? ['failed', 'timed-out', 'cancelled'].includes(tasks.task(id, at)?.state ?? '') : at === index,
   );
-  const own = retried.flatMap(({ inputs }) => inputs);
+  if (usesHandedFiles(submission)) return undefined;
+  // A piece always differs from the file that it was cut from.
+  const isSplit = ((await peer.submissions.read(job.manifest))?.splits?.length ?? 0) > 0;
+  const own = isSplit ? [] : retried.flatMap(({ inputs }) => inputs);
   const sent = [...manifest.shared.filter(({ path }) => path !== stdinStagingPath), ...own];
   const plan = await planFor(peer, forComparison(submission), null).catch(() => null);
   const paths = new Set<string>();

@@ -12,6 +12,7 @@ import {
 } from '../../common/placeholders.ts';
 import { isPosixShell, shellScriptsIn } from '../../common/shell-scripts.ts';
 import { findColumn, type ParsedTable } from './table-parser.ts';
+import { parseDimensions } from './combinations.ts';
 
 /**
  * A submission's command and outputs, normalised to the placeholders that every worker knows, plus the values of named
@@ -28,7 +29,7 @@ export interface CommandTemplate {
   readonly remarks: readonly string[];
 }
 
-type TemplateInput = Pick<CheckedSubmission, 'argv' | 'outputs' | 'env' | 'each' | 'isFollowed'>;
+type TemplateInput = Pick<CheckedSubmission, 'argv' | 'outputs' | 'env' | 'each' | 'isFollowed' | 'split' | 'matrix'>;
 
 /** The placeholder that is the whole element, as `{}` is in GNU Parallel. */
 const wholeElement = {
@@ -68,7 +69,7 @@ export function buildCommandTemplate(input: TemplateInput, table: ParsedTable | 
  * element as its last argument.
  */
 function templateForElements(
-  { argv, outputs, env }: TemplateInput,
+  { argv, outputs, env, split = 'auto' }: TemplateInput,
   whole: string,
   type: keyof typeof wholeElement,
 ): CommandTemplate {
@@ -83,7 +84,8 @@ function templateForElements(
   const getsElement = placeholdersIn([...command, ...settings]).some(
     (word) => isPart(word) || placeholderNames.some((name) => name === word),
   );
-  const appendsElement = !getsElement && (type === 'files' || type === 'lines');
+  // A command that does not name its piece of a split file reads it from standard input.
+  const appendsElement = !getsElement && split === 'auto' && (type === 'files' || type === 'lines');
   return {
     ...(appendsElement ? withLastArgument(command, whole) : { argv: command, remarks: [] }),
     outputs: results,
@@ -106,7 +108,7 @@ function withLastArgument(argv: readonly string[], element: string): Pick<Comman
   };
 }
 
-function templateForRows({ argv, outputs, env }: TemplateInput, table: ParsedTable): CommandTemplate {
+function templateForRows({ argv, outputs, env, matrix }: TemplateInput, table: ParsedTable): CommandTemplate {
   const known = table.columns.filter((column) => column !== '').map((column) => `{${column}}`);
   const columns = msg('submit.columnList', {
     columns: known.slice(0, columnsShown).join(', '),
@@ -135,7 +137,7 @@ function templateForRows({ argv, outputs, env }: TemplateInput, table: ParsedTab
       ...headerRemarks(table, used),
       ...table.remarks,
       ...unknown
-        .filter((word) => word !== 'index')
+        .filter((word) => word !== 'index' && !parseDimensions(matrix).some(({ name }) => name === word))
         .map((word) => msg('submit.notAColumn', { placeholder: `{${word}}`, columns })),
     ],
   };

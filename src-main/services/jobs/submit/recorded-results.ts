@@ -18,6 +18,7 @@ import { isSameFile } from '../../files/manifests/compare-files.ts';
 import { filesOf } from '../../files/manifests/staged-entries.ts';
 import type { ResultList, SubmissionHistory, SubmissionRecords } from '../../files/results/submission-records.ts';
 import type { Replica } from '../../replica/replica.ts';
+import { splitFileOf, type SplitFile } from '../../files/pieces/file-format.ts';
 
 export interface ResultsPeer {
   readonly self: NodeId;
@@ -81,6 +82,14 @@ export class RecordedResults {
     if (record === null) return null;
     const manifest = await peer.manifests.read(job.manifest);
     return new RecordedResults(peer, job, { record, folder: await realFolder(record.folder), manifest });
+  }
+
+  /** The file that a task's piece was cut from, if any, and whether this task holds the joined results. */
+  splitOf(task: Task): (SplitFile & { readonly isJoined: boolean }) | undefined {
+    const split = splitFileOf(this.#record.splits, task.index);
+    return (
+      split && { ...split, isJoined: task.index === split.first && this.#record.joined.has(decidingAttemptName(task)) }
+    );
   }
 
   /** The results of a task that succeeded: `pending` before they are in the folder, `unknown` if their list has left the store. */

@@ -105,7 +105,13 @@ class UpToDateCheck {
     const upToDate = async (task: Task): Promise<number[]> => {
       const item = taskItemAt(manifest, task.index);
       const key = item === undefined ? undefined : keyOf(item, isNumbered);
-      if (item === undefined || key === undefined || !this.#undecided.has(key)) return [];
+      if (
+        item === undefined ||
+        key === undefined ||
+        !this.#undecided.has(key) ||
+        recorded.splitOf(task)?.isJoined === false
+      )
+        return [];
       isSharedSame ??= this.#isSame(this.#plan.shared, manifest.shared);
       const isDone = (await isSharedSame) && (await this.#isUpToDate(recorded, task, key, item));
       // An older success does not count once a newer one has replaced its results.
@@ -123,7 +129,10 @@ class UpToDateCheck {
 
   async #isUpToDate(recorded: RecordedResults, task: Task, key: Key, { inputs }: TaskItem): Promise<boolean> {
     const planned = this.#items.get(key);
-    if (planned !== undefined && !(await this.#isSame(filesOfItem(planned), inputs))) return false;
+    const source = recorded.splitOf(task)?.source;
+    if (source !== undefined) {
+      if (source.bytes !== planned?.file?.bytes || source.modifiedMs !== planned.file.modifiedMs) return false;
+    } else if (planned !== undefined && !(await this.#isSame(filesOfItem(planned), inputs))) return false;
     const results = await recorded.ofTask(task);
     if (results === 'pending') return recorded.folder === this.#folder;
     if (results === 'unknown' || (results.length > 0 && recorded.folder !== this.#folder)) return false;

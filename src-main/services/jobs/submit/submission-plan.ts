@@ -5,7 +5,7 @@ import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { FailureError, fail, type Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
-import { copiedFieldsOf } from '../../../../shared/domain/job-fields.ts';
+import { specFieldsOf } from '../../../../shared/domain/job-fields.ts';
 import { parseStopAfter } from '../../../../shared/domain/stop-after.ts';
 import type {
   JobManifest,
@@ -20,7 +20,7 @@ import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../co
 import { mayBeLongJob } from '../../../core/tasks/long-jobs.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
-import { paddedIndex, type PlaceholderValues } from '../../common/placeholders.ts';
+import { paddedIndex, placeholdersIn, type PlaceholderValues } from '../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../files/inputs/folder-walk.ts';
 import { packLines } from '../../files/manifests/long-list.ts';
 import { checkResultsFolder } from '../../files/results/results-folder-errors.ts';
@@ -37,6 +37,10 @@ import { parsePlacementConstraints } from './placement-constraints.ts';
 import { selectStdinFile, stdinStagingPath } from '../task-stdin.ts';
 import { withUniqueNames } from './unique-names.ts';
 import { buildCommandTemplate, type CommandTemplate } from './command-template.ts';
+import { stagedFile } from '../../files/manifests/staged-entries.ts';
+import type { SplitFile } from '../../files/pieces/file-format.ts';
+import { parseDimensions, withCombinations } from './combinations.ts';
+import { handedFiles } from './handed-files.ts';
 
 /** The checked and expanded form of a submission, before anything is stored or proposed. */
 export interface SubmissionPlan {
@@ -62,6 +66,7 @@ export interface SubmissionPlan {
     readonly line: string | null;
     readonly index: number;
     readonly named?: TaskItem['named'];
+    readonly more?: TaskItem['more'];
     /** Files that the command names through the placeholders of this task. */
     readonly namedFiles?: readonly SelectedFile[];
     /** The task's standard input, already in the content store. */
@@ -69,6 +74,7 @@ export interface SubmissionPlan {
   }[];
   /** A compact list that replaces `items` for jobs with very many tasks. */
   readonly long?: CompactElementList | undefined;
+  readonly splits?: readonly SplitFile[];
   /** The up-to-date tasks that `newOnly` left out. */
   readonly reused?: ReusedTasks;
   /** Whether each task gets its own results folder, decided before any task was left out. */
@@ -113,10 +119,15 @@ export async function planSubmission(
   const selecting = { statReader: statCache, cwd, exclude: submission.exclude, gitignore: submission.gitignore };
   const shared = await selectInputs(submission.inputs, 'shared', selecting);
   const long = longListOf(submission.each);
-  const { items: elements, remarks } =
+  const { items: listed, remarks } =
     claimedMessages === null && long === undefined
-      ? await planItems(submission.each, selecting, template, table)
+      ? await planItems(submission, selecting, template, table)
       : { items: claimedMessages === null ? [] : itemsFrom(claimedMessages), remarks: lineWarnings(submission.each) };
+  const elements = withCombinations(listed, submission);
+  const used = placeholdersIn([...template.argv, ...Object.values(submission.env)]);
+  const unused = parseDimensions(submission.matrix).flatMap(({ name }) =>
+    used.includes(name) ? [] : msg('submit.listUnused', { placeholder: `{${name}}` }),
+  );
   const input =
     submission.stdin?.type === 'file' ? [unwrap(await selectStdinFile(submission.stdin.path, statCache))] : [];
   const requested = [...shared.entries, ...withoutPaths(gathered, shared.entries)];
@@ -133,7 +144,7 @@ export async function planSubmission(
   const namedFiles = new Map([...named.shared, ...named.perTask.flat()].map((file) => [file.path, file]));
   const entries = [...requested, ...named.shared, ...input];
   const results = gathered.filter((entry) => entry.type === 'file');
-  const others = [...input, ...namedFiles.values(), ...items.flatMap(({ file }) => file ?? [])];
+  const others = [...input, ...namedFiles.values(), ...listed.flatMap(({ file }) => file ?? [])];
   const files = [...shared.entries.filter((entry) => entry.type === 'file'), ...others];
   // The shared files were already checked for conflicts when they were selected.
   if (others.length > 0) checkPathConflicts(files);
@@ -158,7 +169,7 @@ export async function planSubmission(
     isFollowed: submission.isFollowed === true,
     awaitsWriters: submission.namedFiles === true,
     items,
-    remarks: [...template.remarks, ...named.remarks, ...shared.remarks, ...remarks],
+    remarks: [...template.remarks, ...named.remarks, ...shared.remarks, ...remarks, ...unused],
   };
 }
 
@@ -171,7 +182,12 @@ export async function storePlan(
   { store, manifests }: { readonly store: ContentStore; readonly manifests: ManifestStore },
   { submitter, ...options }: Omit<StoreEntriesOptions, 'filesMax'> & { readonly submitter: NodeId },
 ): Promise<ContentHash> {
-  const own = new Map(plan.items.flatMap(filesOfItem).map((file) => [file.path, file]));
+  const own = new Map(
+    plan.items
+      .flatMap(filesOfItem)
+      .filter((file) => asStored(file) === null)
+      .map((file) => [file.path, file]),
+  );
   const unfinished = new Set<string>();
   const storing = { ...options, filesMax: tasksPerJobMax, onUnstableFile: (path: string) => void unfinished.add(path) };
   const storeAll = async (entries: readonly SelectedEntry[]): Promise<readonly StagedEntry[]> => {
@@ -183,12 +199,15 @@ export async function storePlan(
       storing,
     );
   };
-  const shared = await storeAll(plan.shared);
+  const shared = [
+    ...(await storeAll(plan.shared.filter((entry) => asStored(entry) === null))),
+    ...plan.shared.flatMap((entry) => asStored(entry) ?? []),
+  ];
   const ofTasks = new Map((await storeAll([...own.values()])).map((entry) => [entry.path, entry]));
   for (const path of unfinished) options.onUnstableFile?.(path);
   const inputsOf = (item: PlannedItem): readonly StagedEntry[] =>
-    filesOfItem(item).map(
-      ({ path }) => ofTasks.get(path) ?? refuse(fail('internal', msg('submit.fileNotStored', { path }))),
+    filesOfItem(item.input ? { ...item, file: null } : item).map(
+      (file) => asStored(file) ?? ofTasks.get(file.path) ?? refuse(fail('internal', msg('submit.fileNotStored', file))),
     );
   const manifest: JobManifest = {
     version: 1,
@@ -202,6 +221,7 @@ export async function storePlan(
       ...(item.file === null ? {} : { file: item.file.path }),
       ...(item.line === null ? {} : { line: item.line }),
       ...(item.named === undefined ? {} : { named: item.named }),
+      ...(item.more === undefined ? {} : { more: item.more }),
       inputs: [...inputsOf(item), ...[item.input ?? []].flat()],
     })),
   };
@@ -209,13 +229,17 @@ export async function storePlan(
   return manifests.write(manifest, { hold: options.hold, level: options.level, owner });
 }
 
+const asStored = (entry: SelectedEntry): StagedFile | null =>
+  entry.type === 'file' && entry.stored !== undefined ? stagedFile(entry, entry.stored) : null;
+
 export type PlannedItem = SubmissionPlan['items'][number];
 
 /** The input files of one task, with the task's own file first. */
 export const filesOfItem = ({ file, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
   file === null ? namedFiles : [file, ...namedFiles];
 
-export const valuesOfItem = ({ index, file, line, named }: PlannedItem): PlaceholderValues => ({
+export const valuesOfItem = ({ index, file, line, named, more }: PlannedItem): PlaceholderValues => ({
+  ...(more && { more }),
   index,
   named,
   ...(file === null ? {} : { file: file.path }),
@@ -291,7 +315,7 @@ export const rangeLength = ({
 }): number => Math.floor((to - from) / step) + 1;
 
 async function planItems(
-  each: CheckedSubmission['each'],
+  { each, workflow }: CheckedSubmission,
   selecting: InputOptions,
   template: CommandTemplate,
   table: ParsedTable | null,
@@ -300,7 +324,10 @@ async function planItems(
   // `forEachMachine` fills in the items later, since the machines are not known here.
   if (each.type === 'machines') return { items: [], remarks: [] };
   if (each.type !== 'files') return { items: itemsOf(each, template, table), remarks: lineWarnings(each) };
-  const selected = await selectInputs(each.globs, 'each', selecting);
+  const selected =
+    workflow?.each === undefined
+      ? await selectInputs(each.globs, 'each', selecting)
+      : { entries: handedFiles(workflow.each), remarks: [] };
   const files = selected.entries.filter((entry) => entry.type === 'file');
   const items = files.map((file, index) => ({ file, line: null, index, named: template.named({ file: file.path }) }));
   return { items: withUniqueNames(items), remarks: selected.remarks };
@@ -373,7 +400,9 @@ function specOf(
     ...parsePlacementConstraints(submission, memberNamed),
     policy: submission.policy ?? 'least-loaded',
     slots: submission.slots,
-    ...copiedFieldsOf(submission),
+    ...specFieldsOf(submission),
+    ...(submission.stdoutTo === undefined ? {} : { stdoutTo: outputs.at(-1) }),
+    ...(submission.workflow?.handOn === undefined ? {} : { handOn: submission.workflow.handOn }),
     ...(submission.memoryBytes === undefined ? {} : { memoryBytes: submission.memoryBytes }),
     ...(submission.priority === undefined ? {} : { priority: submission.priority }),
     ...(submission.assign === undefined ? {} : { assign: submission.assign }),

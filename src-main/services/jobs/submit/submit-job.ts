@@ -1,7 +1,7 @@
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
-import { FailureError, fail, type FailureCode, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { FailureError, fail, unwrapResult, usageError, type FailureCode } from '../../../../shared/domain/failure.ts';
 import { alternativesLevel, hasAlternatives } from '../../../../shared/domain/job-requirements.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -10,6 +10,7 @@ import {
   longJobsLevel,
   longResultsLevel,
   namedPlaceholdersLevel,
+  upcomingLevel,
 } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes, tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { checkFeatureLevel } from '../../../core/node/level-gate.ts';
@@ -17,7 +18,7 @@ import { commandTable } from '../../../core/state-machine/command-table.ts';
 import { checkPermission } from '../../../core/state-machine/permissions.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
-import type { StagingOptions } from '../../../ports/content-store.ts';
+import type { StagingOptions, BlobPin } from '../../../ports/content-store.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import type { Signer } from '../../../swarm/signature.ts';
 import { levelViewOf } from '../../common/feature-level-view.ts';
@@ -56,6 +57,13 @@ import { expandResultsPlaceholder } from './results-placeholder.ts';
 import { checkAssigner, planSubmission, storePlan, valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 import { findUpstreamSteps } from './upstream-steps.ts';
 import { withDefaultPolicy } from './default-placement-policy.ts';
+import { withLongRunningOptions } from './long-running.ts';
+import { whyIneligible } from '../../../core/tasks/placement.ts';
+import type { Pieces } from '../../files/pieces/pieces.ts';
+import { checkWebhook, type JobHooks } from '../job-hooks.ts';
+import { inBatches } from './batches.ts';
+import { handedFiles, usesHandedFiles } from './handed-files.ts';
+import { checkSplit, withPieces } from './split-files.ts';
 
 const warningsShown = 20;
 const longJobSampleSize = 20;
@@ -77,6 +85,8 @@ export interface SubmitOptions extends ProposeOptions {
 
 export interface SubmitDependencies extends SubmissionPlanDependencies, ClaimedMessagesDependencies {
   readonly signer: Signer;
+  readonly pieces: Pieces;
+  readonly hooks: JobHooks;
   readonly programs: ExecutableProbe;
   readonly exchange: BlobExchange;
   readonly resultMessages: ResultQueuePublisher;
@@ -91,7 +101,10 @@ export async function submitJob(
   const input = await withListFileRead(await withCurrentList(peer, asked));
   checkAssigner(input);
   checkFirstOnly(input);
-  return withClaimedMessages(peer, input, options.signal, (messages) => submit(peer, input, messages, options));
+  const hold = peer.store.hold();
+  return withClaimedMessages(peer, input, options.signal, (messages) =>
+    submit(peer, input, messages, { ...options, hold }),
+  ).finally(() => hold.release());
 }
 
 /**
@@ -115,18 +128,27 @@ async function submit(
   peer: SubmitDependencies,
   { stdin, ticket, ...input }: CheckedSubmission,
   messages: ClaimedMessages | null,
-  { signal, timeoutMs, readings, recorded }: SubmitOptions,
+  { signal, timeoutMs, readings, recorded, hold }: SubmitOptions & { readonly hold: BlobPin },
 ): ReturnType<SkeinServices['tasks']['submit']> {
   requireSubmitter(peer);
   const hasInput = stdin !== undefined && peer.replica.state().levels.level >= taskStdinLevel;
   const submission = hasInput ? { ...input, stdin } : input;
-  const plan = await planFor(peer, submission, messages);
+  let plan = await planFor(peer, submission, messages);
   const probing = probePlacementOutlook(peer, plan.spec, taskPlaceholderValues(plan)[0], plan.isFollowed);
+  if (input.split !== undefined) {
+    const found = await probing;
+    const workers = peer.jobs.view.workers().filter((worker) => whyIneligible(found, worker) === null);
+    plan = await withPieces(
+      peer,
+      { ...plan, isPerTask: needsFolderPerTask(plan) },
+      { split: input.split, workers, hold, signal },
+    );
+  }
   const unfinished: string[] = [];
   // These options are not stored: a later rerun decides for itself what to leave out.
   const { isFollowed: _isFollowed, newOnly: _newOnly, ...asked } = input;
   const manifest = await readings.follow(ticket, plan.inputBytes, (progress) =>
-    storeSubmission(peer, plan, asked, { signal, progress, onUnstableFile: (path) => unfinished.push(path) }),
+    storeSubmission(peer, plan, asked, { hold, signal, progress, onUnstableFile: (path) => unfinished.push(path) }),
   );
   const outlook = await probing;
   const lacking = machinesToSkip(peer, outlook);
@@ -145,7 +167,8 @@ async function submit(
   const answer = unwrapResult(proposed);
   if (answer.type !== 'job-accepted') throw new FailureError(fail('internal', msg('submit.noJobNumber')).failure);
   const { taskCount, inputBytes } = plan;
-  if (plan.spec.private !== true && inputBytes > pieceBytes) void advertiseInputs(peer, manifest);
+  if (plan.spec.private !== true && inputBytes > pieceBytes && !usesHandedFiles(input))
+    void advertiseInputs(peer, manifest);
   return {
     job: answer.job,
     taskCount,
@@ -169,9 +192,11 @@ export async function planFor(
   asked: CheckedSubmission,
   messages: ClaimedMessages | null,
 ): Promise<SubmissionPlan> {
-  const resolved = await peer.jobUploads.resolveSubmission(asked);
+  const resolved = await peer.jobUploads.resolveSubmission(withImpliedOptions(withLongRunningOptions(asked)));
+  checkSplit(resolved);
+  checkWebhook(resolved);
   const upstream = await findUpstreamSteps(peer, resolved);
-  const results = await gatheredFiles(peer, upstream);
+  const results = [...(await gatheredFiles(peer, upstream)), ...handedFiles(resolved.workflow?.gathered)];
   const submission = withDefaultPolicy(
     peer,
     expandOnAll(
@@ -195,7 +220,8 @@ export async function planFor(
       ? realignMachines(await skipUpToDateTasks(peer, { ...all, isPerTask: needsFolderPerTask(all) }))
       : all;
   const few = submission.firstOnly === true ? planFirstTaskOnly(peer, wanted) : wanted;
-  const plan = withJobDependencies(peer, submission, few);
+  const plan = withJobDependencies(peer, submission, inBatches(few, submission));
+  if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', upcomingLevel);
   if (plan.long !== undefined) requireLevel(peer, msg('feature.longJob', { max: tasksPerJobMax }), longJobsLevel);
   if (plan.long !== undefined && returnsFiles(plan.spec))
     requireLevel(peer, msg('feature.longJobWithResults', { max: tasksPerJobMax }), longResultsLevel);
@@ -209,8 +235,21 @@ export async function planFor(
         : msg('feature.namedPlaceholders', { examples: '{dir}, {noext}' }),
       namedPlaceholdersLevel,
     );
+  if (plan.spec.needs?.some((need) => /\bvram>/i.test(need)) === true) requireLevel(peer, 'vram', upcomingLevel);
   checkOlderWorkers(plan, levelViewOf(peer));
   return plan;
+}
+
+/** The file of `--stdout` is the last output, and `each-result` runs over files. */
+function withImpliedOptions(submission: CheckedSubmission): CheckedSubmission {
+  const { stdoutTo, outputs, eachResult, workflow, each } = submission;
+  if (eachResult !== undefined && workflow?.each === undefined)
+    throw usageError(msg('submit.eachResultNeedsSteps'), msg('jobFile.seeSubmitHelp'));
+  return {
+    ...submission,
+    outputs: stdoutTo === undefined ? outputs : [...outputs, stdoutTo],
+    each: eachResult === undefined ? each : { type: 'files', globs: ['*'] },
+  };
 }
 
 /** Throws a FailureError that names the machines that still need an update. */
@@ -227,33 +266,30 @@ async function storeSubmission(
   peer: SubmitDependencies,
   plan: SubmissionPlan,
   asked: CheckedSubmission,
-  options: Pick<StagingOptions, 'signal' | 'progress' | 'onUnstableFile'>,
+  options: Pick<StagingOptions, 'hold' | 'signal' | 'progress' | 'onUnstableFile'>,
 ): Promise<ContentHash> {
-  const hold = peer.store.hold();
-  try {
-    const { level } = peer.replica.state().levels;
-    const manifest = await storePlan(plan, peer, { ...options, hold, level, submitter: peer.self });
-    const { sharedIn } = (await peer.manifests.read(manifest)) ?? {};
-    const { folder, overwrite, resultsTo } = plan;
-    await Promise.all([
-      peer.submissions.write(manifest, {
-        folder,
-        perTask: needsFolderPerTask(plan),
-        named: true,
-        overwrite,
-        submittedAt: Date.now(),
-        umask: asked.umask,
-        resultsTo,
-        sharedIn,
-        listsResults: isLongJob(plan),
-        listsFew: plan.taskCount >= manyTasks && level >= longResultsLevel,
-      }),
-      peer.submissions.writeRequest(manifest, { ...asked, reused: plan.reused }),
-    ]);
-    return manifest;
-  } finally {
-    hold.release();
-  }
+  const { level } = peer.replica.state().levels;
+  const manifest = await storePlan(plan, peer, { ...options, level, submitter: peer.self });
+  const { sharedIn } = (await peer.manifests.read(manifest)) ?? {};
+  const { folder, overwrite, resultsTo } = plan;
+  await Promise.all([
+    peer.submissions.write(manifest, {
+      folder,
+      perTask: needsFolderPerTask(plan),
+      named: true,
+      overwrite,
+      submittedAt: Date.now(),
+      umask: asked.umask,
+      resultsTo,
+      sharedIn,
+      splits: plan.splits,
+      listsResults: isLongJob(plan),
+      listsFew: plan.taskCount >= manyTasks && level >= longResultsLevel,
+    }),
+    peer.hooks.add(manifest, asked),
+    peer.submissions.writeRequest(manifest, { ...asked, reused: plan.reused }),
+  ]);
+  return manifest;
 }
 
 export function planWarnings(plan: SubmissionPlan): string[] {
@@ -263,7 +299,7 @@ export function planWarnings(plan: SubmissionPlan): string[] {
     ...remarks.slice(0, warningsShown),
     ...(more > 0 ? [msg('submit.moreWarnings', { count: more })] : []),
   ];
-  if (!needsFolderPerTask(plan)) return warnings;
+  if (!needsFolderPerTask(plan) || plan.spec.handOn === 'only') return warnings;
   const names =
     plan.long === undefined
       ? taskFolderNames(taskPlaceholderValues(plan))

@@ -14,7 +14,7 @@ const keyOf = ({ named }: FileItem): string | undefined => named?.['unique']?.to
  * `a-png`. Without it, one such pair would move the results of every task into a folder of its own.
  */
 export function withUniqueNames<Item extends FileItem>(items: readonly Item[]): readonly Item[] {
-  const byName = Map.groupBy(items, keyOf);
+  const byName = Map.groupBy(new Map(items.map((item) => [item.file.path, item])).values(), keyOf);
   return items.map((item) => {
     const name = item.named?.['unique'];
     if (name === undefined || byName.get(keyOf(item))?.length === 1) return item;

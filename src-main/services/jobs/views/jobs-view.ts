@@ -19,7 +19,7 @@ import { hasCapacityFor, whyIneligible, type PlacementView, type Worker } from '
 import type { TaskResources } from '../../../core/tasks/task-resources.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
-import { labelOf } from '../../common/placeholders.ts';
+import { labelOf, pathPlaceholders } from '../../common/placeholders.ts';
 import type { TransferProgressTracker } from '../../files/transfer/transfer-progress.ts';
 import type { JobManager } from '../job-manager.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
@@ -86,6 +86,7 @@ export function jobView(peer: JobViewDependencies, job: Job): JobView {
     priority: priorityOf(job),
     held: job.arranged?.held === true ? true : undefined,
     atOnce: job.spec.atOnce,
+    keepRunning: job.spec.keepRunning,
     once: job.spec.once,
     timeoutUsual: job.spec.timeoutUsual,
     assign: job.spec.assign,
@@ -282,6 +283,11 @@ function taskView(
     state: task.state,
     unconfirmed: isUnconfirmed || undefined,
     label: item === undefined ? null : labelOf(item),
+    parameters:
+      item?.named &&
+      Object.fromEntries(
+        Object.entries(item.named).filter(([name]) => item.file === undefined || !(name in pathPlaceholders(''))),
+      ),
     reason:
       (isUnconfirmed ? msg('status.workerUnreachable', { name: name(worker) }) : undefined) ??
       (task.state === 'waiting' ? unreachableReason(peer, job, task)?.reason : undefined) ??

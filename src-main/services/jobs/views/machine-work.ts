@@ -54,6 +54,7 @@ export async function assignedTasks(peer: MachineWorkDependencies, node: NodeId)
         name: job?.spec.name ?? '',
         label: item === undefined ? null : labelOf(item),
         state: isReachable ? state : ('unknown' as const),
+        keepRunning: job?.spec.keepRunning,
         percent: isReachable ? peer.progress.of(key.job, key.index)?.percent : undefined,
       };
     }),

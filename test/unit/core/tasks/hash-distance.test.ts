@@ -45,7 +45,9 @@ describe('decentralized assignment', () => {
     ).toEqual([0, 1, 2, 3, 4]);
     names.forEach((name, at) => log.do({ type: 'tasks-taken', session: run(name), tasks: shares[at] ?? [] }));
     expect(log.job(1).counts.assigned).toBe(5);
-    expect(log.task(1, 0).attempts[0]?.reason).toMatch(/^nearest with free capacity of 3 machines \(\d of 2 slots used\)$/);
+    expect(log.task(1, 0).attempts[0]?.reason).toMatch(
+      /^nearest with free capacity of 3 machines \(\d of 2 slots used\)$/,
+    );
   });
 
   it('gives a task to the first machine that takes it, and lets none take a coordinator-assigned task', () => {

@@ -1,0 +1,25 @@
+export const split = {
+  'split.invalidSize': '“{text}” is not a size for pieces.',
+  'split.sizeExamples': 'Use 30s for video and audio, 20pages for PDFs, 10000lines for text, or 100M for any of them.',
+  'split.wrongUnit': '{name} cannot be cut by that unit.',
+  'split.headerTooLong': 'The header of the table does not end.',
+  'split.checkLineEnds': 'Check its quotes, and save it with LF or CRLF line endings.',
+  'split.tooManyPieces': 'A file can have at most {max} pieces.',
+  'split.useLargerPieces': 'Use larger pieces.',
+  'split.notText': '{name} is a binary file or UTF-16 text, and cannot be cut at line ends.',
+  'split.cannotJoin': 'The results of the pieces are binary files of a kind that cannot be joined.',
+  'split.supportedFormats': 'Skein splits and joins video, audio, PDF, CSV and UTF-8 text.',
+  'split.headerRepeated':
+    'The first row of {name} is repeated in every piece. If it is data, use skein split --no-header.',
+  'split.headerKeptOnce': 'Every piece’s result started with this line, so it was kept once as the header: {line}',
+  'split.noCutPoint':
+    '{name} is processed whole: it is short, or has no place where it can be cut without losing frames.',
+  'split.usedWhole': '{name} is processed whole, on one machine: {reason}',
+  'split.sourceGone':
+    'The sound of {path} is needed to join its pieces, but that file was moved or changed. Put it back.',
+  'split.trackDropped':
+    'Track {index} ({codec}) does not fit this kind of file and was left out. An .mkv file can hold it.',
+  'split.installTools': 'To split files, this machine needs FFmpeg for video and audio, and qpdf for PDFs.',
+  'split.needsFiles': '--split needs --each-file, and --output or --stdout.',
+  'split.useSplitCommand': 'For one file, see: skein help split',
+} as const;

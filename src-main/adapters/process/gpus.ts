@@ -1,0 +1,22 @@
+import { readCommandOutput } from './command-output.ts';
+import type { Gpu } from '../../ports/gpu.ts';
+
+/** Lists the cards of the first vendor whose tool reports any. Integrated graphics beside them do not count. */
+export async function findGpus(hasGraphics: boolean, path = process.env['PATH']): Promise<readonly Gpu[]> {
+  const nvidia = await readCommandOutput(
+    ['nvidia-smi', '--query-gpu=uuid,memory.total', '--format=csv,noheader,nounits'],
+    path,
+  );
+  // CUDA may number the cards differently than nvidia-smi does, so they are selected by UUID.
+  const cuda = [...(nvidia ?? '').matchAll(/^(GPU-[\w-]+), *(\d*)/gm)].map(([, id = '', mebibytes]): Gpu => ({
+    runtime: 'cuda',
+    id,
+    memoryBytes: Number(mebibytes) * 1_024 ** 2,
+  }));
+  if (cuda.length > 0) return cuda;
+  const amd = await readCommandOutput(['rocm-smi', '--showmeminfo', 'vram'], path);
+  const rocm = [...(amd ?? '').matchAll(/^GPU\[(\d+)\]\s*: VRAM Total Memory \(B\): (\d+)/gim)].map(
+    ([, id = '', bytes]): Gpu => ({ runtime: 'rocm', id, memoryBytes: Number(bytes) }),
+  );
+  return rocm.length > 0 || !hasGraphics ? rocm : [{ runtime: 'other', id: '0', memoryBytes: 0 }];
+}

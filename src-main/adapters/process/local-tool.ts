@@ -1,0 +1,28 @@
+import { execFile } from 'node:child_process';
+import { fail, ok } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
+import type { RunTool } from '../../ports/local-tool.ts';
+
+/** Enough for ffprobe's list of the packets of a video that lasts several days. */
+const maxBuffer = 256 * 1_024 * 1_024;
+
+export const runTool: RunTool = (command, { cwd, env, input, signal }) =>
+  new Promise((resolve) => {
+    const [program = '', ...args] = [command].flat();
+    const options = {
+      cwd,
+      env: { ...process.env, ...env },
+      signal,
+      maxBuffer,
+      shell: typeof command === 'string',
+      windowsHide: true,
+    };
+    const child = execFile(program, args, options, (error, stdout, stderr) => {
+      if (error === null) return resolve(ok(stdout));
+      if (error.code === 'ENOENT') return resolve(fail('not-found', msg('run.programMissing', { program })));
+      const reason = stderr.trim().split('\n').at(-1) || String(error.code ?? error.signal);
+      resolve(fail('precondition-failed', msg('run.toolFailed', { program, reason: reason.slice(0, 300) })));
+    });
+    // The program need not read its input.
+    child.stdin?.on('error', () => undefined).end(input);
+  });

@@ -1,0 +1,77 @@
+import { mayProbeVersion } from '../../shared/domain/accept-limits.ts';
+import { detectExecutableVersion } from '../adapters/process/executable-version.ts';
+import { hasProgram, programPath } from '../adapters/system/executable-search.ts';
+import { systemClock } from '../adapters/system/system-clock.ts';
+import type { SchedulingView } from '../services/jobs/assign/scheduling-view.ts';
+import type { JobStores } from '../services/jobs/log/job-store.ts';
+import { TaskExecutor, policyRejectionReason } from '../services/jobs/run/task-executor.ts';
+import { ExecutableProbe } from '../services/jobs/executable-probe.ts';
+import { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
+import { withLoadRecording } from '../services/load/load-recording-runner.ts';
+import { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
+import { effectivePolicy } from '../services/swarm/owner-policy.ts';
+import { SessionManager } from '../services/replica/session-manager.ts';
+import { type MachineContext } from './consensus.ts';
+import { type StackWithJobs } from './job-logs.ts';
+import { type FileParts } from './file-transfer.ts';
+import { GpuAllocator } from '../services/jobs/run/gpu-allocator.ts';
+import { TaskServices } from '../services/jobs/run/task-services.ts';
+
+export function createExecutor(
+  { policy, sharing, runner, confinement, logger, store, load, stayAwake }: MachineContext,
+  { self, replica, network, membership }: StackWithJobs,
+  parts: Pick<
+    FileParts,
+    'exchange' | 'manifests' | 'transfers' | 'progress' | 'uploader' | 'tailSender' | 'inputs' | 'held'
+  > & {
+    readonly gpus: GpuAllocator;
+    readonly services: TaskServices;
+    readonly sessionManager: SessionManager;
+    readonly lostLocks: LockDelayReleaser;
+    readonly faults: LocalFaultBreaker;
+    readonly stores: JobStores;
+    readonly view: SchedulingView;
+    readonly attemptsHome: string;
+  },
+): TaskExecutor {
+  return new TaskExecutor({
+    ...parts,
+    self,
+    swarm: membership.swarm,
+    replica,
+    store,
+    runner: stayAwake.watchRunner(withLoadRecording(runner, load)),
+    confinement,
+    hasProgram,
+    programPath,
+    versionOf: confinement.guardVersionProbe(detectExecutableVersion),
+    clock: systemClock,
+    logger,
+    killGraceMs: parts.sessionManager.graceMs,
+    policy: () => effectivePolicy(policy.current, systemClock.wall()),
+    rest: () => sharing.rest,
+    checkAvailability: () => sharing.refresh(),
+    roleOf: (id) => membership.member(id)?.role ?? null,
+    connected: () => network.transport.connected(),
+  });
+}
+
+export function createExecutableProbe(
+  { policy, confinement }: MachineContext,
+  { self, network, membership }: StackWithJobs,
+): ExecutableProbe {
+  return new ExecutableProbe({
+    self,
+    hasProgram,
+    versionOf: confinement.guardVersionProbe(detectExecutableVersion),
+    streams: network.streams,
+    connected: () => network.transport.connected(),
+    accepts: (id) =>
+      policyRejectionReason(
+        effectivePolicy(policy.current, systemClock.wall()),
+        { id, role: membership.member(id)?.role ?? null },
+        self,
+      ) === null,
+    mayStart: (program, submitter) => mayProbeVersion(policy.current.limits, submitter, program),
+  });
+}

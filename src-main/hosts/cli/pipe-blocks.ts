@@ -1,0 +1,166 @@
+import { createReadStream } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { addAbortSignal } from 'node:stream';
+import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { PieceSize } from '../../../shared/domain/piece-size.ts';
+import { writeAndFlush, type CliContext } from './cli-context.ts';
+import { exitCodeOf, exitCodes } from './exit-codes.ts';
+import { printFailure } from './failure-output.ts';
+import { outcomeExitCode } from './job-outcome.ts';
+import { printTaskOutput } from './job-tasks.ts';
+import { forwardableStdin } from './standard-input.ts';
+import type { Submitted } from './submit-job.ts';
+import { waitForJob } from './wait-for-job.ts';
+import { cutRecords } from '../../os/cut-records.ts';
+import { usage } from './cli-context.ts';
+
+export const defaultBlockSize = '32M';
+/** Blocks in progress per slot: one runs while the next travels. */
+const blocksPerSlot = 2;
+const blocksMax = 64;
+
+/**
+ * Runs a job for each block of standard input and writes their output in order. Blocks wait in temporary files, and input is
+ * read only as fast as output is taken. As in GNU Parallel, a failed block does not stop the others.
+ */
+export async function runPipe(
+  context: CliContext,
+  submission: Submission,
+  size: PieceSize,
+  hasHeader: boolean,
+): Promise<number> {
+  if (size.unit !== 'bytes' && size.unit !== 'lines')
+    throw usage('--pipe cuts text, by bytes or lines', 'For example: --by 100M or --by 10000lines');
+  const input = forwardableStdin(context.world);
+  if (input === null) throw usage('--pipe needs standard input', 'For example: skein split --pipe -- COMMAND < FILE');
+  const { client } = await context.node();
+  const { slotsTotal } = (await client.swarm.overview()).view.tasks;
+  const window = submission.atOnce ?? Math.min(blocksMax, blocksPerSlot * Math.max(1, slotsTotal));
+  const folder = await mkdtemp(join(tmpdir(), 'skein-pipe-'));
+  const pipe = new Pipe(context, submission, hasHeader);
+  const unhooks = [
+    context.world.onInterrupt(() => pipe.stop(exitCodes.interrupted)),
+    context.world.onReaderGone(() => pipe.stop(exitCodes.runUnread)),
+  ];
+  const unwritten: Promise<void>[] = [];
+  try {
+    const pathOf = (index: number): string => join(folder, `block-${index + 1}`);
+    for await (const path of cutRecords(addAbortSignal(pipe.stopped, input), {
+      size,
+      hasHeader,
+      isTable: hasHeader,
+      pathOf,
+    })) {
+      unwritten.push(pipe.add(path));
+      if (unwritten.length >= window) await unwritten.shift();
+      pipe.stopped.throwIfAborted();
+    }
+    await unwritten.at(-1);
+  } catch (error) {
+    pipe.fail(error);
+  }
+  await pipe.cancelUnfinished();
+  await rm(folder, { recursive: true, force: true, maxRetries: 3 });
+  for (const unhook of unhooks) unhook();
+  return pipe.exitCode;
+}
+
+class Pipe {
+  exitCode: number = exitCodes.done;
+  readonly #context: CliContext;
+  readonly #submission: Submission;
+  readonly #hasHeader: boolean;
+  readonly #stop = new AbortController();
+  readonly stopped = this.#stop.signal;
+  readonly #whenStopped = new Promise<void>((resolve) => this.stopped.addEventListener('abort', () => resolve()));
+  readonly #unfinished = new Set<Promise<Submitted>>();
+  #written = Promise.resolve();
+  #firstLine: Buffer | undefined;
+
+  constructor(context: CliContext, submission: Submission, hasHeader: boolean) {
+    this.#context = context;
+    this.#submission = submission;
+    this.#hasHeader = hasHeader;
+  }
+
+  /** Submits a block. Resolves when its output has been written, or the pipe has stopped. */
+  add(path: string): Promise<void> {
+    const submitted = this.#submit(path);
+    this.#unfinished.add(submitted);
+    this.#written = Promise.all([submitted, this.#written])
+      .then(([{ job }]) => this.#write(String(job), `${path}.out`))
+      .then(
+        () => void this.#unfinished.delete(submitted),
+        (error: unknown) => this.fail(error),
+      );
+    return Promise.race([this.#written, this.#whenStopped]);
+  }
+
+  stop(exitCode: number): void {
+    this.exitCode = exitCode;
+    this.#stop.abort();
+  }
+
+  fail(error: unknown): void {
+    if (this.stopped.aborted) return;
+    const failure = this.#context.failureOf(error);
+    printFailure(this.#context.world, failure, false);
+    this.stop(exitCodeOf(failure));
+  }
+
+  async cancelUnfinished(): Promise<void> {
+    const cancel = async ({ job }: Submitted): Promise<unknown> =>
+      (await this.#context.node()).client.tasks.cancel({ selector: String(job), reason: 'its pipe was closed' });
+    await Promise.allSettled([...this.#unfinished].map((submitted) => submitted.then(cancel)));
+  }
+
+  async #submit(path: string): Promise<Submitted> {
+    const { client } = await this.#context.node();
+    const { argv, name = argv.join(' ') } = this.#submission;
+    const files = {
+      stdin: { type: 'file', path },
+      stdoutTo: `${basename(path)}.out`,
+      outputFolder: dirname(path),
+    } as const;
+    const submitted = await client.tasks.submit({
+      ...this.#submission,
+      ...files,
+      name: `${name.slice(0, 100)} (${basename(path)})`,
+    });
+    await rm(path);
+    return submitted;
+  }
+
+  async #write(job: string, result: string): Promise<void> {
+    const context = this.#context;
+    this.stopped.throwIfAborted();
+    const detail = await waitForJob(context, job, null);
+    this.stopped.throwIfAborted();
+    for (const task of detail.tasks) await printTaskOutput(context, task, ['stderr']);
+    const code = outcomeExitCode(detail, false);
+    if (code !== exitCodes.done) {
+      this.exitCode = code;
+      return context.note(
+        `skein: the output of ${basename(result, '.out')} is missing (job ${job}: ${detail.job.delivery?.error || detail.job.reason})`,
+      );
+    }
+    let isFirstChunk = true;
+    for await (const chunk of createReadStream(result, { highWaterMark: 1 << 20 }) as AsyncIterable<Buffer>) {
+      await writeAndFlush(
+        context.world.stdout,
+        isFirstChunk && this.#hasHeader ? this.#withoutRepeatedHeader(chunk) : chunk,
+      );
+      isFirstChunk = false;
+    }
+    await rm(result);
+  }
+
+  #withoutRepeatedHeader(chunk: Buffer): Buffer {
+    const line = chunk.subarray(0, chunk.indexOf('\n') + 1);
+    if (this.#firstLine?.equals(line) === true) return chunk.subarray(line.length);
+    this.#firstLine ??= line;
+    return chunk;
+  }
+}

@@ -1,0 +1,85 @@
+import { Gauge, Registry } from 'prom-client';
+import { swarmStates } from '../../../shared/contract/swarm.ts';
+import { taskStates } from '../../../shared/domain/task.ts';
+import type { SkeinServices } from '../../api/service-interfaces.ts';
+import type { Call } from '../../api/service-interfaces.ts';
+
+type Samples = readonly (readonly [labels: Record<string, string>, value: number | boolean | null])[];
+
+export const metricsContentType = Registry.PROMETHEUS_CONTENT_TYPE;
+
+/** The swarm as this machine sees it now, in the text format of Prometheus. */
+export async function renderMetrics(
+  services: Pick<SkeinServices, 'swarm' | 'peers' | 'tasks' | 'queues'>,
+  call: Call,
+): Promise<string> {
+  const registry = new Registry();
+  const add = (name: string, help: string, given: number | Samples): void => {
+    const samples: Samples = typeof given === 'number' ? [[{}, given]] : given;
+    if (samples[0] === undefined) return;
+    const gauge = new Gauge({ name, help, labelNames: Object.keys(samples[0][0]), registers: [registry] });
+    for (const [labels, value] of samples) if (value !== null) gauge.set(labels, Number(value));
+  };
+  const { view } = await services.swarm.overview(call);
+  add('skein_info', 'The name and version of this machine.', [[{ machine: view.self.name, version: view.version }, 1]]);
+  add(
+    'skein_swarm_state',
+    'Is 1 for the current state of the swarm.',
+    swarmStates.map((state) => [{ state }, state === view.state]),
+  );
+  add('process_resident_memory_bytes', 'Resident memory of the node.', process.memoryUsage.rss());
+  add('process_start_time_seconds', 'Start of the node, in Unix time.', view.self.startedAt / 1_000);
+  if (view.swarm === null) return registry.metrics();
+
+  add('skein_voters_reachable', 'Voters that this machine can reach.', view.quorum.reachable);
+  add('skein_voters_needed', 'Voters that form a majority.', view.quorum.needed);
+  add('skein_log_applied_index', 'Position of this machine in the replicated log.', view.log.applied);
+  add('skein_locks_held', 'Locks that have a holder.', view.locks.held);
+  add('skein_lock_waiters', 'Requests that wait for a lock.', view.locks.waiting);
+  add(
+    'skein_tasks',
+    'Tasks of the retained jobs.',
+    (['waiting', 'running', 'succeeded', 'failed'] as const).map((state) => [{ state }, view.tasks[state]]),
+  );
+
+  const { jobs } = (await services.tasks.list(call)).view;
+  add(
+    'skein_jobs',
+    'Retained jobs.',
+    taskStates.map((state) => [{ state }, jobs.filter((job) => job.state === state).length]),
+  );
+
+  const { peers } = (await services.peers.list(call)).view;
+  const perMachine = (valueOf: (peer: (typeof peers)[number]) => Samples[number][1]): Samples =>
+    peers.map((peer) => [{ machine: peer.name, id: peer.id }, valueOf(peer)]);
+  add(
+    'skein_machine_up',
+    'Is 1 for a reachable machine.',
+    perMachine(({ state }) => state === 'online'),
+  );
+  add(
+    'skein_machine_coordinator',
+    'Is 1 for the coordinator.',
+    perMachine(({ coordinator }) => coordinator),
+  );
+  add(
+    'skein_machine_slots',
+    'Slots that a machine offers.',
+    perMachine(({ slots }) => slots),
+  );
+  add(
+    'skein_machine_slots_used',
+    'Slots in use on a machine.',
+    perMachine(({ running }) => running),
+  );
+
+  const { queues } = (await services.queues.list(call)).view;
+  add(
+    'skein_queue_messages',
+    'Messages in a queue.',
+    queues.flatMap((queue) =>
+      (['ready', 'taken', 'failed'] as const).map((state) => [{ queue: queue.name, state }, queue[state]] as const),
+    ),
+  );
+  return registry.metrics();
+}

@@ -1,0 +1,8 @@
+/** A graphics card that can be given to one task at a time. */
+export interface Gpu {
+  /** The runtime whose variables select the card; `other` for the single card of a machine with neither. */
+  readonly runtime: 'cuda' | 'rocm' | 'other';
+  readonly id: string;
+  /** 0 if unknown. */
+  readonly memoryBytes: number;
+}

@@ -1,0 +1,15 @@
+import type { Result } from '../../shared/domain/failure.ts';
+
+export interface ToolOptions {
+  readonly cwd?: string;
+  /** Added to the node's own environment. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly input?: string;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Runs a program, or a line for the system's shell, on this machine for its own user, and returns its standard output.
+ * Fails with `not-found` if the program is missing, and with `precondition-failed` and its last error line otherwise.
+ */
+export type RunTool = (command: readonly string[] | string, options: ToolOptions) => Promise<Result<string>>;

@@ -1,0 +1,34 @@
+import { chmod, lstat, mkdir, rename, writeFile } from 'node:fs/promises';
+import { join, posix } from 'node:path';
+import { usageError, type FailureError } from '../../../../shared/domain/failure.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { pathWithin } from '../inputs/path-matching.ts';
+import type { AttemptFolder } from './attempt-folder.ts';
+
+const outside = (path: string): FailureError =>
+  usageError(msg('submit.outputOutsideFolder', { output: path }), msg('submit.useRelativeOutputs'));
+
+/** Creates the folder `path` below `folder`. Throws `bad-input` if it would be elsewhere, also through a link. */
+export async function createFolderInside(folder: string, path: string): Promise<void> {
+  let current = folder;
+  for (const part of path.split('/')) {
+    const next = join(current, part);
+    if (pathWithin(current, next) !== part) throw outside(path);
+    const found = await lstat(toFsPath(next)).catch(() => null);
+    if (found === null) await mkdir(toFsPath(next));
+    else if (!found.isDirectory()) throw outside(path);
+    current = next;
+  }
+}
+
+/** Turns the standard output of a process that has exited into a file in its working folder. Throws `bad-input`. */
+export async function moveStdoutTo({ stdout, work }: AttemptFolder, wanted: string): Promise<void> {
+  const path = posix.normalize(wanted);
+  if (pathWithin(work, join(work, path)) !== path) throw outside(wanted);
+  if (path.includes('/')) await createFolderInside(work, posix.dirname(path));
+  // An empty stream has no file.
+  await writeFile(stdout, '', { flag: 'a' });
+  await chmod(stdout, 0o644);
+  await rename(stdout, toFsPath(join(work, path))).catch(() => Promise.reject(outside(wanted)));
+}

@@ -1,0 +1,188 @@
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Job as JobView, CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import { unwrapResult, usageError } from '../../../shared/domain/failure.ts';
+import type { ContentHash } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
+import type { Job } from '../../core/tasks/job.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { RunTool } from '../../ports/local-tool.ts';
+import type { Logger } from '../../ports/logger.ts';
+import { withBackoff } from '../common/backoff.ts';
+import { EarliestTimer } from '../common/earliest-timer.ts';
+import { listStateFolder } from '../common/folder-entries.ts';
+import { parseJson } from '../common/node-record.ts';
+import { isRecord } from '../common/stream-messages.ts';
+import type { Replica } from '../replica/replica.ts';
+import { temporaryFileSuffix, writeFileAtomically } from '../../swarm/atomic-file.ts';
+
+const pollMs = 500;
+/** About a day in all. */
+const webhookRetry = { firstMs: 1_000, longestMs: 3_600_000, triesMax: 36 };
+const requestMs = 30_000;
+const commandMs = 3_600_000;
+/** A record is written before its job is proposed, and that may fail. */
+const unknownJobMs = 24 * 3_600_000;
+
+const hookKinds = ['onEnd', 'webhook'] as const;
+
+interface Hook {
+  readonly kind: (typeof hookKinds)[number];
+  readonly manifest: string;
+  /** The command or the address. */
+  readonly target: string;
+  readonly cwd: string;
+  readonly madeAt: number;
+}
+
+export interface JobHooksOptions {
+  readonly home: string;
+  readonly replica: Pick<Replica, 'state'>;
+  readonly viewOf: (job: Job) => JobView;
+  readonly runTool: RunTool;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Records an event in the activity feed. */
+  readonly report: (text: string) => void;
+}
+
+/** Throws `bad-input` for an address that no request can be sent to. */
+export function checkWebhook({ webhook }: Pick<CheckedSubmission, 'webhook'>): void {
+  if (webhook !== undefined && !/^https?:$/.test(URL.parse(webhook)?.protocol ?? ''))
+    throw usageError(msg('jobFile.invalidValue', { key: '--webhook', text: webhook }), msg('submit.webhookExample'));
+}
+
+/**
+ * Runs `--on-end` commands and sends webhooks on the submitter. Each has a file until it is done, so it happens at least
+ * once even if the job ends while this machine is off. Other machines never see them, since addresses often hold secrets.
+ */
+export class JobHooks {
+  readonly #options: JobHooksOptions;
+  readonly #waiting = new Map<string, Hook>();
+  readonly #stopping = new AbortController();
+  readonly #timer: EarliestTimer;
+
+  constructor(options: JobHooksOptions) {
+    this.#options = options;
+    this.#timer = new EarliestTimer(options.clock, () => this.#poll());
+  }
+
+  /** Throws a FailureError on disk errors. */
+  async open(): Promise<void> {
+    const { home } = this.#options;
+    for (const name of await listStateFolder(home)) {
+      const hook = parseJson(await readFile(join(home, name), 'utf8').catch(() => ''));
+      if (isHook(hook) && !name.endsWith(temporaryFileSuffix)) this.#waiting.set(name, hook);
+    }
+    this.#timer.within(pollMs);
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+    this.#timer.stop();
+  }
+
+  /** Arms the hooks of a job that is submitted or retried. Throws a FailureError on disk errors. */
+  async add(manifest: ContentHash, submission: Pick<CheckedSubmission, 'cwd' | Hook['kind']>): Promise<void> {
+    const { home, clock } = this.#options;
+    for (const kind of hookKinds) {
+      const target = submission[kind];
+      if (
+        target === undefined ||
+        [...this.#waiting.values()].some((hook) => hook.manifest === manifest && hook.kind === kind)
+      )
+        continue;
+      const [name, hook] = [crypto.randomUUID(), { kind, manifest, target, cwd: submission.cwd, madeAt: clock.wall() }];
+      unwrapResult(await writeFileAtomically(join(home, name), JSON.stringify(hook)));
+      this.#waiting.set(name, hook);
+      this.#timer.within(pollMs);
+    }
+  }
+
+  #poll(): void {
+    const { replica, viewOf, clock, logger } = this.#options;
+    if (this.#waiting.size === 0) return;
+    this.#timer.within(pollMs);
+    const jobs = new Map<string, Job>(
+      replica
+        .state()
+        .tasks.jobs()
+        .map((job) => [job.manifest, job]),
+    );
+    for (const [name, hook] of this.#waiting) {
+      const job = jobs.get(hook.manifest);
+      if (job === undefined ? clock.wall() - hook.madeAt < unknownJobMs : job.endedAt === null) continue;
+      const view = job && viewOf(job);
+      if (view?.delivery && view.delivery.pending > 0 && view.delivery.error === '') continue;
+      this.#waiting.delete(name);
+      this.#fire(name, hook, view).catch((error: unknown) => logger.warn('a hook failed', { reason: String(error) }));
+    }
+  }
+
+  async #fire(name: string, hook: Hook, job: JobView | undefined): Promise<void> {
+    const { home, report, logger } = this.#options;
+    const reason =
+      job === undefined ? null : await (hook.kind === 'onEnd' ? this.#run(hook, job) : this.#post(name, hook, job));
+    if (this.#stopping.signal.aborted) return;
+    if (reason !== null && job !== undefined) {
+      const text = msg(hook.kind === 'onEnd' ? 'status.onEndFailed' : 'status.webhookFailed', { job: job.id, reason });
+      report(text);
+      logger.warn(text, {});
+    }
+    await rm(join(home, name), { force: true });
+  }
+
+  /** Returns why it failed, or null. */
+  async #run({ target, cwd }: Hook, job: JobView): Promise<string | null> {
+    const env = {
+      SKEIN_JOB: String(job.id),
+      SKEIN_JOB_NAME: job.name,
+      SKEIN_JOB_STATE: job.state,
+      SKEIN_RESULTS: job.delivery?.folder ?? '',
+    };
+    const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(commandMs)]);
+    const result = await this.#options.runTool(target, { cwd, env, signal, input: payloadOf(job) });
+    return result.ok ? null : result.failure.message;
+  }
+
+  async #post(id: string, { target }: Hook, job: JobView): Promise<string | null> {
+    const url = new URL(target);
+    const headers = new Headers({ 'content-type': 'application/json', 'webhook-id': id });
+    // fetch refuses addresses with a user name.
+    if (url.username !== '')
+      headers.set(
+        'authorization',
+        `Basic ${Buffer.from(decodeURIComponent(`${url.username}:${url.password}`)).toString('base64')}`,
+      );
+    url.username = url.password = '';
+    let reason = '';
+    const isDelivered = await withBackoff(this.#options.clock, webhookRetry, this.#stopping.signal, async () => {
+      try {
+        const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(requestMs)]);
+        const response = await fetch(url, {
+          method: 'POST',
+          headers,
+          body: payloadOf(job),
+          redirect: 'manual',
+          signal,
+        });
+        await response.body?.cancel();
+        reason = `HTTP ${response.status}`;
+        return response.status >= 500 || [408, 429].includes(response.status) ? null : response.ok;
+      } catch (error) {
+        reason = String(error instanceof Error ? (error.cause ?? error) : error);
+        return null;
+      }
+    });
+    return isDelivered === true ? null : reason;
+  }
+}
+
+/** `text` is what chat services such as Slack and Mattermost show. */
+const payloadOf = (job: JobView): string =>
+  `${JSON.stringify({ v: 1, kind: 'JobEnded', text: `${job.name}: ${job.reason}`, job })}\n`;
+
+const isHook = (value: unknown): value is Hook =>
+  isRecord(value) &&
+  hookKinds.some((kind) => kind === value['kind']) &&
+  ['manifest', 'target', 'cwd'].every((key) => typeof value[key] === 'string');

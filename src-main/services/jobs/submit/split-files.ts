@@ -1,0 +1,92 @@
+import { posix } from 'node:path';
+import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import { toFailure, unwrapResult, usageError } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { parsePieceSize } from '../../../../shared/domain/piece-size.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import type { Worker } from '../../../core/tasks/worker-choosers.ts';
+import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
+import { placeholdersIn } from '../../common/placeholders.ts';
+import type { SplitFile } from '../../files/pieces/file-format.ts';
+import { isVideo } from '../../files/pieces/media-format.ts';
+import type { Pieces } from '../../files/pieces/pieces.ts';
+import { refuseTogether } from './refuse-together.ts';
+import type { PlannedItem, SubmissionPlan } from './submission-plan.ts';
+import { asStdinFile } from '../task-stdin.ts';
+
+/** More pieces than slots let fast machines take more of them, and lose less when a machine goes. */
+const piecesPerSlot = 3;
+const noHeader = /[ ,]*no-header$/;
+
+/** Throws `bad-input` if a submission cannot be split as it asks. */
+export function checkSplit({ split, each, outputs, batch, matrix, stdin, workflow }: CheckedSubmission): void {
+  if (split === undefined || split === 'auto') return;
+  parsePieceSize(split.replace(noHeader, ''));
+  if (each.type !== 'files' || outputs.length === 0)
+    throw usageError(msg('split.needsFiles'), msg('split.useSplitCommand'));
+  refuseTogether('--split', {
+    ...{ '--batch': batch !== undefined, '--each': matrix !== undefined, stdin: stdin !== undefined },
+    'each-result': workflow?.handOn !== undefined || workflow?.each !== undefined,
+  });
+}
+
+/**
+ * Replaces each file's task by one per piece. A piece has the path of its file, so the command and its outputs stay as they
+ * are. `workers` are the machines that can run the job now. Throws a FailureError.
+ */
+export async function withPieces(
+  { pieces: cutter, store }: { readonly pieces: Pieces; readonly store: ContentStore },
+  plan: SubmissionPlan,
+  {
+    split,
+    workers,
+    ...operation
+  }: {
+    readonly split: string;
+    readonly workers: readonly Worker[];
+    readonly hold: BlobPin;
+    readonly signal: AbortSignal;
+  },
+): Promise<SubmissionPlan> {
+  const isAuto = split === 'auto';
+  const slots = workers.reduce((sum, worker) => sum + worker.slots, 0);
+  const makesVideo = plan.spec.outputs.some((output) => isVideo(output) || output.endsWith('{ext}'));
+  if (isAuto && (workers.length < 2 || plan.taskCount >= slots || !makesVideo || plan.spec.handOn !== undefined))
+    return plan;
+  const size = isAuto
+    ? ({ unit: 'parts', amount: (piecesPerSlot * slots) / plan.taskCount } as const)
+    : parsePieceSize(split.replace(noHeader, ''));
+  const readsStdin =
+    !isAuto && !placeholdersIn(plan.spec.argv).some((name) => ['file', 'name', 'ext', '/'].includes(name));
+  const [items, splits, remarks] = [new Array<PlannedItem>(), new Array<SplitFile>(), [...plan.remarks]];
+  const remark = (text: string): void => void remarks.push(text);
+  for (const item of plan.items) {
+    const { file } = item;
+    if (file === null || file.stored !== undefined || item.more !== undefined || (isAuto && !isVideo(file.path))) {
+      items.push(item);
+      continue;
+    }
+    const cutting = cutter.cut(file, { size, makesVideo, hasHeader: !noHeader.test(split) }, { ...operation, remark });
+    const { pieces, ...details } = await cutting.catch((error: unknown) => {
+      if (!isAuto || operation.signal.aborted) throw error;
+      remark(msg('split.usedWhole', { name: readableName(file.path), reason: toFailure(error).message }));
+      return { pieces: [] };
+    });
+    const { absolute, bytes, modifiedMs } = file;
+    if (pieces.length > 0)
+      splits.push({ first: items.length, count: pieces.length, source: { absolute, bytes, modifiedMs }, ...details });
+    for (const stored of pieces.length > 0 ? pieces : unwrapResult(await store.stage([file], operation)))
+      items.push({ ...item, file: { ...file, stored }, ...(readsStdin && { input: asStdinFile(stored) }) });
+  }
+  // With `skein split --to new/a.pdf`, the command does not know that its result is in a folder.
+  const folders = new Set(
+    plan.spec.outputs
+      .map((output) => posix.dirname(output))
+      .filter((path) => !/^\.$|[{*?[]/.test(path) && !plan.shared.some((entry) => entry.path === path)),
+  );
+  const shared = [
+    ...plan.shared,
+    ...[...folders].map((path) => ({ type: 'folder', path, mode: 0o755, modifiedMs: null }) as const),
+  ];
+  return { ...plan, shared, items, splits, remarks, taskCount: items.length, stdin: readsStdin ? 'file' : plan.stdin };
+}

@@ -1,0 +1,17 @@
+<script lang="ts">
+  import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import type { ParsedRecipe } from './recipes.ts';
+
+  /** Everything that a recipe runs or contacts in the user's name. */
+  const { steps }: Pick<ParsedRecipe, 'steps'> = $props();
+</script>
+
+{#each steps as { name, submission } (name)}
+  <code class="code-block">{quoteShellCommand(submission.argv)}</code>
+  {#if submission.onEnd}<span class="hint">{t('newJob.onEnd')}</span><code class="code-block">{submission.onEnd}</code
+    >{/if}
+  {#if submission.webhook}<span class="hint">{t('newJob.webhook')}</span><code class="code-block"
+      >{submission.webhook}</code
+    >{/if}
+{/each}

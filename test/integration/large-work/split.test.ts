@@ -1,0 +1,137 @@
+import { describe, expect, it } from 'vitest';
+import { isUsable } from '../../../scripts/example-tools.ts';
+import { household } from './household.ts';
+
+const { folder, workerOf, tasksOf } = household(['ada', 'bob', 'cy'], { slots: 1 });
+const ffmpeg = 'ffmpeg -nostdin -v error';
+const frames = (file: string) =>
+  `ffprobe -v error -select_streams v -count_frames -show_entries stream=nb_read_frames,width,height -of csv=p=0 ${file}`;
+/** A white flash and a beep, every ten seconds. */
+const film = (seconds: number, file: string, more = '') =>
+  `${ffmpeg} -f lavfi -i "color=black:160x90:r=30000/1001,drawbox=c=white:t=fill:enable='between(mod(t,10),5,5.5)'" -f lavfi -i "aevalsrc='sin(3000*t)*between(mod(t,10),5,5.5)':s=16000" ${more} -t ${seconds} -g 45 ${file}`;
+const marks = (file: string) =>
+  `ffmpeg -nostdin -nostats -i ${file} -vf blackdetect=d=1 -af silencedetect=n=-20dB:d=1 -f null - 2>&1`;
+const times = (log: string, name: string) =>
+  [...log.matchAll(new RegExp(`${name}: ?([\\d.]+)`, 'g'))].map(([, time]) => Number(time)).slice(0, 12);
+
+describe.skipIf(!isUsable('ffmpeg'))('a film', { timeout: 180_000 }, () => {
+  it('has the frames, sound and subtitles of a local encode, although a machine is killed', async () => {
+    const { sh } = await folder({ 's.srt': '1\n00:00:58,000 --> 00:01:03,000\nAcross a cut\n' });
+    const encode = '-c:v libx264 -preset veryfast -c:a aac -c:s mov_text';
+    await sh(`${film(120, 'in.mkv', '-i s.srt')}; ${ffmpeg} -i in.mkv ${encode} local.mp4`);
+    const done = sh(
+      `skein split in.mkv --by 15s --to 'my film.mp4' -- sh -c 'sleep 1; ${ffmpeg} -i {} ${encode} {out}'; mv 'my film.mp4' out.mp4`,
+    );
+    await Promise.all([done, workerOf('last', 'ada').then((worker) => worker.kill())]);
+    expect((await tasksOf('last')).some(({ attempts }) => attempts.length > 1)).toBe(true);
+    expect(await sh(frames('out.mp4'))).toBe(await sh(frames('local.mp4')));
+    const [local, joined] = [await sh(marks('local.mp4')), await sh(marks('out.mp4'))];
+    const offsets = (log: string) =>
+      times(log, 'black_end').map((time, at) => time - (times(log, 'silence_end')[at] ?? NaN));
+    expect(offsets(joined)).toHaveLength(12);
+    offsets(joined).forEach((offset, at) =>
+      expect(Math.abs(offset - (offsets(local)[at] ?? NaN))).toBeLessThan(1 / 30),
+    );
+    expect(await sh(`${ffmpeg} -i out.mp4 -f srt -`)).toMatch(/^1\s+00:00:58,0.. --> 00:01:03,0..\s+Across a cut$/);
+  });
+
+  it('from a phone is split by the video recipe, and stays upright', async () => {
+    const { sh } = await folder();
+    await sh(
+      `${film(70, 'flat.mp4')}; ${ffmpeg} -display_rotation 90 -i flat.mp4 -c copy phone.mov || ${ffmpeg} -i flat.mp4 -c copy -metadata:s:v rotate=90 phone.mov; rm flat.mp4; skein submit --saved videos --wait`,
+    );
+    expect((await tasksOf('last')).length).toBeGreaterThan(1);
+    expect(await sh(frames('phone-1080p.mp4'))).toBe('90,160,2098');
+  });
+
+  it('or a recording loses no sample', async () => {
+    const { sh } = await folder();
+    await sh(
+      `${ffmpeg} -f lavfi -i anoisesrc=d=20 in.wav; skein split in.wav --by 6s --to out.flac -- ${ffmpeg} -i {} {out}`,
+    );
+    expect(await sh(`${ffmpeg} -i out.flac -f md5 -`)).toBe(await sh(`${ffmpeg} -i in.wav -f md5 -`));
+  });
+});
+
+it.skipIf(!isUsable('qpdf') || !isUsable('convert'))('keeps the pages of a PDF in order', async () => {
+  const { sh } = await folder();
+  await sh(`for n in $(seq 23); do echo "/Courier findfont 20 scalefont setfont 50 50 moveto ($n) show showpage"; done | ps2pdf - in.pdf
+    skein split in.pdf --by 2pages --to new/in.pdf -- qpdf {} {out}`);
+  expect(await sh("pdftotext new/in.pdf - | tr -d '\\f' | xargs")).toBe(await sh('seq 23 | xargs'));
+});
+
+describe('text', () => {
+  const table = `\ufeffid,note\r\n${Array.from({ length: 25 }, (_, id) => `${id},"a\nb"\r\n`).join('')}`;
+
+  it('is cut between the records of a table, and has its header once', async () => {
+    const { sh } = await folder({ 'in.csv': table });
+    await sh(`tr a-z A-Z < in.csv > local.csv
+      skein split in.csv --by 10lines --to out.csv -- tr a-z A-Z; cmp local.csv out.csv
+      skein split --pipe --header --by 10lines -- tr a-z A-Z < in.csv | cmp local.csv
+      skein split in.csv --by 10lines --to counts.txt -- wc -l`);
+    expect(await sh('xargs < counts.txt; ls')).toBe('21 21 11\ncounts.txt\nin.csv\nlocal.csv\nout.csv');
+  });
+
+  it('leaves no partial result when a piece fails, and is joined after a retry', async () => {
+    const { sh, cwd } = await folder({ 'in.txt': '1\n2\n3\n' });
+    const script = `skein split in.txt --by 1lines --to out.txt -- sh -c 'read n; test $n != 2 -o -e ${cwd}/ok && echo $n' >&2 || echo $?
+      ls; touch ok; skein retry last; skein wait last; cat out.txt`;
+    expect(await sh(script)).toBe('10\nin.txt\n1\n2\n3');
+  });
+
+  it('passes through a pipe in order, which reports failed blocks and stops with its reader', async () => {
+    const { sh } = await folder();
+    expect(await sh('seq 1000000 | skein split --pipe --by 500K -- sed s/1/x/ | cksum')).toBe(
+      await sh('seq 1000000 | sed s/1/x/ | cksum'),
+    );
+    expect(await sh('seq 3 | skein split --pipe --by 1lines -- grep -v 2 || echo $?')).toBe('1\n3\n10');
+    expect(await sh('yes | TMPDIR=$PWD skein split --pipe --by 1M -- cat | head -1 || ls -d skein-pipe* || true')).toBe(
+      'y',
+    );
+  });
+});
+
+describe('as in GNU Parallel', () => {
+  it('takes file names from find -print0, in batches', async () => {
+    const { sh } = await folder({ 'a b.txt': '1', 'c[1].txt': '2', "d'e.txt": '3' });
+    expect(
+      await sh(
+        `find . -name '*.txt' -print0 | sort -z | skein submit --each-file - -0 --batch 2 -k -- sh -c 'cat {}; echo'`,
+      ),
+    ).toBe('12\n3');
+  });
+
+  it('runs every combination, prints in order and writes a table', async () => {
+    const { sh } = await folder();
+    expect(
+      await sh(
+        `skein submit --each x=-1,=2 --each n=1-2 -k --joblog log.csv -- sh -c 'sleep 0.$((3 - {n})); echo {x} {n}; exit $(({n} - 1))' || echo $?`,
+      ),
+    ).toBe('-1 1\n-1 2\n=2 1\n=2 2\n10');
+    const rows = (await sh('skein show last --csv | cmp log.csv; cat log.csv')).split('\n');
+    expect(rows[0]).toBe('task,element,x,n,state,exit code,seconds,machine,attempts');
+    expect(rows[1]).toMatch(/,-1,1,succeeded,0,[\d.]+,(ada|bob|cy),1$/);
+    expect(rows[4]).toMatch(/,'=2,2,failed,1,/);
+  });
+});
+
+describe('a step with each-result', () => {
+  it('starts before the previous step ends, and leaves only the final result in the folder', async () => {
+    const { sh, cwd } = await folder();
+    await sh(`cat > job.yaml <<'END'
+steps:
+  make: { array: 1-11, output: 'n{index}.txt', command: [sh, -c, 'until test {index} != 11 -o -e ${cwd}/.begun; do sleep 0.1; done; echo {index} > n{index}.txt'] }
+  double: { each-result: make, stdout: '{stem}.out', command: [sh, -c, 'touch ${cwd}/.begun; expr $(cat {}) "*" 2'] }
+  join: { gather: double, stdout: all.txt, command: 'cat {results}' }
+END
+skein submit -f job.yaml --dry-run; skein submit -f job.yaml --wait`);
+    expect(await sh('ls; xargs < all.txt')).toBe('all.txt\njob.yaml\n2 4 6 8 10 12 14 16 18 20 22');
+  });
+
+  it('is refused if it would misread its inputs', async () => {
+    const { sh } = await folder({
+      'job.yaml': "steps:\n  a: { command: touch x }\n  b: { each-result: a, each-file: '*', command: 'cat {}' }",
+    });
+    await expect(sh('skein submit -f job.yaml')).rejects.toThrow(/skein: .*each-result/);
+  });
+});

@@ -53,7 +53,10 @@ const modules = {
   ],
   'adapters-libp2p': ['^src-main/adapters/libp2p/', [...domain, '^src-main/(ports|core/machine|swarm)/', libp2pFamily]],
   'adapters-disk': ['^src-main/adapters/disk/', [...domain, '^src-main/(ports|core/machine|os)/']],
-  'adapters-process': ['^src-main/adapters/process/', [...domain, ...windows, '^src-main/(ports|core/machine)/']],
+  'adapters-process': [
+    '^src-main/adapters/process/',
+    [...domain, ...windows, '^src-main/(ports|core/machine)/', npm('node-pty')],
+  ],
   'adapters-system': [
     '^src-main/adapters/system/',
     [...domain, ...windows, '^src-main/(ports|core/machine)/', npm('pino')],

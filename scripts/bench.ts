@@ -5,6 +5,7 @@
  * - `coordination`: the same swarm against the competing systems that are installed.
  * - `files`: file transfer, compared with common copy tools.
  * - `tasks`: command latency and many short tasks.
+ * - `split`, `here`: one large file in pieces; a project, a terminal and Python calls on another machine.
  * - `talk`: service calls and messaging between clients.
  * - `swarm`: the cost of large swarms.
  * - `household`: jobs on laptops that sleep and lose their network.

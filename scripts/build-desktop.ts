@@ -25,6 +25,12 @@ const bundles = [
     format: 'es',
   },
   {
+    name: 'terminal-host',
+    entry: 'src-main/adapters/process/terminal-host.ts',
+    file: 'node/terminal-host.js',
+    format: 'es',
+  },
+  {
     name: 'file-worker',
     entry: 'src-main/adapters/disk/blobs/file-worker.ts',
     file: 'node/file-worker.js',
@@ -82,7 +88,15 @@ async function buildInto(into: string, chosen: readonly Bundle[]): Promise<reado
   for (const bundle of chosen) await build(viteConfigFor(bundle, into));
   // The example job files are the node's built-in recipes.
   if (folders.has('node')) await cp(join(root, 'examples', 'jobs'), join(into, 'node', 'jobs'), { recursive: true });
+  if (folders.has('node')) await copyNodePty(join(into, 'node', 'node-pty'));
   return chosen.map((bundle) => join(into, bundle.file));
+}
+
+/** node-pty loads its binaries by path, so it cannot be bundled. Without debug symbols, those of all systems take 1 MB. */
+async function copyNodePty(into: string): Promise<void> {
+  const filter = (path: string): boolean => !/\.(pdb|map|test\.js)$|conpty$/.test(path);
+  for (const name of ['package.json', 'LICENSE', 'lib', 'prebuilds'])
+    await cp(join(root, 'node_modules', 'node-pty', name), join(into, name), { recursive: true, filter });
 }
 
 function viteConfigFor(bundle: Bundle, into: string): InlineConfig {

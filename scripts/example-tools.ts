@@ -24,6 +24,12 @@ const programs = {
   ocrmypdf: { probe: ['--version'], packages: ['ocrmypdf'] },
   pdftotext: { probe: ['-v'], packages: ['poppler-utils'] },
   qpdf: { probe: ['--version'], packages: ['qpdf'] },
+  cc: { probe: ['--version'], packages: ['gcc', 'libc6-dev'] },
+  // Debian's packages are for this interpreter, whichever comes first on the PATH.
+  '/usr/bin/python3': {
+    probe: ['-c', 'import cloudpickle, ensurepip, mypy, setuptools, sklearn, wheel'],
+    packages: ['cloudpickle', 'venv', 'mypy', 'setuptools', 'sklearn', 'wheel'].map((name) => `python3-${name}`),
+  },
   make: { probe: ['--version'], packages: ['make'] },
   curl: { probe: ['--json', '{}', '--version'], packages: ['curl'] },
   blender: { probe: ['--version'], packages: ['blender'] },

@@ -108,8 +108,14 @@ async function programFiles(
   // The Windows package of Node.js lacks the licence file, which is the same on all platforms.
   const licensed = isWindows ? (nodes.find(({ os }) => os === 'linux') ?? node) : node;
   const built: ArchiveFile[] = [];
-  for await (const file of glob('{cli,node,renderer}/**/*.*', { cwd: builtFolder }))
-    built.push({ path: `lib/out/${file.replaceAll(sep, '/')}`, bytes: await readFile(join(builtFolder, file)) });
+  for await (const file of glob(['{cli,node,renderer}/**/*.*', 'node/node-pty/**/{LICENSE,spawn-helper}'], {
+    cwd: builtFolder,
+  }))
+    built.push({
+      path: `lib/out/${file.replaceAll(sep, '/')}`,
+      bytes: await readFile(join(builtFolder, file)),
+      isProgram: file.endsWith('spawn-helper'),
+    });
   const koffi = await koffiFiles(node);
   for (const [path, bytes] of koffi) built.push({ path: `lib/node_modules/${path}`, bytes });
   if (koffi.size > 0)

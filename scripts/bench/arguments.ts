@@ -7,7 +7,7 @@ import { coordinationRowNames } from './results.ts';
 import { invitationMachinesMax } from '../../shared/contract/swarm.ts';
 import type { SizesOptions } from './swarm/run.ts';
 import { talkRowNames, type TalkOptions } from './talk/options.ts';
-import { taskRowNames, type TasksOptions } from './tasks/options.ts';
+import { taskRowNames, hereRowNames, splitRowNames, type TasksOptions, type TaskRow } from './tasks/options.ts';
 import { windowRowNames, type WindowOptions } from './window/options.ts';
 
 export const usage = `usage: npm run bench -- [--quick]
@@ -17,13 +17,13 @@ export const usage = `usage: npm run bench -- [--quick]
        npm run bench -- placement
        npm run bench -- reconnect
        npm run bench -- swarm [OPTIONS]
-       npm run bench -- tasks [OPTIONS]
+       npm run bench -- tasks|split|here [OPTIONS]
        npm run bench -- talk [OPTIONS]
        npm run bench -- window [OPTIONS]
   --quick               a swarm alone, in a minute or two; window: each row for 5 s; household: a fixed slice of 90 s
   --rows LIST           coordination: of ${coordinationRowNames.join(', ')}
                         files: of ${fileRowNames.join(', ')}
-                        tasks: of ${taskRowNames.join(', ')}
+                        tasks: of ${taskRowNames.join(', ')}; split: of ${splitRowNames.join(', ')}; here: of ${hereRowNames.join(', ')}
                         talk: of ${talkRowNames.join(', ')}
                         window: of ${windowRowNames.join(', ')} (default: all)
   --no-rivals           Skein alone
@@ -136,7 +136,11 @@ export function parseBenchArguments(args: readonly string[]): BenchRequest {
   if (what === 'files') return { bench: 'files', options: filesOptions(values) };
   if (what === 'household') return { bench: 'household', options: householdOptions(values) };
   if (what === 'placement' || what === 'reconnect') return { bench: what };
-  if (what === 'tasks') return { bench: 'tasks', options: tasksOptions(values) };
+  if (what === 'tasks' || what === 'split' || what === 'here')
+    return {
+      bench: 'tasks',
+      options: tasksOptions(values, { tasks: taskRowNames, split: splitRowNames, here: hereRowNames }[what]),
+    };
   if (what === 'talk') return { bench: 'talk', options: talkOptions(values) };
   if (what === 'window') return { bench: 'window', options: windowOptions(values) };
   throw new UsageError(`there is no bench “${what}”`);
@@ -192,9 +196,9 @@ function householdOptions(values: Values): HouseholdOptions {
   };
 }
 
-function tasksOptions(values: Values): TasksOptions {
+function tasksOptions(values: Values, names: readonly TaskRow[]): TasksOptions {
   return {
-    rows: rows(values, taskRowNames),
+    rows: rows(values, names),
     rivals: !values['no-rivals'],
     rounds: count(values, 'rounds'),
     limitMs: 1_000 * count(values, 'limit'),

@@ -32,6 +32,7 @@ export const swarmFiles = {
   'tails/': 'output tails and standard input of the jobs submitted here',
   'shared-books/': 'job logs, in one folder for each owner',
   'book/': 'the job log of earlier versions',
+  'workspaces/': 'copies of projects for `skein here` and `--setup`',
   'held/': 'records of checkpoints and intermediate results held for tasks',
   'hooks/': 'pending `--on-end` commands and webhooks',
   'pieces/': 'temporary files while a file is split or joined',

@@ -13,7 +13,18 @@ export const diskUsageSchema = z.object({
 
 export type DiskUsage = z.infer<typeof diskUsageSchema>;
 
+const workspaceUsageSchema = z.object({
+  name: z.string(),
+  submitter: z.string(),
+  bytes: z.number(),
+  usedAt: z.number(),
+  inUse: z.boolean(),
+});
+export type WorkspaceUsage = z.infer<typeof workspaceUsageSchema>;
+
 const diskUsageDetailSchema = z.extend(diskUsageSchema, {
+  /** The copies of projects that are kept for `skein here` and `--setup`. `bytes` includes them. */
+  workspaces: z.optional(z.array(workspaceUsageSchema)),
   /** How much `free` would remove. `stays` explains why the rest is retained. */
   freeableBytes: z.number(),
 });

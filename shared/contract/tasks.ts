@@ -13,6 +13,7 @@ import {
 } from '../domain/task.ts';
 import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { reusedTasksSchema, workflowSchema } from './workflow.ts';
+import { interactiveModes } from '../domain/attach.ts';
 
 const text = (charsMax: number) => z.string().check(z.maxLength(charsMax));
 const intInRange = ({ least, most }: { readonly least: number; readonly most: number }) =>
@@ -195,6 +196,10 @@ export const submissionSchema = z.object({
       z.object({ type: z.literal('fed') }),
     ]),
   ),
+  /** Sends `cwd` as a project, like `skein here`. The command and the set-up run in these folders within it. */
+  project: z.optional(z.object({ workdir: text(4_096), setupDir: z.optional(text(4_096)) })),
+  /** Connects each task's standard input and output to a client, which must attach to it. */
+  interactive: z.optional(z.enum(interactiveModes)),
   /** The caller will read the job's output from the first byte, with `hold`. */
   isFollowed: z.optional(z.boolean()),
   /** A caller-chosen id for querying the progress of this submission with `reading`. */
@@ -496,6 +501,8 @@ export const tasks = {
    * `feed`. The input ends when the subscription does.
    */
   inputWanted: procedure.input(z.object({ job: z.int() })).output(eventIterator(z.object({ offset: z.number() }))),
+  /** The top folder of the project that contains `cwd`. */
+  findProject: procedure.input(z.object({ cwd: text(4_096) })).output(z.object({ root: z.string() })),
   feed: procedure
     .input(
       z.object({

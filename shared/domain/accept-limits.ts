@@ -80,6 +80,7 @@ export interface LimitedWork {
   readonly spec: {
     readonly argv: readonly string[];
     readonly env: Readonly<Record<string, string>>;
+    readonly setup?: string | undefined;
     /** The resources of one task; absent when only the executable is being checked. */
     readonly slots?: number;
     readonly cores?: number | undefined;
@@ -126,6 +127,7 @@ function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork
       ? msg('placement.onlyPrograms', { programs: formatAllowlist(only) })
       : msg('placement.onlyAllowedCommand', { program, names: namesOf(similar) });
   }
+  if (work.spec.setup !== undefined) return msg('placement.onlyPrograms', { programs: formatAllowlist(only) });
   if (!setsNoEnv(work)) return msg('placement.onlyWithoutVariables', { program });
   return isChosen || work.given === undefined ? null : whyInputsNotAllowed(allowed, program, work.given);
 }
@@ -177,7 +179,9 @@ export function findConsent({ answers }: AcceptLimits, work: LimitedWork): boole
 
 function appliesTo({ about, value, yes }: OwnerConsent, work: LimitedWork): boolean {
   if (about === 'machine') return value === work.submitter;
-  return about === 'program' && value === work.spec.argv[0] && (!yes || setsNoEnv(work));
+  return (
+    about === 'program' && value === work.spec.argv[0] && (!yes || (setsNoEnv(work) && work.spec.setup === undefined))
+  );
 }
 
 /** Environment variables let a job make any executable load other code; `PATH` and `LD_PRELOAD` are only the best known. */

@@ -22,9 +22,10 @@ export const outputPatterns = ({ outputs, createdFiles }: Outputs): readonly str
 
 /** Whether results of this size stay on their worker until fetched. Files named by `outputs` are never deferred. */
 export const isDeferred = (
-  { createdFiles }: Outputs,
+  { createdFiles, outputs }: Outputs,
   size: { readonly bytes: number; readonly fileCount: number } | null,
 ): boolean =>
   createdFiles === true &&
+  outputs.length === 0 &&
   size !== null &&
   (size.bytes > createdFilesLimits.bytes || size.fileCount > createdFilesLimits.fileCount);

@@ -170,6 +170,18 @@ export const jobFields = {
     kind: { type: 'switch' },
     copied: 'spec',
   },
+  setup: {
+    flag: '--setup <command>',
+    help: 'shell command that installs dependencies; runs once per machine, and again when a lock file changes',
+    kind: { type: 'text' },
+    copied: 'spec',
+  },
+  setupFiles: {
+    flag: '--setup-files <glob>',
+    help: 'files that --setup depends on, instead of lock files and those that it names (repeatable)',
+    kind: { type: 'texts' },
+    copied: 'submission',
+  },
   gpus: {
     flag: '--gpus <n>',
     help: 'graphics cards that each task gets for itself, through CUDA_VISIBLE_DEVICES and its relatives',
@@ -196,7 +208,7 @@ export const jobFields = {
   },
   port: {
     flag: '--port <port>',
-    help: 'port that the program listens on (passed as PORT); it becomes a service with the job’s --name, for skein forward and skein call',
+    help: 'port that the program listens on (passed as PORT); run and here forward it to this machine, and submit offers it as a service with the job’s --name',
     kind: { type: 'count', least: 1, most: 65_535 },
     copied: 'spec',
   },

@@ -1,5 +1,6 @@
 import type { ContentHash, FencingToken, JobId, LockName, NodeId, QueueName, SessionId, WallTime } from './ids.ts';
 import { jobFields, type SpecFields } from './job-fields.ts';
+import { interactiveModes } from './attach.ts';
 
 /** The task states, shared by the log, the window and the command line. */
 export const taskStates = [
@@ -112,6 +113,11 @@ export interface JobSpec extends Readonly<SpecFields> {
   readonly outputs: readonly string[];
   /** Instead of `outputs`, returns whatever a task created or changed. Supported from feature level 34. */
   readonly createdFiles?: boolean | undefined;
+  /** Identifies, among those of the submitter, the folder that workers keep between jobs. */
+  readonly workspace?: string | undefined;
+  /** Present if the inputs are a project: the folder within it in which the command runs. */
+  readonly workdir?: string | undefined;
+  readonly interactive?: (typeof interactiveModes)[number] | undefined;
   /** A later workflow step takes the results from the workers: `only` there, or `also` besides the submitter. From feature level 34. */
   readonly handOn?: (typeof handOnModes)[number] | undefined;
   readonly lock: LockName | null;
@@ -170,6 +176,8 @@ export interface StagedFile {
   readonly mode: number;
   /** Null if unknown. */
   readonly modifiedMs: number | null;
+  /** Equal for as long as the submitter's file is unchanged, even if its blob is not. Only in a job with a workspace. */
+  readonly version?: string | undefined;
 }
 
 export interface StagedLink {
@@ -237,6 +245,7 @@ export interface JobManifest {
   readonly stdin?: 'file' | 'fed' | undefined;
   /** A client follows the output of the job's only task from the first byte. Older versions ignore this. */
   readonly isFollowed?: boolean | undefined;
+  readonly workspace?: WorkspaceDetails | undefined;
   readonly items: readonly TaskItem[];
   /** Replaces `items`, from feature level 23. */
   readonly long?: CompactElementList | undefined;
@@ -295,4 +304,20 @@ export interface Attempt {
 export interface TaskKey {
   readonly job: JobId;
   readonly index: number;
+}
+
+/** Patterns in `.gitignore` syntax: those of `--exclude`, and those in git's settings. */
+export interface IgnorePatterns {
+  readonly exclude: readonly string[];
+  readonly git: readonly string[];
+}
+
+export interface WorkspaceDetails {
+  /** The project's folder on the submitter. */
+  readonly root: string;
+  readonly ignore: IgnorePatterns;
+  /** The folder in which the set-up runs. */
+  readonly setupDir: string;
+  /** A hash of the set-up command and of the files that it depends on. */
+  readonly setupKey: string;
 }

@@ -57,6 +57,9 @@ import { version } from '../services/common/version.ts';
 import { omitUndefined, type MachineContext, type SkeinOptions } from './consensus.ts';
 import { openPeer } from './peer.ts';
 import { desktopFileManager } from '../adapters/process/file-manager.ts';
+import type { AttachToTask } from '../ports/task-attachment.ts';
+import { Workspaces } from '../services/files/workspaces/workspaces.ts';
+import { createAttachToTask } from '../services/jobs/attach/attach-to-task.ts';
 
 export { openJsonLogger } from '../adapters/system/json-logger.ts';
 export type { SkeinOptions } from './consensus.ts';
@@ -65,6 +68,7 @@ export interface Skein {
   readonly services: SkeinServices;
   readonly bulkOutput: BulkOutput;
   readonly serviceCalls: ServiceCalls;
+  readonly attachToTask: AttachToTask;
   readonly takeUpload: UploadHandler;
   readonly resultDownload: ResultDownload;
   /** Starts the peer if the home belongs to a swarm. Throws a FailureError that names the problem. */
@@ -128,7 +132,10 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       clock: systemClock,
       logger,
     });
+    const workspaces = new Workspaces(home.workspaces, store, logger);
+    await workspaces.open();
     const kept: BlobQuota = new BlobQuota({
+      workspaces,
       folder: home.content,
       keepBytes: () => policy.current.keepBytes,
       store,
@@ -142,7 +149,10 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       clock: systemClock,
       logger,
       changed: () => changes.changed(),
-      clean: (bytes) => retention.freeSpace(bytes),
+      clean: async (bytes) => {
+        const freed = await retention.freeSpace(bytes);
+        return freed + (await workspaces.evict(bytes - freed));
+      },
       evictBlobs: (bytes) => retention.evictBlobs(bytes),
       restart: (suspect) => life.restart(suspect),
     });
@@ -165,6 +175,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       sharing,
       changes,
       name,
+      workspaces,
       runner: new ChildProcessRunner({ stateDir: home.root, logger }),
       confinement,
       load,
@@ -270,6 +281,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
     return {
       services,
       bulkOutput: createBulkOutput(life),
+      attachToTask: createAttachToTask(life, systemClock),
       serviceCalls: createServiceCalls(life),
       takeUpload: createTakeUpload(life),
       resultDownload: createResultDownload(life, systemClock),

@@ -45,6 +45,7 @@ import type { ContentStore } from '../ports/content-store.ts';
 import type { Driver } from '../runtime/driver.ts';
 import type { MembershipSet } from '../swarm/membership-set.ts';
 import type { NodeRecord } from '../services/common/node-record.ts';
+import type { Workspaces } from '../services/files/workspaces/workspaces.ts';
 
 export interface SkeinOptions {
   /** State directory; created when missing. One process at a time. */
@@ -88,6 +89,7 @@ export interface MachineContext {
   readonly sharing: SharingMonitor;
   readonly changes: ChangeNotifier;
   readonly name: string;
+  readonly workspaces: Workspaces;
   readonly runner: ChildProcessRunner;
   readonly confinement: SandboxPolicy;
   readonly load: LoadHistory;

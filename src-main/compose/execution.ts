@@ -16,14 +16,16 @@ import { type StackWithJobs } from './job-logs.ts';
 import { type FileParts } from './file-transfer.ts';
 import { GpuAllocator } from '../services/jobs/run/gpu-allocator.ts';
 import { TaskServices } from '../services/jobs/run/task-services.ts';
+import type { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
 
 export function createExecutor(
-  { policy, sharing, runner, confinement, logger, store, load, stayAwake }: MachineContext,
+  { policy, sharing, runner, confinement, logger, store, load, stayAwake, workspaces }: MachineContext,
   { self, replica, network, membership }: StackWithJobs,
   parts: Pick<
     FileParts,
     'exchange' | 'manifests' | 'transfers' | 'progress' | 'uploader' | 'tailSender' | 'inputs' | 'held'
   > & {
+    readonly attached: AttachedTasks;
     readonly gpus: GpuAllocator;
     readonly services: TaskServices;
     readonly sessionManager: SessionManager;
@@ -36,6 +38,7 @@ export function createExecutor(
 ): TaskExecutor {
   return new TaskExecutor({
     ...parts,
+    workspaces,
     self,
     swarm: membership.swarm,
     replica,

@@ -59,6 +59,7 @@ import { runTool } from '../adapters/process/local-tool.ts';
 import { JobHooks } from '../services/jobs/job-hooks.ts';
 import { jobView } from '../services/jobs/views/jobs-view.ts';
 import { createExecutableProbe, createExecutor } from './execution.ts';
+import { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
 
 /** How long a session lives without renewals. */
 const sessionTtlMs = 20_000;
@@ -113,6 +114,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   });
   const files = createFileParts(machine, base, opening.home, jobs);
   await removeStaleWorkFolders(opening.home.attempts, machine.logger);
+  const attached = new AttachedTasks(network.lines, localSockets, systemClock);
   const executor: TaskExecutor = createExecutor(machine, base, {
     ...files,
     sessionManager,
@@ -121,6 +123,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     stores: jobs.stores,
     view: jobs.view,
     attemptsHome: opening.home.attempts,
+    attached,
     gpus: new GpuAllocator(gpus),
     services: new TaskServices(localSockets, (...wanted) => calls.offers.register(...wanted), machine.logger),
   });
@@ -291,6 +294,9 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     faults,
     keptResults: files.keptResults,
     pieces: files.pieces,
+    attached,
+    runTool,
+    bulk: network.lines,
     hooks,
     sessionManager,
     description,

@@ -31,3 +31,10 @@ export interface FileStatReader {
   /** Lists the first `limit` entries of a folder. */
   list(folder: string, limit: number): Promise<FolderListing>;
 }
+
+export const hasSameStat = (one: FileStamp, other: FileStamp): boolean =>
+  one.changedMs === other.changedMs &&
+  one.modifiedMs === other.modifiedMs &&
+  one.bytes === other.bytes &&
+  one.inode === other.inode &&
+  one.device === other.device;

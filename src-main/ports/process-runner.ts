@@ -6,6 +6,11 @@ export interface SharedResourceLimits {
   readonly memoryBytes?: number | undefined;
 }
 
+export interface PathRewrite {
+  readonly from: string;
+  readonly to: string;
+}
+
 export interface ProcessRequest {
   /** The executable and its arguments; never interpreted by a shell. */
   readonly argv: readonly string[];
@@ -25,6 +30,16 @@ export interface ProcessRequest {
   readonly stdoutPath: string;
   readonly stderrPath: string;
   readonly outputBytesMax: number;
+  /** An earlier process may have written to the same output files. */
+  readonly appendsOutput?: boolean;
+  /** Takes standard output in place of its file. The process is slowed down while the promises are pending. */
+  readonly output?: (bytes: Uint8Array) => Promise<void>;
+  /** Runs the process in a pseudo-terminal. `input` then consists of `TerminalInput` lines. */
+  readonly hasTerminal?: boolean;
+  /** A folder to replace in the output. */
+  readonly rewrite?: PathRewrite;
+  /** The folders that a sandboxed process may use, instead of `cwd`. */
+  readonly folders?: readonly string[];
   /** A reader will follow the output from its first byte, and reports its position with `acknowledgeOutput`. */
   readonly isFollowed?: boolean;
   /** The run time limit. Time spent suspended does not count. */

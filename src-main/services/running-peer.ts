@@ -46,6 +46,9 @@ import type { SubmissionRecords } from './files/results/submission-records.ts';
 import type { PeerNetwork } from './common/peer-network.ts';
 import type { Pieces } from './files/pieces/pieces.ts';
 import type { JobHooks } from './jobs/job-hooks.ts';
+import type { RunTool } from '../ports/local-tool.ts';
+import type { AttachedTasks } from './jobs/attach/attached-tasks.ts';
+import type { BulkConnections } from '../ports/bulk-connections.ts';
 
 /** All components that exist while this machine is a member of a swarm. */
 export interface RunningPeer {
@@ -58,6 +61,9 @@ export interface RunningPeer {
   readonly jobs: JobManager;
   readonly faults: LocalFaultBreaker;
   readonly keptResults: RetainedResults;
+  readonly runTool: RunTool;
+  readonly attached: AttachedTasks;
+  readonly bulk: BulkConnections;
   readonly pieces: Pieces;
   readonly hooks: JobHooks;
   readonly sessionManager: SessionManager;

@@ -9,7 +9,9 @@ export const taskRowNames = [
   'three-machines',
   'small-files',
 ] as const;
-export type TaskRow = (typeof taskRowNames)[number];
+export const splitRowNames = ['film', 'pipe'] as const;
+export const hereRowNames = ['changed-file', 'echo', 'python'] as const;
+export type TaskRow = (typeof taskRowNames | typeof splitRowNames | typeof hereRowNames)[number];
 
 export interface TasksOptions {
   readonly rows: readonly TaskRow[];

@@ -2,7 +2,7 @@
  * Task benchmark: times CLI commands and jobs of many short tasks, compared with ssh (through a private sshd), GNU
  * Parallel and xargs.
  */
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findSystemTool } from '../../system-tools.ts';
@@ -31,6 +31,7 @@ const needs: Readonly<Record<RivalName, Readonly<Record<string, string>>>> = {
   [singleMachineName]: {},
   ssh: { sshd: 'openssh-server', ssh: 'openssh-client' },
   'GNU Parallel': { parallel: 'parallel', rsync: 'rsync' },
+  Dask: { 'dask-scheduler': 'python3-distributed' },
   xargs: { xargs: 'findutils' },
 };
 
@@ -103,22 +104,27 @@ async function measure(name: TaskRow, bench: Bench): Promise<void> {
     ...availableCompetitors(name, bench),
   ];
   const seconds: Record<string, number[]> = (results.seconds[name] = {});
+  const at = join(folder, name);
+  const shell = (line = 'true'): Promise<number> =>
+    timeShell(`mkdir -p "$1" && cd "$1" && ${line}`, [at], options.limitMs);
+  await shell(row.prepare);
   results.busyPercent.push(await waitForIdleHost());
   // Round 0 is an uncounted JIT warm-up. It runs where rounds are short, or where one Skein variant would otherwise
   // warm up the next.
   for (let turn = row.isCommand || row.singleMachineName !== undefined ? 0 : 1; turn <= rounds; turn++) {
     for (const { who, turn: take } of contestants) {
-      const at = join(folder, 'work');
-      await mkdir(at);
+      await mkdir(at, { recursive: true });
       try {
         if (name === 'small-files') await writeRandomFolder(join(at, 'files'), fileCount);
         // Wait, so that work left over from the previous system is not charged to this one.
         if (!row.isCommand) await waitForIdleHost();
-        const took = await take(at);
+        const elapsed = await take(at);
+        const took = await readFile(join(at, 'seconds'), 'utf8').then(Number, () => elapsed);
+        await shell(row.check);
         if (name === 'small-files') await checkFiles(join(at, 'files'), who);
         if (turn > 0) (seconds[who] ??= []).push(took);
       } finally {
-        await rm(at, { recursive: true, force: true });
+        if (row.prepare === undefined) await rm(at, { recursive: true, force: true });
       }
     }
   }
@@ -133,7 +139,7 @@ function availableCompetitors(name: TaskRow, { options, missing, sshd }: Bench) 
     if (line === undefined || !isInstalled || (line.includes('rival') && sshd === undefined)) return [];
     const turn = async (at: string): Promise<number> => {
       const there = join(at, 'there');
-      await mkdir(there);
+      await mkdir(there, { recursive: true });
       return timeShell(`cd "$3" && ${line}`, [sshd?.clientConfig ?? '', there, at], options.limitMs);
     };
     return [{ who, turn }];

@@ -1,9 +1,10 @@
 import type { TaskRow } from './options.ts';
+import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
 
 export const own = 'Skein';
 /** Column name for Skein running the whole job on one machine. */
 export const singleMachineName = 'one machine';
-export const rivalNames = [singleMachineName, 'ssh', 'GNU Parallel', 'xargs'] as const;
+export const rivalNames = [singleMachineName, 'ssh', 'GNU Parallel', 'xargs', 'Dask'] as const;
 export type RivalName = (typeof rivalNames)[number];
 
 /**
@@ -22,6 +23,10 @@ export interface TaskScenario {
   readonly singleMachineName?: string;
   /** The competitors' commands. $1 is the ssh configuration, $2 an empty folder on the other machine. */
   readonly rivals: Partial<Record<RivalName, string>>;
+  /** Fills a folder that all rounds then share. A command that times itself writes to the file `seconds` there. */
+  readonly prepare?: string;
+  /** Run after each command, to verify its result and to get ready for the next. */
+  readonly check?: string;
   readonly aim: { readonly most: number; readonly than?: RivalName };
 }
 
@@ -36,6 +41,16 @@ const manyTimes = {
   'GNU Parallel': `seq ${taskCount} | parallel --will-cite -j${slots} true {}`,
   xargs: `seq ${taskCount} | xargs -P${slots} -n1 true`,
 };
+
+const python = (script: string): string =>
+  `/usr/bin/python3 -B ${quoteShellArgument(`${import.meta.dirname}/${script}`)}`;
+const encode = (flags: string): string =>
+  `"$1" split in.mp4 --by 5s --to out.mp4 ${flags} -- ffmpeg -v error -i {} -threads 1 {out}`;
+/** New for each run, so that nothing is cached. */
+const newText = 'head -c 768M /dev/urandom | base64 | head -c 1G > in';
+/** The command marks its start, since both machines have the same clock. */
+const untilStart = (line: string): string =>
+  `from=$(date +%s.%N); to=$(${line} date +%s.%N) && awk "BEGIN { print $to - $from }" > seconds`;
 
 export const taskScenarios: Readonly<Record<TaskRow, TaskScenario>> = {
   version: { label: 'skein version', isCommand: true, skein: '"$1" version', rivals: connection, aim: { most: 0.15 } },
@@ -76,6 +91,52 @@ export const taskScenarios: Readonly<Record<TaskRow, TaskScenario>> = {
     singleMachineName: onOne,
     rivals: {},
     aim: { most: 1, than: singleMachineName },
+  },
+  film: {
+    label: 'a film of two minutes, three machines',
+    isCommand: false,
+    prepare: 'ffmpeg -v error -f lavfi -i testsrc2=640x360 -f lavfi -i sine -t 120 -g 25 -preset ultrafast in.mp4',
+    skein: encode('--slots 2'),
+    singleMachineName: encode('--slots 2 --on two'),
+    rivals: {},
+    check: 'ffprobe -v error -select_streams v -show_streams out.mp4 | grep -x nb_frames=3000 && rm out.mp4',
+    aim: { most: 0.417, than: singleMachineName },
+  },
+  pipe: {
+    label: '1 GiB through a pipe, elsewhere',
+    isCommand: false,
+    prepare: newText,
+    skein: '"$1" split --pipe --by 32M --on two -- tr a-z A-Z < in > out',
+    rivals: {
+      'GNU Parallel': `parallel --will-cite --ssh "ssh -F $1" -S ${slots}/rival --pipe -k --block 32M tr a-z A-Z < in > out`,
+    },
+    check: `tr a-z A-Z < in | cmp out && rm out && ${newText}`,
+    aim: { most: 1, than: 'GNU Parallel' },
+  },
+  'changed-file': {
+    label: 'one changed file of 20,000, until the start (ssh: after rsync)',
+    isCommand: true,
+    prepare:
+      'for d in $(seq 1000); do mkdir -p p/$((d % 30))/$d; seq $d 9000 | split -n r/20 - p/$((d % 30))/$d/; done; cd p; echo target > .gitignore; git init -q; git add .',
+    skein: untilStart('cd p && "$1" here -n --on two --'),
+    rivals: { ssh: untilStart('rsync -a --delete --exclude .git -e "ssh -F $1" p/ "rival:$2" && ssh -F "$1" rival') },
+    check: 'date >> p/1/1/aa',
+    aim: { most: 1, than: 'ssh' },
+  },
+  echo: {
+    label: 'echo of a key',
+    isCommand: false,
+    prepare: 'mkdir p',
+    skein: `cd p && ${python('echo.py')} "$1" here -t --on two -- sh -c 'echo ready; cat' > ../seconds`,
+    rivals: { ssh: `${python('echo.py')} ssh -t -F "$1" rival 'echo ready; cat' > seconds` },
+    aim: { most: 2, than: 'ssh' },
+  },
+  python: {
+    label: '10,000 Python calls, three machines',
+    isCommand: false,
+    skein: `${python('calls.py')} skein > seconds`,
+    rivals: { Dask: `${python('calls.py')} dask > seconds` },
+    aim: { most: 1, than: 'Dask' },
   },
   'small-files': {
     label: `gzip of ${fileCount} files, elsewhere`,

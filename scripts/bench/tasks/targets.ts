@@ -18,9 +18,9 @@ export function taskReportRows({ seconds }: Pick<TaskResults, 'seconds'>): reado
     const measured = seconds[name];
     if (measured === undefined) return [];
     const { label, aim } = taskScenarios[name];
-    const mine = quantile(measured[own] ?? [], 0.5);
+    const mine = median(measured[own]);
     const [rival] = aim.than === undefined ? Object.keys(measured).filter((each) => each !== own) : [aim.than];
-    const ratio = mine / quantile(measured[rival as RivalName] ?? [], 0.5);
+    const ratio = mine / median(measured[rival as RivalName]);
     const judged = aim.than === undefined ? mine : ratio;
     return [
       {
@@ -34,5 +34,17 @@ export function taskReportRows({ seconds }: Pick<TaskResults, 'seconds'>): reado
   });
 }
 
-const withSpread = (all: readonly number[]): string =>
-  `${quantile(all, 0.5).toFixed(2)} s (${Math.min(...all).toFixed(2)} to ${Math.max(...all).toFixed(2)})`;
+/** `quantile` rounds to three places, which is too coarse for an echo in seconds. */
+const median = (seconds: readonly number[] = []): number =>
+  quantile(
+    seconds.map((each) => 1_000 * each),
+    0.5,
+  ) / 1_000;
+
+function withSpread(all: readonly number[]): string {
+  const [factor, unit] = quantile(all, 0.5) < 0.01 ? [1_000, 'ms'] : [1, 's'];
+  const [middle, least, most] = [median(all), Math.min(...all), Math.max(...all)].map((value) =>
+    (factor * value).toFixed(2),
+  );
+  return `${middle} ${unit} (${least} to ${most})`;
+}

@@ -254,4 +254,5 @@ export const newJob = {
   'newJob.watchPatternRequired': 'Enter the folder or pattern to watch.',
   'newJob.watchExisting': 'Also process the files that are there now',
   'newJob.watching': 'Watching {folder} for new files.',
+  'newJob.setup': 'First install, once per machine',
 };

@@ -148,4 +148,6 @@ export const settings = {
   'settings.runningSince': 'Running since',
   'settings.startedAndVersion': '{time}, version {version}',
   'settings.notifyLock': 'A lock that you waited for is yours',
+  'settings.workspaces': 'Workspaces of projects',
+  'settings.workspaceInUse': 'in use',
 };

@@ -154,4 +154,6 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.runningSince': 'Läuft seit',
   'settings.startedAndVersion': '{time}, Version {version}',
   'settings.notifyLock': 'Du bekommst eine Sperre, auf die du gewartet hast',
+  'settings.workspaces': 'Arbeitskopien von Projekten',
+  'settings.workspaceInUse': 'in Benutzung',
 };

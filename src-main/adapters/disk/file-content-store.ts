@@ -473,7 +473,8 @@ class FileContentStore implements ContentStore {
       digests: digests === null ? null : { path: `${to}${digestsEnding}`, bytes: digests },
     } as const;
     const kept = (this.#commits.get(hash) ?? Promise.resolve()).then(async () => {
-      this.#bytes += bytes - (await this.#pool.run(order));
+      const replaced = await this.#pool.run(order);
+      this.#bytes += bytes - replaced;
       if (bytes > pieceBytes) this.#verified.add(hash);
     });
     const settled = kept.catch(() => undefined);

@@ -168,7 +168,7 @@ export class Libp2pBulkConnections implements BulkConnections {
           callback: (count, buffer) => receiveBuffer.push(buffer.subarray(0, count)),
         },
       };
-      const socket = connect(options);
+      const socket = connect(options).setNoDelay();
       const giveUp = (): void => void socket.destroy(new Error('it took too long, or is no longer wanted'));
       const timer = setTimeout(giveUp, connectMs);
       signal.addEventListener('abort', giveUp, { once: true });

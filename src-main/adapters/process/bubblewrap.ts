@@ -15,11 +15,11 @@ const systemParts = ['/sys', '/var/cache/fontconfig', '/var/lib/ghostscript', '/
 const gpuDevices = /^(dri|kfd|nvidia.*)$/;
 
 /**
- * SIGTERM goes to the whole process tree, but the wrappers must outlive the task so that it can clean up. The outer
+ * SIGTERM and a terminal's Ctrl+C go to the whole process tree, but the wrappers must outlive the task so that it can clean up. The outer
  * shell ignores the signal for itself and bubblewrap, and `env` restores it for the task.
  */
-const ignoreSigterm = ['/bin/sh', '-c', 'trap "" TERM; exec "$0" "$@"'];
-const restoreSigterm = ['/usr/bin/env', '--default-signal=TERM'];
+const ignoreSigterm = ['/bin/sh', '-c', 'trap "" TERM INT QUIT; exec "$0" "$@"'];
+const restoreSigterm = ['/usr/bin/env', '--default-signal=TERM,INT,QUIT'];
 
 /** A sandbox built on unprivileged Linux namespaces, using bubblewrap. */
 export const bubblewrap: Sandbox = {
@@ -46,10 +46,10 @@ export const bubblewrap: Sandbox = {
   confine: async (request, place, network) => ({ ...request, ...(await wrapCommand(request, place, network)) }),
 };
 
-type Command = Pick<ProcessRequest, 'argv' | 'cwd' | 'env'>;
+type Command = Pick<ProcessRequest, 'argv' | 'cwd' | 'env' | 'folders'>;
 
 async function wrapCommand(
-  { argv, cwd, env }: Command,
+  { argv, cwd, env, folders = [cwd] }: Command,
   { temporary, files, hidden }: SandboxPaths,
   network: boolean,
 ): Promise<Command> {
@@ -81,7 +81,7 @@ async function wrapCommand(
     ...tools.mounts.flatMap(([path, mount]) => mountArguments(path, mount)),
     ...tools.links.flatMap(([path, target]) => ['--symlink', target, path]),
     ...[...new Set([await realpath(hidden), hidden])].flatMap((path) => mountArguments(path, 'masked-folder')),
-    ...[cwd, ...files].flatMap((path) => ['--bind', path, path]),
+    ...[...folders, ...files].flatMap((path) => ['--bind', path, path]),
     ...['--remount-ro', '/', '--chdir', cwd],
     ...Object.entries({ ...tools.env, ...env, HOME: '/tmp', TMPDIR: '/tmp' }).flatMap(([name, value]) => [
       '--setenv',

@@ -1,4 +1,4 @@
-import { closeSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 
 /** The size limit is divided into equal parts: `headParts` for the start of the output and `tailParts` for its end. */
 const headParts = 3;
@@ -31,10 +31,11 @@ export class CappedOutputFile {
   #onDrain: (() => void) | null = null;
 
   /** `isFollowed` means that a reader is expected, though none has attached yet. */
-  constructor(path: string, bytesMax: number, isFollowed: boolean) {
+  constructor(path: string, bytesMax: number, isFollowed: boolean, appends = false) {
     this.path = path;
     this.#partBytes = Math.ceil(bytesMax / (headParts + tailParts));
-    this.#partEnd = headParts * this.#partBytes;
+    if (appends) this.#writtenBytes = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+    this.#partEnd = this.#writtenBytes + headParts * this.#partBytes;
     this.#readerExpiresAt = isFollowed ? performance.now() + readerTimeoutMs : 0;
   }
 

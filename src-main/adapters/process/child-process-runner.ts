@@ -15,6 +15,8 @@ import { SpawnHelperClient } from './spawn-helper-client.ts';
 import { uptimeMs } from './lease-watchdog.ts';
 import { killMarked, killTreesNow, treeVariable } from './process-tree.ts';
 import type { HelperCommand, HelperReport } from './spawn-messages.ts';
+import { forwardedStepBytes } from './forwarded-output.ts';
+import { inTerminal } from './terminal-command.ts';
 
 export interface ProcessRunnerOptions {
   /**
@@ -41,6 +43,7 @@ const readReplyMs = 50;
 const processesMax = 1_000;
 
 interface ManagedProcess {
+  readonly output: (bytes: Buffer) => Promise<void>;
   readonly mark: string;
   readonly started: (result: Result<RunningProcess>) => void;
   readonly ended: (exit: ProcessExit) => void;
@@ -108,7 +111,8 @@ export class ChildProcessRunner implements ProcessRunner {
     return this.#lease === null ? [] : [{ type: 'lease', ...this.#lease, trees: this.#guarded.list }];
   }
 
-  async start(request: ProcessRequest): Promise<Result<RunningProcess>> {
+  async start(wanted: ProcessRequest): Promise<Result<RunningProcess>> {
+    const request = wanted.hasTerminal === true ? inTerminal(wanted) : wanted;
     if (this.#stopped) return fail('not-running', msg('run.nodeStopping'));
     if (this.#children.size >= processesMax)
       return fail('limit-reached', msg('run.tooManyProcesses', { max: String(processesMax) }));
@@ -119,10 +123,19 @@ export class ChildProcessRunner implements ProcessRunner {
     const source = typeof input === 'string' ? ({ type: 'file', path: input } as const) : null;
     return new Promise((started) => {
       const taken = (): void => undefined;
-      this.#children.set(id, { mark, started, ended: exit.resolve, exit: exit.promise, pid: 0, taken });
+      this.#children.set(id, {
+        mark,
+        started,
+        ended: exit.resolve,
+        exit: exit.promise,
+        pid: 0,
+        taken,
+        output: this.#forwarder(request),
+      });
       this.#helper().sendSoon(...this.#leaseCommands(), {
         ...request,
         type: 'start',
+        forwardsOutput: request.output !== undefined,
         id,
         env: { ...request.env, [treeVariable]: mark },
         isFollowed: request.isFollowed ?? false,
@@ -134,6 +147,15 @@ export class ChildProcessRunner implements ProcessRunner {
 
   acknowledgeOutput(path: string, offset: number): void {
     this.#link?.send({ type: 'heed', path, offset });
+  }
+
+  #forwarder({ output, stdoutPath }: ProcessRequest): (bytes: Buffer) => Promise<void> {
+    let [received, acknowledged] = [0, 0];
+    return async (bytes) => {
+      const end = (received += bytes.length);
+      await output?.(bytes);
+      if (end - acknowledged >= forwardedStepBytes) this.acknowledgeOutput(stdoutPath, (acknowledged = end));
+    };
   }
 
   async #feed(id: number, input: AsyncIterable<Uint8Array>): Promise<void> {
@@ -203,6 +225,7 @@ export class ChildProcessRunner implements ProcessRunner {
       child.started(ok({ pid: report.pid, exit: child.exit, kill, hold }));
       return;
     }
+    if (report.type === 'output') return void child.output(Buffer.from(report.base64, 'base64'));
     if (report.type === 'taken') {
       child.taken(true);
       return;

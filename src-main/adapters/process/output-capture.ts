@@ -1,16 +1,18 @@
-import type { Readable } from 'node:stream';
+import { pipeline, type Readable } from 'node:stream';
 import type { DroppedOutput } from '../../ports/process-runner.ts';
 import { CappedOutputFile } from './capped-output-file.ts';
 import { OutputInterleavingLog } from './output-interleaving.ts';
 import type { StartProcessCommand } from './spawn-messages.ts';
 import type { SpawnedProcess } from './spawned-process.ts';
+import { ForwardedOutput } from './forwarded-output.ts';
+import { pathRewriter } from './path-rewriting.ts';
 
 /** Output pipes close when the process tree exits. One that stays open this much longer is destroyed. */
 const pipeCloseMs = 2_000;
 
 interface Stream {
   readonly pipe: Readable;
-  readonly kept: CappedOutputFile;
+  readonly kept: CappedOutputFile | ForwardedOutput;
 }
 
 /** Copies a process's stdout and stderr from their pipes to files. */
@@ -21,12 +23,16 @@ export class OutputCapture {
 
   constructor(
     pipes: ReturnType<SpawnedProcess['outputs']>,
-    { stdoutPath, stderrPath, outputBytesMax, isFollowed }: StartProcessCommand,
+    { stdoutPath, stderrPath, outputBytesMax, isFollowed, appendsOutput, forwardsOutput, rewrite }: StartProcessCommand,
+    forward: (bytes: Buffer) => void,
   ) {
     this.#interleaving = new OutputInterleavingLog(`${stdoutPath}.order`);
     this.#streams = (pipes ?? []).map((pipe, at) => ({
-      pipe,
-      kept: new CappedOutputFile(at === 0 ? stdoutPath : stderrPath, outputBytesMax, isFollowed),
+      pipe: rewrite === undefined ? pipe : pipeline(pipe, pathRewriter(rewrite), () => undefined),
+      kept:
+        at === 0 && forwardsOutput === true
+          ? new ForwardedOutput(stdoutPath, forward)
+          : new CappedOutputFile(at === 0 ? stdoutPath : stderrPath, outputBytesMax, isFollowed, appendsOutput),
     }));
     this.#closed = Promise.all(this.#streams.map((stream) => this.#capture(stream)));
   }
@@ -60,7 +66,7 @@ export class OutputCapture {
   #capture({ pipe, kept }: Stream): Promise<void> {
     return new Promise((resolve) => {
       pipe.on('data', (chunk: Buffer) => {
-        this.#interleaving.switchTo(kept);
+        if (kept instanceof CappedOutputFile) this.#interleaving.switchTo(kept);
         if (kept.write(chunk, () => pipe.resume())) pipe.pause();
       });
       // A broken pipe only means that no more output comes.

@@ -1,4 +1,4 @@
-import type { SharedResourceLimits, ProcessTreeRef } from '../../ports/process-runner.ts';
+import type { SharedResourceLimits, ProcessTreeRef, PathRewrite } from '../../ports/process-runner.ts';
 
 /** The messages between the node and its spawn helper, sent as one JSON document per line. */
 export interface StartProcessCommand {
@@ -12,6 +12,10 @@ export interface StartProcessCommand {
   readonly stdoutPath: string;
   readonly stderrPath: string;
   readonly outputBytesMax: number;
+  readonly appendsOutput?: boolean;
+  /** Standard output is reported instead of written to its file. */
+  readonly forwardsOutput?: boolean;
+  readonly rewrite?: PathRewrite;
   readonly isFollowed: boolean;
   readonly timeoutMs: number | null;
   readonly memoryBytes?: number | undefined;
@@ -85,6 +89,7 @@ export type HelperExit =
 
 export type HelperReport =
   | { readonly type: 'ready' }
+  | { readonly type: 'output'; readonly id: number; readonly base64: string }
   /** Acknowledges a `kill`. */
   | { readonly type: 'ending'; readonly id: number }
   | { readonly type: 'started'; readonly id: number; readonly pid: number }

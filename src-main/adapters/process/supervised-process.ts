@@ -209,7 +209,9 @@ export class SupervisedProcess {
   #watch(isGone = false): OutputCapture {
     const command = this.#command;
     this.#report({ type: 'started', id: command.id, pid: this.tree.pid });
-    this.#output = new OutputCapture(this.#child.outputs(isGone), command);
+    this.#output = new OutputCapture(this.#child.outputs(isGone), command, (bytes) =>
+      this.#report({ type: 'output', id: command.id, base64: bytes.toString('base64') }),
+    );
     if (this.#child.hasExited()) return this.#output;
     if (command.yields === true) lowerSession(this.#child);
     preferAsOomVictim(this.#child);

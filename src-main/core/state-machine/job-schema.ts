@@ -44,6 +44,7 @@ import {
   enumeration,
 } from './schema.ts';
 import type { FieldsOf, Schema, VariantsOf } from './schema.ts';
+import { interactiveModes } from '../../../shared/domain/attach.ts';
 
 const argumentsMax = 4_096;
 const signalCharsMax = 32;
@@ -119,6 +120,10 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   port: added(32, count, { level: upcomingLevel, what: '--port' }),
   stdoutTo: added(33, anyText, { level: upcomingLevel, what: '--stdout' }),
   handOn: added(34, enumeration(handOnModes), { level: upcomingLevel, what: 'each-result' }),
+  setup: added(35, anyText, { level: upcomingLevel, what: '--setup' }),
+  workspace: added(36, anyText, { level: upcomingLevel, what: msg('feature.workspace') }),
+  workdir: added(37, anyText, { level: upcomingLevel, what: msg('feature.workspace') }),
+  interactive: added(38, enumeration(interactiveModes), { level: upcomingLevel, what: msg('feature.interactive') }),
   once: added(23, flag, { level: jobControlLevel, what: msg('feature.once') }),
   assign: added(14, enumeration(assigners), { level: privateJobsLevel, what: msg('feature.decentralized') }),
   messages: added(15, jobMessages, { level: jobMessagesLevel, what: msg('feature.messageJob') }),

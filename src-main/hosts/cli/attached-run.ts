@@ -22,6 +22,12 @@ export async function runAttached(context: CliContext, submission: Submission): 
   const id = String(job);
   const detach = new AbortController();
   const cancel = (reason: string): Promise<unknown> => client.tasks.cancel({ selector: id, reason });
+  const { project, port, interactive } = submission;
+  const attachment = () => import('./task-attachment.ts');
+  // A cancelled task returns no files, which would lose the notebooks of a server that is always ended with Ctrl+C.
+  const interrupt = async (): Promise<unknown> =>
+    (project && (await (await attachment()).attachTo(context, id, 'interrupt', detach.signal)))?.destroy() ??
+    cancel('Ctrl+C');
   let interrupts = 0;
   let readerGoneCancel: Promise<unknown> | null = null;
   const unhook = context.world.onInterrupt(() => {
@@ -30,8 +36,10 @@ export async function runAttached(context: CliContext, submission: Submission): 
       detach.abort();
       return;
     }
-    context.note(`Cancelling job ${id}. Press Ctrl+C again to exit without waiting.`);
-    cancel('Ctrl+C').catch((error: unknown) => {
+    context.note(
+      `${project === undefined ? 'Cancelling' : 'Stopping'} job ${id}. Press Ctrl+C again to exit without waiting.`,
+    );
+    interrupt().catch((error: unknown) => {
       context.note(`Job ${id} could not be cancelled: ${context.failureOf(error).message}`);
     });
   });
@@ -49,6 +57,14 @@ export async function runAttached(context: CliContext, submission: Submission): 
   const printer = new AttemptPrinter(context, id, detach.signal);
   if (stdin === true) feedInput(context, job, detach.signal).catch(onInputError);
   else if (submission.stdin !== undefined) context.note(stdinUnsupportedMessage);
+  if (port !== undefined)
+    attachment()
+      .then(({ forwardTaskPort }) => forwardTaskPort(context, id, port, detach.signal))
+      .catch(() => undefined);
+  const terminal =
+    interactive &&
+    attachment().then(({ relayTerminal }) => relayTerminal(context, id, detach.signal, () => detach.abort()));
+  let hasStarted = false;
   try {
     for await (const frame of await client.tasks.watchOne(
       { selector: id, attached: true },
@@ -56,13 +72,22 @@ export async function runAttached(context: CliContext, submission: Submission): 
     )) {
       const detail = frame.view;
       const { transfer, state } = detail.job;
-      line.show(transfer === undefined ? '' : `${state}: ${formatTransferProgress(transfer)}`);
+      const worker = detail.tasks[0]?.attempts.at(-1);
+      if (!hasStarted && typeof worker?.startedAt === 'number') {
+        hasStarted = true;
+        if (project !== undefined && terminal === undefined && line.isVisible)
+          line.note(context.paint('quiet', `On ${worker.node.name}`));
+      }
+      // The screen belongs to the command.
+      const isSilent = hasStarted && terminal !== undefined;
+      line.show(transfer === undefined || isSilent ? '' : `${state}: ${formatTransferProgress(transfer)}`);
       printer.follow(detail.tasks[0]?.attempts ?? []);
       const isShown =
         (state === 'running' && detail.job.hint === undefined) || (line.isVisible && transfer !== undefined);
-      notice.update(isShown ? '' : formatJobWait(detail.job));
+      notice.update(isShown || isSilent ? '' : formatJobWait(detail.job));
       if (!isOver(detail, false) || isDelivering(detail)) continue;
       notice.update('');
+      await terminal;
       const whole = await printer.drain();
       detach.signal.throwIfAborted();
       const code = finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
@@ -75,7 +100,12 @@ export async function runAttached(context: CliContext, submission: Submission): 
   } catch (error) {
     if (!detach.signal.aborted) throw error;
     if (readerGoneCancel !== null) return exitCodes.runUnread;
-    context.note(`Detached from job ${id}. To follow it again: skein logs ${id} --follow`);
+    await terminal;
+    context.note(
+      terminal === undefined
+        ? `Detached from job ${id}. To follow it again: skein logs ${id} --follow`
+        : `Disconnected from job ${id}.`,
+    );
     return exitCodes.interrupted;
   } finally {
     notice.update('');
@@ -97,6 +127,7 @@ function finish(context: CliContext, detail: JobDetail, cancelledHere: boolean, 
     return exitCodes.runBroken;
   }
   if (job.state === 'succeeded') return exitCodes.done;
+  if (cancelledHere && attempt?.signal === 'SIGINT') return exitCodes.interrupted;
   if (job.state === 'cancelled')
     return cancelledHere
       ? exitCodes.interrupted

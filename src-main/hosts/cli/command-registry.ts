@@ -16,6 +16,7 @@ const groups: readonly CommandGroup[] = [
     names: ['submit', 'ps', 'ls', 'show', 'cancel', 'retry', 'again', 'explain', 'wait', 'logs'],
     load: async () => (await import('./commands/task-commands.ts')).addTaskCommands,
   },
+  { names: ['here'], load: async () => (await import('./commands/here-command.ts')).addHereCommand },
   { names: ['split'], load: async () => (await import('./commands/split-command.ts')).addSplitCommand },
   { names: ['fetch'], load: async () => (await import('./commands/fetch-command.ts')).addFetchCommand },
   {

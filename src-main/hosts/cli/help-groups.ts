@@ -5,7 +5,7 @@ type HelpGroups = Readonly<Record<string, string>>;
 
 const commandGroups: HelpGroups = {
   'Get started:': 'init invite join status open',
-  'Run jobs:': 'run submit split ps show logs wait cancel retry again explain fetch',
+  'Run jobs:': 'run here submit split ps show logs wait cancel retry again explain fetch',
   'Manage jobs:': 'hold release priority plans plan save saved unsave progress',
   'Send files:': 'send inbox',
   'Manage the swarm:': 'peer nearby requests approve deny invitations uninvite wake leave',
@@ -18,10 +18,10 @@ const commandGroups: HelpGroups = {
 
 const jobFlagGroups: HelpGroups = {
   'Pieces:': '--by --to --pipe --header',
-  'General:': '--name --wait --dry-run --env --cwd --no-stdin --private',
+  'General:': '--name --tty --shards --wait --dry-run --env --cwd --no-stdin --private',
   'Many tasks:':
     '--each-file --each-line --each-row --array --each --batch --split --null --each-machine --each-message --no-header --encoding --first-only --new-only',
-  'Input files:': '--input --exclude --gitignore',
+  'Input files:': '--input --exclude --gitignore --setup --setup-files',
   'Results:': '--output --no-output --stdout --keep-order --joblog --into --overwrite --results-to',
   'Where to run:': '--on --not-on --needs --prefer --policy --assign',
   'Resources:': '--cores --memory --gpus --slots --at-once --priority',

@@ -26,6 +26,8 @@ import { stopServer } from './stop-server.ts';
 import { sendFailure, sendJson } from './web-guard.ts';
 import { recordedControlPath } from '../control-record.ts';
 import { restrictToUser } from '../../windows/access-control.ts';
+import { attachProtocol } from '../../../shared/domain/attach.ts';
+import type { AttachRoute } from './attach-route.ts';
 
 const connectionsMax = 256;
 const probeTimeoutMs = 1_000;
@@ -36,6 +38,7 @@ export interface ControlSocketOptions {
   readonly home: string;
   readonly httpApi: HttpApi;
   readonly callRoute: CallRoute;
+  readonly attachRoute: AttachRoute;
   readonly rpcSockets: RpcSockets;
   readonly callSockets: CallSockets;
   readonly callerTrunks: CallerMuxServer;
@@ -77,6 +80,7 @@ export async function startControlSocket(options: ControlSocketOptions): Promise
   });
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
+    if (request.headers.upgrade === attachProtocol) return void options.attachRoute.serve(request, socket);
     if (request.headers.upgrade === callTextProtocol) {
       socket.unshift(head);
       options.callSockets.serveText(socket);

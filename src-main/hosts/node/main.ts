@@ -59,6 +59,7 @@ async function runOnce(options: NodeOptions, log: NodeLog, stop: PromiseWithReso
     home: options.home,
     services: skein.services,
     bulkOutput: skein.bulkOutput,
+    attachToTask: skein.attachToTask,
     serviceCalls: skein.serviceCalls,
     takeUpload: skein.takeUpload,
     resultDownload: skein.resultDownload,

@@ -19,12 +19,15 @@ import type { NodeLog } from './node-log.ts';
 import { InstanceMuxPool } from './instance-mux-pool.ts';
 import { createRpcSockets } from './rpc-socket.ts';
 import { startWebServer, type WebServer, type WebServerOptions } from './web-server.ts';
+import { AttachRoute } from './attach-route.ts';
+import type { AttachToTask } from '../../ports/task-attachment.ts';
 
 export interface NodeHostOptions {
   readonly home: string;
   readonly services: SkeinServices;
   readonly bulkOutput?: BulkOutput;
   readonly serviceCalls?: ServiceCalls;
+  readonly attachToTask?: AttachToTask;
   readonly takeUpload?: UploadHandler;
   readonly resultDownload?: ResultDownload;
   /** The web server's port; null for the last one used, or any free one. */
@@ -54,9 +57,10 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
   const { serviceCalls: calls = () => [] } = options;
   const agent = new ServiceHttpAgent();
   const callRoute = createCallRoute(calls, agent);
+  const attachRoute = new AttachRoute(options.attachToTask);
   const apiToken = await readApiToken(home);
   const web = await startWeb(options.webPort, home, {
-    ...{ httpApi, rpcSockets, callRoute, apiToken, uiFolder: options.uiFolder, log },
+    ...{ httpApi, rpcSockets, callRoute, attachRoute, apiToken, uiFolder: options.uiFolder, log },
     takeUpload: options.takeUpload,
     resultDownload: options.resultDownload,
     services: options.services,
@@ -66,6 +70,7 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
       home,
       httpApi,
       callRoute,
+      attachRoute,
       rpcSockets,
       callSockets: createCallSockets(createProcedureTable(options.services), log),
       callerTrunks: new CallerMuxServer({ calls, agent, programs: new InstanceMuxPool(agent) }),
@@ -80,6 +85,7 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
       web,
       control,
       async stop() {
+        attachRoute.stop();
         await Promise.all([control.stop(), web.stop()]);
       },
     };

@@ -25,6 +25,8 @@ import { stopServer } from './stop-server.ts';
 import { receiveUpload } from './upload-route.ts';
 import { readBody, checkHostAndOrigin, sendFailure, sendJson, setSecurityHeaders } from './web-guard.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
+import { attachProtocol } from '../../../shared/domain/attach.ts';
+import type { AttachRoute } from './attach-route.ts';
 
 /** The server listens on loopback only, so other machines cannot connect. */
 const loopback = '127.0.0.1';
@@ -35,6 +37,7 @@ const sessionRequestBytesMax = 4_096;
 export interface WebServerOptions {
   readonly httpApi: HttpApi;
   readonly callRoute: CallRoute;
+  readonly attachRoute: AttachRoute;
   readonly services: SkeinServices;
   readonly takeUpload: UploadHandler | undefined;
   readonly resultDownload: ResultDownload | undefined;
@@ -80,6 +83,8 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
   });
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
+    if (request.headers.upgrade === attachProtocol && hasBearer(site, request))
+      return void options.attachRoute.serve(request, socket);
     const refused = refuseUpgrade(site, request, webSockets.clients.size);
     if (refused !== null) {
       socket.end(`HTTP/1.1 ${refused}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`);

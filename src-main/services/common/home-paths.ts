@@ -29,4 +29,6 @@ export interface SwarmHome {
   readonly hooks: string;
   /** Scratch space for cutting and joining files. */
   readonly pieces: string;
+  /** Copies of projects, with their builds and set-ups. */
+  readonly workspaces: string;
 }

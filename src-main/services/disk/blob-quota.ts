@@ -6,6 +6,7 @@ import type { Logger } from '../../ports/logger.ts';
 import type { DiskSpace } from '../../ports/space-reserve.ts';
 import { classifyRetainedBlobs, retainAllWantedBlobs, type RetentionReasons } from './retained-blobs.ts';
 import { formatRetentionReasons } from './format-retention-reasons.ts';
+import type { Workspaces } from '../files/workspaces/workspaces.ts';
 
 const pollMs = 60_000;
 /**
@@ -22,13 +23,14 @@ export interface BlobQuotaOptions {
   /** The quota set by the owner; null selects the default. */
   readonly keepBytes: () => number | null;
   readonly store: ContentStore;
+  readonly workspaces: Workspaces;
   readonly reasons: () => Promise<RetentionReasons>;
   readonly space: () => Promise<Result<DiskSpace>>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Keeps the blob store within its quota. Checks every minute and before new blobs are stored. */
+/** Keeps the blob store and the workspaces within their quota. Checks every minute and before new blobs are stored. */
 export class BlobQuota {
   readonly #options: BlobQuotaOptions;
   /** The space that would be free without any blobs, as last measured. */
@@ -51,8 +53,8 @@ export class BlobQuota {
 
   /** Usage and quota, for this machine's status. */
   get summary(): DiskUsage {
-    const { folder, store } = this.#options;
-    return { folder, bytes: store.bytes, limitBytes: this.limitBytes, stays: [...this.#overQuotaReasons] };
+    const { folder } = this.#options;
+    return { folder, bytes: this.#bytes, limitBytes: this.limitBytes, stays: [...this.#overQuotaReasons] };
   }
 
   start(): void {
@@ -79,14 +81,20 @@ export class BlobQuota {
 
   /** Enforces the quota, then returns `summary` with a breakdown of the usage. */
   async detail(): Promise<DiskUsageDetail> {
+    const { workspaces } = this.#options;
+    await workspaces.tidy();
     await this.enforce();
-    return { ...this.summary, ...(await this.#measureUsage()) };
+    return { ...this.summary, workspaces: workspaces.list(), ...(await this.#measureUsage()) };
   }
 
-  /** Deletes every blob that is no longer wanted. Returns the disk space freed, in bytes. */
-  freeAll(): Promise<number> {
-    const { store, reasons } = this.#options;
-    return store.prune(Number.MAX_SAFE_INTEGER, async () => retainAllWantedBlobs(await reasons()));
+  /** Deletes every blob and workspace that is no longer wanted. Returns the disk space freed, in bytes. */
+  async freeAll(): Promise<number> {
+    const { store, reasons, workspaces } = this.#options;
+    await workspaces.tidy();
+    return (
+      (await workspaces.evict(Infinity)) +
+      (await store.prune(Number.MAX_SAFE_INTEGER, async () => retainAllWantedBlobs(await reasons())))
+    );
   }
 
   async #free(incomingBytes: number): Promise<void> {
@@ -97,6 +105,8 @@ export class BlobQuota {
       return;
     }
     await store.prune(excess + slack * this.limitBytes, async () => classifyRetainedBlobs(await reasons()));
+    // Workspaces go last, because they take longest to rebuild.
+    await this.#options.workspaces.evict(this.#excessBytes(0));
     const isStillOver = this.#excessBytes(incomingBytes) > 0;
     if (isStillOver) this.#backoffUntil = clock.now() + pollMs;
     this.#overQuotaReasons = isStillOver ? (await this.#measureUsage()).stays : [];
@@ -116,6 +126,8 @@ export class BlobQuota {
       else if (again.contents.has(hash)) bytes.again += content.bytes;
       else bytes[lists.has(hash) ? 'lists' : 'freeable'] += content.bytes;
     }
+    for (const workspace of this.#options.workspaces.list())
+      bytes[workspace.inUse ? 'inUse' : 'freeable'] += workspace.bytes;
     const stays = formatRetentionReasons({
       unfinished: { bytes: bytes.unfinished, jobs: unfinished.jobs },
       results: { bytes: bytes.results, jobs: results.jobs },
@@ -126,14 +138,19 @@ export class BlobQuota {
     return { freeableBytes: bytes.freeable, stays };
   }
 
+  get #bytes(): number {
+    return this.#options.store.bytes + this.#options.workspaces.bytes;
+  }
+
   #excessBytes(incomingBytes: number): number {
-    return this.#options.store.bytes + incomingBytes - this.limitBytes;
+    return this.#bytes + incomingBytes - this.limitBytes;
   }
 
   async #poll(): Promise<void> {
-    const { store, space, clock } = this.#options;
+    const { workspaces, space, clock } = this.#options;
+    await workspaces.tidy();
     const found = await space();
-    if (found.ok) this.#availableBytes = found.value.freeBytes + store.bytes;
+    if (found.ok) this.#availableBytes = found.value.freeBytes + this.#bytes;
     await this.enforce();
     if (!this.#stopped) this.#cancel = clock.setTimer(pollMs, () => void this.#poll());
   }

@@ -145,7 +145,7 @@ export async function probePlacementOutlook(
   const isKnown = peer.replica.state().levels.level >= missingExecutableLevel && spec.env['PATH'] === undefined;
   const [program = ''] = spec.argv;
   const own =
-    first !== undefined && namesInstalledExecutable(spec.argv, first)
+    first !== undefined && spec.setup === undefined && namesInstalledExecutable(spec.argv, first)
       ? [{ type: 'program', program, wanted: null } as const]
       : [];
   const needed = [...own, ...executableRequirements(spec.needs ?? [])];

@@ -47,6 +47,7 @@ import {
   type SubmitDependencies,
 } from './submit/submit-job.ts';
 import { usesHandedFiles, withSampleFile } from './submit/handed-files.ts';
+import { findProjectRoot } from './submit/project-files.ts';
 
 const previewTasks = 5;
 /** About as many attempts as the window can load and draw without a noticeable pause. */
@@ -122,6 +123,7 @@ export function createTasksService(
   return {
     submit: submit,
     submitPrivate: (input, call) => submit({ ...input, private: true }, call),
+    findProject: async ({ cwd }) => ({ root: await findProjectRoot(cwd) }),
     inputWanted: ({ job }, call) => stdinRequests(requirePeer(holder), jobId(job), call.signal),
     feed: async ({ job, offset, base64, ended }) => {
       await requirePeer(holder).inputs.feed(jobId(job), { offset, bytes: Buffer.from(base64, 'base64'), ended });

@@ -50,7 +50,7 @@ export function pendingApprovals(peer: QuestionDependencies, owner: Owner, now: 
       questions.set(key, {
         ...{ id: job.id, jobs: [job.id], name: job.spec.name, program, tasks: waiting, since: job.submittedAt },
         machine: nodeRef(peer.membership, job.submitter),
-        command: quoteShellCommand(job.spec.argv).slice(0, commandCharsMax),
+        command: [job.spec.setup ?? [], quoteShellCommand(job.spec.argv)].flat().join(' && ').slice(0, commandCharsMax),
       });
     else {
       known.jobs.push(job.id);

@@ -47,6 +47,7 @@ export const swarmHome = (root: string): SwarmHome => ({
   legacyJobLog: join(root, 'book'),
   jobLogs: join(root, 'shared-books'),
   keptResults: join(root, 'kept-results'),
+  workspaces: join(root, 'workspaces'),
   held: join(root, 'held'),
   hooks: join(root, 'hooks'),
   pieces: join(root, 'pieces'),

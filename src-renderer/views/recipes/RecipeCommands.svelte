@@ -8,6 +8,7 @@
 </script>
 
 {#each steps as { name, submission } (name)}
+  {#if submission.setup}<code class="code-block">{submission.setup}</code>{/if}
   <code class="code-block">{quoteShellCommand(submission.argv)}</code>
   {#if submission.onEnd}<span class="hint">{t('newJob.onEnd')}</span><code class="code-block">{submission.onEnd}</code
     >{/if}

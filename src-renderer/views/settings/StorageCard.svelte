@@ -6,6 +6,7 @@
   import Meter from '../../components/Meter.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatBytes } from '../../format/bytes.ts';
+  import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
@@ -107,6 +108,24 @@
         {/if}
         <p class="hint path">{t('settings.in')} <code>{kept.folder}</code></p>
       </div>
+      {#if kept.workspaces?.length}
+        <div>
+          <h3 class="label">{t('settings.workspaces')}</h3>
+          <ul>
+            {#each kept.workspaces as { name, submitter, bytes, usedAt, inUse }, at (at)}
+              <li class="flex flex-wrap items-baseline gap-x-3">
+                <strong class="path">{name}</strong><span class="hint grow"
+                  >{[
+                    app.peers.view?.peers.find(({ id }) => id === submitter)?.name,
+                    inUse ? t('settings.workspaceInUse') : formatAgo(usedAt, app.clock.wallTime),
+                  ]
+                    .filter(Boolean)
+                    .join(' · ')}</span
+                >{formatBytes(bytes)}
+              </li>
+            {/each}
+          </ul>
+        </div>{/if}
       <form onsubmit={(event) => void save(event)}>
         <span class="label" id="limit-label">{t('settings.limit')}</span>
         <div class="flex flex-wrap items-center gap-3">

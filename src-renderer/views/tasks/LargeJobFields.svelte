@@ -9,7 +9,11 @@
   const { copied } = $derived(draft);
 </script>
 
-{#snippet text(name: 'split' | 'stdoutTo' | 'state' | 'onEnd' | 'webhook', label: string, placeholder: string)}
+{#snippet text(
+  name: 'setup' | 'split' | 'stdoutTo' | 'state' | 'onEnd' | 'webhook',
+  label: string,
+  placeholder: string,
+)}
   <label
     ><span class="label">{label}</span><input
       class="field"
@@ -58,6 +62,7 @@
   <div class="two">
     {@render text('state', t('newJob.stateFolder'), 'checkpoints')}{@render count('gpus', t('newJob.gpus'))}
   </div>
+  {@render text('setup', t('newJob.setup'), 'npm ci')}
   <CheckBox
     checked={copied.keepRunning === true}
     text={t('newJob.keepRunning')}

@@ -8,6 +8,7 @@ import type { ProgramName } from '../../../scripts/example-tools.ts';
 export const notRun: readonly (readonly [commands: RegExp, reason: string])[] = [
   [/^(sudo|npm|npx|tar|cd) /, 'installs, builds or changes the firewall; test:install and test:deb install for real'],
   [/^(mkdir notes|for day in )/, 'creates sample files; the fixtures include some'],
+  [/^skein here -t /, 'needs a terminal; here.test.ts has one'],
   [/skein service /, 'changes the services of this machine'],
   [/^skein (join$|join [^']|peer connect |wake |daemon start )/, 'reaches beyond the loopback interface'],
   [/ -- (cmd|powershell|pwsh) /, 'needs Windows; test:windows runs cmd under Wine'],

@@ -45,7 +45,11 @@ export function household(machines: string[], options: Partial<Parameters<typeof
     /** A new folder. `sh` runs a script in it, fails if any command does, and returns the trimmed output. */
     async folder(files: Record<string, string> = {}) {
       const cwd = await shell.folderWith(files);
-      return { cwd, sh: async (script: string) => (await shell.run(script, cwd, machine().home)).trim() };
+      return {
+        cwd,
+        env: { ...shell.environment, SKEIN_HOME: machine().home },
+        sh: async (script: string) => (await shell.run(script, cwd, machine().home)).trim(),
+      };
     },
   };
 }

@@ -12,7 +12,6 @@ import { pause } from '../../../src-main/services/common/backoff.ts';
 import { JobManager } from '../../../src-main/services/jobs/job-manager.ts';
 import { JobStores, type JobStore } from '../../../src-main/services/jobs/log/job-store.ts';
 import type { JobLogFolder } from '../../../src-main/services/jobs/log/job-log-storage.ts';
-import type { AttemptEnd } from '../../../src-main/services/jobs/run/run-attempt.ts';
 import { TaskBacklog } from '../../../src-main/services/jobs/run/task-backlog.ts';
 import { capacityForQueuedTasks } from '../../../src-main/services/jobs/run/capacity-elsewhere.ts';
 import { ResourceLimiter } from '../../../src-main/services/jobs/run/resource-limiter.ts';
@@ -27,6 +26,7 @@ import { SimDisk } from '../sim-disk.ts';
 import { between, chance } from '../random-streams.ts';
 import { SimClock } from '../sim-clock.ts';
 import type { JobWorld, TaskExecution } from './job-world.ts';
+import type { AttemptEnd } from '../../../src-main/services/jobs/run/attempt-context.ts';
 
 const stopped: AttemptEnd = { outcome: { type: 'broken', reason: 'stopped', retryable: true }, outputs: null };
 

@@ -13,10 +13,14 @@ it('output capture ends once the last bytes are on disk, even if a reader lags b
   const pipe = new Readable({ read: () => undefined });
   pipe.push(Buffer.alloc(1_000));
   pipe.push(null);
-  const output = new OutputCapture([pipe, Readable.from([])], {
-    ...paths,
-    outputBytesMax: 80,
-    isFollowed: true,
-  } as StartProcessCommand);
+  const output = new OutputCapture(
+    [pipe, Readable.from([])],
+    {
+      ...paths,
+      outputBytesMax: 80,
+      isFollowed: true,
+    } as StartProcessCommand,
+    () => undefined,
+  );
   expect(await output.finish()).toEqual({ dropped: { stdout: 0, stderr: 0 }, isSilent: false });
 });

@@ -362,6 +362,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
         missingBytes: 0,
         source: 'none',
       }),
+      findProject: notStubbed('tasks.findProject'),
       ...fakes.tasks,
     },
     results: {

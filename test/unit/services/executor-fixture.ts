@@ -21,6 +21,8 @@ import { localSockets } from '../../../src-main/adapters/system/local-sockets.ts
 import { HeldFiles } from '../../../src-main/services/files/transfer/held-files.ts';
 import { GpuAllocator } from '../../../src-main/services/jobs/run/gpu-allocator.ts';
 import { TaskServices } from '../../../src-main/services/jobs/run/task-services.ts';
+import { Workspaces } from '../../../src-main/services/files/workspaces/workspaces.ts';
+import { AttachedTasks } from '../../../src-main/services/jobs/attach/attached-tasks.ts';
 
 interface Fixture {
   readonly root: string;
@@ -84,6 +86,8 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       takes: async () => true,
       holdersFor: () => [],
     }),
+    workspaces: new Workspaces(join(root, 'workspaces'), store, silentLogger),
+    attached: new AttachedTasks(lines, localSockets, clock),
     gpus: new GpuAllocator(Promise.resolve([])),
     services: new TaskServices(localSockets, async function* () {}, silentLogger),
     manifests: new ManifestStore(store),

@@ -54,4 +54,6 @@ export const feature = {
   'feature.allowedSavedJobs': 'Choosing saved jobs',
   'feature.allowedSavedJobsOnResults': 'Choosing saved jobs that work on results',
   'feature.namedPlaceholders': 'A job with {examples} or the like',
+  'feature.workspace': 'A job with a workspace',
+  'feature.interactive': 'An interactive job',
 } as const;

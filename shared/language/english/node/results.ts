@@ -45,4 +45,6 @@ export const results = {
   'results.blockedByFile': '{what} cannot be created: a file with that name is in the way.',
   'results.fileChanged': '{name} has changed since it arrived.',
   'results.noFileManager': 'No file manager can show these results on this machine.',
+  'results.deletedOnWorker': 'Deleted by the command, but kept here: {names}',
+  'results.outputNotMade': 'The command made nothing that matches {pattern}.',
 } as const;

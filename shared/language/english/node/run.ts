@@ -53,4 +53,6 @@ export const run = {
   'run.drained': 'its machine is being drained',
   'run.shuttingDown': 'its machine is shutting down',
   'run.toolFailed': '{program} has failed: {reason}',
+  'run.setupFailed': 'the set-up failed with exit code {exitCode}, in task {task}',
+  'run.cannotAttach': 'Task {task} accepts no such connection now.',
 } as const;

@@ -154,4 +154,6 @@ export const submit = {
   'submit.omitBatch': 'Leave out --batch, or split the job.',
   'submit.webhookExample': 'Give an address that starts with https:// or http://.',
   'submit.eachResultNeedsSteps': 'each-result works only in a step of a job file.',
+  'submit.notAProject': '{folder} is not a project: all of your files would be sent',
+  'submit.changeToProject': 'Change to the project’s folder, or use: skein run',
 } as const;

@@ -58,4 +58,6 @@ export const feature: Record<keyof typeof english, string> = {
   'feature.allowedSavedJobs': 'Gespeicherte Aufträge auszuwählen,',
   'feature.allowedSavedJobsOnResults': 'Gespeicherte Aufträge auszuwählen, die mit Ergebnissen arbeiten,',
   'feature.namedPlaceholders': 'Ein Auftrag mit {examples} oder Ähnlichem',
+  'feature.workspace': 'Ein Auftrag mit Arbeitskopie',
+  'feature.interactive': 'Ein interaktiver Auftrag',
 };

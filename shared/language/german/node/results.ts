@@ -47,4 +47,6 @@ export const results: Record<keyof typeof english, string> = {
   'results.blockedByFile': '{what} kann nicht angelegt werden: Dort ist etwas anderes als ein Ordner.',
   'results.fileChanged': '{name} wurde seit der Ankunft geändert.',
   'results.noFileManager': 'Kein Dateimanager kann diese Ergebnisse auf diesem Rechner zeigen.',
+  'results.deletedOnWorker': 'Vom Befehl gelöscht, hier aber behalten: {names}',
+  'results.outputNotMade': 'Der Befehl hat nichts erzeugt, was zu {pattern} passt.',
 };

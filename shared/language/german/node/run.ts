@@ -56,4 +56,6 @@ export const run: Record<keyof typeof english, string> = {
   'run.drained': 'ihr Rechner wird geräumt',
   'run.shuttingDown': 'ihr Rechner fährt herunter',
   'run.toolFailed': '{program} ist gescheitert: {reason}',
+  'run.setupFailed': 'Die Einrichtung endete mit Exit-Code {exitCode}, in Aufgabe {task}',
+  'run.cannotAttach': 'Aufgabe {task} nimmt jetzt keine solche Verbindung an.',
 };

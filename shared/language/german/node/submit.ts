@@ -170,4 +170,6 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.omitBatch': 'Lass --batch weg oder teile den Auftrag.',
   'submit.webhookExample': 'Gib eine Adresse an, die mit https:// oder http:// beginnt.',
   'submit.eachResultNeedsSteps': 'each-result geht nur in einem Schritt einer Auftragsdatei.',
+  'submit.notAProject': '{folder} ist kein Projekt: Alle eigenen Dateien würden gesendet',
+  'submit.changeToProject': 'In den Ordner des Projekts wechseln oder skein run verwenden.',
 };

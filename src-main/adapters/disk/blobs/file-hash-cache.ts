@@ -1,6 +1,6 @@
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { BlobPin, ContentStore, FileToStore, StoredFile } from '../../../ports/content-store.ts';
-import type { FileStamp } from '../../../ports/file-stats.ts';
+import { hasSameStat, type FileStamp } from '../../../ports/file-stats.ts';
 import { timestampResolutionMs } from './change-marks.ts';
 
 interface CacheEntry {
@@ -57,10 +57,3 @@ export class FileHashCache {
     }
   }
 }
-
-export const hasSameStat = (one: FileStamp, other: FileStamp): boolean =>
-  one.changedMs === other.changedMs &&
-  one.modifiedMs === other.modifiedMs &&
-  one.bytes === other.bytes &&
-  one.inode === other.inode &&
-  one.device === other.device;

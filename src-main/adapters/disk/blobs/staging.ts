@@ -6,8 +6,8 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { FileToStore, StagingOptions, StoredBlob, StoredFile } from '../../../ports/content-store.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import type { FileStatReader } from '../../../ports/file-stats.ts';
-import { hasSameStat, type FileHashCache } from './file-hash-cache.ts';
+import { hasSameStat, type FileStatReader } from '../../../ports/file-stats.ts';
+import { type FileHashCache } from './file-hash-cache.ts';
 import { digestPieces, hashOfDigests } from './piece-hashing.ts';
 import type { FileWorkerPool } from './file-worker-pool.ts';
 

@@ -4,6 +4,7 @@ import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { parseSizeArgument } from '../parse-size.ts';
+import { formatTimeAgo } from '../format.ts';
 
 export function addKeepCommand(program: Command, run: ActionFactory): void {
   program
@@ -35,6 +36,14 @@ async function keep(context: CliContext, flags: { free?: boolean }, size: string
   if (freed !== null) context.note(`${formatIecSize(freed.freedBytes)} freed.`);
   context.out(`${formatIecSize(kept.bytes)} of at most ${formatIecSize(kept.limitBytes)} in ${kept.folder}`);
   for (const sentence of kept.stays) context.out(sentence);
+  context.table(
+    ['WORKSPACE', 'SIZE', 'USED'],
+    (kept.workspaces ?? []).map(({ name, bytes, inUse, usedAt }) => [
+      name,
+      formatIecSize(bytes),
+      inUse ? 'now' : formatTimeAgo(usedAt, context.world.wall()),
+    ]),
+  );
   if (kept.freeableBytes > 0) context.note(`${formatIecSize(kept.freeableBytes)} can be freed now: skein keep --free`);
   return exitCodes.done;
 }

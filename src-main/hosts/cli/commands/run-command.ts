@@ -1,19 +1,9 @@
 import type { Command } from 'commander';
-import { runAttached } from '../attached-run.ts';
-import type { CliContext } from '../cli-context.ts';
-import { dryRun } from '../dry-run.ts';
-import { exitCodeOf, exitCodes } from '../exit-codes.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { outputRetentionHelp } from '../task-output-reader.ts';
-import { printFailure } from '../failure-output.ts';
 import { groupJobFlags } from '../help-groups.ts';
-import {
-  addTaskFlags,
-  passesInput,
-  requireFilterSupport,
-  buildSubmission,
-  type SubmissionFlags,
-} from '../submission-flags.ts';
+import { buildSubmission } from '../submission-flags.ts';
+import { addRunFlags, runSubmission, type RunFlags } from '../run-submission.ts';
 
 const inputHelp = `
 Standard input is streamed to the command. In a shell loop that reads from a
@@ -24,7 +14,7 @@ All output is streamed here; the command blocks if it is not read fast enough.
 ${outputRetentionHelp}`;
 
 export function addRunCommand(program: Command, run: ActionFactory): void {
-  const command = addTaskFlags(
+  const command = addRunFlags(
     program
       .command('run')
       .description(
@@ -37,30 +27,11 @@ Examples:
   tail -f log | skein run -- grep error`,
       )
       .summary('run a command in the swarm and show its output'),
-    ['split', 'matrix', 'batch', 'replicas'],
   )
     .usage('[options] -- COMMAND…')
     .addHelpText('after', inputHelp)
-    .action(run((context, flags: SubmissionFlags) => runCommand(context, flags)));
+    .action(
+      run(async (context, flags: RunFlags) => runSubmission(context, await buildSubmission(context, flags), flags)),
+    );
   groupJobFlags(command);
-}
-
-async function runCommand(context: CliContext, flags: SubmissionFlags): Promise<number> {
-  const submission = await buildSubmission(context, flags);
-  if (flags.dryRun === true) return dryRun(context, [{ name: '', submission, after: [] }]);
-  const hasInput = context.world.stdinKind !== 'none' && passesInput(flags);
-  try {
-    await requireFilterSupport(context, submission);
-    return await runAttached(context, {
-      ...submission,
-      isFollowed: true,
-      ...(hasInput ? { stdin: { type: 'fed' } } : {}),
-    });
-  } catch (error) {
-    // Exit codes below 125 are reserved for the task, so that scripts can tell its failures from Skein's.
-    const failure = context.failureOf(error);
-    printFailure(context.world, failure, context.format === 'json');
-    const code = exitCodeOf(failure);
-    return code === exitCodes.usage || code === exitCodes.interrupted ? code : exitCodes.runBroken;
-  }
 }

@@ -61,7 +61,7 @@ export class Exclusions {
 }
 
 /** Also accepts a path as a shell completes it: `./build`, `.\build\`, or an absolute one. */
-function asIgnorePattern(pattern: string, base: string): string {
+export function asIgnorePattern(pattern: string, base: string): string {
   const inside = isAbsolute(pattern) ? pathWithin(base, pattern) : null;
   if (inside !== null) return `/${inside}`;
   return pattern.replaceAll(sep, '/').replace(/^\.\//, '/').replace(/^#/, '\\#');

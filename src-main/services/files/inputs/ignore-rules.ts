@@ -5,6 +5,7 @@ import { FailureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { readFailure } from '../../common/file-failure.ts';
+import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
 
 /** The sources of ignore rules, highest precedence first. */
 const sources = ['exclude', '.skeinignore', '.git', '.gitignore'] as const;
@@ -43,6 +44,15 @@ export class IgnoreRules {
     return new IgnoreRules([...own, ...rules.#layers], rules.#git);
   }
 
+  /** The rules at the top of a project. Files above it do not count, because its copy on a worker is elsewhere. */
+  static ofProject(folder: string, { exclude, git }: IgnorePatterns): IgnoreRules {
+    const own = new IgnoreRules([], 'on').#withFilesOf(folder).#layers;
+    return new IgnoreRules(
+      [...layerOf('exclude', exclude), ...layerOf('.git', ['.git']), ...own, ...layerOf('.gitignore', git)],
+      'on',
+    );
+  }
+
   static #above(folder: string, git: GitMode): IgnoreRules {
     const parent = dirname(folder);
     if (parent === folder) return new IgnoreRules([], git);
@@ -50,8 +60,9 @@ export class IgnoreRules {
   }
 
   /** Returns the rule source that excludes this entry of the folder; null if it is included. */
-  excludedBy(name: string, isFolder: boolean): RuleSource | null {
+  excludedBy(name: string, isFolder: boolean, isTracked = false): RuleSource | null {
     for (const { source, matcher, prefix } of this.#layers) {
+      if (isTracked && source.startsWith('.git')) break;
       const { ignored, unignored } = matcher.test(prefix + name + (isFolder ? '/' : ''));
       if (ignored) return source;
       if (unignored) return null;

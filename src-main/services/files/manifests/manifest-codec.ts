@@ -1,3 +1,4 @@
+import * as z from 'zod/mini';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
@@ -13,6 +14,15 @@ import { encodePrivateList } from './private-lists.ts';
 import type { ResultList } from '../results/submission-records.ts';
 import { parseJson } from '../../common/node-record.ts';
 import { isRecord } from '../../common/stream-messages.ts';
+
+const workspaceSchema = z.optional(
+  z.object({
+    root: z.string(),
+    ignore: z.object({ exclude: z.array(z.string()), git: z.array(z.string()) }),
+    setupDir: z.string(),
+    setupKey: z.string(),
+  }),
+);
 
 /** Serialises a manifest. `owner` is set for private jobs. */
 export function encodeManifest(manifest: JobManifest, owner: NodeId | null): Uint8Array {
@@ -76,11 +86,13 @@ function parseManifest(parsed: Readonly<Record<string, unknown>>): JobManifest |
   const sharedIn = parsed['sharedIn'];
   if (sharedIn !== undefined && !isHash(sharedIn)) return null;
   const long = parsed['long'] === undefined ? undefined : parseLongList(parsed['long']);
-  if (long === null) return null;
+  const { success, data: workspace } = workspaceSchema.safeParse(parsed['workspace']);
+  if (long === null || !success) return null;
   return {
     ...{ version: 1, submission, shared, items, isFollowed },
     ...(sharedIn === undefined ? {} : { sharedIn }),
     ...(long === undefined ? {} : { long }),
+    ...(workspace && { workspace }),
     ...(stdin === undefined ? {} : { stdin }),
   };
 }

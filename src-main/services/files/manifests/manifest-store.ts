@@ -2,7 +2,7 @@ import { fail, FailureError, fallbackOnFailure, unwrapResult } from '../../../..
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { sharedListsLevel } from '../../../core/levels/feature-levels.ts';
+import { sharedListsLevel, upcomingLevel } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import type { BlobExchange, BlobFetchOptions } from '../transfer/blob-exchange.ts';
@@ -37,9 +37,11 @@ export class ManifestStore {
 
   /** Stores the manifest and holds it. Throws a FailureError. */
   async write(manifest: JobManifest, { hold, level, owner }: WriteOptions): Promise<ContentHash> {
-    // A private job keeps a single list, because the start of that list says who may read its files.
-    const hasSeparateList = owner === null && level >= sharedListsLevel;
-    const written = hasSeparateList ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold)) } : manifest;
+    // The hash of a private job's list is only in its manifest, like the hashes of its files.
+    const hasSeparateList = level >= (owner === null ? sharedListsLevel : upcomingLevel);
+    const written = hasSeparateList
+      ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold, level >= upcomingLevel)) }
+      : manifest;
     const bytes = encodeManifest(written, owner);
     // A private manifest must fit in one piece: a machine with only some pieces could not tell whose it is.
     const bytesMax = owner === null ? listBytesMax : pieceBytes;

@@ -1,3 +1,5 @@
+import { promisify } from 'node:util';
+import { gunzip, gzip } from 'node:zlib';
 import { fail, FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
@@ -12,6 +14,8 @@ export const listBytesMax = 128 * 1_024 * 1_024;
 /** Shorter lists stay inside the manifest: writing them is as quick as recognising them. */
 const entriesMin = 500;
 const cachedListsMax = 2;
+const gzipFirstByte = 0x1f;
+const chunkSize = 1_024 * 1_024;
 
 /**
  * Stores the list of inputs that all tasks of a job share as a separate blob, because consecutive jobs often have the
@@ -32,7 +36,7 @@ export class SharedInputLists {
     const entries =
       cached ??
       parseStagedEntries(
-        parseJson(Buffer.from(unwrapResult(await this.#store.read(hash, listBytesMax))).toString('utf8')),
+        parseJson(await decompress(unwrapResult(await this.#store.read(hash, listBytesMax)))),
         tasksPerJobMax,
       );
     if (entries === null)
@@ -42,15 +46,20 @@ export class SharedInputLists {
   }
 
   /** Stores a long list as its own blob and holds it; a short list is returned unchanged. Throws a FailureError. */
-  async write(entries: readonly StagedEntry[], hold: BlobPin): Promise<Pick<JobManifest, 'shared' | 'sharedIn'>> {
+  async write(
+    entries: readonly StagedEntry[],
+    hold: BlobPin,
+    mayCompress = false,
+  ): Promise<Pick<JobManifest, 'shared' | 'sharedIn'>> {
     if (entries.length < entriesMin) return { shared: entries };
     for (const [hash, cached] of this.#cache) {
       if (!isSameList(cached, entries)) continue;
       hold.keep([hash]);
       if (await this.#store.has(hash)) return { shared: cached, sharedIn: hash };
     }
+    const text = Buffer.from(JSON.stringify(serializeEntries(entries)));
     const { hash } = unwrapResult(
-      await this.#store.putBytes(Buffer.from(JSON.stringify(serializeEntries(entries))), hold),
+      await this.#store.putBytes(mayCompress ? await promisify(gzip)(text, { level: 1, chunkSize }) : text, hold),
     );
     this.#remember(hash, entries);
     return { shared: entries, sharedIn: hash };
@@ -63,3 +72,11 @@ export class SharedInputLists {
     if (this.#cache.size > cachedListsMax && oldest !== undefined) this.#cache.delete(oldest);
   }
 }
+
+/** Empty for invalid data. */
+const decompress = async (bytes: Uint8Array): Promise<string> =>
+  String(
+    bytes[0] === gzipFirstByte
+      ? await promisify(gunzip)(bytes, { chunkSize, maxOutputLength: listBytesMax }).catch(() => '')
+      : Buffer.from(bytes),
+  );

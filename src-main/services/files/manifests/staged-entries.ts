@@ -14,9 +14,18 @@ const pathCharsMax = 4_096;
 export function serializeEntries(entries: readonly StagedEntry[]): readonly object[] {
   return entries.map((entry) => {
     if (entry.type !== 'file') return entry;
-    const { path, hash, at, bytes, mode, modifiedMs } = entry;
+    const { path, hash, at, bytes, mode, modifiedMs, version } = entry;
     // Give all objects the same fields, which makes `JSON.stringify` faster.
-    return { path, hash, bytes, mode, modifiedMs, executable: isExecutable(entry), at: at === 0 ? undefined : at };
+    return {
+      path,
+      hash,
+      bytes,
+      mode,
+      modifiedMs,
+      version,
+      executable: isExecutable(entry),
+      at: at === 0 ? undefined : at,
+    };
   });
 }
 
@@ -37,9 +46,9 @@ export function parseStagedEntries(value: unknown, entriesMax: number): readonly
 
 /** Compares field by field for speed: lists have many thousands of entries. */
 export const isSameList = (one: readonly StagedEntry[], other: readonly StagedEntry[]): boolean =>
-  one === other || (one.length === other.length && one.every((entry, at) => isSame(entry, other[at])));
+  one === other || (one.length === other.length && one.every((entry, at) => isSameEntry(entry, other[at])));
 
-function isSame(one: StagedEntry, other: StagedEntry | undefined): boolean {
+export function isSameEntry(one: StagedEntry, other: StagedEntry | undefined): boolean {
   if (other === undefined || one.path !== other.path) return false;
   if (one.type === 'link') return other.type === 'link' && one.target === other.target;
   if (other.type === 'link' || one.mode !== other.mode || one.modifiedMs !== other.modifiedMs) return false;
@@ -86,7 +95,7 @@ function parseEntry(entry: Readonly<Record<string, unknown>>): StagedEntry | nul
 
 function parseFile(
   path: string,
-  { hash, at = 0, bytes, mode, executable }: Readonly<Record<string, unknown>>,
+  { hash, at = 0, bytes, mode, executable, version }: Readonly<Record<string, unknown>>,
   modifiedMs: number | null,
 ): StagedFile | null {
   if (!isHash(hash)) return null;
@@ -99,6 +108,7 @@ function parseFile(
     bytes,
     mode: typeof mode === 'number' ? mode : executable === true ? executableMode : plainMode,
     modifiedMs,
+    ...(typeof version === 'string' && { version }),
   };
 }
 

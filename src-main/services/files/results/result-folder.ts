@@ -33,6 +33,8 @@ export interface ResultSource {
    * configuration files.
    */
   readonly isUnnamed: boolean;
+  /** Present if the folder is a project, whose files are replaced unless the user has changed them meanwhile. */
+  readonly project?: { readonly namedOutputs: ReadonlySet<string> } | undefined;
   /** Submission time by this machine's clock. */
   readonly submittedAt: number;
   readonly umask: number;
@@ -208,7 +210,7 @@ export class ResultFolder {
     if ((await isFree(wanted)) || (await isSameEntry(wanted))) return wanted;
     if (isTaken || (await this.#isFromOtherTask(wanted))) return this.#placeBeside(wanted, held, isSameEntry);
     const before = (await this.#source.sent()).get(entry.path);
-    if (await this.#mayReplace(wanted, before)) return wanted;
+    if (await this.#mayReplace(wanted, entry.path, before)) return wanted;
     const owner = await this.#source.broughtBy(wanted);
     if (owner === this.#source.from) return wanted;
     if (owner !== null) {
@@ -267,12 +269,13 @@ export class ResultFolder {
     return isUnnamed && (await lstat(toFsPath(path))).ctimeMs > submittedAt;
   }
 
-  async #mayReplace(path: string, before: StagedEntry | undefined): Promise<boolean> {
-    const { overwrite, isUnnamed, store } = this.#source;
+  async #mayReplace(path: string, name: string, before: StagedEntry | undefined): Promise<boolean> {
+    const { overwrite, isUnnamed, store, project } = this.#source;
     if ((await lstat(toFsPath(path))).isDirectory()) return false;
-    if (overwrite || isUnnamed) return overwrite;
-    if (before?.type === 'file') return isSameFile(path, before, store);
-    return before?.type === 'link' && isSameLink(path, before);
+    if (overwrite || (isUnnamed && project === undefined)) return overwrite;
+    if (before === undefined) return project?.namedOutputs.has(name) === true;
+    if (before.type === 'file') return isSameFile(path, before, store);
+    return before.type === 'link' && isSameLink(path, before);
   }
 
   /**

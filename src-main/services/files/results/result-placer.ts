@@ -25,7 +25,7 @@ export interface ResultsJob {
   readonly id: JobId;
   readonly taskCount: number;
   readonly manifest: ContentHash;
-  readonly spec: Pick<JobSpec, 'outputs' | 'createdFiles'>;
+  readonly spec: Pick<JobSpec, 'outputs' | 'createdFiles' | 'workdir'>;
   readonly record: SubmissionHistory;
 }
 
@@ -65,6 +65,10 @@ export class ResultPlacer {
     if (asked.length === 0 && job.record.splits !== undefined) return { contents: [], remarks: [] };
     const entries = task.isFromWindows ? await withPosixModes(asked, this.#store) : asked;
     const from = formatProducer(job, task.index);
+    const named =
+      job.spec.workdir === undefined
+        ? null
+        : await this.#requestedEntries({ ...job, spec: { outputs: job.spec.outputs } }, task);
     const own = await this.ownFolder(job, task);
     const folder = new ResultFolder(job.record.folder, {
       store: this.#store,
@@ -72,6 +76,7 @@ export class ResultPlacer {
       from,
       overwrite: job.record.overwrite === true,
       isUnnamed: job.spec.createdFiles === true,
+      project: named === null ? undefined : { namedOutputs: new Set(named.map(({ path }) => path)) },
       submittedAt: job.record.submittedAt ?? Infinity,
       umask: job.record.umask ?? ownUmask,
       platform: process.platform,
@@ -101,7 +106,8 @@ export class ResultPlacer {
     });
     await folder.place(entries, own);
     await this.#placedIndex.add(job.id, task.index, join(job.record.folder, own ?? ''), entries);
-    const where = task.failed ? [msg('results.partialOutput', { task: from, folder: own ?? '' })] : [];
+    const where =
+      task.failed && !job.record.isProject ? [msg('results.partialOutput', { task: from, folder: own ?? '' })] : [];
     return { contents: filesOf(entries).map((file) => file.hash), remarks: [...where, ...folder.remarks] };
   }
 
@@ -112,7 +118,8 @@ export class ResultPlacer {
   ): Promise<string | null> {
     const named = record.perTask && record.named === true ? await this.#folderFor(manifest, index) : undefined;
     const own = record.perTask ? (named ?? String(index)) : null;
-    if (own === null && !failed) return null;
+    // A formatter or a shell that exits with an error has still made its edits.
+    if (own === null && (!failed || record.isProject === true)) return null;
     const name = failed ? `${own ?? formatProducer({ id, taskCount }, index)} (failed)` : (own ?? '');
     return sanitizePath(name, process.platform);
   }

@@ -36,6 +36,8 @@ export interface SubmissionRecord {
   readonly listsResults?: boolean;
   /** Whether short result lists are stored in this record: a list blob costs as much as a small result. */
   readonly listsFew?: boolean;
+  /** Whether the folder is a project, which also gets the results of failed tasks directly. */
+  readonly isProject?: boolean;
   readonly splits?: readonly SplitFile[] | undefined;
 }
 
@@ -279,6 +281,7 @@ function parseRecordLine(line: string): LiveHistory | null {
     resultsTo: typeof record['resultsTo'] === 'string' ? record['resultsTo'] : undefined,
     sharedIn: isHash(record['sharedIn']) ? record['sharedIn'] : undefined,
     listsResults: record['listsResults'] === true,
+    isProject: record['isProject'] === true,
     listsFew: record['listsFew'] === true,
     splits: Array.isArray(record['splits'])
       ? record['splits'].flatMap((split) => splitFileSchema.safeParse(split).data ?? [])

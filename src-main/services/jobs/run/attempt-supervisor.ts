@@ -11,9 +11,9 @@ import type { AttemptWork } from '../../common/attempt-work.ts';
 import { noTimeoutMs } from '../../replica/replica.ts';
 import type { JobStore, JobStores, StoreEvent } from '../log/job-store.ts';
 import { AttemptReporter } from './attempt-reporter.ts';
-import type { AttemptEnd } from './run-attempt.ts';
 import { queuedTooLong } from './task-backlog.ts';
 import { PlannedMove } from './planned-move.ts';
+import type { AttemptEnd } from './attempt-context.ts';
 
 /** An attempt that this machine has accepted. */
 export interface SupervisedAttempt {

@@ -33,7 +33,6 @@ import { TaskBacklog } from './task-backlog.ts';
 import { taskParameters } from './task-parameters.ts';
 import { TaskSuspender } from './task-suspender.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
-import { runAttempt, type AttemptEnd, type AttemptContext } from './run-attempt.ts';
 import type { BlobExchange, BlobFetchOptions } from '../../files/transfer/blob-exchange.ts';
 import type { ResultUploader } from '../../files/results/result-uploader.ts';
 import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
@@ -58,6 +57,10 @@ import type { HeldFiles } from '../../files/transfer/held-files.ts';
 import type { GpuAllocator } from './gpu-allocator.ts';
 import { PlannedMove } from './planned-move.ts';
 import type { TaskServices } from './task-services.ts';
+import type { Workspaces } from '../../files/workspaces/workspaces.ts';
+import type { AttachedTasks } from '../attach/attached-tasks.ts';
+import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
+import { runAttempt } from './run-attempt.ts';
 
 export interface TaskExecutorOptions {
   readonly self: NodeId;
@@ -79,6 +82,8 @@ export interface TaskExecutorOptions {
   readonly programPath: ExecutableResolver;
   readonly versionOf: ExecutableVersionProbe;
   readonly held: HeldFiles;
+  readonly workspaces: Workspaces;
+  readonly attached: AttachedTasks;
   readonly gpus: GpuAllocator;
   readonly services: TaskServices;
   readonly uploader: ResultUploader;
@@ -186,6 +191,7 @@ export class TaskExecutor {
     this.#suspender.stop();
     this.#backlog.stop();
     await this.#folders.stop();
+    await this.#options.workspaces.unload();
   }
 
   async #run(attempt: SupervisedAttempt): Promise<AttemptEnd> {
@@ -297,6 +303,8 @@ export class TaskExecutor {
       self,
       isLeased,
       folder,
+      workspaces: this.#options.workspaces,
+      attached: this.#options.attached,
       refusal: (manifest, item) =>
         this.#rejectionReason(work, isOwn ? undefined : taskParameters(work.spec, manifest, item)),
       rest: async () =>
@@ -356,7 +364,8 @@ export class TaskExecutor {
         const endWait = this.#backlog.add(of, (reason) => stop.abort(reason), attempt.isResilient);
         const begin = (): ReturnType<typeof program> => {
           endWait();
-          return gpus.use(of.spec, signal, (variables) => services.use(of.spec, () => program(variables)));
+          const isOffered = replica.state().tasks.job(of.key.job)?.attended !== true;
+          return gpus.use(of.spec, signal, (variables) => services.use(of.spec, isOffered, () => program(variables)));
         };
         return this.#capacity.use(resourcesPerTask(of.spec), !isOwn, signal, begin).finally(endWait);
       },

@@ -4,12 +4,12 @@ import { placeholderValuesIn } from '../../common/placeholders.ts';
 
 /** The submitter-controlled inputs of one task, which the worker checks against its owner's policy. */
 export const taskParameters = (
-  { argv }: Pick<JobSpec, 'argv'>,
+  { argv, interactive }: Pick<JobSpec, 'argv' | 'interactive'>,
   { shared, stdin }: JobManifest,
   item: TaskItem,
 ): TaskInputSummary => ({
   values: argv.flatMap((within) => placeholderValuesIn(within, item).map((text) => ({ text, within }))),
   isBatch: item.more !== undefined,
-  hasInput: stdin !== undefined,
+  hasInput: (stdin ?? interactive) !== undefined,
   hasLinks: [shared, item.inputs].some((entries) => entries.some(({ type }) => type === 'link')),
 });

@@ -22,7 +22,11 @@ export class TaskServices {
   }
 
   /** Runs `task` while its port is offered. Throws `port-in-use` rather than offering another program's port. */
-  async use<Value>({ name, port }: Pick<JobSpec, 'name' | 'port'>, task: () => Promise<Value>): Promise<Value> {
+  async use<Value>(
+    { name, port }: Pick<JobSpec, 'name' | 'port'>,
+    isOffered: boolean,
+    task: () => Promise<Value>,
+  ): Promise<Value> {
     if (port === undefined) return task();
     const other = await this.#sockets.connect({ port }, connectMs).catch(() => null);
     other?.abort('it was only a check');
@@ -30,7 +34,7 @@ export class TaskServices {
       throw new FailureError(fail('port-in-use', msg('run.portInUse', { port })).failure);
     this.#reserved.add(port);
     const ended = new AbortController();
-    void this.#offer(name.toLowerCase(), port, ended.signal);
+    if (isOffered) void this.#offer(name.toLowerCase(), port, ended.signal);
     try {
       return await task();
     } finally {

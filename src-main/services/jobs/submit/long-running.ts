@@ -14,7 +14,7 @@ export function withLongRunningOptions(submission: CheckedSubmission): CheckedSu
       msg('submit.invalidStateFolder', { path: submission.state ?? '' }),
       msg('submit.stateFolderExample'),
     );
-  if (port !== undefined && !serviceNameSchema.safeParse(name).success)
+  if (port !== undefined && submission.isFollowed !== true && !serviceNameSchema.safeParse(name).success)
     throw usageError(msg('submit.portNeedsName'), msg('submit.serviceNameExample'));
   const checked = state === undefined ? submission : { ...submission, state };
   if (keepRunning !== true) {

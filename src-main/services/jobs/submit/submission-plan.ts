@@ -14,6 +14,7 @@ import type {
   StagedEntry,
   StagedFile,
   TaskItem,
+  WorkspaceDetails,
 } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../core/machine/limits.ts';
@@ -74,6 +75,7 @@ export interface SubmissionPlan {
   }[];
   /** A compact list that replaces `items` for jobs with very many tasks. */
   readonly long?: CompactElementList | undefined;
+  readonly workspace?: WorkspaceDetails;
   readonly splits?: readonly SplitFile[];
   /** The up-to-date tasks that `newOnly` left out. */
   readonly reused?: ReusedTasks;
@@ -212,7 +214,9 @@ export async function storePlan(
   const manifest: JobManifest = {
     version: 1,
     submission: randomUUID(),
-    shared,
+    ...(plan.workspace === undefined
+      ? { shared }
+      : { shared: withVersions(shared, plan.shared), workspace: plan.workspace }),
     ...(plan.stdin === undefined ? {} : { stdin: plan.stdin }),
     isFollowed: plan.isFollowed,
     ...(plan.long === undefined ? {} : { long: plan.long }),
@@ -227,6 +231,19 @@ export async function storePlan(
   };
   const owner = plan.spec.private === true ? submitter : null;
   return manifests.write(manifest, { hold: options.hold, level: options.level, owner });
+}
+
+/** A file that changed more recently than this may change again without new timestamps. */
+const timestampResolutionMs = 2_500;
+
+function withVersions(staged: readonly StagedEntry[], selected: readonly SelectedEntry[]): readonly StagedEntry[] {
+  const settledBy = Date.now() - timestampResolutionMs;
+  return staged.map((entry, at) => {
+    const file = selected[at];
+    const isSettled =
+      file?.type === 'file' && file.path === entry.path && file.stored === undefined && file.changedMs < settledBy;
+    return isSettled ? { ...entry, version: `${file.inode}/${Math.floor(file.changedMs)}` } : entry;
+  });
 }
 
 const asStored = (entry: SelectedEntry): StagedFile | null =>
@@ -401,6 +418,7 @@ function specOf(
     policy: submission.policy ?? 'least-loaded',
     slots: submission.slots,
     ...specFieldsOf(submission),
+    ...(submission.interactive && { interactive: submission.interactive, once: true }),
     ...(submission.stdoutTo === undefined ? {} : { stdoutTo: outputs.at(-1) }),
     ...(submission.workflow?.handOn === undefined ? {} : { handOn: submission.workflow.handOn }),
     ...(submission.memoryBytes === undefined ? {} : { memoryBytes: submission.memoryBytes }),

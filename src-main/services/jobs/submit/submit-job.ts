@@ -64,6 +64,7 @@ import { checkWebhook, type JobHooks } from '../job-hooks.ts';
 import { inBatches } from './batches.ts';
 import { handedFiles, usesHandedFiles } from './handed-files.ts';
 import { checkSplit, withPieces } from './split-files.ts';
+import { withWorkspace, workspacePreference, type WorkspacePlanDependencies } from './workspace-plan.ts';
 
 const warningsShown = 20;
 const longJobSampleSize = 20;
@@ -134,7 +135,12 @@ async function submit(
   const hasInput = stdin !== undefined && peer.replica.state().levels.level >= taskStdinLevel;
   const submission = hasInput ? { ...input, stdin } : input;
   let plan = await planFor(peer, submission, messages);
-  const probing = probePlacementOutlook(peer, plan.spec, taskPlaceholderValues(plan)[0], plan.isFollowed);
+  const probing = probePlacementOutlook(
+    peer,
+    plan.spec,
+    taskPlaceholderValues(plan)[0],
+    plan.isFollowed && input.project === undefined,
+  );
   if (input.split !== undefined) {
     const found = await probing;
     const workers = peer.jobs.view.workers().filter((worker) => whyIneligible(found, worker) === null);
@@ -152,7 +158,11 @@ async function submit(
   );
   const outlook = await probing;
   const lacking = machinesToSkip(peer, outlook);
-  const spec = { ...plan.spec, ...(await inputSizeHint(peer, plan.spec, manifest, input.gather)) };
+  const spec = {
+    ...plan.spec,
+    ...workspacePreference(peer, outlook, plan.taskCount),
+    ...(await inputSizeHint(peer, plan.spec, manifest, input.gather)),
+  };
   const job = { submitter: peer.self, spec, taskCount: plan.taskCount, manifest, lacking };
   if (plan.resultsTo !== undefined) peer.resultMessages.expect(manifest);
   await recorded?.(manifest);
@@ -182,7 +192,7 @@ async function submit(
   };
 }
 
-export interface SubmissionPlanDependencies extends ResultsPeer, EachMachineDependencies {
+export interface SubmissionPlanDependencies extends ResultsPeer, EachMachineDependencies, WorkspacePlanDependencies {
   readonly jobUploads: JobUploads;
 }
 
@@ -212,7 +222,7 @@ export async function planFor(
     results,
   );
   const { level } = peer.replica.state().levels;
-  const selected = await withCreatedFiles(whole, submission, level);
+  const selected = await withWorkspace(peer, await withCreatedFiles(whole, submission, level), submission);
   const current = await withCurrentInputs(peer, submission, selected, { upstream, gathered: results });
   const all = forEachMachine(peer, submission, await withoutEarlierResults(peer, current));
   const wanted =
@@ -283,6 +293,7 @@ async function storeSubmission(
       resultsTo,
       sharedIn,
       splits: plan.splits,
+      ...(asked.project && { isProject: true }),
       listsResults: isLongJob(plan),
       listsFew: plan.taskCount >= manyTasks && level >= longResultsLevel,
     }),

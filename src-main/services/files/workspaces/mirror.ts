@@ -1,0 +1,141 @@
+import { rm, rmdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
+import type { IgnorePatterns, StagedEntry } from '../../../../shared/domain/task.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import { hasSameStat, type FileStamp, type FileStat } from '../../../ports/file-stats.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import type { SelectedEntry } from '../inputs/folder-walk.ts';
+import { isSameEntry } from '../manifests/staged-entries.ts';
+import { parentsOf, scanTree, toEntries, type TreeScan } from './scan-tree.ts';
+
+/** What a path was made from, and how it looked afterwards. */
+export interface MirroredEntry {
+  readonly entry: StagedEntry;
+  readonly stamp: FileStamp;
+}
+
+export type Mirrored = ReadonlyMap<string, MirroredEntry>;
+
+export interface MirrorOptions {
+  readonly store: ContentStore;
+  readonly ignore: IgnorePatterns;
+  /** Paths that belong to the folder although no rule ignores them. */
+  readonly kept: readonly string[];
+}
+
+interface UpdateOptions extends MirrorOptions {
+  readonly before: Mirrored;
+  /** When a command last ran in the folder. */
+  readonly usedAt: number;
+  /** Brings the blobs of these entries into the store, and returns the entries as this machine writes them. */
+  readonly fetch: (entries: readonly StagedEntry[]) => Promise<readonly StagedEntry[]>;
+}
+
+/**
+ * Makes a folder equal to `entries` except for its ignored files, and writes only what differs. No process may be using the
+ * folder. An earlier one may have left links anywhere, so only paths that the scan has found are touched.
+ */
+export async function updateMirror(
+  root: string,
+  entries: readonly StagedEntry[],
+  options: UpdateOptions,
+): Promise<Mirrored> {
+  const { store, before, usedAt, fetch } = options;
+  const wanted = withParents(entries);
+  const { found } = await scan(root, options, (path) => wanted.has(path) || before.has(path));
+  const mirrored = new Map<string, MirroredEntry>();
+  for (const [path, stamp] of [...found].reverse()) {
+    const entry = wanted.get(path);
+    if (entry !== undefined && isCurrent(entry, stamp, before.get(path))) mirrored.set(path, { entry, stamp });
+    // A folder that still holds ignored files stays, as with git.
+    else if (entry === undefined && stamp.type === 'folder') await succeeds(rmdir(toFsPath(join(root, path))));
+    else await rm(toFsPath(join(root, path)), { recursive: true, force: true });
+  }
+  const missing = [...wanted.values()].filter(({ path }) => !mirrored.has(path));
+  const written = (await fetch(missing)).map((entry) => {
+    if (entry.type === 'folder') return { ...entry, mode: entry.mode | 0o700 };
+    return wouldLookBuilt(entry, before.get(entry.path)?.entry, found.get(entry.path), usedAt)
+      ? { ...entry, modifiedMs: null }
+      : entry;
+  });
+  unwrapResult(await store.unpack(written, root));
+  for (const [path, entry] of await stampEntries(root, missing, store)) mirrored.set(path, entry);
+  return mirrored;
+}
+
+/** Records the state of a folder into which `entries` have just been written. */
+export const asMirrored = (root: string, entries: readonly StagedEntry[], store: ContentStore): Promise<Mirrored> =>
+  stampEntries(root, [...withParents(entries).values()], store);
+
+/** What commands have done to a folder since it was mirrored, without ignored files. */
+export async function changesIn(
+  root: string,
+  mirrored: Mirrored,
+  options: MirrorOptions,
+): Promise<{ readonly changed: readonly SelectedEntry[]; readonly deleted: readonly string[] }> {
+  const { found } = await scan(root, options, (path) => mirrored.has(path));
+  const changed = [...found].filter(([path, stamp]) => {
+    const before = mirrored.get(path);
+    return before === undefined || !isCurrent(before.entry, stamp, before);
+  });
+  return { changed: await toEntries(root, changed), deleted: [...mirrored.keys()].filter((path) => !found.has(path)) };
+}
+
+const scan = (
+  root: string,
+  { store, ignore, kept }: MirrorOptions,
+  isKnown: (path: string) => boolean,
+): Promise<TreeScan> =>
+  scanTree(root, {
+    statReader: store.statReader,
+    ignore,
+    override: (path) => isKnown(path) || (kept.includes(path) ? false : undefined),
+  });
+
+function withParents(entries: readonly StagedEntry[]): ReadonlyMap<string, StagedEntry> {
+  const all = new Map(entries.map((entry) => [entry.path, entry]));
+  for (const path of parentsOf(all.keys()))
+    if (all.get(path)?.type !== 'folder') all.set(path, { type: 'folder', path, mode: 0o755, modifiedMs: null });
+  return all;
+}
+
+async function stampEntries(
+  root: string,
+  entries: readonly StagedEntry[],
+  { statReader }: ContentStore,
+): Promise<Mirrored> {
+  const stamps = await statReader.stat(entries.map(({ path }) => `${root}/${path}`));
+  return new Map(entries.flatMap((entry, at) => (stamps[at] ? [[entry.path, { entry, stamp: stamps[at] }]] : [])));
+}
+
+function isCurrent(entry: StagedEntry, stamp: FileStat, before: MirroredEntry | undefined): boolean {
+  if (entry.type === 'folder') return stamp.type === 'folder';
+  if (before === undefined || !hasSameStat(before.stamp, stamp)) return false;
+  const old = before.entry;
+  // After the submitter has restarted, an unchanged small file may be packed into another blob.
+  const isRepacked =
+    entry.type === 'file' &&
+    old.type === 'file' &&
+    entry.version !== undefined &&
+    entry.version === old.version &&
+    entry.bytes === old.bytes &&
+    entry.modifiedMs === old.modifiedMs;
+  return isRepacked || isSameEntry(entry, old);
+}
+
+/**
+ * Whether an edit is dated before the end of the last command, because it was saved during a build or because this machine's
+ * clock is ahead. With that time, `make` would take the results of the old version for current.
+ */
+function wouldLookBuilt(
+  entry: StagedEntry,
+  old: StagedEntry | undefined,
+  found: FileStat | undefined,
+  usedAt: number,
+): boolean {
+  if (entry.type !== 'file' || old?.type !== 'file' || entry.modifiedMs === null) return false;
+  const wasMadeHere = Math.abs(entry.modifiedMs - (found?.modifiedMs ?? 0)) < 1;
+  return !wasMadeHere && entry.modifiedMs > (old.modifiedMs ?? 0) && entry.modifiedMs <= usedAt;
+}

@@ -1,0 +1,95 @@
+import { join } from 'node:path';
+import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { tasksPerJobMax } from '../../../core/machine/limits.ts';
+import type { FileStat, FileStatReader, FolderListing } from '../../../ports/file-stats.ts';
+import { readFailure } from '../../common/file-failure.ts';
+import { readLinkTarget, toSelectedFile, toStagedFolder, type SelectedEntry } from '../inputs/folder-walk.ts';
+import { IgnoreRules } from '../inputs/ignore-rules.ts';
+
+export interface ScanOptions {
+  readonly statReader: FileStatReader;
+  /** Patterns that apply besides the tree's own ignore files. */
+  readonly ignore: IgnorePatterns;
+  /** Whether a path is included (true) or left out (false) whatever the rules say, or only whatever git's rules say. */
+  readonly override: (path: string) => boolean | 'tracked' | undefined;
+}
+
+export interface TreeScan {
+  /** By relative path. Every folder comes before its contents. */
+  readonly found: ReadonlyMap<string, FileStat>;
+  /** The topmost paths that were left out. */
+  readonly ignored: ReadonlyMap<string, FileStat>;
+}
+
+/** Lists a project's folder without what its ignore files exclude. Never follows a link. Throws a FailureError. */
+export async function scanTree(root: string, { statReader, ignore, override }: ScanOptions): Promise<TreeScan> {
+  const [found, ignored] = [new Map<string, FileStat>(), new Map<string, FileStat>()];
+  const list = (prefix: string): Promise<FolderListing> =>
+    statReader
+      .list(join(root, prefix), Number.MAX_SAFE_INTEGER)
+      .catch((error: unknown) => Promise.reject(new FailureError(readFailure(join(root, prefix), error))));
+
+  /** `isInIgnored`: the folder is entered only for the paths that `override` includes. */
+  async function visit(
+    prefix: string,
+    { names, founds }: FolderListing,
+    rules: IgnoreRules,
+    isInIgnored: boolean,
+  ): Promise<void> {
+    const folders: string[] = [];
+    for (const [at, name] of names.entries()) {
+      const [path, stat] = [prefix + name, founds[at]];
+      if (!stat) continue;
+      const [forced, isFolder] = [override(path), stat.type === 'folder'];
+      const isTracked = forced === 'tracked';
+      const isIncluded =
+        typeof forced === 'boolean'
+          ? forced
+          : (isTracked || !isInIgnored) && rules.excludedBy(name, isFolder, isTracked) === null;
+      (isIncluded ? found : ignored).set(path, stat);
+      if (isIncluded && isFolder) folders.push(name);
+    }
+    if (found.size > 2 * tasksPerJobMax) throw tooManyFiles();
+    const listings = await Promise.all(folders.map(async (name) => [name, await list(prefix + name)] as const));
+    for (const [name, listing] of listings)
+      await visit(
+        `${prefix}${name}/`,
+        listing,
+        rules.enter(name, join(root, prefix, name), listing.names),
+        isInIgnored || rules.excludedBy(name, true) !== null,
+      );
+  }
+
+  await visit('', await list(''), IgnoreRules.ofProject(root, ignore), false);
+  return { found, ignored };
+}
+
+export const tooManyFiles = (): FailureError =>
+  new FailureError(
+    fail('limit-reached', msg('files.tooManyMatches', { max: tasksPerJobMax }), msg('files.excludeSome')).failure,
+  );
+
+/** Turns scanned paths into entries that can be stored. Sockets and other special files are left out. */
+export async function toEntries(root: string, found: Iterable<readonly [string, FileStat]>): Promise<SelectedEntry[]> {
+  const entries: SelectedEntry[] = [];
+  for (const [path, stat] of found)
+    if (stat.type === 'file') entries.push(toSelectedFile(path, `${root}/${path}`, stat));
+    else if (stat.type === 'folder') entries.push(toStagedFolder(path, stat));
+    else if (stat.type === 'link') entries.push({ type: 'link', path, target: await readLinkTarget(join(root, path)) });
+  return entries;
+}
+
+/** All folders above these paths. */
+export function parentsOf(paths: Iterable<string>): Set<string> {
+  const parents = new Set<string>();
+  for (const path of paths)
+    for (
+      let end = path.lastIndexOf('/');
+      end > 0 && !parents.has(path.slice(0, end));
+      end = path.lastIndexOf('/', end - 1)
+    )
+      parents.add(path.slice(0, end));
+  return parents;
+}

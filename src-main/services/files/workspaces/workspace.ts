@@ -1,0 +1,166 @@
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import * as z from 'zod/mini';
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
+import type { IgnorePatterns, StagedEntry } from '../../../../shared/domain/task.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import { parseJson } from '../../common/node-record.ts';
+import { removeTree } from '../../common/remove-folder.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import { updateMirror, type Mirrored, type MirroredEntry } from './mirror.ts';
+import { scanTree } from './scan-tree.ts';
+import { writeFileAtomically } from '../../../swarm/atomic-file.ts';
+
+const recordSchema = z.object({
+  /** The name of the project's folder. */
+  name: z.string(),
+  submitter: z.string(),
+  usedAt: z.number(),
+  /** Identifies the last set-up that succeeded. */
+  setupKey: z.optional(z.string()),
+  /** Present until a set-up has succeeded or has been undone. */
+  setupStartedAt: z.optional(z.number()),
+  /** The topmost paths that set-ups have made. */
+  installed: z.array(z.string()),
+});
+type WorkspaceRecord = z.infer<typeof recordSchema>;
+
+/** A set-up that changes only files deep inside these folders leaves no trace on the folders themselves. */
+const packageFolder = /(^|\/)(node_modules|\.?venv)$/;
+const clockTickMs = 20;
+const noPatterns: IgnorePatterns = { exclude: [], git: [] };
+
+/** One copy of a project on a worker, with what its builds and its set-up have left there. */
+export class Workspace {
+  readonly home: string;
+  /** As last measured. */
+  bytes = 0;
+  #measuredUse = -1;
+  readonly #store: ContentStore;
+  #record: WorkspaceRecord;
+  #mirrored: Mirrored | null = null;
+
+  constructor(home: string, store: ContentStore, record: WorkspaceRecord) {
+    this.home = home;
+    this.#store = store;
+    this.#record = record;
+  }
+
+  /** Null if the folder has no valid record. */
+  static async open(home: string, store: ContentStore): Promise<Workspace | null> {
+    const { data } = recordSchema.safeParse(
+      parseJson(await readFile(join(home, 'record.json'), 'utf8').catch(() => '')),
+    );
+    return data === undefined ? null : new Workspace(home, store, data);
+  }
+
+  get record(): Readonly<WorkspaceRecord> {
+    return this.#record;
+  }
+
+  /** It has the project's own name, which tools such as Docker Compose use. */
+  get folder(): string {
+    return join(this.home, 'copy', this.#record.name);
+  }
+
+  /** Brings the project's files up to date. */
+  async update(
+    entries: readonly StagedEntry[],
+    options: Pick<Parameters<typeof updateMirror>[2], 'ignore' | 'fetch'>,
+  ): Promise<Mirrored> {
+    await mkdir(this.folder, { recursive: true, mode: 0o700 });
+    const index = join(this.home, 'index.json');
+    const before = (this.#mirrored ??= await readIndex(index));
+    // After a crash, the index may be older than the files, and a command may have run for longer than recorded.
+    const usedAt = (await succeeds(writeFile(join(this.home, 'in-use'), '', { flag: 'wx' })))
+      ? this.#record.usedAt
+      : Infinity;
+    await this.#undoUnfinishedSetup();
+    this.#mirrored = await updateMirror(this.folder, entries, {
+      ...options,
+      store: this.#store,
+      kept: this.#record.installed,
+      before,
+      usedAt,
+    });
+    return this.#mirrored;
+  }
+
+  /** Calls `run` unless the same set-up has succeeded here and its files still exist. If `run` throws, they are removed. */
+  async setUp(setupKey: string, run: () => Promise<void>): Promise<void> {
+    const present = await this.#store.statReader
+      .stat(this.#record.installed.map((path) => join(this.folder, path)))
+      .catch(() => [null]);
+    if (setupKey === this.#record.setupKey && !present.includes(null)) return;
+    // After a crash, the index tells the project's files from those of the set-up.
+    await this.#saveIndex();
+    await this.#save({ setupKey: undefined, setupStartedAt: Date.now() });
+    try {
+      await run();
+      await this.#save({ setupKey, setupStartedAt: undefined, installed: await this.#madeBySetup() });
+    } finally {
+      await this.#undoUnfinishedSetup();
+    }
+  }
+
+  /** Records the end of a use. */
+  async close(): Promise<void> {
+    await this.#save({ usedAt: Date.now() });
+    await rm(join(this.home, 'in-use'), { force: true });
+  }
+
+  /** Moves the index of an idle workspace from memory to disk. If it is lost, files are merely written again. */
+  async unload(): Promise<void> {
+    await this.#saveIndex();
+    this.#mirrored = null;
+  }
+
+  async #saveIndex(): Promise<void> {
+    if (this.#mirrored !== null)
+      await writeFile(join(this.home, 'index.json'), JSON.stringify([...this.#mirrored.values()]));
+  }
+
+  async measure(): Promise<void> {
+    const sizeOf = async (folder: string): Promise<number> => {
+      const { names, founds } = await this.#store.statReader
+        .list(folder, Number.MAX_SAFE_INTEGER)
+        .catch(() => ({ names: [], founds: [] }));
+      let bytes = 0;
+      for (const [at, name] of names.entries())
+        bytes += founds[at]?.type === 'folder' ? await sizeOf(join(folder, name)) : (founds[at]?.bytes ?? 0);
+      return bytes;
+    };
+    const { usedAt } = this.#record;
+    if (usedAt !== this.#measuredUse) this.bytes = await sizeOf(this.home);
+    this.#measuredUse = usedAt;
+  }
+
+  async #madeBySetup(): Promise<string[]> {
+    const { installed, setupStartedAt = 0 } = this.#record;
+    const override = (path: string): boolean => this.#mirrored?.has(path) === true;
+    const { ignored } = await scanTree(this.folder, {
+      statReader: this.#store.statReader,
+      ignore: noPatterns,
+      override,
+    });
+    return [...ignored].flatMap(([path, { changedMs }]) =>
+      changedMs > setupStartedAt - clockTickMs || installed.includes(path) || packageFolder.test(path) ? path : [],
+    );
+  }
+
+  async #undoUnfinishedSetup(): Promise<void> {
+    if (this.#record.setupStartedAt === undefined) return;
+    for (const path of await this.#madeBySetup()) await removeTree(join(this.folder, path));
+    await this.#save({ setupStartedAt: undefined, installed: [] });
+  }
+
+  async #save(change: Partial<WorkspaceRecord>): Promise<void> {
+    this.#record = { ...this.#record, ...change };
+    unwrapResult(await writeFileAtomically(join(this.home, 'record.json'), JSON.stringify(this.#record)));
+  }
+}
+
+const readIndex = (path: string): Promise<Mirrored> =>
+  readFile(path, 'utf8')
+    .then((text) => new Map((JSON.parse(text) as MirroredEntry[]).map((each) => [each.entry.path, each])))
+    .catch(() => new Map());

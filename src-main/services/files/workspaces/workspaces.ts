@@ -1,0 +1,146 @@
+import { createHash } from 'node:crypto';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { WorkspaceUsage } from '../../../../shared/contract/disk.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import { KeyedMutex } from '../../common/concurrency.ts';
+import { listStateFolder } from '../../common/folder-entries.ts';
+import { removeTree } from '../../common/remove-folder.ts';
+import { Workspace } from './workspace.ts';
+
+const unloadAfterMs = 60_000;
+const unusedMsMax = 30 * 24 * 3_600_000;
+
+export interface WorkspaceRequest {
+  readonly submitter: NodeId;
+  readonly id: string;
+  readonly name: string;
+  /** Tasks with the same key only read the workspace, and may use it together. Null for one that works in it. */
+  readonly sharingKey: string | null;
+}
+
+export interface WorkspaceLease {
+  readonly workspace: Workspace;
+  /** Runs `work` unless another task that shares the workspace has already done so successfully. */
+  prepare(work: () => Promise<void>): Promise<void>;
+  release(): void;
+}
+
+interface Copy {
+  readonly workspace: Workspace;
+  users: number;
+  sharingKey: string | null;
+  isPrepared: boolean;
+}
+
+/** The workspaces on this machine. Runs of a project at the same time get different copies. */
+export class Workspaces {
+  readonly #home: string;
+  readonly #store: ContentStore;
+  readonly #logger: Logger;
+  readonly #copies = new Map<string, Copy>();
+  readonly #mutex = new KeyedMutex();
+
+  constructor(home: string, store: ContentStore, logger: Logger) {
+    this.#home = home;
+    this.#store = store;
+    this.#logger = logger;
+  }
+
+  async open(): Promise<void> {
+    for (const name of await listStateFolder(this.#home)) {
+      const workspace = await Workspace.open(join(this.#home, name), this.#store);
+      if (workspace === null) void this.#remove(join(this.#home, name));
+      else this.#add(workspace);
+    }
+  }
+
+  get bytes(): number {
+    return this.list().reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  list(): WorkspaceUsage[] {
+    return [...this.#copies.values()].map(({ workspace: { record, bytes }, users }) => ({
+      name: record.name,
+      submitter: record.submitter,
+      usedAt: record.usedAt,
+      bytes,
+      inUse: users > 0,
+    }));
+  }
+
+  lease({ submitter, id, name, sharingKey }: WorkspaceRequest): WorkspaceLease {
+    const project = createHash('sha256').update(`${submitter}/${id}`).digest('hex').slice(0, 20);
+    const homeOf = (number: number): string => join(this.#home, `${project}-${number}`);
+    const copies = [...this.#copies.values()].filter(({ workspace }) => workspace.home.includes(project));
+    let unused = 1;
+    while (this.#copies.has(homeOf(unused))) unused++;
+    const copy =
+      copies.find((each) => sharingKey !== null && each.sharingKey === sharingKey) ??
+      copies.find(({ users }) => users === 0) ??
+      this.#add(new Workspace(homeOf(unused), this.#store, { name, submitter, usedAt: 0, installed: [] }));
+    const { workspace } = copy;
+    if (copy.users++ === 0) Object.assign(copy, { sharingKey, isPrepared: false });
+    return {
+      workspace,
+      prepare: (work) =>
+        this.#mutex.run(workspace.home, async () => {
+          if (!copy.isPrepared) await work();
+          copy.isPrepared = true;
+        }),
+      release: () => {
+        if (--copy.users === 0) void this.#maintain(workspace.home, () => workspace.close());
+      },
+    };
+  }
+
+  /** Measures the workspaces that have been used, and removes those that have not been for a long time. */
+  async tidy(): Promise<void> {
+    for (const copy of this.#copies.values()) {
+      const { workspace } = copy;
+      if (copy.users === 0) await this.#mutex.run(workspace.home, async () => undefined);
+      const idleMs = copy.users === 0 ? Date.now() - workspace.record.usedAt : 0;
+      if (idleMs > unusedMsMax) await this.#remove(workspace.home);
+      else if (idleMs > unloadAfterMs) await this.#maintain(workspace.home, () => workspace.unload());
+      await workspace.measure();
+    }
+  }
+
+  /** Removes idle workspaces, least recently used first, until `bytes` are freed. Returns the bytes freed. */
+  async evict(bytes: number): Promise<number> {
+    let freed = 0;
+    for (const copy of [...this.#copies.values()].sort(
+      (a, b) => a.workspace.record.usedAt - b.workspace.record.usedAt,
+    )) {
+      if (freed >= bytes || copy.users > 0 || this.#copies.get(copy.workspace.home) !== copy) continue;
+      await this.#remove(copy.workspace.home);
+      freed += copy.workspace.bytes;
+    }
+    return freed;
+  }
+
+  /** Call when no task is running. */
+  async unload(): Promise<void> {
+    for (const { workspace } of this.#copies.values()) await this.#maintain(workspace.home, () => workspace.unload());
+  }
+
+  #add(workspace: Workspace): Copy {
+    const copy = { workspace, users: 0, sharingKey: null, isPrepared: false };
+    this.#copies.set(workspace.home, copy);
+    return copy;
+  }
+
+  #remove(home: string): Promise<void> {
+    this.#copies.delete(home);
+    // The record goes first, so that a half-deleted set-up is never taken for a whole one.
+    return this.#maintain(home, () => rm(join(home, 'record.json'), { force: true }).then(() => removeTree(home)));
+  }
+
+  #maintain(home: string, work: () => Promise<void>): Promise<void> {
+    return this.#mutex
+      .run(home, work)
+      .catch((error: unknown) => this.#logger.warn('a workspace could not be tidied', { home, reason: String(error) }));
+  }
+}

@@ -1,0 +1,102 @@
+import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { finalTaskStates } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { isOpen } from '../../../core/tasks/job.ts';
+import type { BulkConnection, BulkConnections } from '../../../ports/bulk-connections.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { LocalSocket } from '../../../ports/local-sockets.ts';
+import type { AttachToTask } from '../../../ports/task-attachment.ts';
+import { streamOverBulkConnection } from '../../calls/bulk-stream.ts';
+import { withBackoff } from '../../common/backoff.ts';
+import { parseJobSelector } from '../../common/name-resolution.ts';
+import { requirePeer, type PeerHolder } from '../../common/peer-holder.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import { attemptFolderName } from '../../files/task-folders/attempt-folder.ts';
+import { attachRequestBytes, attachService, type AttachRequest, type AttachedTasks } from './attached-tasks.ts';
+import { ResumableStream } from './resumable-stream.ts';
+import type { Replica } from '../../replica/replica.ts';
+
+const openMs = 5_000;
+const retry = { firstMs: 20, longestMs: 500, triesMax: Infinity };
+
+export interface AttachDependencies {
+  readonly self: NodeId;
+  readonly replica: Pick<Replica, 'state'>;
+  readonly bulk: BulkConnections;
+  readonly attached: AttachedTasks;
+}
+
+interface Target {
+  readonly node: NodeId;
+  readonly request: AttachRequest;
+}
+
+/** Connects local clients to the tasks of this machine's jobs. */
+export const createAttachToTask =
+  (holder: PeerHolder<AttachDependencies>, clock: Clock): AttachToTask =>
+  async (selector, channel, signal) => {
+    const peer = requirePeer(holder);
+    const { job, index } = parseJobSelector(peer.replica.state(), peer.self, selector);
+    const key = { job, index: index ?? 0 };
+    const client = crypto.randomUUID();
+    /** Undefined while no machine has the task, and null once it has ended. */
+    const locate = (): Target | null | undefined => {
+      const task = holder.current === peer ? peer.replica.state().tasks.task(key.job, key.index) : null;
+      if (task === null || finalTaskStates.has(task.state)) return null;
+      const open = task.attempts.findLast(isOpen);
+      return (
+        open && {
+          node: open.node,
+          request: { attempt: attemptFolderName({ ...key, attempt: open.number }), channel, client },
+        }
+      );
+    };
+    const tryOnce = async (): Promise<LocalSocket | 'done' | null> => {
+      const target = locate();
+      if (target === null) throw unavailable(selector);
+      const far = target === undefined ? null : await connect(peer, target);
+      if (target === undefined || far === null) return null;
+      if (far === 'done') return far;
+      if (channel !== 'stdio') return 'read' in far ? streamOverBulkConnection(far) : far;
+      const stream = new ResumableStream(clock);
+      const isWanted = (): boolean => locate()?.request.attempt === target.request.attempt;
+      void keepConnected(stream, far, () =>
+        withBackoff(clock, retry, stream.closed, async () => (isWanted() ? connect(peer, target) : 'done')),
+      );
+      return stream;
+    };
+    const socket = await (channel === 'stdio' ? withBackoff(clock, retry, signal, tryOnce) : tryOnce());
+    if (socket === null) throw unavailable(selector);
+    return socket === 'done' ? null : socket;
+  };
+
+type FarEnd = BulkConnection | LocalSocket | 'done' | null;
+
+async function connect({ self, attached, bulk }: AttachDependencies, { node, request }: Target): Promise<FarEnd> {
+  if (node === self) return attached.open(request, self);
+  const connection = await bulk.open(node, attachService, AbortSignal.timeout(openMs)).catch(() => null);
+  if (connection === null) return null;
+  const reply = new Uint8Array(1);
+  await succeeds(
+    connection
+      .write(Buffer.from(JSON.stringify(request).padEnd(attachRequestBytes)))
+      .then(() => connection.read(reply)),
+  );
+  if (reply[0] === 1 && request.channel !== 'interrupt') return connection;
+  connection.close();
+  return reply[0] === 1 ? 'done' : null;
+}
+
+async function keepConnected(stream: ResumableStream, first: FarEnd, reconnect: () => Promise<FarEnd>): Promise<void> {
+  if (first instanceof ResumableStream) {
+    first.closed.addEventListener('abort', () => stream.abort());
+    return ResumableStream.join(stream, first);
+  }
+  for (let far = first; far !== null && far !== 'done' && 'read' in far; far = await reconnect())
+    await stream.carryOver(far);
+  stream.abort();
+}
+
+const unavailable = (task: string): FailureError =>
+  new FailureError(fail('not-found', msg('run.cannotAttach', { task })).failure);

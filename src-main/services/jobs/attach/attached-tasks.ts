@@ -1,0 +1,109 @@
+import * as z from 'zod/mini';
+import { attachChannels } from '../../../../shared/domain/attach.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { BulkConnection, BulkConnections } from '../../../ports/bulk-connections.ts';
+import type { Clock } from '../../../ports/clock.ts';
+import type { LocalSocket, LocalSockets } from '../../../ports/local-sockets.ts';
+import { streamOverBulkConnection } from '../../calls/bulk-stream.ts';
+import { pipeBothWays } from '../../calls/tunnel.ts';
+import type { AttemptWork } from '../../common/attempt-work.ts';
+import { parseJson } from '../../common/node-record.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import { attemptFolderName } from '../../files/task-folders/attempt-folder.ts';
+import { ResumableStream } from './resumable-stream.ts';
+
+export const attachService = 'attach';
+/** A request is JSON, padded with spaces to this length. The reply is one byte: 1 if it is granted. */
+export const attachRequestBytes = 256;
+
+const requestSchema = z.object({
+  /** As from `attemptFolderName`. */
+  attempt: z.string(),
+  channel: z.enum(attachChannels),
+  /** Only the client that first attached to a task's streams can resume them. */
+  client: z.string(),
+});
+export type AttachRequest = z.infer<typeof requestSchema>;
+
+/** How long a task waits for its client: at the start, and after losing it. A laptop with a terminal may sleep overnight. */
+const patienceMs = { first: 30_000, pipe: 600_000, terminal: 24 * 3_600_000 };
+const portConnectMs = 2_000;
+
+/** A task's end of the connection to its submitter. */
+export interface Attachment {
+  /** The task's standard input and output, if its job is `interactive`. */
+  readonly stream: ResumableStream;
+  /** Aborted when the submitter asks the process to end, or has gone. */
+  readonly interrupt: AbortController;
+  close(): void;
+}
+
+interface Entry extends Attachment {
+  readonly work: AttemptWork;
+  client: string | null;
+  connections: number;
+  cancelTimeout: () => void;
+}
+
+/** Lets submitters reach their running tasks on this machine: their standard streams, their port, or to interrupt them. */
+export class AttachedTasks {
+  readonly #clock: Clock;
+  readonly #sockets: LocalSockets;
+  readonly #entries = new Map<string, Entry>();
+
+  constructor(bulk: BulkConnections, sockets: LocalSockets, clock: Clock) {
+    this.#clock = clock;
+    this.#sockets = sockets;
+    bulk.handle(attachService, (connection) => this.#serve(connection));
+  }
+
+  add(work: AttemptWork): Attachment {
+    const name = attemptFolderName(work.key);
+    const entry: Entry = {
+      ...{ work, client: null, connections: 0, cancelTimeout: () => undefined },
+      stream: new ResumableStream(this.#clock),
+      interrupt: new AbortController(),
+      close: () => {
+        this.#entries.delete(name);
+        entry.cancelTimeout();
+        entry.stream.abort();
+      },
+    };
+    if (work.spec.interactive !== undefined) entry.cancelTimeout = this.#clock.setTimer(patienceMs.first, entry.close);
+    this.#entries.set(name, entry);
+    return entry;
+  }
+
+  /** Carries out a request. Null if the task does not run here yet, or the request is not allowed. */
+  async open({ attempt, channel, client }: AttachRequest, from: NodeId): Promise<LocalSocket | 'done' | null> {
+    const entry = this.#entries.get(attempt);
+    if (entry?.work.submitter !== from) return null;
+    const { port, interactive } = entry.work.spec;
+    if (channel === 'port')
+      return port === undefined ? null : this.#sockets.connect({ port }, portConnectMs).catch(() => null);
+    if (channel === 'interrupt') {
+      entry.interrupt.abort();
+      return 'done';
+    }
+    if (interactive === undefined || (entry.client ??= client) !== client) return null;
+    entry.cancelTimeout();
+    return entry.stream;
+  }
+
+  async #serve(connection: BulkConnection): Promise<void> {
+    const bytes = Buffer.alloc(attachRequestBytes);
+    await connection.read(bytes);
+    const request = requestSchema.parse(parseJson(bytes.toString()));
+    const entry = this.#entries.get(request.attempt);
+    const opened = await this.open(request, connection.peer);
+    // If this fails, so does what follows, which then cleans up.
+    await succeeds(connection.write(Uint8Array.of(Number(opened !== null))));
+    if (entry === undefined || opened === null || opened === 'done') return;
+    if (opened !== entry.stream) return pipeBothWays(streamOverBulkConnection(connection), opened);
+    entry.connections++;
+    entry.cancelTimeout();
+    await entry.stream.carryOver(connection);
+    if (--entry.connections === 0 && !entry.stream.closed.aborted)
+      entry.cancelTimeout = this.#clock.setTimer(patienceMs[entry.work.spec.interactive ?? 'pipe'], entry.close);
+  }
+}

@@ -1,0 +1,116 @@
+import { isDeferred, returnsFiles } from '../../../../shared/domain/created-files.ts';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import { type StagedEntry, type TaskItem } from '../../../../shared/domain/task.ts';
+import { isLongJob } from '../../../core/tasks/long-jobs.ts';
+import type { BlobPin } from '../../../ports/content-store.ts';
+import type { ProcessExit } from '../../../ports/process-runner.ts';
+import { isDiskFailure } from '../../common/file-failure.ts';
+import { summarizeEntries } from '../../files/manifests/staged-entries.ts';
+import { storeCreatedFiles, storeOutputs } from '../../files/task-folders/attempt-folder.ts';
+import type { AttemptWork } from '../../common/attempt-work.ts';
+import { expandPattern, elementsOf } from '../../common/placeholders.ts';
+import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
+import { broken, mayWorkElsewhere, outcomeOf } from './attempt-outcomes.ts';
+import type { TaskWorkspace } from './task-workspace.ts';
+
+/** How long a failed attempt waits for the submitter to take its partial outputs. */
+const partialUploadTimeoutMs = 60_000;
+
+interface EndedProcess {
+  readonly item: TaskItem;
+  readonly inputs: readonly StagedEntry[];
+  readonly exit: ProcessExit;
+  readonly hold: BlobPin;
+  readonly startedAt: number;
+  readonly workspace: TaskWorkspace | undefined;
+}
+
+export async function returnOutputs(
+  work: AttemptWork,
+  ended: EndedProcess,
+  context: AttemptContext,
+  signal: AbortSignal,
+): Promise<AttemptEnd> {
+  const outcome = outcomeOf(ended.exit, work.spec, signal, context.level());
+  const good = outcome.type === 'exited' && outcome.exitCode === 0;
+  const { handOn } = work.spec;
+  if (outcome.type === 'broken' || !(returnsFiles(work.spec) || (handOn !== undefined && good)))
+    return { outcome, outputs: null };
+  const isNamed = work.spec.outputs.length > 0;
+  if (isNamed) context.progressed('uploading');
+  if (!good) {
+    await returnPartialOutputs(work, ended, context, signal);
+    return { outcome, outputs: null };
+  }
+  const outputs = await collectOutputs(work, ended, context, true);
+  if (!outputs.ok) {
+    const { code, message } = outputs.failure;
+    if (isDiskFailure(outputs.failure)) throw new FailureError(outputs.failure);
+    // A process that succeeds without producing its outputs would do the same on any machine.
+    const isItsOwn = code === 'not-found' || code === 'limit-reached' || code === 'not-authorised';
+    if (isItsOwn && handOn !== 'only') await returnPartialOutputs(work, ended, context, signal);
+    return broken(message, !isItsOwn && mayWorkElsewhere(outputs.failure));
+  }
+  if (handOn !== undefined) {
+    const { entries } = outputs.value;
+    // The submitter has to be there for the next step anyway, so its own results need no second copy.
+    const copies = work.submitter === context.self ? 0 : 1;
+    const list = await context.held.put(work, entries, {
+      kind: 'intermediate',
+      workMs: 0,
+      copies,
+      hold: ended.hold,
+      signal,
+    });
+    if (handOn === 'only') return { outcome, outputs: { manifest: list, ...summarizeEntries(entries) } };
+  }
+  if (!isNamed) {
+    // The log does not say which tasks of a long job have results, so its submitter expects a list from each.
+    const { entries, remarks } = outputs.value;
+    if (entries.length + remarks.length === 0 && !isLongJob(work)) return { outcome, outputs: null };
+    context.progressed('uploading');
+  }
+  return { outcome, outputs: await context.deliver(work, outputs.value, ended.hold, signal) };
+}
+
+/**
+ * Uploads whatever outputs a failed process left, best effort and with a timeout. Errors here do not change the
+ * outcome.
+ */
+async function returnPartialOutputs(
+  work: AttemptWork,
+  ended: EndedProcess,
+  context: AttemptContext,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    const outputs = await collectOutputs(work, ended, context, false);
+    // Edits in a project may be hours of someone's work.
+    const within =
+      work.spec.workdir !== undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(partialUploadTimeoutMs)]);
+    if (
+      !outputs.ok ||
+      outputs.value.entries.length === 0 ||
+      isDeferred(work.spec, summarizeEntries(outputs.value.entries))
+    )
+      return;
+    await context.deliver(work, outputs.value, ended.hold, within);
+  } catch (error) {
+    context.logger.info('what a failed task left was not brought back', { job: work.key.job, reason: String(error) });
+  }
+}
+
+const collectOutputs = (
+  { spec }: AttemptWork,
+  { item, inputs, hold, startedAt, workspace }: EndedProcess,
+  { folder, store, level, isConfined }: AttemptContext,
+  complete: boolean,
+): ReturnType<typeof storeOutputs> => {
+  const options = { store, hold, level: level(), inputs, startedAt };
+  const patterns = elementsOf(item).flatMap((element) =>
+    spec.outputs.map((pattern) => expandPattern(pattern, element)),
+  );
+  if (workspace !== undefined && spec.workdir !== undefined) return workspace.storeChanges(patterns, hold);
+  if (spec.createdFiles === true) return storeCreatedFiles(folder, options);
+  return storeOutputs(folder, patterns, { ...options, complete, isConfined });
+};

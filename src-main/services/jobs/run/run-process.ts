@@ -1,0 +1,129 @@
+import { saveStateMs, type JobManifest, type TaskItem } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import type { BlobPin } from '../../../ports/content-store.ts';
+import type { ProcessExit, ProcessRequest } from '../../../ports/process-runner.ts';
+import { type TaskInputs } from '../../files/task-folders/work-folders.ts';
+import { recordDroppedOutput } from '../../files/task-folders/attempt-folder.ts';
+import { taskEnvironment } from './task-environment.ts';
+import { taskCommand } from './task-command.ts';
+import { windowsScriptFailure } from './windows-script-check.ts';
+import type { AttemptWork } from '../../common/attempt-work.ts';
+import { expandPlaceholders } from '../../common/placeholders.ts';
+import { StdinSource, resolveProcessStdin } from '../task-stdin.ts';
+import { moveStdoutTo } from '../../files/task-folders/paths-inside.ts';
+import { Checkpoints } from './checkpoints.ts';
+import { PlannedMove } from './planned-move.ts';
+import type { Attachment } from '../attach/attached-tasks.ts';
+import type { AttemptContext, AttemptEnd, TaskLock, Variables } from './attempt-context.ts';
+import { broken, notStarted } from './attempt-outcomes.ts';
+import type { TaskWorkspace } from './task-workspace.ts';
+
+/** How much of each output stream of an attempt is retained: its start and its end. */
+const outputBytesMax = 64 * 1_024 * 1_024;
+
+interface PreparedTask {
+  readonly manifest: JobManifest;
+  readonly item: TaskItem;
+  readonly lock: TaskLock | null;
+  readonly variables: Variables;
+  readonly hold: BlobPin;
+  readonly files: TaskInputs;
+  readonly workspace: TaskWorkspace | undefined;
+}
+
+/** Starts a task's process and supervises it until it has ended. */
+export async function runProcess(
+  work: AttemptWork,
+  { manifest, item, lock, variables, hold, files, workspace }: PreparedTask,
+  context: AttemptContext,
+  signal: AbortSignal,
+): Promise<ProcessExit | AttemptEnd> {
+  const { spec } = work;
+  const stop = lock === null ? signal : AbortSignal.any([signal, lock.lost]);
+  stop.throwIfAborted();
+  // Waiting for files, a lock or a slot may have taken hours, so the owner's policy is checked again.
+  const refusal = context.refusal(manifest, item);
+  if (refusal !== null) return { outcome: { type: 'rejected', reason: refusal }, outputs: null };
+  const rest = await context.rest();
+  if (rest !== null) return broken(rest, true);
+  const input = new StdinSource((reading) => context.streamedStdin(work, reading));
+  const argv = taskCommand(spec.argv, item);
+  const { state, stdoutTo, interactive } = spec;
+  const plain: ProcessRequest = {
+    argv,
+    cwd: context.folder.work,
+    env: { ...taskEnvironment(work, item, context.self, lock?.token ?? work.key.token, context.folder), ...variables },
+    stdoutPath: context.folder.stdout,
+    stderrPath: context.folder.stderr,
+    outputBytesMax: stdoutTo === undefined ? outputBytesMax : Number.MAX_SAFE_INTEGER,
+    isFollowed: manifest.isFollowed === true,
+    timeoutMs: context.timeLimit(work),
+    memoryBytes: spec.memoryBytes,
+    cores: spec.cores,
+    outlivesLease: !context.isLeased,
+    yields: work.submitter !== context.self,
+  };
+  const request = (await workspace?.enter(files, plain, hold, stop)) ?? plain;
+  const folder = workspace === undefined ? context.folder : { ...context.folder, work: workspace.folder };
+  const unusable = await windowsScriptFailure(argv, request.cwd);
+  if (unusable !== null) return notStarted(unusable, work, item, context);
+  const checkpoints = state === undefined ? null : new Checkpoints(work, { ...context, folder: request.cwd, state });
+  await checkpoints?.restore(hold, stop);
+
+  const stdin = await resolveProcessStdin(manifest, folder, () => input.parts());
+  const client = manifest.isFollowed === true || interactive !== undefined ? context.attached.add(work) : null;
+  const streams = client !== null && interactive !== undefined ? connectedTo(client, stop) : { input: stdin };
+  const started = await context.runner.start({
+    ...request,
+    ...streams,
+    ...(interactive === 'terminal' && { hasTerminal: true }),
+  });
+  if (!started.ok) {
+    client?.close();
+    return notStarted(started.failure, work, item, context);
+  }
+  context.progressed('running');
+  const maySave = (): boolean =>
+    state !== undefined && signal.reason instanceof PlannedMove && lock?.lost.aborted !== true;
+  const kill = (): void => {
+    if (maySave()) started.value.hold(false);
+    started.value.kill(maySave() ? saveStateMs : context.killGraceMs);
+  };
+  const causes = [signal, lock?.lost, client?.interrupt.signal].filter((cause) => cause !== undefined);
+  for (const cause of causes) cause.addEventListener('abort', kill, { once: true });
+  if (causes.some(({ aborted }) => aborted)) kill();
+  const saving = checkpoints?.follow(started.value.exit, stop);
+  const stopTracking = context.trackProcess(started.value, argv);
+  const exit = await started.value.exit;
+  stopTracking();
+  input.stop();
+  const wasInterrupted = client?.interrupt.signal.aborted === true && !stop.aborted;
+  if (interactive !== undefined) await client?.stream.closeWrite();
+  client?.close();
+  await workspace?.unlink();
+  await recordDroppedOutput(context.folder, exit.dropped, context.logger);
+  for (const cause of causes) cause.removeEventListener('abort', kill);
+  await saving;
+  const willRestart = spec.keepRunning === true && exit.type === 'exited' && exit.exitCode === 0;
+  if (willRestart || (maySave() && exit.type === 'killed' && exit.isGraceful === true))
+    await checkpoints?.finish(AbortSignal.timeout(saveStateMs));
+  if (stdoutTo !== undefined) await moveStdoutTo(folder, expandPlaceholders(stdoutTo, item));
+  if (lock?.lost.aborted === true) return broken(msg('run.lockRevoked', { lock: spec.lock ?? '' }), true);
+  if (exit.type === 'killed' && !signal.aborted && input.failure !== null) return broken(input.failure.message, false);
+  // Unlike a cancelled task, an interrupted one returns its files.
+  return wasInterrupted && exit.type === 'killed' ? { ...exit, type: 'signalled', signal: 'SIGINT' } : exit;
+}
+
+/** The standard streams of an interactive task. When its client has gone, the process is interrupted. */
+function connectedTo(
+  { stream, interrupt, close }: Attachment,
+  stop: AbortSignal,
+): Pick<ProcessRequest, 'input' | 'output'> {
+  stop.addEventListener('abort', close, { once: true });
+  if (stop.aborted) close();
+  async function* input(): AsyncGenerator<Uint8Array> {
+    yield* stream.chunks;
+    interrupt.abort();
+  }
+  return { input: input(), output: (bytes) => stream.write(bytes) };
+}

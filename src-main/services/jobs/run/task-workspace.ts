@@ -1,0 +1,212 @@
+import { createHash } from 'node:crypto';
+import { link, mkdir, stat, symlink, unlink } from 'node:fs/promises';
+import { join, posix, win32 } from 'node:path';
+import { ok, unwrapResult, type Result } from '../../../../shared/domain/failure.ts';
+import type { JobSpec, StagedEntry, WorkspaceDetails } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { upcomingLevel } from '../../../core/levels/feature-levels.ts';
+import type { BlobPin } from '../../../ports/content-store.ts';
+import type { ProcessRequest } from '../../../ports/process-runner.ts';
+import type { AttemptWork } from '../../common/attempt-work.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import { selectFiles } from '../../files/inputs/file-selection.ts';
+import { storeEntries } from '../../files/inputs/store-entries.ts';
+import { sanitizePath } from '../../files/manifests/portable-paths.ts';
+import { filesOf } from '../../files/manifests/staged-entries.ts';
+import { restoreInputModes, withPosixModes } from '../../files/manifests/windows-modes.ts';
+import { outputFilesMax, type StoredOutputs } from '../../files/task-folders/attempt-folder.ts';
+import { createFolderInside } from '../../files/task-folders/paths-inside.ts';
+import type { TaskInputs } from '../../files/task-folders/work-folders.ts';
+import { asMirrored, changesIn, type Mirrored } from '../../files/workspaces/mirror.ts';
+import type { Workspace } from '../../files/workspaces/workspace.ts';
+import type { WorkspaceLease } from '../../files/workspaces/workspaces.ts';
+import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
+import { broken, outcomeOf } from './attempt-outcomes.ts';
+import { formatNameList } from '../submit/format-name-list.ts';
+import { realFolder } from '../submit/recorded-results.ts';
+
+/** Ends an attempt whose set-up did not succeed. */
+export class SetupError extends Error {
+  readonly end: AttemptEnd;
+
+  constructor(end: AttemptEnd) {
+    super('the set-up failed');
+    this.end = end;
+  }
+}
+
+/** The other tasks of a job fail at once, instead of repeating its set-up a thousand times. */
+const failedSetups = new WeakMap<JobSpec, SetupError>();
+
+/**
+ * An attempt's use of a workspace. A command in a project runs in the workspace itself. Tasks that share a set-up run in
+ * folders of their own, with links to what the set-up has installed there.
+ */
+export class TaskWorkspace {
+  readonly runsInPlace: boolean;
+  readonly #work: AttemptWork;
+  readonly #details: WorkspaceDetails;
+  readonly #context: AttemptContext;
+  #lease: WorkspaceLease | null = null;
+  #mirrored: Mirrored = new Map();
+  readonly #links: string[] = [];
+
+  constructor(work: AttemptWork, details: WorkspaceDetails, context: AttemptContext) {
+    this.#work = work;
+    this.#details = details;
+    this.#context = context;
+    this.runsInPlace = work.spec.workdir !== undefined && (work.spec.setup === undefined || work.taskCount === 1);
+  }
+
+  /** The folder with the task's files. */
+  get folder(): string {
+    return this.runsInPlace && this.#lease !== null ? this.#lease.workspace.folder : this.#context.folder.work;
+  }
+
+  /** Updates the workspace and sets it up. `request` describes the task's process; the result is how to start it there. */
+  async enter(
+    { shared, own }: TaskInputs,
+    request: ProcessRequest,
+    hold: BlobPin,
+    signal: AbortSignal,
+  ): Promise<ProcessRequest> {
+    const [work, context] = [this.#work, this.#context];
+    const { workspace: id = '', workdir, setup } = work.spec;
+    const { root, ignore, setupKey } = this.#details;
+    const entries = this.runsInPlace ? [...shared, ...own] : shared;
+    const sharingKey = this.runsInPlace ? null : setupKey + keyOfList(shared);
+    const name = sanitizePath(win32.basename(root).replace(/^\.*$/, 'project'), process.platform);
+    const { workspace, prepare } = (this.#lease = context.workspaces.lease({
+      submitter: work.submitter,
+      id,
+      name,
+      sharingKey,
+    }));
+    const fetch = async (missing: readonly StagedEntry[]): Promise<readonly StagedEntry[]> => {
+      hold.keep(filesOf(missing).map(({ hash }) => hash));
+      await context.fetchFiles(work, missing, signal);
+      return context.isFromWindows ? withPosixModes(missing, context.store) : missing;
+    };
+    await mkdir(context.folder.root, { recursive: true, mode: 0o700 });
+    await prepare(async () => {
+      this.#mirrored = await workspace.update(entries, { ignore, fetch });
+      if (setup !== undefined)
+        await workspace.setUp(setupKey, () => this.#runSetup(setup, workspace.folder, request, signal));
+    });
+    const { folder } = this;
+    if (!this.runsInPlace) await this.#link(workspace);
+    const common = { ...request, folders: [workspace.folder, folder], appendsOutput: setup !== undefined };
+    if (workdir === undefined) return common;
+    if (!this.runsInPlace) this.#mirrored = await asMirrored(folder, [...shared, ...own], context.store);
+    return { ...common, cwd: await subfolder(folder, workdir), rewrite: { from: await realFolder(folder), to: root } };
+  }
+
+  /** Removes the links, so that they are not taken for results. */
+  async unlink(): Promise<void> {
+    for (const path of this.#links)
+      await succeeds(subfolder(this.folder, posix.dirname(path)).then(() => unlink(join(this.folder, path))));
+  }
+
+  /** Stores what the command changed in the project, and the ignored files that `patterns` name. */
+  async storeChanges(patterns: readonly string[], hold: BlobPin): Promise<Result<StoredOutputs>> {
+    const { store } = this.#context;
+    const kept = this.#lease?.workspace.record.installed ?? [];
+    const { changed, deleted } = await changesIn(this.folder, this.#mirrored, {
+      store,
+      kept,
+      ignore: this.#details.ignore,
+    });
+    const selected = new Map(changed.map((entry) => [entry.path, entry]));
+    const remarks = deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
+    for (const pattern of patterns) {
+      const named = await selectFiles([pattern], {
+        statReader: store.statReader,
+        cwd: this.folder,
+        foldersWhole: true,
+        staysInside: true,
+        mayMiss: true,
+        filesMax: outputFilesMax,
+      });
+      if (!named.ok) return named;
+      if (named.value.entries.length === 0) remarks.push(msg('results.outputNotMade', { pattern }));
+      for (const entry of named.value.entries) if (!this.#mirrored.has(entry.path)) selected.set(entry.path, entry);
+    }
+    if (selected.size > outputFilesMax)
+      return ok({ entries: [], remarks: [msg('files.tooManyCreatedFiles', { max: outputFilesMax })] });
+    const found = [...selected.values()];
+    const entries =
+      process.platform === 'win32'
+        ? restoreInputModes(
+            [...this.#mirrored.values()].map(({ entry }) => entry),
+            found,
+          )
+        : found;
+    return ok({
+      entries: await storeEntries(entries, store, { hold, level: upcomingLevel, filesMax: outputFilesMax }),
+      remarks,
+    });
+  }
+
+  release(): void {
+    this.#lease?.release();
+  }
+
+  async #runSetup(setup: string, folder: string, request: ProcessRequest, signal: AbortSignal): Promise<void> {
+    const [{ spec, key }, context] = [this.#work, this.#context];
+    const earlier = failedSetups.get(spec);
+    if (earlier !== undefined && key.attempt === 1) throw earlier;
+    // Standard output is for the command alone.
+    const argv = process.platform === 'win32' ? ['cmd', '/c', `(${setup}) 1>&2`] : ['sh', '-ec', `exec >&2; ${setup}`];
+    const cwd = await subfolder(folder, this.#details.setupDir);
+    signal.throwIfAborted();
+    const started = unwrapResult(
+      await context.runner.start({
+        ...request,
+        argv,
+        cwd,
+        folders: [folder],
+        timeoutMs: null,
+        outputBytesMax: Number.MAX_SAFE_INTEGER,
+      }),
+    );
+    context.progressed('running');
+    const kill = (): void => started.kill(context.killGraceMs);
+    signal.addEventListener('abort', kill);
+    if (signal.aborted) kill();
+    const exit = await started.exit.finally(context.trackProcess(started, argv));
+    signal.removeEventListener('abort', kill);
+    if (exit.type !== 'exited')
+      throw new SetupError({ outcome: outcomeOf(exit, spec, signal, context.level()), outputs: null });
+    const { exitCode } = exit;
+    if (exitCode === 0) return;
+    const error = new SetupError(broken(msg('run.setupFailed', { exitCode, task: `${key.job}.${key.index}` }), false));
+    failedSetups.set(spec, error);
+    throw error;
+  }
+
+  async #link({ folder, record }: Workspace): Promise<void> {
+    for (const path of record.installed) {
+      await subfolder(this.folder, posix.dirname(path));
+      const [target, at] = [join(folder, path), join(this.folder, path)];
+      // Windows lets every user make junctions and hard links, but not symbolic links.
+      const linking =
+        process.platform === 'win32' && (await stat(target)).isFile()
+          ? link(target, at)
+          : symlink(target, at, 'junction');
+      if (await succeeds(linking)) this.#links.push(path);
+    }
+  }
+}
+
+async function subfolder(folder: string, path: string): Promise<string> {
+  if (path !== '.') await createFolderInside(folder, path);
+  return join(folder, path);
+}
+
+const listKeys = new WeakMap<readonly StagedEntry[], string>();
+
+function keyOfList(entries: readonly StagedEntry[]): string {
+  const key = listKeys.get(entries) ?? createHash('sha256').update(JSON.stringify(entries)).digest('hex');
+  listKeys.set(entries, key);
+  return key;
+}

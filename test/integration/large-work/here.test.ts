@@ -1,0 +1,215 @@
+import { spawn } from 'node-pty';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { isUsable } from '../../../scripts/example-tools.ts';
+import { household } from './household.ts';
+import { freePorts } from '../../../scripts/bench/rivals/server-process.ts';
+import { findSystemTool } from '../../../scripts/system-tools.ts';
+
+const { folder, machine, workerOf } = household(['ada', 'bob', 'cy']);
+
+describe('skein here', () => {
+  it.skipIf(!isUsable('cc'))('builds a C project incrementally, with errors that point to my copy', async () => {
+    const { sh, cwd } = await folder({
+      '.gitignore': '*.o\napp\n',
+      'src/Makefile': 'app: main.o value.o\n\t@cc -o $@ $^\n%.o: %.c\n\t@echo $<; cc -c $(CURDIR)/$<\n',
+      'src/main.c': 'int value(void); int main(void) { return value(); }',
+      'src/value.c': 'int value(void) { return 1; }',
+    });
+    const build = 'cd src; skein here --output app -- make -s; ./app || echo $?';
+    expect(await sh(`git init -q; ${build}`)).toBe('main.c\nvalue.c\n1');
+    expect(await sh(`sed -i s/1/2/ src/value.c; ${build}; ls | sort -f | xargs`)).toBe(
+      'value.c\n2\napp main.c Makefile value.c',
+    );
+    // Saved while a build of the older version is running.
+    await sh(`cd src; skein here -- sh -c 'sed -i s/2/3/ ${cwd}/src/value.c; sleep 0.1; make -sB'`);
+    expect(await sh(build)).toBe('value.c\n3');
+    expect(await sh('cd src; echo oops > main.c; skein here -- make 2>&1 || echo exit $?')).toMatch(
+      new RegExp(`^${cwd}/src/main.c:1:.*exit 2$`, 'ms'),
+    );
+  });
+
+  it('sends what git sees, with deletions and times, and writes only what changed', async () => {
+    const { sh } = await folder({
+      '.gitignore': 'gen/\n*.log',
+      '.skeinignore': 'big',
+      big: '',
+      'gen/tracked': '',
+      'gen/other': '',
+      'a.log': '',
+      'b.log': '',
+      mine: '',
+      'd/e': '',
+      same: '1',
+      still: '',
+    });
+    const list = `-- sh -c 'find * ! -type d | sort | xargs; cat same; stat -c " %Y" same'`;
+    expect(
+      await sh(
+        `git init -q; git add -f gen/tracked big; echo mine >> .git/info/exclude; touch -d @1000 same; sleep 2.6; skein here --input b.log ${list}`,
+      ),
+    ).toBe('b.log d/e gen/tracked same still\n1 1000');
+    const stamp = await sh('skein here -- stat -c %z still');
+    await Promise.all(
+      ['ada', 'bob', 'cy'].map((name) =>
+        machine(name)
+          .stop()
+          .then(() => machine(name).start()),
+      ),
+    );
+    await sh('for m in bob cy; do skein run --on $m -- true; done');
+    expect(await sh(`rm -r d; touch d; printf 2 > same; touch -d @1000 same; skein here ${list}`)).toBe(
+      'd gen/tracked same still\n2 1000',
+    );
+    expect(await sh('skein here -- stat -c %z still')).toBe(stamp);
+  });
+
+  it('brings changes back, also after a failure, but never over my edits', async () => {
+    const { sh, cwd } = await folder({ a: 'old', b: 'old', c: 'old', '.gitignore': 'cache' });
+    const said = await sh(
+      `skein here --private -- sh -c 'for f in a b new cache; do echo theirs > $f; done; rm c; echo mine > ${cwd}/b; exit 3' 2>&1 || echo exit $?`,
+    );
+    expect(said).toMatch(/kept here: c.*exit 3$/s);
+    expect((await sh('grep . *')).replace(/\d+/, 'N')).toBe(
+      'a:theirs\nb:mine\nb (from job N):theirs\nc:old\nnew:theirs',
+    );
+  });
+
+  it('never writes through a link that an earlier command left', async () => {
+    const [{ sh }, outside] = [await folder({ 'd/file': 'project' }), await folder({ file: 'outside' })];
+    expect(
+      await sh(`skein here --no-output -- sh -c 'rm -r d; ln -s ${outside.cwd} d'; skein here -- cat d/file`),
+    ).toBe('project');
+    expect(await outside.sh('cat *')).toBe('outside');
+  });
+
+  it('keeps runs at the same time apart, and evicts their workspaces with other data', async () => {
+    const { sh, cwd } = await folder({ 'shop/v': '1', 'shop/skein.yaml': 'on: bob' });
+    expect(
+      await sh(`cd shop; skein here -- sh -c 'touch ${cwd}/first; until test -e ${cwd}/second; do sleep 0.1; done; cat v' &
+      eventually test -e ../first; printf 2 > v; skein here -- cat v; touch ../second; wait`),
+    ).toBe('21');
+    expect(await sh('on bob skein keep | grep -c ^shop')).toBe('2');
+    expect(await sh('on bob skein keep 0; on bob skein keep auto; ls $HOMES/bob/workspaces | wc -l')).toMatch(/\n0$/);
+  });
+
+  it('forwards a port, and returns files after Ctrl+C', async () => {
+    const [port] = await freePorts(1);
+    const { sh } = await folder({
+      'web.cjs':
+        "require('http').createServer((_, out) => { require('fs').writeFileSync('notebook', 'saved'); out.end('hi ') }).listen(process.env.PORT, '127.0.0.1')",
+    });
+    expect(
+      await sh(`skein here --port ${port} -- node web.cjs 2> ~/said & eventually grep -q http ~/said
+      curl -s $(grep -o 'http.*' ~/said); kill -INT $!; wait $! || echo $?; cat notebook`),
+    ).toBe('hi 130\nsaved');
+  });
+
+  it('refuses to send a home folder', async () => {
+    const { sh } = await folder();
+    await expect(sh('cd /; skein here --dry-run -- true')).rejects.toThrow('is not a project');
+  });
+});
+
+describe('--setup', () => {
+  const project = async () => {
+    const { sh, cwd } = await folder({ 'p/deps.lock': 'v1\n', 'p/code': '' });
+    await sh(
+      `echo 'echo $SKEIN_PEER >> ${cwd}/setups; test ! -e env/half; mkdir -p env; touch env/half; echo installing; test ! -e ${cwd}/fail; test ! -e ${cwd}/hang || sleep 99; cp deps.lock env; rm env/half' > p/install.sh`,
+    );
+    return { sh: (script: string) => sh(`cd p; ${script}`), count: async () => Number(await sh('wc -l < setups')) };
+  };
+  const setup = "--setup 'sh -e install.sh'";
+  const here = `skein here --on bob ${setup} -- cat env/deps.lock`;
+
+  it('runs again only when a lock file changes, and is shared with shards', async () => {
+    const { sh, count } = await project();
+    expect(await sh(`${here}; echo x > code; touch deps.lock; ${here}; echo v2 > deps.lock; ${here}`)).toBe(
+      'v1\nv1\nv2',
+    );
+    expect(
+      await sh(
+        `skein here --on bob ${setup} --shards 3 -- sh -c 'echo {index}/{count} $(cat env/deps.lock) | tee r{index}'; ls | xargs`,
+      ),
+    ).toBe('1/3 v2\n2/3 v2\n3/3 v2\ncode deps.lock install.sh r1 r2 r3');
+    expect(await count()).toBe(2);
+  });
+
+  it('runs once per machine for many tasks', async () => {
+    const { sh, count } = await project();
+    expect(await sh(`skein submit ${setup} --array 1-60 -k -- cat env/deps.lock | grep -c v1`)).toBe('60');
+    expect(await count()).toBe(Number(await sh('sort -u ../setups | wc -l')));
+  });
+
+  it('is not reused after a failure or a crash', async () => {
+    const { sh } = await project();
+    expect(await sh(`touch ../fail; ${here} 2>&1 || true`)).toMatch(/installing.*set-up failed/s);
+    await sh(`mv ../fail ../hang; ${here} 2> ../said & eventually grep installing ../said`);
+    await (await workerOf('last')).kill();
+    await sh('skein cancel last; rm ../hang');
+    await machine('bob').start();
+    expect(await sh(here)).toBe('v1');
+  });
+
+  it('does not get past a list of allowed programs', async () => {
+    const { sh } = await project();
+    onTestFinished(async () => void (await sh('skein cancel last; on cy skein accept commands --only any')));
+    await sh(`on cy skein accept commands --only cat; skein submit --on cy ${setup} -- cat code`);
+    await expect.poll(() => sh('skein explain last; test ! -e ../setups'), { timeout: 10_000 }).toMatch(/only cat/);
+  });
+});
+
+describe('a terminal', () => {
+  async function open(command: string) {
+    const { cwd, env, sh } = await folder({ file: 'content' });
+    const terminal = spawn('bash', ['-c', `${command}; echo "ended $?"; stty; sleep 60`], {
+      cwd,
+      env,
+      cols: 100,
+      rows: 30,
+      name: 'xterm-256color',
+    });
+    onTestFinished(() => terminal.kill());
+    let screen = '';
+    terminal.onData((text) => (screen += text));
+    const type = async (keys: string, expected: string) => {
+      terminal.write(keys);
+      await expect.poll(() => screen.slice(-2_000), { timeout: 40_000 }).toContain(expected);
+    };
+    return { terminal, type, sh, screen: () => screen };
+  }
+
+  it.each(['off', ...(findSystemTool('bwrap') === null ? [] : ['on'])])(
+    'has a size, colours, Ctrl+C and an exit code, with the sandbox %s',
+    async (sandbox) => {
+      const { terminal, type, sh, screen } = await open(
+        `on() { SKEIN_HOME=$SKEIN_HOME/../cy "$@"; }; on skein sandbox ${sandbox}; skein here -t --on cy --env PS1=ready: -- bash --norc --noediting`,
+      );
+      onTestFinished(async () => void (await sh('on cy skein sandbox off')));
+      await type('', 'ready:');
+      await type('cat file; tput setaf 1; stty size\r', 'content\x1b[31m30 100\r\n');
+      terminal.resize(70, 20);
+      await type('sleep 0.5; (stty size; exec sleep 100)\r', '20 70');
+      await type('\x03', '^C\r\nready:');
+      await type('echo edited > file; exit 7\r', 'baud');
+      expect(screen()).toContain('ended 7');
+      expect(screen()).not.toMatch(/-icanon|-opost/);
+      expect(await sh('cat file')).toBe('edited');
+    },
+  );
+
+  it.each(['ada', 'bob'])('shows all output of a command on %s that ends at once', async (name) => {
+    const { type, screen } = await open(`skein run -t --on ${name} -- seq 200000`);
+    await type('', 'ended 0');
+    expect(screen().match(/^\d+\r\n/gm)?.length).toBe(200_000);
+  });
+
+  it('loses no key and no output while the network is down', async () => {
+    const { type, sh } = await open('skein run -t --on bob --env PS1=ready: -- sh');
+    await type('', 'ready:');
+    await type('kept=41; sleep 3; echo during $kept\r', 'during $kept');
+    await sh('skein peer unplug ada --for 15s & sleep 2');
+    await type('echo after $((kept + 1)); exit\r', 'ended 0');
+    await type('', 'during 41');
+    await type('', 'after 42');
+  });
+});

@@ -1,0 +1,112 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { isUsable } from '../../../scripts/example-tools.ts';
+import { root } from '../docs/user-shell.ts';
+import { household } from './household.ts';
+
+const { folder, machine } = household(['ada', 'bob', 'cy'], { slots: 1 });
+const head = 'import os, sys, time, skein, concurrent.futures as cf\n';
+
+describe.skipIf(!isUsable('/usr/bin/python3'))(
+  'the Python package, installed from its wheel',
+  { timeout: 120_000 },
+  () => {
+    let python: string;
+    const run = async (program: string, files = {}) =>
+      (await folder({ ...files, 'main.py': head + program })).sh(`${python} main.py`);
+    beforeAll(async () => {
+      const { sh, cwd } = await folder();
+      python = `${cwd}/venv/bin/python`;
+      await sh(`cp -r ${root}/python source; /usr/bin/python3 -m venv --system-site-packages venv
+      ${python} -m pip wheel --no-index --no-deps --no-build-isolation ./source; ${python} -m pip install --no-index *.whl
+      test -e venv/lib/*/site-packages/skein/py.typed; cd source; ${python} -m mypy`);
+    }, 180_000);
+
+    it('runs closures and local modules in reused processes on all machines', async () => {
+      const program = `
+offset = 10
+def work(n):
+    from tools.maths import square
+    print("this must not disturb the protocol")
+    time.sleep(0.1)
+    return square(n) + offset, os.getpid()
+with skein.Executor(needs="ram>=1G") as pool:
+    values, pids = zip(*pool.map(work, range(90)))
+    print(list(values) == [n * n + 10 for n in range(90)], len(set(pids)), sum(pool.map(lambda n: n, range(5000))))`;
+      expect(await run(program, { 'tools/maths.py': 'def square(n): return n * n' })).toBe('True 3 12497500');
+    });
+
+    it('sends a shared argument once, but again after it has changed', async () => {
+      const program = `
+import numpy
+def look(options): return int(options["data"].sum()), int(open("/proc/self/io").read().split()[1]) / 8e6
+with skein.Executor(1, on="bob") as pool:
+    data = numpy.ones(1_000_000)
+    seen = list(pool.map(look, [{"n": "x" * n, "data": data} for n in range(20)]))
+    data[0] = 5
+    print(round(seen[-1][1] - seen[0][1]), pool.submit(look, options={"data": data}).result()[0])`;
+      expect(await run(program)).toBe('0 1000004');
+    });
+
+    it('has remote tracebacks, timeouts and cancellation, and survives a crash', async () => {
+      const program = `
+def divide(): return 1 / 0
+with skein.Executor(1, on="bob") as pool:
+    error = pool.submit(divide).exception()
+    print(type(error).__name__, "on bob" in str(error.__cause__), "in divide" in str(error.__cause__))
+    print(pool.submit(os._exit, 1).exception().code, [f.result() for f in cf.as_completed([pool.submit(abs, -1)])])
+    slow = pool.submit(time.sleep, 600)
+    try: slow.result(timeout=1)
+    except cf.TimeoutError: print(pool.submit(abs, 1).cancel(), slow.cancel())
+    pool.terminate_workers()
+print(type(slow.exception()).__name__)`;
+      expect(await run(program)).toBe('ZeroDivisionError True True\ntask-failed [1]\nTrue False\nCancelledError');
+    });
+
+    it('goes to the machine that has a package, or says what is missing', async () => {
+      const { id } = (await machine('cy').api.swarm.overview()).view.self;
+      const files = {
+        'site-packages/rare.py': 'def answer(): return 42',
+        py: `#!/bin/sh\ntest $SKEIN_PEER != ${id} || export PYTHONPATH=site-packages\nexec /usr/bin/python3 "$@"`,
+        old: `#!/bin/sh\nexec /usr/bin/python3 -c "import runpy, sys; sys.version_info = (3, 7); runpy.run_path('$1', run_name='__main__')"`,
+      };
+      const program = `
+sys.path.append(os.path.abspath("site-packages")); import rare
+for options in [dict(python="./py", prefer="bob"), dict(python="./py", on="bob"), dict(python="./old", on="bob"), dict(needs="ram>=900T"), dict(setup="exit 4", on="bob"), dict(python="no-python")]:
+    with skein.Executor(1, inputs=["py", "old", "site-packages"], **options) as pool:
+        future = pool.submit(rare.answer)
+        print(future.exception() or future.result())`;
+      const expected = [
+        '^42$',
+        "No module named 'rare' on bob",
+        'bob has Python 3.7',
+        'No machine can',
+        'set-up failed',
+        'no-python',
+      ];
+      expect((await run(program, files)).split('\n')).toEqual(expected.map((text) => expect.stringMatching(text)));
+    });
+
+    it('gives the local result of a grid search, although a machine is killed halfway', async () => {
+      const { sh } = await folder({
+        'main.py': `${head}
+from sklearn import datasets, model_selection, svm
+log, main = os.path.abspath("fits"), os.getpid()
+def score(model, x, y):
+    if os.getpid() != main:
+        with open(log, "a") as file: print(os.environ["SKEIN_PEER"], file=file)
+        time.sleep(0.3)
+    return model.score(x, y)
+def search(n_jobs):
+    grid = model_selection.GridSearchCV(svm.SVC(), {"C": [0.1, 1, 10], "gamma": [0.01, 0.1, 1]}, scoring=score, n_jobs=n_jobs)
+    return list(grid.fit(*datasets.load_iris(return_X_y=True)).cv_results_["mean_test_score"])
+with skein.parallel_backend():
+    remote = search(-1)
+print(remote == search(1), len(set(open(log))))`,
+      });
+      const killed = sh("half() { awk 'END { exit NR < 22 }' fits; }; eventually half || eventually half").then(() =>
+        machine('bob').kill(),
+      );
+      expect((await Promise.all([sh(`${python} main.py`), killed]))[0]).toBe('True 3');
+    });
+  },
+);

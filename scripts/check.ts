@@ -7,7 +7,7 @@ import { runNodeTool, type ToolResult } from './run-tool.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 /** Generous, because CI runs the checks at the lowest priority beside the tests. */
-const stepMsMax = 40 * 60_000;
+const stepMsMax = 60 * 60_000;
 /** Output is truncated, because one mistake can make the compiler print thousands of lines. */
 const linesShownMax = 60;
 

@@ -5,8 +5,8 @@ import { minuteMs, reportTestRun, runEndToEnd, runLongRuns, runVitest, sumTestCo
 provideExamplePrograms({ blender: false });
 reportTestRun(
   sumTestCounts([
-    await runVitest(['slow-integration'], { timeoutMs: 20 * minuteMs }),
-    await runEndToEnd(20 * minuteMs),
+    await runVitest(['slow-integration'], { timeoutMs: 30 * minuteMs }),
+    await runEndToEnd(30 * minuteMs),
     await runLongRuns(5 * minuteMs),
   ]),
 );

@@ -1,6 +1,6 @@
 import type { ContentHash, FencingToken, JobId, LockName, NodeId, QueueName, SessionId, WallTime } from './ids.ts';
 import { jobFields, type SpecFields } from './job-fields.ts';
-import { interactiveModes } from './attach.ts';
+import type { interactiveModes } from './attach.ts';
 
 /** The task states, shared by the log, the window and the command line. */
 export const taskStates = [

@@ -7,6 +7,7 @@ import { toRpcError, type DefectLog } from './rpc-errors.ts';
 /** The maximum number of open calls per connection. A client that needs more opens another connection. */
 export const lightweightRpcCallsMax = 1_024;
 
+const framesPerMessage = 64;
 /** A shared abort reason. Without one, the platform would create an error with a stack trace for every cancelled call. */
 const cancelledByCaller = new Error('the caller has ended this call');
 
@@ -21,14 +22,16 @@ export interface LightweightRpcServerOptions {
 
 /**
  * The server side of a lightweight RPC connection (see `shared/contract/rpc-frames.ts`). Responses of one event-loop
- * turn are sent in one message. A subscription waits for each frame to be sent, so nothing accumulates here for a slow
+ * turn are sent in one message. A subscription waits for the previous message, so nothing accumulates here for a slow
  * reader.
  */
 export class LightweightRpcServer {
   readonly #options: LightweightRpcServerOptions;
   readonly #open = new Map<number, AbortController>();
   #pending: ResponseFrame[] = [];
+  /** These resolve when the pending frames have been sent, and the message before them. */
   #sent: Promise<void> = Promise.resolve();
+  #sending: Promise<void> = Promise.resolve();
 
   constructor(options: LightweightRpcServerOptions) {
     this.#options = options;
@@ -84,7 +87,7 @@ export class LightweightRpcServer {
         // been released.
         for await (const frame of called) {
           this.#respond([id, responseKinds.frame, shape(frame)]);
-          await this.#sent;
+          await (this.#pending.length < framesPerMessage ? this.#sending : this.#sent);
         }
         last = [id, responseKinds.end];
       } else last = [id, responseKinds.result, shape(await called)];
@@ -109,12 +112,12 @@ export class LightweightRpcServer {
     this.#pending.push(frame);
   }
 
-  /** Flushes after the microtasks already queued, so that responses to commands committed together share a message. */
+  /** Flushes after the microtasks, so that responses to commands committed together share a message. */
   async #flushSoon(): Promise<void> {
-    await Promise.resolve();
+    await new Promise((resolve) => process.nextTick(resolve));
     const frames = this.#pending;
     this.#pending = [];
-    await this.#options.send(JSON.stringify(frames));
+    await (this.#sending = this.#options.send(JSON.stringify(frames)));
   }
 }
 

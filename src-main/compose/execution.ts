@@ -6,16 +6,16 @@ import type { SchedulingView } from '../services/jobs/assign/scheduling-view.ts'
 import type { JobStores } from '../services/jobs/log/job-store.ts';
 import { TaskExecutor, policyRejectionReason } from '../services/jobs/run/task-executor.ts';
 import { ExecutableProbe } from '../services/jobs/executable-probe.ts';
-import { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
+import type { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
 import { withLoadRecording } from '../services/load/load-recording-runner.ts';
-import { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
+import type { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
 import { effectivePolicy } from '../services/swarm/owner-policy.ts';
-import { SessionManager } from '../services/replica/session-manager.ts';
+import type { SessionManager } from '../services/replica/session-manager.ts';
 import { type MachineContext } from './consensus.ts';
 import { type StackWithJobs } from './job-logs.ts';
 import { type FileParts } from './file-transfer.ts';
-import { GpuAllocator } from '../services/jobs/run/gpu-allocator.ts';
-import { TaskServices } from '../services/jobs/run/task-services.ts';
+import type { GpuAllocator } from '../services/jobs/run/gpu-allocator.ts';
+import type { TaskServices } from '../services/jobs/run/task-services.ts';
 import type { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
 
 export function createExecutor(

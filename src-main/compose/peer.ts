@@ -12,7 +12,7 @@ import { removeStaleWorkFolders } from '../services/files/task-folders/attempt-f
 import { fetchDeferredResults } from '../services/files/results/fetch-deferred-results.ts';
 import { JobUploads } from '../services/files/inputs/job-uploads.ts';
 import { BrowserUploads } from '../services/files/inputs/browser-uploads.ts';
-import { TaskExecutor } from '../services/jobs/run/task-executor.ts';
+import type { TaskExecutor } from '../services/jobs/run/task-executor.ts';
 import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
 import { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
 import { LoadQueries } from '../services/load/load-queries.ts';

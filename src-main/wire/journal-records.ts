@@ -68,27 +68,21 @@ export function encodeDurableRecord(fact: NodeDurableRecord): readonly Uint8Arra
 }
 
 /** Encodes a snapshot as the records at the head of a journal. */
-export function* encodeSnapshotParts({ slot: at, config, state, texts, chain }: Snapshot): Generator<Uint8Array> {
-  const parts = splitIntoParts(texts ?? [state]);
-  for (const [part, text] of parts.entries())
+export function* encodeSnapshotParts({ slot: at, config, state, chain }: Snapshot): Generator<Uint8Array> {
+  const parts = Math.max(1, Math.ceil(state.length / snapshotCharsPerPart));
+  for (let part = 0; part < parts; part++)
     yield encode(journalRecord, {
       version: journalVersion,
       fact: null,
-      snapshot: { slot: at, config, part, parts: parts.length, state: text, chain },
+      snapshot: {
+        slot: at,
+        config,
+        part,
+        parts,
+        state: state.slice(part * snapshotCharsPerPart, (part + 1) * snapshotCharsPerPart),
+        chain,
+      },
     });
-}
-
-/** Joins and splits the texts into parts that each fit one record. */
-function splitIntoParts(texts: readonly string[]): readonly string[] {
-  const records = [''];
-  for (const text of texts)
-    for (let from = 0; from < text.length; from += snapshotCharsPerPart) {
-      const piece = text.length <= snapshotCharsPerPart ? text : text.slice(from, from + snapshotCharsPerPart);
-      const last = records.at(-1) ?? '';
-      if (last.length + piece.length <= snapshotCharsPerPart) records[records.length - 1] = last + piece;
-      else records.push(piece);
-    }
-  return records;
 }
 
 export const encodeSnapshot = (snapshot: Snapshot): readonly Uint8Array[] => [...encodeSnapshotParts(snapshot)];

@@ -24,7 +24,7 @@ async function rewrite(home: string, change: (state: Record<string, unknown>) =>
   const recovered = decodeJournal(records);
   if (!recovered.ok || recovered.value.snapshot === null) throw new Error('there is no snapshot');
   const { snapshot, facts } = recovered.value;
-  const state = JSON.stringify(change(JSON.parse(snapshot.state) as Record<string, unknown>));
+  const state = JSON.stringify(change(JSON.parse(snapshot.state.toString()) as Record<string, unknown>));
   const head = [...encodeSnapshot({ ...snapshot, state }), ...facts.flatMap(encodeDurableRecord)];
   await new Promise<void>((resolve, reject) => {
     journal.replaceHead(head, (failure) => (failure === undefined ? resolve() : reject(new Error(failure.message))));

@@ -86,7 +86,7 @@ it('a remembered answer skips further approval requests until it is withdrawn', 
   await ben.api.policy.answer({ job: Number(third), yes: false });
   const reason = await until('ada to hear of the no', waitMs, async () => {
     const { job } = (await ada.api.tasks.show({ selector: third })).view;
-    return job.reason.includes('said no') ? job.reason : null;
+    return job.reason.includes('declined') ? job.reason : null;
   });
   expect(reason).toBe('ben may not run it: its owner declined');
 }, 90_000);

@@ -15,13 +15,13 @@ rewriteSources([
   {
     file: 'src-main/core/state-machine/job-schema.ts',
     original:
-      "  priority: added(11, enumeration(jobPriorities), { level: priorityLevel, what: 'A job with a priority' }),\n",
+      "  priority: added(11, enumeration(jobPriorities), { level: priorityLevel, what: msg('feature.priority') }),\n",
     mutated: '',
   },
   {
     file: 'src-main/core/state-machine/job-schema.ts',
     original:
-      "  among: added(12, boxedList('Nodes', node, membersMax), {\n    level: amongLevel,\n    what: 'A job for one of several machines',\n  }),\n",
+      "  among: added(12, boxedList('Nodes', node, membersMax), {\n    level: amongLevel,\n    what: msg('feature.machineList'),\n  }),\n",
     mutated: '',
   },
   {

@@ -1,5 +1,5 @@
-import { mkdir, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { mkdir, rename, rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { findSystemTool } from '../../system-tools.ts';
 import type { MissingTool } from '../system-under-test.ts';
 import { timeShell } from './time-shell.ts';
@@ -36,6 +36,8 @@ function createCopyTool(name: CopyToolName, sshd: Sshd): CopyTool {
     async move(path, direction, limitMs) {
       const target = join(dirname(path), 'copied');
       await mkdir(target);
+      // The other machine already has an earlier version, if there is one.
+      await rename(`${path}.earlier`, join(target, basename(path))).catch(() => undefined);
       try {
         return await timeShell(commands[name][direction], [sshd.clientConfig, path, target], limitMs, sshd.inside);
       } finally {

@@ -9,6 +9,8 @@ const tenth = ({ bigBytes }: TransferSizes): string => `${round(bigBytes / 10 / 
 export const transferMetrics = {
   'big-input': { label: (sizes: TransferSizes) => `input of ${big(sizes)}`, unit: 's' },
   'big-input-again': { label: () => 'the same input again', unit: 's' },
+  changed: { label: () => 'the same input, 1 % changed', unit: 's' },
+  'changed-share': { label: () => 'its bytes on the network', unit: '%' },
   'big-result': { label: (sizes: TransferSizes) => `result of ${big(sizes)}`, unit: 's' },
   'many-files': { label: (sizes: TransferSizes) => `input of ${many(sizes)}`, unit: 's' },
   'many-files-again': { label: () => 'the same files again', unit: 's' },

@@ -40,3 +40,9 @@ export async function peakRssMegabytes({ pid }: NodeProcess): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, 'utf8');
   return Math.round((Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) * 1_024) / 1e6);
 }
+
+/** The bytes received so far on all interfaces that the node sees. Linux only. */
+export async function receivedBytes({ pid }: NodeProcess): Promise<number> {
+  const table = await readFile(`/proc/${pid}/net/dev`, 'utf8').catch(() => ':NaN');
+  return [...table.matchAll(/: *(\w+)/g)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
+}

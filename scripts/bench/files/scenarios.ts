@@ -1,8 +1,10 @@
+import { randomBytes } from 'node:crypto';
+import { cp, open } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FileRow, TransferSizes } from './options.ts';
 import { writeRandomFile, writeRandomFolder } from './random-files.ts';
 import type { CopyDirection, CopyToolName } from './copy-tools.ts';
-import { startLatencyProbe, resetPeakRss, peakRssMegabytes } from './node-probes.ts';
+import { startLatencyProbe, resetPeakRss, peakRssMegabytes, receivedBytes } from './node-probes.ts';
 import type { FileSwarm } from './file-swarm.ts';
 import type { TransferMetric } from './metrics.ts';
 
@@ -48,6 +50,15 @@ async function bigInput({ swarm, sizes, path, rivals, record, waitForIdle }: Tra
   // The worker has just scanned the files that the first task left behind.
   await waitForIdle();
   record('big-input-again', await swarm.timeToStart('input'));
+  await cp(path('input'), path('input.earlier'), { preserveTimestamps: true });
+  const file = await open(path('input'), 'r+');
+  await file.write(randomBytes(Math.ceil(sizes.bigBytes / 100)), { position: Math.floor(sizes.bigBytes * 0.495) });
+  await file.close();
+  await rivals('changed', ['rsync'], 'input', 'there');
+  await waitForIdle();
+  const before = await receivedBytes(swarm.worker);
+  record('changed', await swarm.timeToStart('input'));
+  record('changed-share', (100 * ((await receivedBytes(swarm.worker)) - before)) / sizes.bigBytes);
 }
 
 async function bigResult({ swarm, sizes, path, rivals, record, waitForIdle }: TransferRound): Promise<void> {

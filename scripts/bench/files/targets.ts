@@ -25,12 +25,14 @@ type Target =
   | { readonly most: number; readonly than: TransferMetric; readonly words: string };
 
 const targets: Partial<Record<TransferMetric, Target>> = {
-  'big-input': { most: 1, rival: 'rsync' },
+  changed: { most: 1, rival: 'rsync' },
+  'changed-share': { most: 5 },
+  'big-input': { most: 0.8, rival: 'rsync' },
   'big-input-again': { most: 0.1, than: 'big-input', words: 'the first time' },
   'big-result': { most: 1, rival: 'rsync' },
   'many-files': { most: 2, rival: 'tar | ssh' },
   'many-files-again': { most: 0.1, than: 'many-files', words: 'the first time' },
-  'many-results': { most: 2, rival: 'tar | ssh' },
+  'many-results': { most: 1.2, rival: 'tar | ssh' },
   'to-five': { most: 2, than: 'to-one', words: 'to one' },
   'answers-late': { most: 50 },
   'whole-time': { most: 10, than: 'tenth-time', words: 'the tenth' },

@@ -2,6 +2,7 @@ import type { NodeProcess } from '../../swarm/node-process.ts';
 import { loadClient } from '../rivals/client-libraries.ts';
 import { startNatsCluster } from '../rivals/nats.ts';
 import { DeliveryTracker, type MessagingClient } from './messaging-client.ts';
+import { connect } from '../../../src-main/hosts/client/main.ts';
 
 const topic = 'bench';
 
@@ -10,7 +11,8 @@ export async function startSkeinTopic(nodes: readonly NodeProcess[]): Promise<Me
   const awaited = new DeliveryTracker();
   const abort = new AbortController();
   const listening: Promise<void>[] = [];
-  for (const { api } of nodes) {
+  const clients = await Promise.all(nodes.map(({ home }) => connect({ home })));
+  for (const { api } of clients) {
     const news = await api.topics.subscribe({ topic }, { signal: abort.signal });
     await news.next();
     const listen = async (): Promise<void> => {
@@ -18,13 +20,14 @@ export async function startSkeinTopic(nodes: readonly NodeProcess[]): Promise<Me
     };
     listening.push(listen());
   }
-  const [first] = nodes;
+  const [first] = clients;
   if (first === undefined) throw new Error('a machine was asked for');
   return {
     roundTrip: () => awaited.sendAndWait(nodes.length, (body) => first.api.topics.publish({ topic, body })),
     stop: async () => {
       abort.abort();
       await Promise.allSettled(listening);
+      await Promise.all(clients.map((client) => client.close()));
     },
   };
 }

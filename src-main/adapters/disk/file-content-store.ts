@@ -86,8 +86,12 @@ export async function openContentStore(
     for (const name of await readdir(incoming))
       if (!(await isResumable(join(incoming, name)))) await remove(join(incoming, name));
     let bytes = 0;
-    for await (const entry of listBlobs(dir)) bytes += entry.bytes;
-    return ok(new FileContentStore(dir, bytes, { owner, ensureSpace, departures, flushAll }));
+    const large = new Map<ContentHash, number>();
+    for await (const entry of listBlobs(dir)) {
+      bytes += entry.bytes;
+      if (entry.bytes > pieceBytes) large.set(entry.hash, entry.bytes);
+    }
+    return ok(new FileContentStore(dir, bytes, { owner, ensureSpace, departures, flushAll, large }));
   } catch (error) {
     return { ok: false, failure: diskFailure(error, msg('disk.openingStore'), dir) };
   }
@@ -98,6 +102,7 @@ const remove = (path: string): Promise<void> => rm(path, { recursive: true, forc
 const blobPath = (dir: string, hash: string): string => join(dir, hash.slice(0, 2), hash);
 
 interface StoreParts {
+  readonly large: Map<ContentHash, number>;
   readonly owner: string;
   readonly ensureSpace: EnsureSpace;
   readonly departures: HardLinkExports;
@@ -123,11 +128,14 @@ class FileContentStore implements ContentStore {
   readonly #flush: BulkFlush;
   /** Large blobs that were verified on arrival since the node started. */
   readonly #verified = new Set<ContentHash>();
+  /** The sizes of the blobs that have pieces. */
+  readonly #large: Map<ContentHash, number>;
   readonly #hashCache = new FileHashCache((hashes) => this.missing(hashes));
   readonly #downloads: PartialDownloads;
   readonly #exports: HardLinkExports;
 
-  constructor(dir: string, bytes: number, { owner, ensureSpace, departures, flushAll }: StoreParts) {
+  constructor(dir: string, bytes: number, { owner, ensureSpace, departures, flushAll, large }: StoreParts) {
+    this.#large = large;
     this.#owner = owner;
     this.#flush = new BulkFlush(flushAll);
     this.#dir = dir;
@@ -136,6 +144,13 @@ class FileContentStore implements ContentStore {
     this.#exports = departures;
     this.#downloads = new PartialDownloads(join(dir, temporaryFolder), {
       workers: this.#pool,
+      digestsEnding,
+      blobs: () =>
+        [...large].map(([hash, size]) => ({
+          path: this.#blobPath(hash),
+          bytes: size,
+          isVerified: this.#verified.has(hash),
+        })),
       ensureSpace: (coming) => this.#ensureSpace(this.#incomingBytes + coming, this.#incomingBytes + coming),
       keep: (path, content, digests) => this.#commit(path, content, digests),
     });
@@ -192,6 +207,7 @@ class FileContentStore implements ContentStore {
               workers: this.#pool,
               statReader: this.statReader,
               known: this.#hashCache,
+              pieced: (hash) => this.pieced(hash),
               temporary: () => this.#temporary(),
               keep: (path, content, digests) => this.#commit(path, content, digests),
             },
@@ -327,6 +343,7 @@ class FileContentStore implements ContentStore {
       if (!gone) return false;
       this.#bytes -= bytes;
       this.#verified.delete(hash);
+      this.#large.delete(hash);
       return true;
     });
   }
@@ -388,6 +405,7 @@ class FileContentStore implements ContentStore {
       }
       this.#bytes -= entry.bytes;
       this.#verified.delete(entry.hash);
+      this.#large.delete(entry.hash);
       await rm(gone, { force: true });
       await rm(`${entry.path}${digestsEnding}`, { force: true });
       freed += entry.diskBytes;
@@ -475,7 +493,9 @@ class FileContentStore implements ContentStore {
     const kept = (this.#commits.get(hash) ?? Promise.resolve()).then(async () => {
       const replaced = await this.#pool.run(order);
       this.#bytes += bytes - replaced;
-      if (bytes > pieceBytes) this.#verified.add(hash);
+      if (bytes <= pieceBytes) return;
+      this.#verified.add(hash);
+      this.#large.set(hash, bytes);
     });
     const settled = kept.catch(() => undefined);
     this.#commits.set(hash, settled);

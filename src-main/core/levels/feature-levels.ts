@@ -55,7 +55,8 @@
  * |       | numbers from the consensus log (`job-numbered`, `job-unblocked`, `inputs-copied`)      |
  * | 34    | created files come back by default; placeholders are quoted for shells, `{{x}}` is     |
  * |       | literal, `-name` gets `./`, long ranges keep zeros; lost queue messages back off;      |
- * |       | checkpoints, kept-running programs, graphics cards, batches, intermediate results      |
+ * |       | checkpoints, kept-running programs, graphics cards, batches, intermediate results;     |
+ * |       | workspaces and terminals; several topic posts in one message                           |
  *
  * Each release adds at most one level, and this constant gates everything that the next release adds to the log. Levels
  * 33 and 34 both belong to that release. See docs/protocols/versions.md.

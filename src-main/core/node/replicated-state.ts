@@ -10,6 +10,7 @@ import { apply } from '../state-machine/apply.ts';
 import type { StateEvent } from '../state-machine/events.ts';
 import { restoreSnapshot, snapshotLevel, serializeSnapshotParts } from '../state-machine/snapshot.ts';
 import { createState, type SwarmState } from '../state-machine/state.ts';
+import { LazyText, type TextPart } from '../machine/lazy-text.ts';
 
 export interface AppliedEntry {
   /** Null for barriers, stop-signs and no-ops. */
@@ -70,9 +71,9 @@ export class ReplicatedState {
    * @throws Error for a corrupt snapshot, which the earlier checksum should have caught.
    */
   restore(snapshot: Snapshot): void {
-    const restored = restoreSnapshot(snapshot.state, this.#supports);
+    const restored = restoreSnapshot(snapshot.state.toString(), this.#supports);
     if (!restored.ok && restored.failure.code === 'unsupported-version') {
-      this.#outdated = { level: snapshotLevel(snapshot.state), supports: this.#supports };
+      this.#outdated = { level: snapshotLevel(snapshot.state.toString()), supports: this.#supports };
       return;
     }
     if (!restored.ok) throw new Error(`snapshot at slot ${snapshot.slot} cannot be read: ${restored.failure.message}`);
@@ -89,12 +90,10 @@ export class ReplicatedState {
     return heavy || (this.#entries >= entriesPerSnapshot && this.#bytes >= this.#snapshotChars / 4);
   }
 
-  toSnapshot(): Pick<Snapshot, 'state' | 'texts'> {
-    const texts = serializeSnapshotParts(this.#state);
-    // Concatenate instead of `join`, so that the parts are not copied until a flat string is needed.
-    const state = texts.reduce((all, text) => all + text);
+  toSnapshot(): Pick<Snapshot, 'state'> {
+    const state = new LazyText(serializeSnapshotParts(this.#state));
     this.#resetCounters(state);
-    return { state, texts };
+    return { state };
   }
 
   /** Does a small part of the next snapshot's serialisation in advance. */
@@ -103,7 +102,7 @@ export class ReplicatedState {
     precomputeMessageBlocks(this.#state.queues.list(), blocksPerPreparation - rows);
   }
 
-  #resetCounters(text: string): void {
+  #resetCounters(text: TextPart): void {
     this.#entries = 0;
     this.#bytes = 0;
     this.#snapshotChars = text.length;

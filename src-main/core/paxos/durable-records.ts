@@ -3,6 +3,7 @@ import type { Ballot } from './ballot.ts';
 import type { LogChain } from './hash-chain.ts';
 import type { Entry } from './messages.ts';
 import type { VoterConfig } from './voters.ts';
+import type { LazyText } from '../machine/lazy-text.ts';
 
 /** The records that must survive a crash; nothing else is written to the journal. Replayed in the order written. */
 export type PaxosDurableRecord<Payload> =
@@ -29,12 +30,7 @@ export interface Snapshot {
   readonly slot: Slot;
   /** The configuration in force at `slot` + 1. */
   readonly config: VoterConfig;
-  readonly state: string;
-  /**
-   * `state` as the consecutive parts it was built from, if available. Slicing `state` itself would copy all of it at
-   * once.
-   */
-  readonly texts?: readonly string[];
+  readonly state: string | LazyText;
   /** Hash chain of the log up to `slot`; null in a snapshot from an earlier version. */
   readonly chain: LogChain | null;
 }

@@ -12,6 +12,7 @@ import type {
   QueueConsumer,
 } from './records.ts';
 import { ReadyMessageHeap } from './ready-message-heap.ts';
+import type { TextPart } from '../machine/lazy-text.ts';
 
 export interface QueueLogPosition {
   readonly slot: Slot;
@@ -42,7 +43,7 @@ export class Queue {
   readonly name: QueueName;
   readonly #messages = new Map<number, QueueMessage>();
   /** Cached snapshot text of each block of messages; null if the block has changed. */
-  readonly blocks = new Map<number, string | null>();
+  readonly blocks = new Map<number, TextPart | null>();
   readonly #ready = new ReadyMessageHeap();
   readonly #delayed = new Map<string, { readonly since: Slot; readonly delayMs: number; readonly ids: Set<number> }>();
   /** The id of the message that each consumer holds. */

@@ -1,17 +1,18 @@
 import { messagesPerBlock, type Queue } from '../queues/queue.ts';
 import type { QueueMessage } from '../queues/records.ts';
 import { toCanonicalJson } from './canonical-json.ts';
+import type { TextPart } from '../machine/lazy-text.ts';
 
 /**
- * Serialises queues as consecutive JSON fragments, in the order given. Messages rarely change, so their text is cached
- * per block: serialising or copying a hundred thousand at once would delay heartbeats.
+ * Serialises queues as consecutive JSON fragments, in the order given. A block keeps its messages and the length of their text:
+ * measuring a hundred thousand at once would delay heartbeats, and keeping the text would double their memory.
  */
-export function serializeQueues(queues: readonly Queue[]): readonly string[] {
-  const texts: string[] = [];
+export function serializeQueues(queues: readonly Queue[]): readonly TextPart[] {
+  const texts: TextPart[] = [];
   for (const queue of queues) {
     const { messages: _messages, ...rest } = queue.toSnapshot();
     texts.push(`${texts.length === 0 ? '[' : ','}${toCanonicalJson(rest).slice(0, -1)},"messages":[`);
-    const blocks = [...queue.blocks.keys()].map((block) => blockText(queue, block)).filter((text) => text !== '');
+    const blocks = [...queue.blocks.keys()].map((block) => blockText(queue, block)).filter((text) => text.length > 0);
     texts.push(...blocks.flatMap((text, at) => (at === 0 ? [text] : [',', text])), ']}');
   }
   return [...texts, ']'];
@@ -39,7 +40,7 @@ export function precomputeFilledBlocks(queue: Queue, firstId: number): void {
   for (let block = Math.floor(firstId / messagesPerBlock); block < open; block++) blockText(queue, block);
 }
 
-function blockText(queue: Queue, block: number): string {
+function blockText(queue: Queue, block: number): TextPart {
   const cached = queue.blocks.get(block);
   if (cached !== undefined && cached !== null) return cached;
   const messages: QueueMessage[] = [];
@@ -47,8 +48,9 @@ function blockText(queue: Queue, block: number): string {
     const message = queue.get(id);
     if (message !== null) messages.push(message);
   }
-  const text = toCanonicalJson(messages).slice(1, -1);
-  if (text === '') queue.blocks.delete(block);
+  const toString = (): string => toCanonicalJson(messages).slice(1, -1);
+  const text = { length: toString().length, toString };
+  if (text.length === 0) queue.blocks.delete(block);
   else queue.blocks.set(block, text);
   return text;
 }

@@ -24,6 +24,7 @@ import { stateShape } from './snapshot-shapes.ts';
 import type { JobSnapshot, StateSnapshot, TaskSnapshot } from './snapshot-shapes.ts';
 import { toCanonicalJson } from './canonical-json.ts';
 import type { SwarmState } from './state.ts';
+import type { TextPart } from '../machine/lazy-text.ts';
 
 /** Version of the snapshot layout. Later additions are marked by feature levels instead. */
 const snapshotVersion = 5;
@@ -32,7 +33,7 @@ const snapshotVersion = 5;
 export const takeSnapshot = (state: SwarmState): string => serializeSnapshotParts(state).join('');
 
 /** Like `takeSnapshot`, but in consecutive parts, and optionally with only some of the jobs. */
-export function serializeSnapshotParts(state: SwarmState, jobs = state.tasks.toSnapshot().jobs): readonly string[] {
+export function serializeSnapshotParts(state: SwarmState, jobs = state.tasks.toSnapshot().jobs): readonly TextPart[] {
   const { nextJob, removedUpTo } = state.tasks.toSnapshot();
   const machines = state.inventory.toSnapshot();
   const snapshot: StateSnapshot = {

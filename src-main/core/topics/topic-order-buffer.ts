@@ -17,6 +17,8 @@ export interface TopicPost {
   readonly body: string;
   /** The sender's signature, needed because a member that missed the post gets it from others. */
   readonly signature: string;
+  /** The message that the signature covers, if that has several posts. */
+  readonly batch?: object;
 }
 
 /** What subscribers receive: a post, or the number of a sender's posts that were lost. */

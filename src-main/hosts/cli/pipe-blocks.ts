@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import type { PieceSize } from '../../../shared/domain/piece-size.ts';
-import { writeAndFlush, type CliContext } from './cli-context.ts';
+import { usage, writeAndFlush, type CliContext } from './cli-context.ts';
 import { exitCodeOf, exitCodes } from './exit-codes.ts';
 import { printFailure } from './failure-output.ts';
 import { outcomeExitCode } from './job-outcome.ts';
@@ -14,12 +14,12 @@ import { forwardableStdin } from './standard-input.ts';
 import type { Submitted } from './submit-job.ts';
 import { waitForJob } from './wait-for-job.ts';
 import { cutRecords } from '../../os/cut-records.ts';
-import { usage } from './cli-context.ts';
 
 export const defaultBlockSize = '32M';
 /** Blocks in progress per slot: one runs while the next travels. */
 const blocksPerSlot = 2;
 const blocksMax = 64;
+const cancelTimeoutMs = 15_000;
 
 /**
  * Runs a job for each block of standard input and writes their output in order. Blocks wait in temporary files, and input is
@@ -111,8 +111,14 @@ class Pipe {
   }
 
   async cancelUnfinished(): Promise<void> {
-    const cancel = async ({ job }: Submitted): Promise<unknown> =>
-      (await this.#context.node()).client.tasks.cancel({ selector: String(job), reason: 'its pipe was closed' });
+    const cancel = async ({ job }: Submitted): Promise<void> => {
+      const { client } = await this.#context.node();
+      // A result that arrived later would create the temporary folder again.
+      await Promise.allSettled([
+        client.tasks.cancel({ selector: String(job), reason: 'its pipe was closed' }),
+        waitForJob(this.#context, String(job), cancelTimeoutMs),
+      ]);
+    };
     await Promise.allSettled([...this.#unfinished].map((submitted) => submitted.then(cancel)));
   }
 

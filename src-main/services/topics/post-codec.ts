@@ -1,5 +1,5 @@
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
-import { ownerOf, wallTime, type SwarmId } from '../../../shared/domain/ids.ts';
+import { ownerOf, wallTime, type SwarmId, type NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { TopicPost, PostSource } from '../../core/topics/topic-order-buffer.ts';
 import { verifySignature, type Signer } from '../../swarm/signature.ts';
@@ -14,7 +14,8 @@ export interface AddressedPost {
 const topicCharsMax = 100;
 const bodyCharsMax = 12_000;
 /** Measured as a JSON string. With its other fields, a post must fit into one gossip message of 63 KiB. */
-const bodyBytesMax = 60_000;
+export const bodyBytesMax = 60_000;
+export const postsPerMessageMax = 128;
 const sourceCharsMax = 200;
 const sourcesMax = 500;
 
@@ -36,39 +37,62 @@ export const isMarks = (value: unknown): value is Readonly<Record<string, number
   Object.entries(value).every(([source, number]) => source.length <= sourceCharsMax && isCount(number));
 
 export const encodePost = ({ topic, post }: AddressedPost): Uint8Array =>
-  Buffer.from(JSON.stringify({ topic, ...post }), 'utf8');
+  Buffer.from(JSON.stringify(messageOf({ topic, post })), 'utf8');
 
-export function checkBodySize(body: string): void {
+/** The signed message in which a post travels. */
+export const messageOf = ({ topic, post }: AddressedPost): object => post.batch ?? { topic, ...post };
+
+/** Returns the size in a message. Throws `limit-reached`. */
+export function checkBodySize(body: string): number {
   const bytes = Buffer.byteLength(JSON.stringify(body));
-  if (bytes <= bodyBytesMax) return;
+  if (bytes <= bodyBytesMax) return bytes;
   const message = msg('messaging.postTooLarge', { bytes, max: bodyBytesMax });
   const hint = msg('messaging.encodeBinaryData');
   throw new FailureError(fail('limit-reached', message, hint).failure);
 }
 
-type Unsigned = Omit<TopicPost, 'signature'>;
+/** One post, or from feature level 34 on several with consecutive numbers. */
+type Unsigned = Omit<TopicPost, 'signature' | 'body'> & { readonly body: string | readonly string[] };
 
 const signedBytes = (swarm: SwarmId, topic: string, { source, number, at, after, body }: Unsigned): Uint8Array =>
   Buffer.from(`skein-post-1\n${JSON.stringify([swarm, topic, source, number, at, after, body])}`);
 
-export const signPost = (signer: Signer, swarm: SwarmId, topic: string, post: Unsigned): TopicPost => ({
-  ...post,
-  signature: Buffer.from(signer.sign(signedBytes(swarm, topic, post))).toString('base64'),
-});
+export const signPosts = (signer: Signer, swarm: SwarmId, topic: string, posts: Unsigned): readonly AddressedPost[] =>
+  postsIn(topic, posts, Buffer.from(signer.sign(signedBytes(swarm, topic, posts))).toString('base64'));
 
-/** Validates a post and its sender's signature, whoever relayed it; null if either is invalid. */
-export function parseSignedPost(swarm: SwarmId, value: unknown): AddressedPost | null {
-  if (!isRecord(value)) return null;
-  const { topic, source, number, at, after, body, signature } = value;
-  if (typeof topic !== 'string' || topic === '' || topic.length > topicCharsMax) return null;
-  if (typeof body !== 'string' || body.length > bodyCharsMax || typeof signature !== 'string') return null;
-  if (typeof source !== 'string' || source.length > sourceCharsMax || !source.includes('#')) return null;
-  if (!isCount(number) || number < 1 || typeof at !== 'number' || !Number.isFinite(at) || !isMarks(after)) return null;
-  const sender = ownerOf(source);
-  const post = { sender, source, number, at: wallTime(at), after, body, signature };
-  const isSigned = verifySignature(sender, signedBytes(swarm, topic, post), Buffer.from(signature, 'base64'));
-  return isSigned ? { topic, post } : null;
+function postsIn(
+  topic: string,
+  { sender, source, number, at, after, body }: Unsigned,
+  signature: string,
+): readonly AddressedPost[] {
+  if (typeof body === 'string') return [{ topic, post: { sender, source, number, at, after, body, signature } }];
+  const batch = { topic, source, number, at, after, body, signature };
+  return body.map((text, nth) => ({
+    topic,
+    post: { sender, source, number: number + nth, at, after, body: text, signature, batch },
+  }));
 }
 
-export const decodePost = (swarm: SwarmId, bytes: Uint8Array): AddressedPost | null =>
-  parseSignedPost(swarm, parseJson(Buffer.from(bytes).toString('utf8')));
+const isBody = (value: unknown): value is string => typeof value === 'string' && value.length <= bodyCharsMax;
+
+/** The posts of a message; none if it is invalid. Its signature needs no check if `from`, who is authenticated, wrote it. */
+export function parseSignedPosts(swarm: SwarmId, value: unknown, from?: NodeId): readonly AddressedPost[] {
+  if (!isRecord(value)) return [];
+  const { topic, source, number, at, after, body, signature } = value;
+  if (typeof topic !== 'string' || topic === '' || topic.length > topicCharsMax) return [];
+  if (
+    !(isBody(body) || (Array.isArray(body) && body.length <= postsPerMessageMax && body.every(isBody))) ||
+    typeof signature !== 'string'
+  )
+    return [];
+  if (typeof source !== 'string' || source.length > sourceCharsMax || !source.includes('#')) return [];
+  if (!isCount(number) || number < 1 || typeof at !== 'number' || !Number.isFinite(at) || !isMarks(after)) return [];
+  const posts = { sender: ownerOf(source), source, number, at: wallTime(at), after, body };
+  const isAuthentic =
+    posts.sender === from ||
+    verifySignature(posts.sender, signedBytes(swarm, topic, posts), Buffer.from(signature, 'base64'));
+  return isAuthentic ? postsIn(topic, posts, signature) : [];
+}
+
+export const decodePosts = (swarm: SwarmId, bytes: Uint8Array, from?: NodeId): readonly AddressedPost[] =>
+  parseSignedPosts(swarm, parseJson(Buffer.from(bytes).toString('utf8')), from);

@@ -14,19 +14,23 @@ import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import type { Signer } from '../../swarm/signature.ts';
 import type { Replica } from '../replica/replica.ts';
 import { isRecord, StreamReader, writeMessage } from '../common/stream-messages.ts';
+import { SubscriberCounts } from './subscriber-counts.ts';
+import { TopicHistory, type TopicHistoryItem } from './topic-history.ts';
+import { upcomingLevel } from '../../core/levels/feature-levels.ts';
 import {
+  bodyBytesMax,
   checkBodySize,
-  decodePost,
+  decodePosts,
+  encodePost,
   isMarks,
   isUnordered,
-  encodePost,
-  parseSignedPost,
-  signPost,
+  messageOf,
+  parseSignedPosts,
+  postsPerMessageMax,
+  signPosts,
   unorderedSource,
   type AddressedPost,
 } from './post-codec.ts';
-import { SubscriberCounts } from './subscriber-counts.ts';
-import { TopicHistory, type TopicHistoryItem } from './topic-history.ts';
 
 export const postsTopic = 'skein/posts/1';
 const streamName = 'posts';
@@ -82,6 +86,9 @@ export class Topics {
   readonly #topics = new Map<string, Topic>();
   /** Posts received before the first catch-up; null afterwards. */
   #bufferedPosts: AddressedPost[] | null = [];
+  /** The posts of this turn of the event loop, which share one signature. */
+  #batch: { name: string; order: TopicOrder; bodies: string[]; bytes: number; firstNumber: Promise<number> } | null =
+    null;
   #wasAlone = true;
   #lastPostAt: Instant;
   #lastCatchUpAt: Instant;
@@ -95,9 +102,9 @@ export class Topics {
   constructor(options: TopicsOptions) {
     this.#options = options;
     this.#lastPostAt = this.#lastCatchUpAt = options.clock.now();
-    options.broadcast.subscribe(postsTopic, (_from, bytes) => {
-      const received = decodePost(options.swarm, bytes);
-      if (received !== null && this.#mayPublish(received)) this.#accept(received);
+    options.broadcast.subscribe(postsTopic, (from, bytes) => {
+      for (const received of decodePosts(options.swarm, bytes, from))
+        if (this.#mayPublish(received)) this.#accept(received);
     });
     options.streams.handle(streamName, (stream) => this.#serve(stream));
     this.listeners = new SubscriberCounts({
@@ -126,7 +133,7 @@ export class Topics {
 
   /** Returns the post's number. Throws if publication cannot be confirmed. */
   async publish(name: string, body: string, order: TopicOrder, signal: AbortSignal): Promise<number> {
-    const { signer, swarm, source, broadcast, replica, clock, roleOf } = this.#options;
+    const { signer, replica, roleOf } = this.#options;
     const { id: self } = signer;
     if (roleOf(self) === 'observer')
       throw new FailureError(fail('not-authorised', msg('messaging.observersMayNotPublish')).failure);
@@ -142,19 +149,46 @@ export class Topics {
       const answer = unwrapResult(await replica.propose(command, { signal }));
       return answer.type === 'kv-transacted' ? answer.revision : 0;
     }
-    checkBodySize(body);
+    const bytes = checkBodySize(body) + ','.length;
+    const postsMax = replica.state().levels.level >= upcomingLevel ? postsPerMessageMax : 1;
+    let batch = this.#batch;
+    if (
+      batch?.name !== name ||
+      batch.order !== order ||
+      batch.bodies.length >= postsMax ||
+      batch.bytes + bytes > bodyBytesMax
+    ) {
+      const bodies: string[] = [];
+      const firstNumber = new Promise((resolve) => setImmediate(resolve)).then(() => {
+        if (this.#batch?.bodies === bodies) this.#batch = null;
+        return this.#send(name, order, bodies);
+      });
+      batch = this.#batch = { name, order, bodies, bytes: 0, firstNumber };
+    }
+    batch.bytes += bytes;
+    const position = batch.bodies.push(body) - 1;
+    return (await batch.firstNumber) + position;
+  }
+
+  /** Signs and broadcasts posts as one message. Returns the number of the first. */
+  #send(name: string, order: TopicOrder, bodies: readonly string[]): number {
+    const { signer, swarm, source, broadcast, clock } = this.#options;
     const topic = this.#topic(name);
     const after = order === 'causal' ? topic.feed.marks : {};
-    const numbering =
-      order === 'none'
-        ? { source: unorderedSource(source), number: ++topic.unordered }
-        : { source, number: ++topic.number };
-    const draft = { sender: self, ...numbering, at: clock.wall(), after, body };
-    const post = signPost(signer, swarm, name, draft);
-    broadcast.publish(postsTopic, encodePost({ topic: name, post }));
-    if (order === 'none') this.#deliverUnordered(name, post);
-    else this.#deliver(name, topic.feed.accept(post, clock.now()));
-    return post.number;
+    const number = (topic[order === 'none' ? 'unordered' : 'number'] += bodies.length) - bodies.length + 1;
+    const draft = {
+      sender: signer.id,
+      source: order === 'none' ? unorderedSource(source) : source,
+      number,
+      at: clock.wall(),
+      after,
+    };
+    const posts = signPosts(signer, swarm, name, { ...draft, body: bodies.length === 1 ? bodies.join() : bodies });
+    if (posts[0] !== undefined) broadcast.publish(postsTopic, encodePost(posts[0]));
+    for (const { post } of posts)
+      if (order === 'none') this.#deliverUnordered(name, post);
+      else this.#deliver(name, topic.feed.accept(post, clock.now()));
+    return number;
   }
 
   /**
@@ -322,7 +356,7 @@ export class Topics {
         await writeMessage(stream, { marks });
         const answer = await new StreamReader(stream).message(responseBytesMax);
         const posts = isRecord(answer) && Array.isArray(answer['posts']) ? answer['posts'] : [];
-        for (const post of posts.flatMap((value) => parseSignedPost(swarm, value) ?? []))
+        for (const post of posts.flatMap((value) => parseSignedPosts(swarm, value)))
           if (this.#mayPublish(post)) this.#acceptCaughtUp(post);
         await stream.closeWrite();
       } catch (error) {
@@ -352,9 +386,11 @@ export class Topics {
         if (item.type !== 'post' || item.post === null) continue;
         const { source, number } = item.post;
         if (isMarks(read) && (read[source] ?? 0) >= number) continue;
+        const message = messageOf({ topic, post: item.post });
+        if (message === posts.at(-1)) continue;
         if (bytes <= responseBytesMax) bytes += encodePost({ topic, post: item.post }).length + ','.length;
         if (bytes > responseBytesMax) break;
-        posts.push({ topic, ...item.post });
+        posts.push(message);
       }
     }
     await writeMessage(stream, { posts });

@@ -18,6 +18,8 @@
   }
   /** The most rows shown per group. */
   const rowsMax = 50;
+  /** Below this, the typed letters are merely scattered over the text. */
+  const scoreMin = 0.05;
   let typed = $state('');
 
   const actions = $derived([
@@ -75,7 +77,7 @@
     if (typed === '') return { title, rows: rows.slice(0, rowsMax), best: 0 };
     const scored = rows
       .map((row) => ({ row, score: Math.max(computeCommandScore(row.value, typed), row.keyword === typed ? 0.95 : 0) }))
-      .filter(({ score }) => score > 0)
+      .filter(({ score }) => score > scoreMin)
       .sort((left, right) => right.score - left.score);
     return { title, rows: scored.slice(0, rowsMax).map(({ row }) => row), best: scored[0]?.score ?? 0 };
   }
@@ -92,7 +94,7 @@
 <Dialog title={t('app.searchAndCommands')} onclose={close} width="wide">
   <Command.Root label={t('app.searchAndCommands')} class="palette" shouldFilter={false} loop>
     <Command.Input bind:value={typed} placeholder={t('app.palettePlaceholder')} class="field" />
-    <Command.List class="palette-list">
+    <Command.List class="palette-list" tabindex={0}>
       <Command.Viewport>
         {#if groups.length === 0}<p class="empty">{t('app.paletteNoMatch')}</p>{/if}
         {#each groups as { title, rows } (title)}

@@ -84,7 +84,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     expect(await app.answer('Cancel')).toContain('Keep working in the background? 1 task is running here.');
     await app.ask('pickFromMenu', 'Skein', 'Quit Skein');
     await app.answer('Keep working');
-    expect(await app.ended()).toBe(0);
+    expect(await app.ended(), app.output).toBe(0);
     expect(await computer.nodePid()).toBe(pid);
 
     const again = await computer.open();
@@ -103,7 +103,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
       await app.traySays('No swarm yet');
       expect(await app.ask('isShown')).toBe(false);
       end(app);
-      expect(await app.ended()).toBe(0);
+      expect(await app.ended(), app.output).toBe(0);
       expect(await computer.nodePid()).not.toBeNull();
     }
   });
@@ -212,7 +212,7 @@ describe.skipIf(chromium === null || process.platform !== 'linux')('the desktop 
     expect(await app.recorded('login-item')).toMatchObject([{ openAtLogin: true }, { openAtLogin: false }]);
     await app.ask('power', 'shutdown');
     await app.ask('quit').catch(() => null);
-    expect(await app.ended()).toBe(0);
+    expect(await app.ended(), app.output).toBe(0);
   });
 
   test('as on Windows: the login item is found under a path with a space, and the swarm is notified of sleep', async () => {

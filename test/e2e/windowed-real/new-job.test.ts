@@ -152,4 +152,39 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
   it('caused no CSP violation or console error in the tests above', () => {
     expect(window.consoleErrors).toEqual([]);
   });
+
+  it('runs a recipe for every new file in a folder', async () => {
+    const inbox = join(person, 'inbox');
+    await mkdir(inbox);
+    await writeFile(join(person, 'first.txt'), 'one');
+    await window.go('#/overview');
+    await window.drop(join(person, 'first.txt'));
+    const card = window.page.getByRole('form', { name: /word counts/i });
+    await card.getByText('Do this for every new file').click();
+    await card.getByLabel('Folder to watch').fill(inbox);
+    expect.soft(await window.screenshot('recipe-watch')).toEqual([]);
+    await window.click('Start', card);
+    await window.sees('first.count');
+    await writeFile(join(inbox, 'later.txt'), 'one two');
+    await expect.poll(() => readFile(join(inbox, 'later.count'), 'utf8'), longTimeout).toBe('2 later.txt\n');
+    await window.go('#/tasks');
+    await window.sees(/new file/);
+    expect.soft(await window.screenshot('watched-folder')).toEqual([]);
+  });
+
+  it('shows a kept-running program and its workspace', async () => {
+    await node.api.tasks.submit({
+      name: 'Web server',
+      argv: ['sleep', '600'],
+      cwd: person,
+      keepRunning: true,
+      setup: 'true',
+    });
+    await window.go('#/overview');
+    await window.page.getByRole('list', { name: 'Tasks on studio' }).getByText('Web server').waitFor();
+    expect.soft(await window.screenshot('kept-running')).toEqual([]);
+    await window.go('#/settings');
+    await window.page.getByText(/^person/).scrollIntoViewIfNeeded();
+    expect.soft(await window.screenshot('workspaces')).toEqual([]);
+  });
 });

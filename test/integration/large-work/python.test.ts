@@ -94,6 +94,7 @@ log, main = os.path.abspath("fits"), os.getpid()
 def score(model, x, y):
     if os.getpid() != main:
         with open(log, "a") as file: print(os.environ["SKEIN_PEER"], file=file)
+        while len(set(open(log))) < 3: time.sleep(0.1)
         time.sleep(0.3)
     return model.score(x, y)
 def search(n_jobs):

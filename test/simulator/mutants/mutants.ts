@@ -127,8 +127,8 @@ export const mutants: readonly Mutant[] = [
     fault: 'a wiped or unseated machine votes as if it had its seat',
     file: `${paxos}/acceptor.ts`,
     original:
-      "if (from !== ballot.voter || !hasSeat(config, this.#self.node, this.#self.incarnation)) return 'not-a-voter';",
-    mutated: "if (from !== ballot.voter || hasSeat(config, this.#self.node, '')) return 'not-a-voter';",
+      "if (from !== ballot.voter || !isVoter(config, this.#self.node, this.#self.incarnation)) return 'not-a-voter';",
+    mutated: "if (from !== ballot.voter || isVoter(config, this.#self.node, '')) return 'not-a-voter';",
     seedsMax: 100,
   },
   {
@@ -231,7 +231,7 @@ export const mutants: readonly Mutant[] = [
     name: 'amnesiac-confirms-a-round',
     fault: 'a machine whose disk was lost is counted as a voter that follows its coordinator',
     file: `${paxos}/follower.ts`,
-    original: 'const seated = !behind && hasSeat();',
+    original: 'const seated = !behind && isVoter();',
     mutated: 'const seated = true;',
     seedsMax: 200,
   },
@@ -294,8 +294,8 @@ export const mutants: readonly Mutant[] = [
     also: [
       {
         file: `${paxos}/replica.ts`,
-        original: 'return config !== null && !this.awaitsEpoch && hasSeat(',
-        mutated: 'return config !== null && hasSeat(',
+        original: 'return config !== null && !this.awaitsEpoch && isVoter(',
+        mutated: 'return config !== null && isVoter(',
       },
     ],
     drill: true,

@@ -11,7 +11,7 @@ describe('the verdicts on transfers', () => {
         work: 'input of 1024 MiB',
         values: { Skein: '3.00 s (2.00 to 9.00)', rsync: '5.00 s (4.00 to 6.00)', scp: '1.00 s (1.00 to 1.00)' },
         ratio: '0.6 x',
-        aim: 'at most 1 x rsync',
+        aim: 'at most 0.8 x rsync',
         reached: true,
       },
     ]);

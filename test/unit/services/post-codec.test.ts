@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { wallTime, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts';
-import { decodePost, encodePost, parseSignedPost, signPost } from '../../../src-main/services/topics/post-codec.ts';
+import { decodePosts, encodePost, parseSignedPosts, signPosts } from '../../../src-main/services/topics/post-codec.ts';
 import { Topics, type TopicsOptions } from '../../../src-main/services/topics/topics.ts';
 import type { Signer } from '../../../src-main/swarm/signature.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { LocalReplica, ManualClock, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
+import { upcomingLevel } from '../../../src-main/core/levels/feature-levels.ts';
 
 const swarm = 'garden' as SwarmId;
 const never = new AbortController().signal;
@@ -20,30 +21,31 @@ const signedPost = () => {
     after: {},
     body: 'tea at four',
   };
-  return { topic: 'news', post: signPost(signer, swarm, 'news', unsigned) };
+  return signPosts(signer, swarm, 'news', unsigned)[0] ?? expect.unreachable('a post');
 };
 
 test('a signed post round-trips through its encoding', () => {
   const addressed = signedPost();
-  expect(decodePost(swarm, encodePost(addressed))).toEqual(addressed);
+  expect(decodePosts(swarm, encodePost(addressed))).toEqual([addressed]);
 });
 
 test('a tampered post is rejected', () => {
   const { topic, post } = signedPost();
   const stranger = createSigner().id;
   const flat = { topic, ...post };
-  expect(parseSignedPost(swarm, flat)).not.toBeNull();
+  expect(parseSignedPosts(swarm, flat)).not.toEqual([]);
   const forged = [
     { ...flat, body: 'tea at five' },
     { ...flat, topic: 'other' },
     { ...flat, number: 2 },
+    { ...flat, body: [flat.body, 'and cake'] },
     { ...flat, at: 6 },
     { ...flat, after: { [`${stranger}#1`]: 1 } },
     { ...flat, source: `${stranger}#1` },
     { ...flat, signature: '' },
   ];
-  for (const each of forged) expect(parseSignedPost(swarm, each)).toBeNull();
-  expect(parseSignedPost('other' as SwarmId, flat)).toBeNull();
+  for (const each of forged) expect(parseSignedPosts(swarm, each)).toEqual([]);
+  expect(parseSignedPosts('other' as SwarmId, flat)).toEqual([]);
 });
 
 describe('among machines', () => {
@@ -106,6 +108,25 @@ describe('among machines', () => {
     ]);
     const late = await machine(createSigner(), { connected: () => [ben.id] });
     await vi.waitFor(() => expect(receivedBodies(late)).toEqual(['tea at four']));
+  });
+
+  test.each([
+    [upcomingLevel, 3],
+    [upcomingLevel - 1, 300],
+  ])('at level %i a burst travels as %i messages, and others pass it on', async (level, count) => {
+    const replica = new LocalReplica();
+    vi.spyOn(replica.state().levels, 'level', 'get').mockReturnValue(level);
+    const [speaker, hearer] = [await machine(ada, { replica }), await machine(ben, { connected: () => [ada.id] })];
+    const heard = vi.fn();
+    hearers.push(heard);
+    const bodies = Array.from({ length: 300 }, (_, at) => String(at + 1));
+    expect(
+      (await Promise.all(bodies.map((body) => speaker.publish('news', body, 'causal', never)))).map(String),
+    ).toEqual(bodies);
+    expect(heard).toHaveBeenCalledTimes(count);
+    await vi.waitFor(() => expect(receivedBodies(hearer)).toEqual(bodies));
+    const late = await machine(createSigner(), { connected: () => [ben.id] });
+    await vi.waitFor(() => expect(receivedBodies(late)).toEqual(bodies));
   });
 
   test('the last post is recovered even when its broadcast was lost', async () => {

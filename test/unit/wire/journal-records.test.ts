@@ -10,6 +10,7 @@ import {
 } from '../../../src-main/wire/journal-records.ts';
 import { decodeFrame, encodeFrames } from '../../../src-main/wire/frame.ts';
 import { arbitraryDurableRecord, arbitraryMessage, arbitrarySnapshot } from './arbitrary-messages.ts';
+import { LazyText } from '../../../src-main/core/machine/lazy-text.ts';
 
 describe('journal records', () => {
   it('decode to the snapshot and durable records they were encoded from', () => {
@@ -115,14 +116,14 @@ describe('journal records', () => {
   });
 
   it('decode the same for a snapshot built from many strings as from one', () => {
-    const texts = ['{', 'é'.repeat(2_500_000), '', ...Array.from({ length: 3_000 }, (_, at) => `part ${at}`), '}'];
+    const texts = ['{', '🧶'.repeat(1_250_000), '', ...Array.from({ length: 3_000 }, (_, at) => `part ${at}`), '}'];
     const snapshot = {
       slot: 5,
       config: { epoch: 0, id: 1, firstSlot: 1, voters: [], cuts: [] },
       state: texts.join(''),
       chain: null,
     } as unknown as Snapshot;
-    const decoded = decodeJournal(encodeSnapshot({ ...snapshot, texts }));
+    const decoded = decodeJournal(encodeSnapshot({ ...snapshot, state: new LazyText(texts) }));
     expect(decoded).toEqual({ ok: true, value: { snapshot, facts: [] } });
   });
 

@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises';
 import { hasRawBytes } from '../../../../shared/domain/file-name-encoding.ts';
 import type { FlushFileSystem } from '../../../ports/file-system-flush.ts';
 
@@ -8,6 +9,9 @@ const backoffMs = 5_000;
 export class BulkFlush {
   readonly #flush: FlushFileSystem | null;
   #backoffUntil = 0;
+  /** By device, the flush that has not started yet. Everyone who arrives before it starts can share it. */
+  readonly #next = new Map<number, Promise<boolean>>();
+  #last: Promise<unknown> = Promise.resolve();
 
   constructor(flush: FlushFileSystem | null) {
     this.#flush = flush;
@@ -20,7 +24,16 @@ export class BulkFlush {
 
   /** Returns false if the caller must flush each file separately. */
   async tryFlush(folder: string): Promise<boolean> {
-    const isDone = (await this.#flush?.(folder)) === true;
+    const { dev } = await stat(folder);
+    const shared =
+      this.#next.get(dev) ??
+      this.#last.then(() => {
+        this.#next.delete(dev);
+        return this.#flush?.(folder) ?? false;
+      });
+    this.#next.set(dev, shared);
+    this.#last = shared.catch(() => undefined);
+    const isDone = await shared;
     if (!isDone) this.#backoffUntil = Date.now() + backoffMs;
     return isDone;
   }

@@ -37,6 +37,11 @@ export class FileHashCache {
     return found.map((file) => (file === null || missing.has(file.hash) ? null : file));
   }
 
+  /** The blob that the file at this path had when it was last read. */
+  lastBlobOf(path: string): ContentHash | undefined {
+    return this.#files.get(path)?.stored.hash;
+  }
+
   /**
    * Caches files with the stat data they had before they were read. A file modified just before `readStartedAt` is
    * skipped, because a further change could leave its timestamps the same.

@@ -9,13 +9,14 @@ import { blockBytes } from './blob-listing.ts';
 import { PartialFile } from './partial-file.ts';
 import { digestBytes, hashOfDigests, pieceCount } from './piece-hashing.ts';
 import type { FileWorkerPool } from './file-worker-pool.ts';
+import { copyKnownPieces, type SimilarBlobSources } from './similar-blobs.ts';
 
 /** File name suffix of a large blob that has not been fully downloaded. */
 const partialSuffix = '.part';
 /** A partial download older than this is considered abandoned. */
 const partialMsMax = 3 * 86_400_000;
 
-interface DownloadDependencies {
+interface DownloadDependencies extends SimilarBlobSources {
   readonly workers: FileWorkerPool;
   readonly ensureSpace: (bytes: number) => Promise<void>;
   /** Moves a complete file into the store. */
@@ -58,16 +59,21 @@ export class PartialDownloads {
     const { workers, ensureSpace } = this.#dependencies;
     const opening =
       this.#open.get(hash) ??
-      ensureSpace(bytes).then(() =>
-        PartialFile.open(
-          { path, bytes, digests },
-          {
-            workers,
-            keep: (hold) => this.#commit(path, { hash, bytes }, digests, hold),
-            closed: () => void this.#open.delete(hash),
-          },
-        ),
-      );
+      ensureSpace(bytes)
+        .then(() =>
+          PartialFile.open(
+            { path, bytes, digests },
+            {
+              workers,
+              keep: (hold) => this.#commit(path, { hash, bytes }, digests, hold),
+              closed: () => void this.#open.delete(hash),
+            },
+          ),
+        )
+        .then(async (partial) => {
+          await copyKnownPieces(partial, this.#dependencies);
+          return partial;
+        });
     this.#open.set(hash, opening);
     try {
       return ok(await opening);

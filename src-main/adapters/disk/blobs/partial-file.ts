@@ -73,11 +73,11 @@ export class PartialFile implements IncomingBlob {
     return !this.#closed && this.has(index) && readWhole(this.#file, into, this.#offset(index)).catch(() => false);
   }
 
-  async put(index: number, piece: Uint8Array<SharedArrayBuffer>): Promise<boolean> {
+  async put(index: number, piece: Uint8Array<SharedArrayBuffer>, isVerified = false): Promise<boolean> {
     if (this.has(index)) return true;
     // Hash and write in parallel: the piece counts as present only after its digest has matched.
     const [good] = await Promise.all([
-      this.#matchesDigest(index, piece),
+      isVerified || this.#matchesDigest(index, piece),
       writeWhole(this.#file, piece, this.#offset(index)).catch((error: unknown) => {
         throw new FailureError(diskFailure(error, 'writing', this.#path));
       }),

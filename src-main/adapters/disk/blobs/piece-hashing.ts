@@ -28,6 +28,8 @@ export const pieceBuffer = (bytes: number): Uint8Array<SharedArrayBuffer> =>
   new Uint8Array(new SharedArrayBuffer(bytes));
 
 interface DigestOptions {
+  /** An earlier version of the file. Comparing a piece with it is many times faster than hashing. */
+  readonly earlier?: PiecedBlob | null;
   readonly workers: FileWorkerPool;
   readonly signal?: AbortSignal | undefined;
   /** Called with the length of each finished piece. */
@@ -42,7 +44,7 @@ export async function digestPieces(
   from: FileHandle,
   to: FileHandle | null,
   bytes: number,
-  { workers, signal, progress }: DigestOptions,
+  { workers, signal, progress, earlier }: DigestOptions,
 ): Promise<Uint8Array | null> {
   const count = pieceCount(bytes);
   const digests = new Uint8Array(count * digestBytes);
@@ -51,12 +53,17 @@ export async function digestPieces(
   let whole = true;
   const lane = async (): Promise<void> => {
     const buffer = pieceBuffer(Math.min(pieceBytes, bytes));
+    const old = Buffer.allocUnsafeSlow(earlier ? pieceBytes : 0);
+    const digestOf = async (piece: Uint8Array<SharedArrayBuffer>, index: number): Promise<Uint8Array> =>
+      earlier && (await earlier.read(index, old)) && old.equals(piece)
+        ? earlier.digests.subarray(index * digestBytes, (index + 1) * digestBytes)
+        : workers.digest(piece);
     for (let index = next++; index < count && whole; index = next++) {
       signal?.throwIfAborted();
       const piece = buffer.subarray(0, pieceLength(bytes, index));
       whole &&= await readWhole(from, piece, index * pieceBytes);
       const [digest] = await Promise.all([
-        workers.digest(piece),
+        digestOf(piece, index),
         to === null ? null : writeWhole(to, piece, index * pieceBytes),
       ]);
       digests.set(digest, index * digestBytes);

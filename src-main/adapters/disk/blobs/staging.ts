@@ -4,7 +4,13 @@ import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { contentHash } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
-import type { FileToStore, StagingOptions, StoredBlob, StoredFile } from '../../../ports/content-store.ts';
+import type {
+  FileToStore,
+  StagingOptions,
+  StoredBlob,
+  StoredFile,
+  ContentStore,
+} from '../../../ports/content-store.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { hasSameStat, type FileStatReader } from '../../../ports/file-stats.ts';
 import { type FileHashCache } from './file-hash-cache.ts';
@@ -15,11 +21,6 @@ import type { FileWorkerPool } from './file-worker-pool.ts';
 const packedFileBytesMax = 64 * 1_024;
 /** The approximate size of a packed blob. A machine that needs one of its files downloads all of them. */
 const packBytes = 1_024 * 1_024;
-/**
- * The system copies this much in a second or two. Larger files are copied piece by piece, which reports progress and
- * can be cancelled.
- */
-const systemCopyBytesMax = 2 * 1_024 ** 3;
 /** How many times to read a file that keeps changing. */
 const readsMax = 3;
 /** How many blobs are written and flushed concurrently. */
@@ -30,6 +31,7 @@ export interface StagingStore {
   readonly workers: FileWorkerPool;
   readonly statReader: FileStatReader;
   readonly known: FileHashCache;
+  readonly pieced: ContentStore['pieced'];
   /** Returns a new path for a temporary file. */
   temporary(): string;
   /** Moves a temporary file into the store. The blob is on disk when the promise resolves. */
@@ -140,12 +142,12 @@ async function stagePacked(files: readonly FileToStore[], store: StagingStore): 
 }
 
 async function stageLarge(
-  { absolute: path, bytes }: FileToStore,
+  { absolute: path }: FileToStore,
   store: StagingStore,
   { mayMove, ...options }: Pick<StagingOptions, 'mayMove' | 'signal' | 'progress'>,
 ): Promise<StoredFile> {
   const temporary = store.temporary();
-  const own = (mayMove === true && (await tryMove(path, temporary))) || (await tryCopy(path, temporary, bytes));
+  const own = (mayMove === true && (await tryMove(path, temporary))) || (await tryClone(path, temporary));
   // A moved or copied file is synced while it is hashed. Sync errors are ignored here: reading reveals whether anything
   // is wrong.
   const from = await (own ? open(temporary, 'r+') : open(toFsPath(path), 'r'));
@@ -154,7 +156,9 @@ async function stageLarge(
   try {
     const { size } = await from.stat();
     to = own ? null : await open(temporary, 'wx', 0o600);
-    const digests = await digestPieces(from, to, size, { ...options, workers: store.workers });
+    const last = store.known.lastBlobOf(path);
+    const earlier = last === undefined ? null : await store.pieced(last);
+    const digests = await digestPieces(from, to, size, { ...options, earlier, workers: store.workers });
     if (digests === null)
       throw new FailureError(
         fail('precondition-failed', msg('disk.fileShrank', { path }), msg('disk.tryAgain')).failure,
@@ -179,17 +183,9 @@ async function tryMove(path: string, to: string): Promise<boolean> {
   );
 }
 
-/**
- * Makes a reflink, which costs nothing, where the file system supports it (APFS, Btrfs, XFS, ReFS). Elsewhere only
- * files small enough to need no progress reports are copied. Resolves to false if no copy was made.
- */
-const tryCopy = (path: string, to: string, bytes: number): Promise<boolean> =>
-  copyFile(
-    toFsPath(path),
-    to,
-    constants.COPYFILE_EXCL |
-      (bytes <= systemCopyBytesMax ? constants.COPYFILE_FICLONE : constants.COPYFILE_FICLONE_FORCE),
-  ).then(
+/** Makes a reflink, which costs nothing, where the file system supports it (APFS, Btrfs, XFS, ReFS). */
+const tryClone = (path: string, to: string): Promise<boolean> =>
+  copyFile(toFsPath(path), to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE_FORCE).then(
     () => true,
     () => false,
   );

@@ -56,7 +56,14 @@ interface Destination {
   readonly isTaken: boolean;
 }
 
+interface PlannedFile {
+  readonly file: StagedFile;
+  readonly spot: Destination;
+}
+
 const batchFilesMax = 1_024;
+const overlapFilesMin = 8;
+const concurrentPacks = 12;
 const setGroupBit = 0o2000;
 
 /** Entries of a home folder that hold the user's settings and start-up programs. */
@@ -113,13 +120,29 @@ export class ResultFolder {
     }
     const made: { readonly path: string; readonly entry: StagedFolder }[] = [];
     const lockKeyOf = ({ path }: StagedEntry): string => join(this.#root, own ?? '', path).toLowerCase();
-    for (const group of batchByBlob(entries)) {
-      const [entry] = group;
-      if (entry?.type === 'folder') made.push({ path: await this.#ensureFolder(this.#sanitize(entry.path)), entry });
-      else
-        await this.#source.mutex.runAll(group.map(lockKeyOf), () =>
-          entry?.type === 'link' ? this.#placeLink(entry) : this.#placeFiles(filesOf(group)),
+    const writing: Promise<void>[] = [];
+    try {
+      for (const group of batchByBlob(entries)) {
+        const [entry] = group;
+        if (entry?.type === 'folder') {
+          made.push({ path: await this.#ensureFolder(this.#sanitize(entry.path)), entry });
+          continue;
+        }
+        const files: PlannedFile[] = [];
+        for (const file of filesOf(group)) files.push({ file, spot: await this.#destinationOf(file) });
+        // Packs of small files are written side by side, and share their syncs. Everything else keeps its order.
+        const mayOverlap = files.length >= overlapFilesMin && !files.some(({ spot }) => spot.isTaken);
+        await (mayOverlap ? writing.at(-concurrentPacks) : Promise.all(writing).then(() => (writing.length = 0)));
+        const placing = this.#source.mutex.runAll(group.map(lockKeyOf), () =>
+          entry?.type === 'link' ? this.#placeLink(entry) : this.#placeFiles(files),
         );
+        placing.catch(() => undefined);
+        if (mayOverlap) writing.push(placing);
+        else await placing;
+      }
+      await Promise.all(writing);
+    } finally {
+      await Promise.allSettled(writing);
     }
     // Set folder modes and times last, innermost first: a read-only folder accepts no files, and each new file changes
     // its mtime.
@@ -140,10 +163,8 @@ export class ResultFolder {
   }
 
   /** Writes the files with free destinations first, in one batch; the others depend on what is already there. */
-  async #placeFiles(files: readonly StagedFile[]): Promise<void> {
+  async #placeFiles(destinations: readonly PlannedFile[]): Promise<void> {
     const { store } = this.#source;
-    const destinations: { readonly file: StagedFile; readonly spot: Destination }[] = [];
-    for (const file of files) destinations.push({ file, spot: await this.#destinationOf(file) });
     const found = await store.statReader.stat(destinations.map(({ spot: destination }) => destination.wanted));
     const isClear = ({ spot: destination }: (typeof destinations)[number], at: number): boolean =>
       found[at] === null && !destination.isTaken;

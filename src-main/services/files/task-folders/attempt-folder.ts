@@ -168,7 +168,7 @@ async function filterReadable(
 ): Promise<{ readonly readable: readonly SelectedEntry[]; readonly remarks: readonly string[] }> {
   const [readable, remarks]: [SelectedEntry[], string[]] = [[], []];
   for (const entry of entries) {
-    const filePath = entry.type === 'file' ? toFsPath(entry.absolute) : null;
+    const filePath = entry.type === 'file' && (entry.mode & 0o444) !== 0o444 ? toFsPath(entry.absolute) : null;
     const mayRead =
       filePath === null || (await succeeds(access(filePath, constants.R_OK).catch(() => chmod(filePath, 0o600))));
     if (mayRead) readable.push(entry);

@@ -32,7 +32,7 @@ const noPatterns: IgnorePatterns = { exclude: [], git: [] };
 
 /** One copy of a project on a worker, with what its builds and its set-up have left there. */
 export class Workspace {
-  readonly home: string;
+  readonly directory: string;
   /** As last measured. */
   bytes = 0;
   #measuredUse = -1;
@@ -40,18 +40,18 @@ export class Workspace {
   #record: WorkspaceRecord;
   #mirrored: Mirrored | null = null;
 
-  constructor(home: string, store: ContentStore, record: WorkspaceRecord) {
-    this.home = home;
+  constructor(directory: string, store: ContentStore, record: WorkspaceRecord) {
+    this.directory = directory;
     this.#store = store;
     this.#record = record;
   }
 
   /** Null if the folder has no valid record. */
-  static async open(home: string, store: ContentStore): Promise<Workspace | null> {
+  static async open(directory: string, store: ContentStore): Promise<Workspace | null> {
     const { data } = recordSchema.safeParse(
-      parseJson(await readFile(join(home, 'record.json'), 'utf8').catch(() => '')),
+      parseJson(await readFile(join(directory, 'record.json'), 'utf8').catch(() => '')),
     );
-    return data === undefined ? null : new Workspace(home, store, data);
+    return data === undefined ? null : new Workspace(directory, store, data);
   }
 
   get record(): Readonly<WorkspaceRecord> {
@@ -60,7 +60,7 @@ export class Workspace {
 
   /** It has the project's own name, which tools such as Docker Compose use. */
   get folder(): string {
-    return join(this.home, 'copy', this.#record.name);
+    return join(this.directory, 'copy', this.#record.name);
   }
 
   /** Brings the project's files up to date. */
@@ -69,10 +69,10 @@ export class Workspace {
     options: Pick<Parameters<typeof updateMirror>[2], 'ignore' | 'fetch'>,
   ): Promise<Mirrored> {
     await mkdir(this.folder, { recursive: true, mode: 0o700 });
-    const index = join(this.home, 'index.json');
+    const index = join(this.directory, 'index.json');
     const before = (this.#mirrored ??= await readIndex(index));
     // After a crash, the index may be older than the files, and a command may have run for longer than recorded.
-    const usedAt = (await succeeds(writeFile(join(this.home, 'in-use'), '', { flag: 'wx' })))
+    const usedAt = (await succeeds(writeFile(join(this.directory, 'in-use'), '', { flag: 'wx' })))
       ? this.#record.usedAt
       : Infinity;
     await this.#undoUnfinishedSetup();
@@ -106,7 +106,7 @@ export class Workspace {
   /** Records the end of a use. */
   async close(): Promise<void> {
     await this.#save({ usedAt: Date.now() });
-    await rm(join(this.home, 'in-use'), { force: true });
+    await rm(join(this.directory, 'in-use'), { force: true });
   }
 
   /** Moves the index of an idle workspace from memory to disk. If it is lost, files are merely written again. */
@@ -117,7 +117,7 @@ export class Workspace {
 
   async #saveIndex(): Promise<void> {
     if (this.#mirrored !== null)
-      await writeFile(join(this.home, 'index.json'), JSON.stringify([...this.#mirrored.values()]));
+      await writeFile(join(this.directory, 'index.json'), JSON.stringify([...this.#mirrored.values()]));
   }
 
   async measure(): Promise<void> {
@@ -131,7 +131,7 @@ export class Workspace {
       return bytes;
     };
     const { usedAt } = this.#record;
-    if (usedAt !== this.#measuredUse) this.bytes = await sizeOf(this.home);
+    if (usedAt !== this.#measuredUse) this.bytes = await sizeOf(this.directory);
     this.#measuredUse = usedAt;
   }
 
@@ -156,7 +156,7 @@ export class Workspace {
 
   async #save(change: Partial<WorkspaceRecord>): Promise<void> {
     this.#record = { ...this.#record, ...change };
-    unwrapResult(await writeFileAtomically(join(this.home, 'record.json'), JSON.stringify(this.#record)));
+    unwrapResult(await writeFileAtomically(join(this.directory, 'record.json'), JSON.stringify(this.#record)));
   }
 }
 

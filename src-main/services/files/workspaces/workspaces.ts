@@ -37,22 +37,22 @@ interface Copy {
 
 /** The workspaces on this machine. Runs of a project at the same time get different copies. */
 export class Workspaces {
-  readonly #home: string;
+  readonly #directory: string;
   readonly #store: ContentStore;
   readonly #logger: Logger;
   readonly #copies = new Map<string, Copy>();
   readonly #mutex = new KeyedMutex();
 
-  constructor(home: string, store: ContentStore, logger: Logger) {
-    this.#home = home;
+  constructor(directory: string, store: ContentStore, logger: Logger) {
+    this.#directory = directory;
     this.#store = store;
     this.#logger = logger;
   }
 
   async open(): Promise<void> {
-    for (const name of await listStateFolder(this.#home)) {
-      const workspace = await Workspace.open(join(this.#home, name), this.#store);
-      if (workspace === null) void this.#remove(join(this.#home, name));
+    for (const name of await listStateFolder(this.#directory)) {
+      const workspace = await Workspace.open(join(this.#directory, name), this.#store);
+      if (workspace === null) void this.#remove(join(this.#directory, name));
       else this.#add(workspace);
     }
   }
@@ -73,25 +73,25 @@ export class Workspaces {
 
   lease({ submitter, id, name, sharingKey }: WorkspaceRequest): WorkspaceLease {
     const project = createHash('sha256').update(`${submitter}/${id}`).digest('hex').slice(0, 20);
-    const homeOf = (number: number): string => join(this.#home, `${project}-${number}`);
-    const copies = [...this.#copies.values()].filter(({ workspace }) => workspace.home.includes(project));
+    const directoryOf = (number: number): string => join(this.#directory, `${project}-${number}`);
+    const copies = [...this.#copies.values()].filter(({ workspace }) => workspace.directory.includes(project));
     let unused = 1;
-    while (this.#copies.has(homeOf(unused))) unused++;
+    while (this.#copies.has(directoryOf(unused))) unused++;
     const copy =
       copies.find((each) => sharingKey !== null && each.sharingKey === sharingKey) ??
       copies.find(({ users }) => users === 0) ??
-      this.#add(new Workspace(homeOf(unused), this.#store, { name, submitter, usedAt: 0, installed: [] }));
+      this.#add(new Workspace(directoryOf(unused), this.#store, { name, submitter, usedAt: 0, installed: [] }));
     const { workspace } = copy;
     if (copy.users++ === 0) Object.assign(copy, { sharingKey, isPrepared: false });
     return {
       workspace,
       prepare: (work) =>
-        this.#mutex.run(workspace.home, async () => {
+        this.#mutex.run(workspace.directory, async () => {
           if (!copy.isPrepared) await work();
           copy.isPrepared = true;
         }),
       release: () => {
-        if (--copy.users === 0) void this.#maintain(workspace.home, () => workspace.close());
+        if (--copy.users === 0) void this.#maintain(workspace.directory, () => workspace.close());
       },
     };
   }
@@ -100,10 +100,10 @@ export class Workspaces {
   async tidy(): Promise<void> {
     for (const copy of this.#copies.values()) {
       const { workspace } = copy;
-      if (copy.users === 0) await this.#mutex.run(workspace.home, async () => undefined);
+      if (copy.users === 0) await this.#mutex.run(workspace.directory, async () => undefined);
       const idleMs = copy.users === 0 ? Date.now() - workspace.record.usedAt : 0;
-      if (idleMs > unusedMsMax) await this.#remove(workspace.home);
-      else if (idleMs > unloadAfterMs) await this.#maintain(workspace.home, () => workspace.unload());
+      if (idleMs > unusedMsMax) await this.#remove(workspace.directory);
+      else if (idleMs > unloadAfterMs) await this.#maintain(workspace.directory, () => workspace.unload());
       await workspace.measure();
     }
   }
@@ -114,8 +114,8 @@ export class Workspaces {
     for (const copy of [...this.#copies.values()].sort(
       (a, b) => a.workspace.record.usedAt - b.workspace.record.usedAt,
     )) {
-      if (freed >= bytes || copy.users > 0 || this.#copies.get(copy.workspace.home) !== copy) continue;
-      await this.#remove(copy.workspace.home);
+      if (freed >= bytes || copy.users > 0 || this.#copies.get(copy.workspace.directory) !== copy) continue;
+      await this.#remove(copy.workspace.directory);
       freed += copy.workspace.bytes;
     }
     return freed;
@@ -123,24 +123,29 @@ export class Workspaces {
 
   /** Call when no task is running. */
   async unload(): Promise<void> {
-    for (const { workspace } of this.#copies.values()) await this.#maintain(workspace.home, () => workspace.unload());
+    for (const { workspace } of this.#copies.values())
+      await this.#maintain(workspace.directory, () => workspace.unload());
   }
 
   #add(workspace: Workspace): Copy {
     const copy = { workspace, users: 0, sharingKey: null, isPrepared: false };
-    this.#copies.set(workspace.home, copy);
+    this.#copies.set(workspace.directory, copy);
     return copy;
   }
 
-  #remove(home: string): Promise<void> {
-    this.#copies.delete(home);
+  #remove(directory: string): Promise<void> {
+    this.#copies.delete(directory);
     // The record goes first, so that a half-deleted set-up is never taken for a whole one.
-    return this.#maintain(home, () => rm(join(home, 'record.json'), { force: true }).then(() => removeTree(home)));
+    return this.#maintain(directory, () =>
+      rm(join(directory, 'record.json'), { force: true }).then(() => removeTree(directory)),
+    );
   }
 
-  #maintain(home: string, work: () => Promise<void>): Promise<void> {
+  #maintain(directory: string, work: () => Promise<void>): Promise<void> {
     return this.#mutex
-      .run(home, work)
-      .catch((error: unknown) => this.#logger.warn('a workspace could not be tidied', { home, reason: String(error) }));
+      .run(directory, work)
+      .catch((error: unknown) =>
+        this.#logger.warn('a workspace could not be tidied', { directory, reason: String(error) }),
+      );
   }
 }

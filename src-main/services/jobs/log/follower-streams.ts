@@ -1,5 +1,5 @@
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
-import { slot, type NodeId, type Slot } from '../../../../shared/domain/ids.ts';
+import { slot, ownerOf, type NodeId, type Slot } from '../../../../shared/domain/ids.ts';
 import { LogCopy, type LogEntry, type LogUpdate } from '../../../core/job-log/log-copy.ts';
 import type { FollowerContact } from '../../../core/job-log/writer-maintenance.ts';
 import type { Instant } from '../../../core/machine/time.ts';
@@ -21,6 +21,7 @@ import {
   type LogReply,
   type LogPosition,
 } from './job-log-protocol.ts';
+import { EarliestTimer } from '../../common/earliest-timer.ts';
 
 const openTimeoutMs = 5_000;
 const redialMs = 400;
@@ -34,6 +35,9 @@ const drainMs = 500;
 /** How many recent entries are retained for followers that are slightly behind. Followers further behind get a snapshot. */
 const recentMax = 4_096;
 const entriesPerMessage = 64;
+/** With more followers than this, each gets the steps of other machines' tasks in batches. */
+const promptFollowersMax = 8;
+const batchMsPerFollower = 20;
 
 interface FollowerStreamsOptions extends JobLogContext {
   readonly service: string;
@@ -68,15 +72,18 @@ export class FollowerStreams {
   #recent: LogEntry[] = [];
   /** Branches are read one at a time, since most followers have the same one. */
   readonly #merging = new ConcurrencyLimiter(1);
+  readonly #batchTimer: EarliestTimer;
   #isDraining = false;
 
   constructor(options: FollowerStreamsOptions) {
     this.#options = options;
+    this.#batchTimer = new EarliestTimer(options.clock, () => this.#wake());
     this.#merged = new Map([[options.base.epoch, options.base.slot]]);
   }
 
   stop(): void {
     this.#stopping.abort();
+    this.#batchTimer.stop();
     this.#wake();
   }
 
@@ -101,7 +108,12 @@ export class FollowerStreams {
   publish(update: LogUpdate): void {
     if (update.type === 'snapshot') this.#recent = [];
     else if (this.#recent.push(...update.entries) >= 2 * recentMax) this.#recent = this.#recent.slice(-recentMax);
-    this.#wake();
+    const concerned =
+      update.type === 'entries' && this.#followers.size > promptFollowersMax ? concernedBy(update.entries) : null;
+    if (concerned === null) return this.#wake();
+    for (const [node, follower] of this.#followers)
+      if (concerned.has(node) || node === this.#options.consensus.writer) follower.wake();
+    this.#batchTimer.within(batchMsPerFollower * this.#followers.size);
   }
 
   isOutdated(node: NodeId): boolean {
@@ -211,4 +223,15 @@ export class FollowerStreams {
       };
     });
   }
+}
+
+/** The machines that are waiting for these entries; null if any may be. */
+function concernedBy(entries: readonly LogEntry[]): ReadonlySet<NodeId> | null {
+  const nodes = new Set<NodeId>();
+  for (const { client, command } of entries.map(({ logged }) => logged.request)) {
+    if (!/^(tasks-assigned|attempts-|inputs-copied|session-opened|machine-described)/.test(command.type)) return null;
+    nodes.add(ownerOf(client));
+    if (command.type === 'tasks-assigned') for (const { node } of command.assignments) nodes.add(node);
+  }
+  return nodes;
 }

@@ -30,7 +30,7 @@ export class SetupError extends Error {
   readonly end: AttemptEnd;
 
   constructor(end: AttemptEnd) {
-    super('the set-up failed');
+    super('setup-failed');
     this.end = end;
   }
 }

@@ -107,8 +107,8 @@ async function execute(command: StandInCommand): Promise<void> {
 }
 
 const end = (code: number): void => {
-  // Playwright rejects whatever the browser was still doing.
-  process.on('unhandledRejection', () => undefined);
+  // Electron would have exited by now. Playwright rejects whatever the browser was doing, and late events find no window.
+  process.on('uncaughtException', (error) => console.error('after the exit:', error));
   void closeBrowser().finally(() => process.exit(code));
 };
 process.on('message', (command) => void execute(command as StandInCommand));

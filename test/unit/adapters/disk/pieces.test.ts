@@ -65,6 +65,28 @@ describe('files stored as multi-piece or shared blobs', () => {
   });
 
   it.each([
+    ['overwritten', 100, 100],
+    ['inserted', 0, 777],
+    ['deleted', 777, 0],
+  ])('need only the piece in which bytes were %s, when an earlier version is stored', async (_, removed, added) => {
+    const [before, at] = [randomBytes(4 * pieceBytes + 9_999), pieceBytes + 5];
+    const after = Buffer.concat([before.subarray(0, at), randomBytes(added), before.subarray(at + removed)]);
+    const receiver = unwrapResult(await openContentStore(join(root, 'receiver')));
+    const first = await files(before);
+    await Promise.all([stage(first), receiver.stage(first, { hold: receiver.hold() })]);
+    const [blob = never()] = await stage(await files(after));
+    const source = (await store.pieced(blob.hash)) ?? never();
+
+    const incoming = unwrapResult(await receiver.receive(blob, source.digests));
+    expect([0, 1, 2, 3, 4].filter((index) => !incoming.has(index))).toEqual([1]);
+    const piece = new Uint8Array(new SharedArrayBuffer(pieceBytes));
+    await source.read(1, piece);
+    expect(await incoming.put(1, piece)).toBe(true);
+    unwrapResult(await incoming.finish());
+    expect(after.equals(await readFile((await receiver.pathOf(blob.hash)) ?? never()))).toBe(true);
+  });
+
+  it.each([
     ['that is flushed at once', true],
     ['that flushes each file', false],
   ])('are placed unchanged by the hundred, on a system %s', async (_, atOnce) => {

@@ -128,7 +128,7 @@ describe('the signature of a job', () => {
 describe('the feature level of a swarm', () => {
   it('is the level of the founder in a new swarm', () => {
     const { state } = foundingSnapshot({ node: nodeId('a'), incarnation: 'i1' }, 100);
-    expect(JSON.parse(state)).toMatchObject({ levels: { level: supportedLevel, machines: [] } });
+    expect(JSON.parse(state.toString())).toMatchObject({ levels: { level: supportedLevel, machines: [] } });
   });
 
   it('rises once every member, voter or not, has reported support for a higher one', () => {

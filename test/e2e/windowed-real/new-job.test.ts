@@ -161,7 +161,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await window.drop(join(person, 'first.txt'));
     const card = window.page.getByRole('form', { name: /word counts/i });
     await card.getByText('Do this for every new file').click();
-    await card.getByLabel('Folder to watch').fill(inbox);
+    await card.getByRole('combobox', { name: 'Folder to watch' }).fill(inbox);
     expect.soft(await window.screenshot('recipe-watch')).toEqual([]);
     await window.click('Start', card);
     await window.sees('first.count');

@@ -42,7 +42,7 @@ const bytesOf = ({ body, key }: Pick<QueueMessage, 'body' | 'key'>): number => u
 export class Queue {
   readonly name: QueueName;
   readonly #messages = new Map<number, QueueMessage>();
-  /** Cached snapshot text of each block of messages; null if the block has changed. */
+  /** The snapshot text of each block of messages, produced on demand; null if the block has changed. */
   readonly blocks = new Map<number, TextPart | null>();
   readonly #ready = new ReadyMessageHeap();
   readonly #delayed = new Map<string, { readonly since: Slot; readonly delayMs: number; readonly ids: Set<number> }>();

@@ -65,7 +65,7 @@ describe.skipIf(!isPossible)('two fresh machines, used with the mouse alone', ()
     );
     await laptop.drop(join(folder, 'Holiday [2026]'));
     const card = laptop.page.getByRole('form', { name: 'Shrink photos' });
-    await expect.poll(() => card.textContent(), { timeout: 30_000 }).toMatch(/Runs on .*desk/);
+    await card.getByText(/Runs on (desk and laptop|laptop and desk)/).waitFor();
     expect(await card.textContent()).toContain('20 files');
     expect.soft(await laptop.screenshot('recipes')).toEqual([]);
     await laptop.click('Start', card);

@@ -139,6 +139,6 @@ const unknownProcedure = (procedure: string): Failure => ({
 
 const tooManyCalls: Failure = {
   code: 'limit-reached',
-  message: `this line already has ${lightweightRpcCallsMax} calls open`,
-  hint: 'End some of them first, or open another line.',
+  message: `this connection already has ${lightweightRpcCallsMax} calls open`,
+  hint: 'End some of them first, or open another connection.',
 };

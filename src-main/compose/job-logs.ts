@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { nodeId, sessionId, type NodeId } from '../../shared/domain/ids.ts';
 import { openJournal } from '../adapters/disk/segment-journal.ts';
-import { hasNetwork } from '../adapters/system/has-network.ts';
+import { createOnlineCheck } from '../adapters/system/has-network.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import type { ConsensusStack, MachineContext } from './consensus.ts';
 import { quorumOf } from '../core/paxos/voters.ts';
@@ -46,6 +46,10 @@ export function createJobs(
   const refusal = (): Failure | null => disk.refusal();
   const assign = (assignments: readonly Assignment[]): void => driver.input({ type: 'assign', assignments });
   const isOnLoopback = /^(127\.|::1$|localhost$)/.test(options.listenHost ?? '');
+  const isOnline = createOnlineCheck(
+    () => connected().length > 0,
+    () => systemClock.now(),
+  );
   const jobs = new JobManager({
     ...{ self, stores, logger, connected, refusal, ...parts },
     consensus: addConsensusStore({ stores, log, sessionManager, assign, clock: systemClock }),
@@ -65,7 +69,7 @@ export function createJobs(
     nameOf: (id) => nodeRef(membership, id).name,
     isRemoved: (id) => membership.formerMember(id) !== undefined,
     isOnlyMember: () => membership.members().length === 1,
-    isOnline: () => !cable.isOut && (isOnLoopback || connected().length > 0 || hasNetwork()),
+    isOnline: () => !cable.isOut && (isOnLoopback || isOnline()),
     hasMajority: () => {
       const { coordinator, config } = log.status();
       const reachable = config?.voters.filter(({ node }) => node === self || connected().includes(node)) ?? [];

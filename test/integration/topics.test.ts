@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import type { TopicEvent } from '../../shared/contract/topics.ts';
+import { connect } from '../../src-main/hosts/client/main.ts';
 
 const waitMs = 30_000;
 let swarm: LocalSwarm;
@@ -95,4 +96,17 @@ it('total order is the same for all subscribers, whoever publishes', async () =>
   expect(heard[1]).toEqual(heard[0]);
   expect(heard[2]).toEqual(heard[0]);
   expect(new Set(heard[0]).size).toBe(30);
+}, 90_000);
+
+it('a burst of posts arrives once and in order, also on a machine that was away during it', async () => {
+  const [ada, cleo] = [nodeAt(0), nodeAt(2)];
+  const live = await listen(nodeAt(1), 'burst');
+  await cleo.stop();
+  const client = await connect({ home: ada.home });
+  const texts = Array.from({ length: 900 }, (_, at) => `post ${at}`);
+  await Promise.all(texts.map((body) => client.api.topics.publish({ topic: 'burst', body })));
+  await client.close();
+  await cleo.start();
+  const late = await listen(cleo, 'burst', { sinceMs: 600_000 });
+  await expect.poll(() => [live, late], { timeout: waitMs }).toEqual([texts, texts]);
 }, 90_000);

@@ -107,7 +107,9 @@ export function checkObservations({ schedule, endedAt, attempts, results, listin
           (one) =>
             `${one.machine} idled ${span(one)} while ${one.tasks.join(', ')} waited (reachable: ${one.reachable.join(', ')})`,
         ),
-      ...(unusedPercent > unusedPercentMax ? [`${unusedPercent.toFixed(1)} % of task time was not used`] : []),
+      ...(unusedPercent > (schedule.unusedPercentMax ?? unusedPercentMax)
+        ? [`${unusedPercent.toFixed(1)} % of task time was not used`]
+        : []),
     ],
     unusedAttempts: unused.map((one) => {
       const winner = [...used].find(({ task }) => task === one.task);

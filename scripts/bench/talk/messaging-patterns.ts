@@ -54,7 +54,7 @@ export const messagingPatterns: readonly MessagingPattern[] = [
     rows: [
       {
         row: 'post',
-        work: 'told until three machines heard it, p50',
+        work: 'a post delivered to three machines, p50',
         atOnce: 1,
         aim: { by: 'time', most: 2, of: 'ms' },
       },

@@ -10,8 +10,10 @@ export async function* jobTable(context: CliContext, selector: string): AsyncGen
       names = Object.keys(task.parameters ?? {});
       yield row(['task', 'element', ...names, 'state', 'exit code', 'seconds', 'machine', 'attempts']);
     }
-    const { startedAt = null, endedAt = null, exitCode, node } = task.attempts.at(-1) ?? {};
-    const seconds = startedAt === null || endedAt === null ? null : Math.round(endedAt - startedAt) / 1_000;
+    const { assignedAt = null, startedAt, endedAt = null, exitCode = null, node } = task.attempts.at(-1) ?? {};
+    // Workers do not report the start of very short tasks.
+    const since = startedAt ?? (exitCode === null ? null : assignedAt);
+    const seconds = since === null || endedAt === null ? null : Math.round(endedAt - since) / 1_000;
     yield row([
       task.index,
       task.label,

@@ -110,7 +110,7 @@ export class RpcLink implements ClientLink<ClientContext> {
 
   #push(frame: CallFrame): void {
     if (this.#closed) return;
-    if (this.#outbox.length === 0) queueMicrotask(() => this.#flush());
+    if (this.#outbox.length === 0) process.nextTick(() => this.#flush());
     this.#outbox.push(frame);
   }
 

@@ -44,9 +44,9 @@ export class TopicHistory {
     }
   }
 
-  /** Returns the items from this position on, and how many of them have already been dropped. */
-  from(number: number): { readonly items: readonly TopicHistoryItem[]; readonly gone: number } {
-    return { items: this.#items.slice(Math.max(0, number - this.#first)), gone: Math.max(0, this.#first - number) };
+  /** Returns a copy of the items from this position on. */
+  from(position: number): TopicHistoryItem[] {
+    return this.#items.slice(Math.max(0, position - this.#first));
   }
 
   /** Returns the position of the first post whose own sequence number is at least `number`. */

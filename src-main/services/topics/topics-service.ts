@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import type { Topic as TopicView, TopicEvent } from '../../../shared/contract/topics.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -13,11 +12,6 @@ import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
 import type { Topics } from './topics.ts';
 
 const minuteMs = 60_000;
-/**
- * Posts buffered for a subscriber. In a burst they arrive faster than they are forwarded, and would drop out of the
- * topic's history unread.
- */
-const readAheadMax = 4_000;
 
 export interface TopicsDependencies {
   readonly membership: MembershipSet;
@@ -64,14 +58,12 @@ export function createTopicsService(
           for (const skipped of history.items.slice(0, position - first)) cursor.advance(skipped);
           return position;
         };
-        const items = topics.listen(topic, start, until);
-        for await (const item of Readable.from(items, { highWaterMark: readAheadMax }) as AsyncIterable<
-          TopicHistoryItem | number | 'listening'
-        >) {
-          if (item === 'listening') yield { type: 'listening', cursor: cursor.read };
-          else if (typeof item === 'number') yield { type: 'missed', sender: null, count: item };
-          else for (const delivered of cursor.advance(item)) yield toSubscriberEvent(membership, delivered);
-        }
+        for await (const items of topics.listen(topic, start, until))
+          for (const item of items) {
+            if (item === 'listening') yield { type: 'listening', cursor: cursor.read };
+            else if (typeof item === 'number') yield { type: 'missed', sender: null, count: item };
+            else for (const delivered of cursor.advance(item)) yield toSubscriberEvent(membership, delivered);
+          }
         read = cursor.read;
       });
     },

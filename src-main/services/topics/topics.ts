@@ -38,6 +38,8 @@ const streamName = 'posts';
 const keyPrefix = 'skein/topics/';
 
 const topicsMax = 200;
+/** Items buffered for a slow subscriber. Beyond this, it misses the oldest. */
+const unreadMax = 5_000;
 const reviewMs = 200;
 const firstPollMs = 500;
 const idlePollMs = 5_000;
@@ -55,7 +57,7 @@ const catchUpPeersMax = 2;
 interface Topic {
   readonly feed: TopicOrderBuffer;
   readonly history: TopicHistory;
-  readonly listeners: Set<() => void>;
+  readonly listeners: Set<(item: TopicHistoryItem) => void>;
   /** The number of this machine's latest ordered post; `unordered` counts its unordered ones. */
   number: number;
   unordered: number;
@@ -192,35 +194,35 @@ export class Topics {
   }
 
   /**
-   * Yields a topic's items from the position that `from` returns, and new ones as they arrive, until `signal` aborts. A
+   * Yields batches of a topic's items from the position that `from` returns, and new ones as they arrive, until `signal` aborts. A
    * number is a count of items dropped unread.
    */
   async *listen(
     name: string,
     from: (history: TopicHistory) => number,
     signal: AbortSignal,
-  ): AsyncGenerator<TopicHistoryItem | number | 'listening'> {
+  ): AsyncGenerator<readonly (TopicHistoryItem | number | 'listening')[]> {
     const topic = this.#topic(name);
     let wake = (): void => undefined;
-    const listener = (): void => wake();
+    const stop = (): void => wake();
+    const unread = topic.history.from(from(topic.history));
+    let dropped = 0;
+    const listener = (item: TopicHistoryItem): void => {
+      if (unread.push(item) > unreadMax) dropped += unread.splice(0, postsPerMessageMax).length;
+      wake();
+    };
     topic.listeners.add(listener);
-    signal.addEventListener('abort', listener, { once: true });
-    let next = from(topic.history);
+    signal.addEventListener('abort', stop, { once: true });
     try {
-      yield 'listening';
+      yield ['listening'];
       while (!signal.aborted) {
-        const more = new Promise<void>((resolve) => (wake = resolve));
-        const { items, gone } = topic.history.from(next);
-        if (gone > 0) yield gone;
-        next += gone;
-        for (const item of items) {
-          yield item;
-          next += 1;
-        }
-        if (items.length === 0) await more;
+        if (unread.length === 0) await new Promise<void>((resolve) => (wake = resolve));
+        const items = [...(dropped > 0 ? [dropped] : []), ...unread.splice(0, postsPerMessageMax)];
+        dropped = 0;
+        yield items;
       }
     } finally {
-      signal.removeEventListener('abort', listener);
+      signal.removeEventListener('abort', stop);
       topic.listeners.delete(listener);
     }
   }
@@ -281,7 +283,7 @@ export class Topics {
     const { history, listeners } = this.#topic(name);
     history.add(item);
     this.#lastPostAt = this.#options.clock.now();
-    for (const wake of listeners) wake();
+    for (const listener of listeners) listener(item);
     this.#options.changed();
   }
 

@@ -25,6 +25,17 @@
   const hasMemory = $derived(detail.tasks.some(({ attempts }) => attempts.at(-1)?.peakBytes !== undefined));
   const last = $derived(Math.min(detail.tasksTotal, offset + detail.tasks.length));
   const rows = rowBudget(() => detail.tasks.length);
+
+  function formatRunTime({
+    assignedAt,
+    startedAt,
+    endedAt,
+    exitCode,
+  }: JobDetail['tasks'][number]['attempts'][number]): string {
+    if (startedAt !== null) return formatDuration((endedAt ?? app.clock.wallTime) - startedAt);
+    // Workers do not report the start of very short tasks.
+    return endedAt === null || exitCode === null ? '—' : `< ${formatDuration(endedAt - assignedAt)}`;
+  }
 </script>
 
 <section class="card" aria-label={t('jobs.tasksTitle')}>
@@ -69,11 +80,7 @@
             {#if hasMemory}<td class="number nowrap" title={t('jobs.peakMemoryTooltip')}
                 >{attempt?.peakBytes === undefined ? '—' : formatBytes(attempt.peakBytes)}</td
               >{/if}
-            <td class="number nowrap"
-              >{attempt?.startedAt
-                ? formatDuration((attempt.endedAt ?? app.clock.wallTime) - attempt.startedAt)
-                : '—'}</td
-            >
+            <td class="number nowrap">{attempt === undefined ? '—' : formatRunTime(attempt)}</td>
           </tr>
         {:else}<tr><td colspan={hasMemory ? 8 : 7} class="hint">{t('jobs.noTasksOnPage')}</td></tr>{/each}
       </tbody>

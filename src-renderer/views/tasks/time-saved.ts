@@ -6,7 +6,9 @@ import type { Timeline } from '../../../shared/contract/tasks.ts';
  */
 export function estimateAloneMs({ machines, attempts }: Timeline, machine: string, slots: number): number | null {
   const runs = attempts.state.flatMap((state, at) => {
-    const durationMs = (attempts.endedAt[at] ?? 0) - (attempts.startedAt[at] ?? attempts.assignedAt[at] ?? 0);
+    const endedAt = attempts.endedAt[at] ?? 0;
+    // A task without a reported start was very short, however long it was queued.
+    const durationMs = endedAt - (attempts.startedAt[at] ?? endedAt);
     return state === 'succeeded' ? { durationMs, isOwn: machines[attempts.machine[at] ?? 0]?.id === machine } : [];
   });
   const own = runs.filter(({ isOwn }) => isOwn);

@@ -49,7 +49,7 @@
   });
 
   const overview = $derived(app.overview.view);
-  const lost = $derived(app.line.state === 'lost');
+  const lost = $derived(app.connection.state === 'lost');
   const views: Readonly<Record<PageId, Component>> = {
     overview: OverviewView,
     tasks: TasksView,

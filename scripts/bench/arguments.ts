@@ -38,7 +38,7 @@ files:
   --size MIB            (also talk) of the large file (default 1024)
   --files N             of 4 KiB in the folder of many files (default 5000)
   --limit SECONDS       for one transfer, or one job of tasks (default 120)
-  --profile FOLDER      for processor profiles of the node processes (also swarm, talk, window)
+  --profile FOLDER      for processor profiles of the node processes (also swarm, talk, tasks, window)
   --link MBIT           each machine on a link of its own that lets through so many Mbit/s (Linux, root)
 household (Linux):
   --minutes N           of faults and new jobs; the remaining jobs then finish (default 60)
@@ -46,7 +46,7 @@ household (Linux):
   --keep FOLDER         keep homes, logs and observations there
   --checkout FOLDER     run the node and CLI of another clone, for comparison
 tasks:
-  --share PERCENT       of a core for each machine, as if it were a computer of its own (Linux, root)
+  --share PERCENT       (also swarm) of a core for each machine, as if it were a computer of its own (Linux, root)
 swarm:
   --machines LIST       sizes of the swarm (default 3,12,30)
   --idle-for SECONDS    how long an idle swarm is measured (default 180)
@@ -169,6 +169,7 @@ function sizesOptions(values: Values): SizesOptions {
     failovers: Math.min(5, count(values, 'failovers')),
     idleAfterMs: 1_000 * count(values, 'idle-after'),
     idleMs: 1_000 * count(values, 'idle-for'),
+    sharePercent: values.share === undefined ? null : count(values, 'share'),
     profiles: values.profile === undefined ? null : resolve(values.profile),
   };
 }
@@ -203,6 +204,7 @@ function tasksOptions(values: Values, names: readonly TaskRow[]): TasksOptions {
     rounds: count(values, 'rounds'),
     limitMs: 1_000 * count(values, 'limit'),
     sharePercent: values.share === undefined ? null : count(values, 'share'),
+    profiles: values.profile === undefined ? null : resolve(values.profile),
   };
 }
 

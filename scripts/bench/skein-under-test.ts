@@ -125,3 +125,7 @@ export function failoverOf(swarm: LocalSwarm): FailoverSubject {
     },
   };
 }
+
+/** The environment that makes a node write a CPU profile into `folder` when it exits. */
+export const profilingEnvironment = (folder: string | null): Record<string, string> =>
+  folder === null ? {} : { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${folder}` };

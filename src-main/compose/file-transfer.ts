@@ -27,7 +27,7 @@ import type { SwarmHome } from '../services/common/home-paths.ts';
 import type { MachineContext } from './consensus.ts';
 import type { StackWithJobs } from './job-logs.ts';
 import { whyIneligible } from '../core/tasks/placement.ts';
-import { HeldFiles } from '../services/files/transfer/held-files.ts';
+import { IntermediateFiles } from '../services/files/transfer/intermediate-files.ts';
 import { runTool } from '../adapters/process/local-tool.ts';
 import { Pieces } from '../services/files/pieces/pieces.ts';
 
@@ -41,7 +41,7 @@ export interface FileParts {
   readonly tailSender: TailSender;
   readonly keptResults: RetainedResults;
   readonly pieces: Pieces;
-  readonly held: HeldFiles;
+  readonly held: IntermediateFiles;
   readonly inputCopies: InputReplicator;
   readonly submissions: SubmissionRecords;
   readonly copies: PromisedCopies;
@@ -58,7 +58,7 @@ export function createFileParts(
   home: SwarmHome,
   jobs: JobManager,
 ): FileParts {
-  const { streams, lines, broadcast } = network;
+  const { streams, bulk, broadcast } = network;
   const outputFiles = { read: readOutput, tail: readTail };
   const submissions = new SubmissionRecords(home.submissions);
   const copies = new PromisedCopies(home.copies);
@@ -69,7 +69,7 @@ export function createFileParts(
   const limits = { out: fileRate(), in: fileRate() };
   const exchange = new BlobExchange({
     ...common,
-    lines: rateLimitedConnections(stayAwake.watchTransfers(lines), limits),
+    bulk: rateLimitedConnections(stayAwake.watchTransfers(bulk), limits),
     table: network.dht,
     ping: (id) => network.ping(id),
     level: () => replica.state().levels.level,
@@ -139,7 +139,7 @@ export function createFileParts(
     stores: jobs.stores,
     view: jobs.view,
   });
-  const held = new HeldFiles({
+  const held = new IntermediateFiles({
     ...{ ...offline, home: home.held },
     holdersFor: (id) => {
       const job = replica.state().tasks.job(id);

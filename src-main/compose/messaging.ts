@@ -76,7 +76,7 @@ export function createCallParts(
   { self, replica, membership, network }: StackWithJobs,
   sessionManager: SessionManager,
   hints: HintExchange,
-): { readonly offers: ServiceRegistrar; readonly lines: ServiceConnector; readonly serviceRouter: ServiceRouter } {
+): { readonly offers: ServiceRegistrar; readonly connector: ServiceConnector; readonly serviceRouter: ServiceRouter } {
   const common = {
     self,
     replica,
@@ -84,19 +84,19 @@ export function createCallParts(
     clock: systemClock,
     sockets: localSockets,
     streams: network.streams,
-    bulk: network.lines,
+    bulk: network.bulk,
   };
   const offers = new ServiceRegistrar(common);
-  const lines = new ServiceConnector({
+  const connector = new ServiceConnector({
     ...{ ...common, offers },
     roleOf: (id) => membership.member(id)?.role ?? null,
     nameOf: (id) => nodeRef(membership, id).name,
   });
   const serviceRouter = new ServiceRouter({
     ...common,
-    lines,
+    connector,
     roundTripMs: (node) => (node === self ? 0 : hints.roundTripMs(node)),
     changed: () => changes.changed(),
   });
-  return { offers, lines, serviceRouter };
+  return { offers, connector, serviceRouter };
 }

@@ -114,7 +114,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   });
   const files = createFileParts(machine, base, opening.home, jobs);
   await removeStaleWorkFolders(opening.home.attempts, machine.logger);
-  const attached = new AttachedTasks(network.lines, localSockets, systemClock);
+  const attached = new AttachedTasks(network.bulk, localSockets, systemClock);
   const executor: TaskExecutor = createExecutor(machine, base, {
     ...files,
     sessionManager,
@@ -296,7 +296,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     pieces: files.pieces,
     attached,
     runTool,
-    bulk: network.lines,
+    bulk: network.bulk,
     hooks,
     sessionManager,
     description,
@@ -340,7 +340,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   await jobs.logs.start();
   unwrapResult(await base.start());
   for (const part of [
-    calls.lines,
+    calls.connector,
     hints,
     jobs,
     executor,

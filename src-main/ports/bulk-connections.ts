@@ -21,5 +21,5 @@ export interface BulkConnections {
    * with `peer-unreachable`, `timed-out` or `cancelled`, also if the other end does not know the service.
    */
   open(to: NodeId, service: string, signal: AbortSignal, isSmallTransfer?: boolean): Promise<BulkConnection>;
-  handle(service: string, handler: (line: BulkConnection) => Promise<void>): void;
+  handle(service: string, handler: (connection: BulkConnection) => Promise<void>): void;
 }

@@ -40,7 +40,7 @@ export class App {
   readonly router: HashRouter;
   readonly appearance: Appearance;
   readonly news: SystemNotifications;
-  readonly line: ReconnectingClient;
+  readonly connection: ReconnectingClient;
   readonly overview = new LiveView<Overview>();
   readonly peers = new LiveView<PeersView>();
   readonly jobs = new LiveView<{ jobs: readonly Job[] }>();
@@ -72,7 +72,7 @@ export class App {
   jobFollowed = $state.raw<{ readonly selector: string; readonly offset: number } | null>(null);
 
   constructor(options: { connect: Connect; page: Window }) {
-    this.line = new ReconnectingClient(options.connect);
+    this.connection = new ReconnectingClient(options.connect);
     this.router = new HashRouter(options.page);
     const store = localStorageOf(options.page);
     this.appearance = new Appearance(options.page.document.documentElement, store);
@@ -82,26 +82,26 @@ export class App {
   /** Whether the swarm has a quorum. Without one, locks, queues and values wait. */
   get canDecide(): boolean {
     const state = this.overview.view?.state;
-    return this.line.state === 'open' && state !== undefined && state !== 'no-quorum' && state !== 'none';
+    return this.connection.state === 'open' && state !== undefined && state !== 'no-quorum' && state !== 'none';
   }
 
   /** The API client. Throws a FailureError while there is no connection. */
   get client(): SkeinClient {
-    const client = this.line.client;
+    const client = this.connection.client;
     if (client === null) throw new FailureError(fail('not-running', t('app.nodeNotConnected')).failure);
     return client;
   }
 
   /** The client and upload function used to send files to the node. */
   get node(): NodeUploadClient {
-    return { client: this.client, upload: this.line.upload };
+    return { client: this.client, upload: this.connection.upload };
   }
 
   start(): void {
     this.clock.start();
     this.router.start();
     // Expected failures are kept as state. Anything that still rejects is a bug, and is shown as an internal error.
-    this.line
+    this.connection
       .run((client) => this.#followAll(client))
       .catch((error: unknown) => this.notices.bad({ code: 'internal', message: String(error) }));
   }
@@ -110,7 +110,7 @@ export class App {
     this.clock.stop();
     this.router.stop();
     for (const view of this.#views) view.stop();
-    this.line.stop();
+    this.connection.stop();
   }
 
   /** Loads `places`, and fills an empty working directory in the form with the most recent folder. */
@@ -148,7 +148,7 @@ export class App {
     view: LiveView<View>,
     watch: (client: SkeinClient, signal: AbortSignal) => ReturnType<OpenFrames<View>>,
   ): () => void {
-    if (this.line.state === 'open')
+    if (this.connection.state === 'open')
       untrack(() => this.#reportErrors(view.follow(async (signal) => watch(this.client, signal))));
     return () => view.stop();
   }

@@ -37,8 +37,8 @@ async function requestRandomBytes(line: BulkConnection, count: number): Promise<
 }
 
 test('a bulk connection delivers all bytes, however slow the reader is', async () => {
-  second.network.lines.handle('answers', serveRandomBytes);
-  const line = await first.network.lines.open(second.identity.id, 'answers', never);
+  second.network.bulk.handle('answers', serveRandomBytes);
+  const line = await first.network.bulk.open(second.identity.id, 'answers', never);
   expect(line.constructor.name).toBe('TlsBulkConnection');
   for (const count of [0, 1, 70_000, 5_000_000, 3]) await requestRandomBytes(line, count);
   // Request well before reading: until the read starts, the data must wait at the sender.
@@ -54,27 +54,27 @@ test('a bulk connection delivers all bytes, however slow the reader is', async (
 });
 
 test('aborting the open signal does not close an established connection', async () => {
-  second.network.lines.handle('answers', serveRandomBytes);
+  second.network.bulk.handle('answers', serveRandomBytes);
   const opening = new AbortController();
-  const line = await first.network.lines.open(second.identity.id, 'answers', opening.signal);
+  const line = await first.network.bulk.open(second.identity.id, 'answers', opening.signal);
   opening.abort();
   await requestRandomBytes(line, 70_000);
   line.close();
 });
 
 test('a bulk connection fails when its peer is lost, even if its own socket gets no error', async () => {
-  second.network.lines.handle('answers', serveRandomBytes);
-  const line = await first.network.lines.open(second.identity.id, 'answers', never);
+  second.network.bulk.handle('answers', serveRandomBytes);
+  const line = await first.network.bulk.open(second.identity.id, 'answers', never);
   await requestRandomBytes(line, 1);
-  Object.assign(second.network.lines, { keepOnly: () => undefined });
+  Object.assign(second.network.bulk, { keepOnly: () => undefined });
   second.cable.pull(1);
   await expect(line.read(Buffer.alloc(1))).rejects.toMatchObject({ failure: { code: 'peer-unreachable' } });
 });
 
 test('a stream on the existing libp2p connection is used when no dedicated connection can be opened', async () => {
-  second.network.lines.handle('answers', serveRandomBytes);
-  Object.assign(second.network.lines, { accept: (socket: Socket) => void socket.destroy() });
-  const line = await first.network.lines.open(second.identity.id, 'answers', never);
+  second.network.bulk.handle('answers', serveRandomBytes);
+  Object.assign(second.network.bulk, { accept: (socket: Socket) => void socket.destroy() });
+  const line = await first.network.bulk.open(second.identity.id, 'answers', never);
   expect(line.constructor.name).toBe('StreamBulkConnection');
   for (const count of [0, 1, 70_000, 1_000_000]) await requestRandomBytes(line, count);
   line.close();
@@ -86,8 +86,8 @@ test('a client without a key gets no connection, and the port keeps serving memb
   // The start of a TLS handshake, followed by garbage.
   stranger.write(Buffer.from([22, 3, 1, 0, 5, 1, 2, 3, 4, 5]));
   await new Promise((resolve) => stranger.once('close', resolve).resume());
-  second.network.lines.handle('answers', serveRandomBytes);
-  const line = await first.network.lines.open(second.identity.id, 'answers', never);
+  second.network.bulk.handle('answers', serveRandomBytes);
+  const line = await first.network.bulk.open(second.identity.id, 'answers', never);
   await requestRandomBytes(line, 10);
   line.close();
 });

@@ -50,13 +50,13 @@ const connectionOf = (from: TestMember, to: TestMember) =>
 const blockBytes = 1_024 * 1_024;
 
 function openEcho(from: TestMember, to: TestMember, service: string, signal = never): Promise<BulkConnection> {
-  to.network.lines.handle(service, async (line) => {
+  to.network.bulk.handle(service, async (line) => {
     for (const block = Buffer.alloc(blockBytes); ;) {
       await line.read(block);
       await line.write(block);
     }
   });
-  return from.network.lines.open(to.identity.id, service, signal);
+  return from.network.bulk.open(to.identity.id, service, signal);
 }
 
 async function echoes(line: BulkConnection): Promise<boolean> {

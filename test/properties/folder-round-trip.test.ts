@@ -67,7 +67,7 @@ beforeAll(async () => {
       store,
       manifests: new ManifestStore(store),
       streams: network.of(self),
-      lines: network.bulkConnectionsOf(self),
+      bulk: network.bulkConnectionsOf(self),
     };
     return { ...ends, exchange: new BlobExchange({ ...ends, ...emptyTable }) };
   };

@@ -7,10 +7,11 @@ import { LocalSwarm } from '../../swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../swarm/node-process.ts';
 import { measureFailovers } from '../failover.ts';
 import { logProgress, quantile, round } from '../measure.ts';
-import { builtNode, failoverOf } from '../skein-under-test.ts';
+import { builtNode, profilingEnvironment, failoverOf } from '../skein-under-test.ts';
 import { readProcessUsage } from '../resource-usage.ts';
 import { processTreeCpuSeconds } from './cpu-time.ts';
 import type { SizesOptions } from './run.ts';
+import { CpuQuotas } from '../cpu-quotas.ts';
 
 const tasksWithinMs = 600_000;
 /** Starting more processes at once would only make them compete for the CPU. */
@@ -41,25 +42,40 @@ export interface SizeFigures {
 /** Creates a swarm of `size` machines, measures it and removes it. */
 export async function measureSize(size: number, options: SizesOptions): Promise<SizeFigures> {
   const network = whyIsolationUnavailable() === null ? await Network.create() : null;
+  const quotas = options.sharePercent === null ? null : new CpuQuotas(options.sharePercent);
   try {
-    return await measureIn((await network?.addHost())?.namespace.inside ?? [], size, options);
+    return await measureIn((await network?.addHost())?.namespace.inside ?? [], quotas, size, options);
   } finally {
     await network?.dispose();
+    quotas?.remove();
   }
 }
 
-async function measureIn(inside: readonly string[], size: number, options: SizesOptions): Promise<SizeFigures> {
+async function measureIn(
+  inside: readonly string[],
+  quotas: CpuQuotas | null,
+  size: number,
+  options: SizesOptions,
+): Promise<SizeFigures> {
   const discovers = inside.length > 0;
   const program = await builtNode();
   const flags = ['--log-level', 'warn', '--slots', String(Math.max(1, Math.floor(totalSlots / size)))];
-  const { profiles } = options;
-  const environment = profiles === null ? {} : { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${profiles}` };
+  const environment = profilingEnvironment(options.profiles);
   const from = performance.now();
   const swarm = await LocalSwarm.found({
     name: 'bench',
     machines: Array.from({ length: size }, (_, index) => `machine-${index + 1}`),
     atOnce: joinAtOnce,
-    build: (name, home) => new NodeProcess({ name, home, flags, program, environment, inside, discovers }),
+    build: (name, home) =>
+      new NodeProcess({
+        name,
+        home,
+        flags,
+        program,
+        environment,
+        inside: [...(quotas?.inside(name) ?? []), ...inside],
+        discovers,
+      }),
   });
   try {
     const settledSeconds = round((performance.now() - from) / 1_000, 1);

@@ -17,6 +17,8 @@ export interface SizesOptions {
    * may miss or overweight.
    */
   readonly idleMs: number;
+  /** CPU limit of each machine in percent of a core, or null for no limit. */
+  readonly sharePercent: number | null;
   /** Folder for CPU profiles of the node processes, or null for no profiling. */
   readonly profiles: string | null;
 }

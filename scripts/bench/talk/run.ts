@@ -13,7 +13,7 @@ import { hostInfo } from '../host-info.ts';
 import { runLoad, logProgress, quantile, round, summarise, type LoadSlice, type LoadSummary } from '../measure.ts';
 import { installClients } from '../rivals/client-libraries.ts';
 import { natsVersion } from '../rivals/nats.ts';
-import { builtNode } from '../skein-under-test.ts';
+import { builtNode, profilingEnvironment } from '../skein-under-test.ts';
 import { renderTable, type ReportRow } from '../report-table.ts';
 import type { MessagingClient } from './messaging-client.ts';
 import { timeDownload, openSkeinTunnel, openSshTunnel, startSource } from './port-forwards.ts';
@@ -48,8 +48,7 @@ export async function runTalk(options: TalkOptions): Promise<number> {
   await withTempFolder('talk', [], async (folder, cleanup) => {
     const program = await builtNode();
     cleanup.swarmTakesOver();
-    const { profiles } = options;
-    const environment = profiles === null ? {} : { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${profiles}` };
+    const environment = profilingEnvironment(options.profiles);
     const build = (name: string, home: string): NodeProcess => {
       const flags = ['--log-level', 'warn'];
       return new NodeProcess({ name, home, flags, program, environment });

@@ -17,11 +17,11 @@ import { startSshd, type Sshd } from '../files/sshd.ts';
 import { withTempFolder } from '../cleanup.ts';
 import { hostInfo } from '../host-info.ts';
 import { logProgress, quantile, round } from '../measure.ts';
-import { builtNode } from '../skein-under-test.ts';
+import { builtNode, profilingEnvironment } from '../skein-under-test.ts';
 import { renderTable } from '../report-table.ts';
 import type { TaskRow, TasksOptions } from './options.ts';
 import { singleMachineName, fileCount, own, rivalNames, taskScenarios, slots, type RivalName } from './scenarios.ts';
-import { CpuQuotas } from './cpu-quotas.ts';
+import { CpuQuotas } from '../cpu-quotas.ts';
 import { taskReportRows, type TaskResults } from './targets.ts';
 
 const program = fileURLToPath(new URL('../../skein.cjs', import.meta.url));
@@ -55,6 +55,7 @@ export async function runTasks(options: TasksOptions): Promise<number> {
       const swarm = await createSwarm(
         isSingle ? ['one'] : ['one', 'two', 'three'],
         (name) => shares?.inside(name) ?? [],
+        options.profiles,
       );
       const bench = { options, folder, swarm, sshd: servers[0], missing, results };
       try {
@@ -73,11 +74,19 @@ export async function runTasks(options: TasksOptions): Promise<number> {
 async function createSwarm(
   machines: readonly string[],
   insideOf: (name: string) => readonly string[],
+  profiles: string | null,
 ): Promise<LocalSwarm> {
   const program = await builtNode();
   const flags = ['--log-level', 'warn', '--slots', String(slots)];
   const build = (name: string, home: string): NodeProcess =>
-    new NodeProcess({ name, home, flags, program, inside: insideOf(name) });
+    new NodeProcess({
+      name,
+      home,
+      flags,
+      program,
+      environment: profilingEnvironment(profiles),
+      inside: insideOf(name),
+    });
   return LocalSwarm.found({ name: 'tasks', machines, build });
 }
 

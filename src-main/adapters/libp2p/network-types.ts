@@ -89,7 +89,7 @@ export interface NetworkCounters {
 export interface SkeinNetwork {
   readonly transport: FrameTransport;
   readonly streams: ByteStreams;
-  readonly lines: BulkConnections;
+  readonly bulk: BulkConnections;
   readonly broadcast: Broadcast;
   readonly dht: SwarmDht;
   /** This machine's reachable multiaddrs, each ending in its peer id. Empty before `start`. */

@@ -54,7 +54,7 @@ export const createSkeinNetwork = (options: SkeinNetworkOptions): SkeinNetwork =
 class Libp2pNetwork implements SkeinNetwork {
   readonly transport: Libp2pFrames;
   readonly streams: Libp2pByteStreams;
-  readonly lines: Libp2pBulkConnections;
+  readonly bulk: Libp2pBulkConnections;
   readonly broadcast: Libp2pGossip;
   readonly dht: Libp2pDht;
   readonly #options: SkeinNetworkOptions;
@@ -76,14 +76,14 @@ class Libp2pNetwork implements SkeinNetwork {
     const isMember = (id: NodeId): boolean => membership.isMember(id);
     this.transport = new Libp2pFrames(identity.id, logger, (peer) => this.streams.isInExchange(peer));
     this.streams = new Libp2pByteStreams(logger);
-    this.lines = new Libp2pBulkConnections({
+    this.bulk = new Libp2pBulkConnections({
       streams: this.streams,
       logger,
       addressOf: (peer) => this.#addressOf(peer),
       resumable: options.resumableServices ?? [],
     });
     this.transport.watchPeers((peer, connected) => {
-      if (!connected) this.lines.peerDisconnected(peer);
+      if (!connected) this.bulk.peerDisconnected(peer);
     });
     this.broadcast = new Libp2pGossip({ swarm: membership.swarm, topics: options.topics ?? [], isMember, logger });
     this.dht = new Libp2pDht(identity, {
@@ -128,7 +128,7 @@ class Libp2pNetwork implements SkeinNetwork {
     this.streams.detach();
     this.broadcast.detach();
     this.dht.detach();
-    this.lines.keepOnly(() => false);
+    this.bulk.keepOnly(() => false);
     await this.#saveAddressBook();
     this.#node = null;
     await node.stop();
@@ -211,7 +211,7 @@ class Libp2pNetwork implements SkeinNetwork {
       admit: (peer) => this.#admit(nodeId(peer.toString())),
       isMember: (id) => membership.isMember(id),
       removalProof: (id) => membership.removalProof(id),
-      onTls: (socket) => this.lines.accept(socket),
+      onTls: (socket) => this.bulk.accept(socket),
       cable: this.#cable,
       listen,
       topics: this.broadcast.topics(),
@@ -259,17 +259,17 @@ class Libp2pNetwork implements SkeinNetwork {
     sync.start();
     const unsubscribe = membership.onChange(() => {
       this.#disconnectNonMembers(node);
-      this.lines.keepOnly((id) => membership.isMember(id));
+      this.bulk.keepOnly((id) => membership.isMember(id));
       dialler.membersChanged();
     });
     const unwatchCable = this.#cable.onChange(() => {
       // TLS bulk connections bypass libp2p and the cable, so close them. Peers notice that at once, but do not infer
       // from it that this machine is gone.
-      if (this.#cable.isOut) this.lines.keepOnly(() => false);
+      if (this.#cable.isOut) this.bulk.keepOnly(() => false);
       else dialler.retryAll();
     });
     node.addEventListener('connection:open', ({ detail }) => {
-      if (detail.direct) this.lines.peerConnectedDirectly(peerOf(detail));
+      if (detail.direct) this.bulk.peerConnectedDirectly(peerOf(detail));
     });
     const timer = setInterval(() => void this.#saveAddressBook(), saveAddressesEveryMs);
     const unwatch = watchInterfaces(({ gained }) => {

@@ -36,10 +36,10 @@ export async function* forwardPort(
   const handleConnection = async (socket: LocalSocket): Promise<void> => {
     open.add(socket);
     try {
-      const { place, line } = await connect(wanted);
-      emit({ type: 'connected', machine: nameOf(place.instance.node), reason: place.reason });
-      await pipeBothWays(socket, line);
-      place.end(true);
+      const { selection, connection } = await connect(wanted);
+      emit({ type: 'connected', machine: nameOf(selection.instance.node), reason: selection.reason });
+      await pipeBothWays(socket, connection);
+      selection.end(true);
     } catch (error) {
       socket.abort('nobody answers');
       if (!(error instanceof FailureError)) throw error;

@@ -3,7 +3,7 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { LocalSocket, LocalSockets } from '../../ports/local-sockets.ts';
-import type { BulkConnections as BulkLines } from '../../ports/bulk-connections.ts';
+import type { BulkConnections } from '../../ports/bulk-connections.ts';
 import type { ByteStream, ByteStreams } from '../../ports/streams.ts';
 import { isRecord, malformed, StreamReader, writeMessage } from '../common/stream-messages.ts';
 import { streamOverBulkConnection } from './bulk-stream.ts';
@@ -19,7 +19,7 @@ export interface ServiceConnectorOptions {
   readonly self: NodeId;
   readonly streams: ByteStreams;
   /** Used for forwarded connections, which may carry any amount of data. */
-  readonly bulk: BulkLines;
+  readonly bulk: BulkConnections;
   readonly sockets: LocalSockets;
   readonly offers: Pick<ServiceRegistrar, 'find' | 'suspect'>;
   readonly roleOf: (node: NodeId) => Role | null;

@@ -28,7 +28,7 @@ export interface SelectedInstance {
 
 export interface ServiceRouterOptions {
   readonly replica: Replica;
-  readonly lines: ServiceConnector;
+  readonly connector: ServiceConnector;
   readonly clock: Clock;
   readonly roundTripMs: (node: NodeId) => number | null;
   readonly changed: () => void;
@@ -80,7 +80,9 @@ export class ServiceRouter {
   }
 
   /** Connects to the first reachable instance. Throws the error of the last attempt. */
-  async connect(query: ServiceQuery): Promise<{ readonly place: SelectedInstance; readonly line: LocalSocket }> {
+  async connect(
+    query: ServiceQuery,
+  ): Promise<{ readonly selection: SelectedInstance; readonly connection: LocalSocket }> {
     const tried = new Set<string>();
     let failure: unknown = new FailureError(notOffered(query.service, false));
     for (;;) {
@@ -88,7 +90,7 @@ export class ServiceRouter {
       if (selection === null) throw failure;
       tried.add(selection.instance.id);
       try {
-        return { place: selection, line: await this.#options.lines.open(selection.instance, true) };
+        return { selection, connection: await this.#options.connector.open(selection.instance, true) };
       } catch (error) {
         selection.end(false);
         failure = error;
@@ -97,7 +99,7 @@ export class ServiceRouter {
   }
 
   open(instance: ServiceInstance): Promise<LocalSocket> {
-    return this.#options.lines.open(instance, false);
+    return this.#options.connector.open(instance, false);
   }
 }
 

@@ -4,7 +4,7 @@
  * the end.
  */
 import { valueMark, type CommandValues } from './command-values.ts';
-import { Scanner } from './scanner.ts';
+import { Scanner } from './text-scanner.ts';
 
 /** Called with each simple command, whose arguments may be scripts themselves. */
 type OnCommand = (argv: readonly string[]) => void;

@@ -1,6 +1,6 @@
 /** Quotes the values in a PowerShell script, each for its syntactic context (about_Quoting_Rules, about_Parsing). */
 import { valueMark, type CommandValues } from './command-values.ts';
-import { Scanner } from './scanner.ts';
+import { Scanner } from './text-scanner.ts';
 
 const mark = new RegExp(valueMark.source, 'y');
 const plain = /^[\p{L}\p{N}\p{M}_./\\][\p{L}\p{N}\p{M}_./\\:-]*$/u;

@@ -26,7 +26,7 @@ import { isRunUnfinished } from './run-state.ts';
 
 /** A file counts as complete once it has not changed for this long and no process is writing it. */
 const settleMs = 3_000;
-/** An empty file has usually just been created, and gets much longer. */
+/** How long an empty file must stay unchanged. It has usually just been created and is about to be written. */
 const emptySettleMs = 60_000;
 /** Network shares send no change events, so the folder is also listed at this interval, or less often if that is slow. */
 const scanMs = 10_000;
@@ -188,7 +188,7 @@ export class FolderFeed implements Feed {
       const failed = failedStates.flatMap((state) => tasks.tasksPage(job.id, 0, failuresMax, state).tasks);
       if (failed.length === 0) continue;
       const items = (await manifests.read(job.manifest))?.items ?? [];
-      // Of `a.pdf` and `old/a.pdf`, the shortest path that ends with a task's file is the one meant.
+      // A task's file name can match several paths, such as `a.pdf` and `old/a.pdf`. The shortest match is its file.
       const sent = Object.keys(seen)
         .filter((file) => seen[file]?.job === job.id)
         .sort((a, b) => a.length - b.length);

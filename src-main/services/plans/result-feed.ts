@@ -6,7 +6,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { Task } from '../../core/tasks/job.ts';
 import { sortedNaturally } from '../files/inputs/natural-order.ts';
 import { filesOf } from '../files/manifests/staged-entries.ts';
-import type { HeldFiles } from '../files/transfer/held-files.ts';
+import type { IntermediateFiles } from '../files/transfer/intermediate-files.ts';
 import { succeededTasks } from '../jobs/submit/recorded-results.ts';
 import type { Feed } from './feeds.ts';
 import type { WorkflowSteps } from './workflow-steps.ts';
@@ -18,7 +18,7 @@ const pauseGrowth = 1.05;
 
 export interface HandedResultsOptions {
   readonly replica: Replica;
-  readonly held: Pick<HeldFiles, 'readList'>;
+  readonly held: Pick<IntermediateFiles, 'readList'>;
   readonly signal: AbortSignal;
 }
 

@@ -11,7 +11,7 @@ import type { PeerNetwork } from '../common/peer-network.ts';
 import type { CoordinationHistory } from '../consensus/coordination-history.ts';
 import type { TaskExecutor } from '../jobs/run/task-executor.ts';
 import type { LocalFaultBreaker } from '../jobs/run/fault-breaker.ts';
-import { faultNotice } from '../jobs/views/job-findings.ts';
+import { faultNotice } from '../jobs/views/job-diagnostics.ts';
 import { jobView, whyWaiting, workersOf, type JobViewDependencies } from '../jobs/views/jobs-view.ts';
 import { divergenceReason, divergenceText, isRecentDivergence } from '../consensus/divergence-format.ts';
 import { waitersOf } from '../locks/locks-view.ts';

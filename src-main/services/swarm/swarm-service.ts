@@ -12,7 +12,7 @@ import type { ChangeNotifier } from '../common/live-view.ts';
 import { resolveMember } from '../common/name-resolution.ts';
 import type { ReachabilityProbe } from '../doctor/reachability-probe.ts';
 import type { RetainedResults } from '../files/results/retained-results.ts';
-import { jobFindings } from '../jobs/views/job-findings.ts';
+import { jobFindings } from '../jobs/views/job-diagnostics.ts';
 import { majorityFindings, buildOverview, type LocalNodeInfo, type OverviewDependencies } from './overview-view.ts';
 import { pendingApprovals } from './owner-approval.ts';
 import type { PairingRequests } from './pairing-requests.ts';

@@ -16,7 +16,7 @@
       receivedAtMs: app.locks.receivedAtMs,
       frameAgeMs: app.locks.provenance?.ageMs ?? 0,
       nowMs: app.clock.elapsedMs,
-      heard: app.line.state === 'open',
+      heard: app.connection.state === 'open',
     }),
   );
 </script>

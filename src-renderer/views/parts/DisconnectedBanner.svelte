@@ -6,7 +6,7 @@
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
-  const line = app.line;
+  const line = app.connection;
   const leftMs = $derived(Math.max(0, line.retryAtMs - app.clock.elapsedMs));
 
   function tryNow(): void {

@@ -9,9 +9,9 @@
 
   const held = $derived(Math.max(0, app.clock.elapsedMs - source.receivedAtMs));
   /** The data stays fresh while its stream is live. While disconnected or paused, its age grows. */
-  const ageMs = $derived((source.provenance?.ageMs ?? 0) + (app.line.state === 'open' && !app.paused ? 0 : held));
+  const ageMs = $derived((source.provenance?.ageMs ?? 0) + (app.connection.state === 'open' && !app.paused ? 0 : held));
   const kind = $derived(
-    source.provenance === null ? 'unknown' : app.line.state === 'open' ? source.provenance.consistency : 'stale',
+    source.provenance === null ? 'unknown' : app.connection.state === 'open' ? source.provenance.consistency : 'stale',
   );
   const entries = {
     quorum: { word: t('app.upToDate'), meaning: t('app.sourceAgreed') },

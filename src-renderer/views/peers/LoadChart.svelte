@@ -20,7 +20,7 @@
   const everyMs = $derived(peer.state === 'online' ? 20_000 : 60_000);
 
   $effect(() => {
-    if (app.line.state !== 'open') return;
+    if (app.connection.state !== 'open') return;
     const leaving = new AbortController();
     void loads.follow(app.client, { machines: [id], ...spans[span] }, everyMs, leaving.signal);
     return () => leaving.abort();

@@ -49,7 +49,7 @@
   const loads = new MachineLoads();
   const loadEveryMs = 60_000;
   /** The load column is shown only in the table, and only while no machine's details are open. */
-  const showsLoads = $derived(app.line.state === 'open' && opened === undefined && shape === 'table');
+  const showsLoads = $derived(app.connection.state === 'open' && opened === undefined && shape === 'table');
   $effect(() => {
     if (!showsLoads) return;
     const leaving = new AbortController();

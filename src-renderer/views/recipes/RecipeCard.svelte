@@ -36,7 +36,7 @@
 
   $effect(() => {
     void [available, checks];
-    const { client } = app.line;
+    const { client } = app.connection;
     if (client === null) return;
     const abort = new AbortController();
     check(client, abort.signal).catch((error: unknown) => {

@@ -33,7 +33,7 @@
   const takesFiles = $derived(read?.steps.some(({ submission }) => submission.each?.type === 'files') === true);
 
   $effect(() => {
-    const client = app.line.client;
+    const client = app.connection.client;
     const wanted = { folder, values: { ...values }, files: matchRecipes([job], files.names)[0]?.files ?? files.names };
     if (client === null || folder === '') return;
     const abort = new AbortController();

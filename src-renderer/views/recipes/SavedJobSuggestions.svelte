@@ -12,7 +12,7 @@
   const isAsked = $derived(names.length > 0);
 
   $effect(() => {
-    const { client } = app.line;
+    const { client } = app.connection;
     if (client === null || !isAsked) return;
     // Errors are ignored, since the suggestions are optional.
     client.jobFiles.saved().then(

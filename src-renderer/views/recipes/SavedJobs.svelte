@@ -24,7 +24,7 @@
   }
 
   $effect(() => {
-    if (app.line.client === null) return;
+    if (app.connection.client === null) return;
     load();
     if (app.places === null) app.findPlaces().catch((error: unknown) => app.notices.bad(failureOf(error)));
   });

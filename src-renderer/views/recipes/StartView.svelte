@@ -25,7 +25,7 @@
   );
 
   $effect(() => {
-    if (app.line.client === null) return;
+    if (app.connection.client === null) return;
     Promise.all([app.client.jobFiles.saved(), app.findPlaces()]).then(
       ([saved]) => ([jobs, failure] = [saved.jobs, null]),
       (error: unknown) => (failure = failureOf(error)),

@@ -41,7 +41,7 @@
   const open = $derived(invitations.filter(({ used, machines: places }) => used < places));
 
   async function read(): Promise<void> {
-    const client = app.line.client;
+    const client = app.connection.client;
     if (client === null || document.hidden) return;
     try {
       invitations = await client.swarm.invitations();

@@ -82,7 +82,7 @@
   );
 
   $effect(() => {
-    if (app.line.state === 'open' && !loaded) void load();
+    if (app.connection.state === 'open' && !loaded) void load();
   });
 
   async function load(): Promise<void> {

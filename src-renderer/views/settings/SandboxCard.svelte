@@ -10,7 +10,7 @@
 
   $effect(() => {
     // Errors are ignored, because older nodes do not have this procedure.
-    if (app.line.state === 'open' && sandbox === null)
+    if (app.connection.state === 'open' && sandbox === null)
       void app.client.sandbox.get().then(
         (found) => (sandbox = found),
         () => undefined,

@@ -12,7 +12,7 @@
   const others = $derived(offers.filter(({ name }) => !chosen.some((each) => each.name === name)));
 
   $effect(() => {
-    const { client } = app.line;
+    const { client } = app.connection;
     if (client === null) return;
     // Errors are ignored: the jobs already allowed can be shown without this list.
     client.policy.offers().then(

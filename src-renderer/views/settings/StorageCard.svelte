@@ -24,7 +24,7 @@
   const changed = $derived(keepBytes !== stored);
 
   $effect(() => {
-    if (app.line.state === 'open' && kept === null) void load();
+    if (app.connection.state === 'open' && kept === null) void load();
   });
 
   async function load(): Promise<void> {

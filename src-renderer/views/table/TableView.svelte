@@ -27,7 +27,7 @@
   const bitsMax = $derived(Math.max(0, ...(found?.place.machines ?? []).map(({ commonBits }) => commonBits)));
 
   $effect(() => {
-    const [open, name] = [app.line.state === 'open', item];
+    const [open, name] = [app.connection.state === 'open', item];
     untrack(() => {
       if (open) void run(() => look(name));
     });

@@ -23,7 +23,7 @@
   let failure = $state.raw<Failure | null>(null);
 
   $effect(() => {
-    const client = app.line.client;
+    const client = app.connection.client;
     if (!isFile || client === null || (draft.steps !== null && !isTyped)) return;
     const { submission, plan } = draft;
     const typed = isTyped ? text : null;

@@ -35,7 +35,7 @@
   $effect(() => {
     // Read these values so that the list reloads when more results arrive.
     void [delivered, detail.job.counts.succeeded];
-    if (app.line.client !== null) void results.read(app.line.client, selector, 0);
+    if (app.connection.client !== null) void results.read(app.connection.client, selector, 0);
   });
 
   const save = (wanted: ResultSelection): Promise<unknown> =>

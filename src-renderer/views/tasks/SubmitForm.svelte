@@ -25,7 +25,7 @@
   let tryButton = $state.raw<HTMLElement | null>(null);
 
   $effect(() => {
-    if (app.line.state !== 'open' || app.places !== null) return;
+    if (app.connection.state !== 'open' || app.places !== null) return;
     // If this fails the folder field just starts empty, and validation reports it.
     app.findPlaces().catch((error: unknown) => app.notices.bad(failureOf(error)));
   });

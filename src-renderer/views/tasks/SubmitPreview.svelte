@@ -19,7 +19,7 @@
   // Requests a preview from the node once typing pauses. A superseded response is dropped.
   $effect(() => {
     const submission = draft.submission;
-    const client = app.line.client;
+    const client = app.connection.client;
     if (draft.problems.length > 0 || client === null) {
       shown = null;
       return;

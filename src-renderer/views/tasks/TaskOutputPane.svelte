@@ -63,7 +63,7 @@
 
   $effect(() => {
     void returns;
-    const client = app.line.client;
+    const client = app.connection.client;
     // A new attempt starts a new stream; `latest` must be read again then.
     if (client === null || (picked === 'latest' && latest < 0)) return;
     const source = { selector, attempt, only: stream === 'both' ? undefined : stream };

@@ -20,7 +20,8 @@
   const errors = new LastErrors();
   $effect(() => {
     // Errors are ignored: without the error lines, the outcome is still shown.
-    if (app.line.client !== null) errors.find(app.line.client, detail.job.id, detail.tasks).catch(() => undefined);
+    if (app.connection.client !== null)
+      errors.find(app.connection.client, detail.job.id, detail.tasks).catch(() => undefined);
   });
   const hasMemory = $derived(detail.tasks.some(({ attempts }) => attempts.at(-1)?.peakBytes !== undefined));
   const last = $derived(Math.min(detail.tasksTotal, offset + detail.tasks.length));

@@ -11,7 +11,7 @@
   /** Smaller differences are within the error of the estimate. */
   const savedMsMin = 2_000;
   const self = $derived(app.overview.view?.self);
-  const timeline = $derived(app.line.client?.tasks.timeline({ selector }).catch(() => null));
+  const timeline = $derived(app.connection.client?.tasks.timeline({ selector }).catch(() => null));
 </script>
 
 {#await timeline then found}

@@ -11,7 +11,7 @@
   let unasked = $state.raw<UncollectedFiles | null>(null);
 
   $effect(() => {
-    const [client, abort] = [app.line.client, new AbortController()];
+    const [client, abort] = [app.connection.client, new AbortController()];
     if (client !== null)
       pollUncollectedFiles(client, selector, abort.signal).then(
         (found) => (unasked = found),

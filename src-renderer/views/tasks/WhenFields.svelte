@@ -29,7 +29,7 @@
   // The node parses the schedule, so that it means the same here as on the command line.
   $effect(() => {
     const when = draft.plan?.when;
-    const client = app.line.client;
+    const client = app.connection.client;
     answer = null;
     if (when === undefined || when.type === 'watch' || when.text === '' || client === null) return;
     const abort = new AbortController();

@@ -20,7 +20,7 @@
   let list = $state<HTMLElement | null>(null);
 
   $effect(() => {
-    const open = app.line.state === 'open';
+    const open = app.connection.state === 'open';
     untrack(() => {
       if (open) void feed.follow(app.client, name);
     });
@@ -39,7 +39,7 @@
   let heardOn = $state.raw<Awaited<ReturnType<SkeinClient['topics']['listeners']>>['machines']>([]);
 
   $effect(() => {
-    if (app.line.state !== 'open') return;
+    if (app.connection.state !== 'open') return;
     // Errors are ignored, because older nodes do not have this procedure.
     const look = (): void =>
       void app.client.topics.listeners({ topic: name }).then(

@@ -24,7 +24,7 @@
 
   $effect(() => {
     const wanted = prefix;
-    const open = app.line.state === 'open';
+    const open = app.connection.state === 'open';
     untrack(() => {
       if (open) void values.follow(app.client, wanted);
     });

@@ -97,7 +97,6 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     });
     await studio.go('#/overview');
     await studio.sees('3 of 3 voters reachable');
-    expect.soft(await studio.screenshot('overview')).toEqual([]);
   });
 
   step('`hostname` on another machine', 'runs a command on a machine that is chosen by its name', async () => {
@@ -224,6 +223,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await studio.press('Control+Enter');
     await studio.sees('all 12 tasks succeeded');
     await until('the results', 60_000, () => readFile(join(work, 'take-12.gz')).catch(() => null));
+    expect(await page.locator('tbody td:last-child').allInnerTexts()).not.toContain('—');
     expect.soft(await studio.screenshot('job')).toEqual([]);
   });
 
@@ -282,6 +282,17 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       expect(granted.type).toBe('granted');
       const second = await hold(of(2), 'backup.sh --photos');
       expect((await second.next()).value).toMatchObject({ type: 'waiting', position: 1 });
+      const { job } = await of(0).api.tasks.submit({
+        name: 'Render the film',
+        argv: ['sleep', '600'],
+        each: { type: 'range', from: 1, to: 5 },
+        cwd: folder,
+      });
+      await studio.go('#/overview');
+      await studio.sees('nightly-backup');
+      await studio.sees(/[1-9] of \d+ slots? used/);
+      expect.soft(await studio.screenshot('overview')).toEqual([]);
+      await of(0).api.tasks.cancel({ selector: String(job) });
       await studio.go('#/locks/nightly-backup');
       await studio.sees('backup.sh --full');
       await studio.sees('backup.sh --photos');

@@ -13,7 +13,7 @@ import { JobManager } from '../../../src-main/services/jobs/job-manager.ts';
 import { JobStores, type JobStore } from '../../../src-main/services/jobs/log/job-store.ts';
 import type { JobLogFolder } from '../../../src-main/services/jobs/log/job-log-storage.ts';
 import { TaskBacklog } from '../../../src-main/services/jobs/run/task-backlog.ts';
-import { capacityForQueuedTasks } from '../../../src-main/services/jobs/run/capacity-elsewhere.ts';
+import { capacityForQueuedTasks } from '../../../src-main/services/jobs/run/other-workers-capacity.ts';
 import { ResourceLimiter } from '../../../src-main/services/jobs/run/resource-limiter.ts';
 import {
   isAttemptOpen,

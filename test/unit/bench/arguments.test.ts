@@ -26,7 +26,14 @@ describe('the arguments of the bench', () => {
   it('set the rows and rounds of the tasks bench', () => {
     expect(parseBenchArguments(['tasks', '--rows', 'run,one-machine', '--rounds', '5'])).toEqual({
       bench: 'tasks',
-      options: { rows: ['run', 'one-machine'], rivals: true, rounds: 5, limitMs: 120_000, sharePercent: null },
+      options: {
+        rows: ['run', 'one-machine'],
+        rivals: true,
+        rounds: 5,
+        limitMs: 120_000,
+        sharePercent: null,
+        profiles: null,
+      },
     });
   });
 
@@ -35,12 +42,27 @@ describe('the arguments of the bench', () => {
       parseBenchArguments(['swarm', '--machines', '3,24', '--tasks', '50', '--failovers', '2', '--idle-for', '600']),
     ).toEqual({
       bench: 'sizes',
-      options: { sizes: [3, 24], tasks: 50, failovers: 2, idleAfterMs: 30_000, idleMs: 600_000, profiles: null },
+      options: {
+        sizes: [3, 24],
+        tasks: 50,
+        failovers: 2,
+        idleAfterMs: 30_000,
+        idleMs: 600_000,
+        profiles: null,
+        sharePercent: null,
+      },
     });
   });
 
   it('shorten the window bench with --quick', () => {
-    const options = { rows: ['output'], jobs: 10_000, tasks: 10_000, linesPerSecond: 5_000, profiles: null };
+    const options = {
+      rows: ['output'],
+      jobs: 10_000,
+      tasks: 10_000,
+      linesPerSecond: 5_000,
+      profiles: null,
+      sharePercent: null,
+    };
     const args = ['window', '--rows', 'output'];
     expect(parseBenchArguments(args)).toEqual({ bench: 'window', options: { ...options, seconds: 60 } });
     expect(parseBenchArguments([...args, '--quick'])).toEqual({ bench: 'window', options: { ...options, seconds: 5 } });

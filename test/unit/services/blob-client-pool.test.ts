@@ -16,7 +16,7 @@ const [submitter, worker] = [nodeId('submitter'), nodeId('worker')];
 const network = new StreamSwitch();
 const clock = new ManualClock();
 /** The connections that the worker opened. */
-const lines: BulkConnection[] = [];
+const connections: BulkConnection[] = [];
 let root: string;
 let from: ContentStore;
 let to: BlobExchange;
@@ -28,11 +28,11 @@ beforeAll(async () => {
     const ownLines = network.bulkConnectionsOf(self);
     const exchange = new BlobExchange({
       store,
-      lines: {
+      bulk: {
         ...ownLines,
         open: async (...asked) => {
           const line = await ownLines.open(...asked);
-          lines.push(line);
+          connections.push(line);
           return line;
         },
       },
@@ -59,23 +59,23 @@ const fetchNew = async (text: string, isLittle = true): Promise<boolean> => {
 
 it('reuses a connection for small documents until it goes idle or breaks', async () => {
   expect([await fetchNew('one'), await fetchNew('two')]).toEqual([true, true]);
-  expect(lines).toHaveLength(1);
-  lines[0]?.close();
+  expect(connections).toHaveLength(1);
+  connections[0]?.close();
   expect([await fetchNew('three'), await fetchNew('four')]).toEqual([true, true]);
-  expect(lines).toHaveLength(2);
+  expect(connections).toHaveLength(2);
   await clock.advance(60_000);
   expect(await fetchNew('five')).toBe(true);
-  expect(lines).toHaveLength(3);
+  expect(connections).toHaveLength(3);
 });
 
 it('briefly pools as many connections for files as were in use at once', async () => {
-  const before = lines.length;
+  const before = connections.length;
   const fetchAll = (...texts: string[]): Promise<boolean[]> => Promise.all(texts.map((text) => fetchNew(text, false)));
   const fetched = [];
   for (const round of 'abcde') fetched.push(...(await fetchAll(`${round}1`, `${round}2`)));
   expect(fetched).toEqual(Array.from({ length: 10 }, () => true));
-  expect(lines.length - before).toBeLessThanOrEqual(2);
+  expect(connections.length - before).toBeLessThanOrEqual(2);
   await clock.advance(1_000);
-  for (const line of lines.slice(before)) await expect(line.read(new Uint8Array(1))).rejects.toThrow();
+  for (const line of connections.slice(before)) await expect(line.read(new Uint8Array(1))).rejects.toThrow();
   expect(await fetchAll('later')).toEqual([true]);
 });

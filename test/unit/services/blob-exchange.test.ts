@@ -59,7 +59,7 @@ describe('a large blob', () => {
     });
     const exchange = new BlobExchange({
       store,
-      lines: { ...lines, handle: (service, handler) => lines.handle(service, (line) => handler(counted(line))) },
+      bulk: { ...lines, handle: (service, handler) => lines.handle(service, (line) => handler(counted(line))) },
       streams: network.of(self),
       clock: systemClock,
       logger: silentLogger,

@@ -18,7 +18,7 @@ import type { FakeProcessRunner } from './fake-process-runner.ts';
 import { emptyTable, type LocalReplica, type ManualClock, silentLogger, quietTransfers } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 import { localSockets } from '../../../src-main/adapters/system/local-sockets.ts';
-import { HeldFiles } from '../../../src-main/services/files/transfer/held-files.ts';
+import { IntermediateFiles } from '../../../src-main/services/files/transfer/intermediate-files.ts';
 import { GpuAllocator } from '../../../src-main/services/jobs/run/gpu-allocator.ts';
 import { TaskServices } from '../../../src-main/services/jobs/run/task-services.ts';
 import { Workspaces } from '../../../src-main/services/files/workspaces/workspaces.ts';
@@ -46,7 +46,7 @@ interface Fixture {
 export function startExecutor({ root, clock, replica, store, programs, swarm, roles, ttlMs, owner }: Fixture) {
   const network = new StreamSwitch();
   const streams = network.of(replica.self);
-  const lines = network.bulkConnectionsOf(replica.self);
+  const bulk = network.bulkConnectionsOf(replica.self);
   const records = new SubmissionRecords(join(root, 'submissions'));
   const common = { self: replica.self, replica, store, records, streams, clock, logger: silentLogger };
   const sessionManager: SessionManager = new SessionManager({
@@ -67,7 +67,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
 
   const exchange = new BlobExchange({
     ...{ ...common, ...emptyTable },
-    lines,
+    bulk,
     level: () => supportedLevel,
     jobs: () => replica.state().tasks.jobs(),
   });
@@ -79,7 +79,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     lostLocks,
     attemptsHome: join(root, 'attempts'),
     exchange,
-    held: new HeldFiles({
+    held: new IntermediateFiles({
       ...common,
       exchange,
       home: join(root, 'held'),
@@ -87,7 +87,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       holdersFor: () => [],
     }),
     workspaces: new Workspaces(join(root, 'workspaces'), store, silentLogger),
-    attached: new AttachedTasks(lines, localSockets, clock),
+    attached: new AttachedTasks(bulk, localSockets, clock),
     gpus: new GpuAllocator(Promise.resolve([])),
     services: new TaskServices(localSockets, async function* () {}, silentLogger),
     manifests: new ManifestStore(store),

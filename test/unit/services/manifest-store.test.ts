@@ -33,7 +33,7 @@ describe('jobs that share many files', () => {
     const opened = unwrapResult(await openContentStore(join(root, self)));
     const ends = {
       store: opened,
-      lines: network.bulkConnectionsOf(self),
+      bulk: network.bulkConnectionsOf(self),
       streams: network.of(self),
       clock: systemClock,
     };

@@ -142,7 +142,7 @@ describe('between two machines', () => {
     };
     const exchange = new BlobExchange({
       ...{ ...common, ...emptyTable },
-      lines: network.bulkConnectionsOf(self),
+      bulk: network.bulkConnectionsOf(self),
       level: () => supportedLevel,
       jobs: () => [],
     });

@@ -99,7 +99,7 @@ describe('files between submitter and worker', () => {
       ...emptyTable,
       store,
       streams: network.of(self),
-      lines: network.bulkConnectionsOf(self),
+      bulk: network.bulkConnectionsOf(self),
       level: () => level,
       jobs: () => replica.state().tasks.jobs(),
       clock: systemClock,

@@ -4,7 +4,7 @@ import type { JobSpec } from '../../../shared/domain/task.ts';
 import { workersIn } from '../../../src-main/core/state-machine/state.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
 import { TaskBacklog } from '../../../src-main/services/jobs/run/task-backlog.ts';
-import { capacityElsewhere } from '../../../src-main/services/jobs/run/capacity-elsewhere.ts';
+import { capacityElsewhere } from '../../../src-main/services/jobs/run/other-workers-capacity.ts';
 import { Log } from '../core/state-machine/harness.ts';
 import { ManualClock, plainJob } from './fakes.ts';
 

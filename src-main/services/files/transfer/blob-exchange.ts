@@ -43,7 +43,7 @@ const retry = { firstMs: 100, longestMs: 3_000, triesMax: 200 };
 const chunkBytes = 256 * 1_024;
 
 export interface BlobExchangeOptions extends BlobAccessContext, Pick<BlobProvidersOptions, 'table' | 'ping'> {
-  readonly lines: BulkConnections;
+  readonly bulk: BulkConnections;
   readonly streams: ByteStreams;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -93,7 +93,7 @@ export class BlobExchange {
       files: new BlobClientPool(options.clock, poolIdleMs.files),
     };
     const server = new BlobServer(options);
-    options.lines.handle(service, (connection) => server.serve(connection));
+    options.bulk.handle(service, (connection) => server.serve(connection));
   }
 
   /**
@@ -188,7 +188,7 @@ export class BlobExchange {
 
   #open(source: NodeId, signal: AbortSignal, isLittle = false): Promise<BulkConnection> {
     const within = AbortSignal.any([signal, AbortSignal.timeout(openTimeoutMs)]);
-    return this.#options.lines.open(source, service, within, isLittle);
+    return this.#options.bulk.open(source, service, within, isLittle);
   }
 
   /** Fetches over a pooled connection, or a new one if none is pooled or the pooled one has broken. */

@@ -17,7 +17,7 @@ import { type TaskInputs } from '../../files/task-folders/work-folders.ts';
 import { type AttemptFolder, type StoredOutputs } from '../../files/task-folders/attempt-folder.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import type { HeldFiles } from '../../files/transfer/held-files.ts';
+import type { IntermediateFiles } from '../../files/transfer/intermediate-files.ts';
 import type { Workspaces } from '../../files/workspaces/workspaces.ts';
 import type { AttachedTasks } from '../attach/attached-tasks.ts';
 
@@ -46,7 +46,7 @@ export interface AttemptContext {
   /** The feature level of the swarm. */
   level(): number;
   readonly store: ContentStore;
-  readonly held: Pick<HeldFiles, 'put' | 'latestCheckpoint'>;
+  readonly held: Pick<IntermediateFiles, 'put' | 'latestCheckpoint'>;
   readonly workspaces: Pick<Workspaces, 'lease'>;
   readonly attached: Pick<AttachedTasks, 'add'>;
   readonly clock: Clock;

@@ -18,7 +18,7 @@ import { storeEntries } from '../../files/inputs/store-entries.ts';
 import { findUnsupportedPath } from '../../files/manifests/portable-paths.ts';
 import { outputFilesMax } from '../../files/task-folders/attempt-folder.ts';
 import { createFolderInside } from '../../files/task-folders/paths-inside.ts';
-import type { HeldFiles } from '../../files/transfer/held-files.ts';
+import type { IntermediateFiles } from '../../files/transfer/intermediate-files.ts';
 
 const pollMs = 1_000;
 /** Checkpoints are taken at most every twentieth of the run time so far, or every minute once that is longer. */
@@ -31,7 +31,7 @@ const copies = 2;
 
 export interface CheckpointOptions {
   readonly store: ContentStore;
-  readonly held: Pick<HeldFiles, 'put' | 'latestCheckpoint'>;
+  readonly held: Pick<IntermediateFiles, 'put' | 'latestCheckpoint'>;
   readonly clock: Clock;
   readonly logger: Logger;
   /** The task's working folder. */

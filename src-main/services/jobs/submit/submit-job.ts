@@ -268,7 +268,7 @@ function requireLevel(peer: SubmissionPlanDependencies, what: string, level: num
   if (failure !== null) throw new FailureError(failure);
 }
 
-/** From this many tasks on, the amount written per task matters. */
+/** Jobs with this many tasks store short result lists in the submission record, not as a blob per task. */
 const manyTasks = 50;
 
 /** Stores the job's input files and its submission record on disk. Returns the manifest's hash. */

@@ -57,7 +57,7 @@ const requestSchema = z.discriminatedUnion('ask', [
   z.object({ ask: z.literal('release'), jobs: z.array(jobSchema) }),
 ]);
 
-export interface HeldFilesOptions {
+export interface IntermediateFilesOptions {
   readonly self: NodeId;
   readonly home: string;
   readonly store: ContentStore;
@@ -76,8 +76,8 @@ export interface HeldFilesOptions {
  * Files that a task leaves for other tasks instead of for its submitter: checkpoints, and the intermediate results of a
  * workflow. They stay in the stores of the worker and of other machines until they are no longer needed.
  */
-export class HeldFiles {
-  readonly #options: HeldFilesOptions;
+export class IntermediateFiles {
+  readonly #options: IntermediateFilesOptions;
   readonly #held = new Map<
     string,
     { readonly set: HeldSet; readonly pin: BlobPin; readonly blobs: readonly ContentHash[] }
@@ -86,7 +86,7 @@ export class HeldFiles {
   readonly #writing = new ConcurrencyLimiter(1);
   readonly #sweep: EarliestTimer;
 
-  constructor(options: HeldFilesOptions) {
+  constructor(options: IntermediateFilesOptions) {
     this.#options = options;
     this.#sweep = new EarliestTimer(options.clock, () => void this.#dropAll((set) => this.#isObsolete(set)));
     options.streams.handle(service, (stream) =>

@@ -9,7 +9,7 @@ const recentAttempts = 200;
 export interface DialScheduleOptions {
   readonly self: NodeId;
   /** The delay before the first attempt. */
-  readonly delayMs: number;
+  readonly delayMs: (peer: NodeId) => number;
   readonly isNeeded: (peer: NodeId) => boolean;
   /** Whether this machine has no connection at all. */
   readonly isIsolated: () => boolean;
@@ -46,7 +46,8 @@ export class DialSchedule {
     const target = this.#targets.get(peer) ?? { attempts: 0, attemptedAt: -Infinity, dueAt: Infinity };
     this.#targets.set(peer, target);
     target.attempts = 0;
-    const wantedAt = performance.now() + delayMs + (skipTieBreak || compareText(self, peer) < 0 ? 0 : tieBreakDelayMs);
+    const wantedAt =
+      performance.now() + delayMs(peer) + (skipTieBreak || compareText(self, peer) < 0 ? 0 : tieBreakDelayMs);
     this.#arm(peer, target, Math.min(target.dueAt, Math.max(wantedAt, target.attemptedAt + intervalMs.first)));
   }
 

@@ -6,13 +6,18 @@ import type { AddressBook } from './address-book.ts';
 import { bestConnection, peerOf } from './connections.ts';
 import type { SkeinNode } from './create-node.ts';
 import { DialSchedule } from './dial-schedule.ts';
-import { dialTimeoutMs } from './limits.ts';
+import { dialTimeoutMs, dialsAtOnceMax } from './limits.ts';
 import type { SimulatedCable } from './simulated-cable.ts';
 import { dialInParallel } from './parallel-dial.ts';
 import { RelayDialler } from './relay-dialler.ts';
 
 /** How long direct dials, from either side, get before a relayed connection is tried. */
 const relayDelayMs = 700;
+/**
+ * In a large swarm direct dials take longer, and every member would search for a relay whenever one machine joins or dies.
+ * So they wait longer, except for peers that needed a relay before.
+ */
+const relayDelayMsPerMember = 400;
 
 export interface DiallerOptions {
   readonly node: SkeinNode;
@@ -31,6 +36,7 @@ export class Dialler {
   readonly #direct: DialSchedule;
   readonly #relayed: DialSchedule;
   readonly #stopped = new AbortController();
+  readonly #lastRelayed = new Set<NodeId>();
   #known: ReadonlySet<NodeId> = new Set();
 
   constructor(options: DiallerOptions) {
@@ -38,12 +44,16 @@ export class Dialler {
     const { node, addressBook } = options;
     const relays = new RelayDialler(node);
     this.#direct = this.#schedule(
-      0,
+      () => 0,
       (best) => best?.direct !== true,
       (id) => this.dialDirectly(id, dialTimeoutMs),
     );
     this.#relayed = this.#schedule(
-      relayDelayMs,
+      (id) =>
+        relayDelayMs +
+        (this.#lastRelayed.has(id)
+          ? 0
+          : relayDelayMsPerMember * Math.max(0, this.#options.members().length - dialsAtOnceMax)),
       (best) => best === undefined,
       (id) => relays.dial(id),
     );
@@ -53,6 +63,8 @@ export class Dialler {
       addressBook.add(peerOf(connection), listenAddrs.map(String));
     });
     node.addEventListener('connection:open', ({ detail: connection }) => {
+      if (connection.direct) this.#lastRelayed.delete(peerOf(connection));
+      else this.#lastRelayed.add(peerOf(connection));
       this.retry(peerOf(connection));
       // The newly connected member may be able to relay to unreachable ones.
       if (connection.direct) for (const id of this.#known) this.#relayed.restart(id);
@@ -107,7 +119,7 @@ export class Dialler {
   }
 
   #schedule(
-    delayMs: number,
+    delayMs: (id: NodeId) => number,
     isNeeded: (best: Connection | undefined) => boolean,
     dial: (id: NodeId) => Promise<void>,
   ): DialSchedule {

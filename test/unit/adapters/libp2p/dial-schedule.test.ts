@@ -12,7 +12,7 @@ function setUp(isolated = false) {
   const attempt = vi.fn();
   const schedule = new DialSchedule({
     self,
-    delayMs: 0,
+    delayMs: () => 0,
     isNeeded: () => state.needed,
     isIsolated: () => isolated,
     attempt,

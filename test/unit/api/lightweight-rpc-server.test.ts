@@ -149,8 +149,7 @@ describe('the lightweight RPC connection', () => {
     await Promise.resolve();
     leaving.abort();
     await expect(asked).rejects.toThrow();
-    await Promise.resolve();
-    expect(aborted).toBe(true);
+    await expect.poll(() => aborted).toBe(true);
   });
 
   it('fails pending and later calls once it is closed', async () => {

@@ -61,7 +61,6 @@ describe('the arguments of the bench', () => {
       tasks: 10_000,
       linesPerSecond: 5_000,
       profiles: null,
-      sharePercent: null,
     };
     const args = ['window', '--rows', 'output'];
     expect(parseBenchArguments(args)).toEqual({ bench: 'window', options: { ...options, seconds: 60 } });

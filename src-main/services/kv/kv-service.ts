@@ -37,7 +37,7 @@ export interface KvDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
-  readonly sessionManager: Pick<SessionManager, 'held'>;
+  readonly sessionManager: Pick<SessionManager, 'held' | 'waitUntilHeld'>;
   readonly ownLocks: ExclusiveLocks;
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
 }
@@ -142,6 +142,8 @@ function localProvenance(peer: KvDependencies): Provenance {
 }
 
 async function transact(peer: KvDependencies, signal: AbortSignal, input: TransactInput): Promise<Outcome> {
+  if ([...input.thenOperations, ...input.elseOperations].some((each) => each.type === 'put' && each.withSession))
+    await peer.sessionManager.waitUntilHeld(signal);
   await peer.ownLocks.caughtUp(signal);
   for (const compare of input.compares) if (compare.type === 'lock') await waitForLockInLog(peer, compare);
   const outcome = unwrapResult(

@@ -74,9 +74,9 @@ export function createLocksService(
     },
     hold: (input, call) => hold(requirePeer(holder), input, call.signal, guarded, holds),
     acquire: (input, { signal }) => acquirePersistent(requirePeer(holder), input, signal),
-    release: async ({ names, token }) => {
+    release: async ({ names, token }, { signal }) => {
       const peer = requirePeer(holder);
-      const session = heldSession(peer);
+      const session = await heldSession(peer, signal);
       unwrapResult(
         await peer.replica.propose({
           type: 'locks-released',
@@ -139,11 +139,16 @@ async function* hold(
   guarded: GuardedProcesses,
   holds: Holds,
 ): AsyncGenerator<HoldEvent> {
-  const request = toLockRequest(peer, input, input.wait, false);
-  const { name } = request;
   const timeout = input.waitMs === undefined ? null : deadlineAfter(input.waitMs);
   const leaving = new AbortController();
   const giveUp = AbortSignal.any([signal, leaving.signal, ...(timeout === null ? [] : [timeout.signal])]);
+  const request = await toLockRequest(peer, input, { wait: input.wait, keeps: false }, giveUp).catch(
+    (error: unknown) => {
+      timeout?.cancel();
+      throw error;
+    },
+  );
+  const { name } = request;
   const queued = Promise.withResolvers<number>();
   const isAlone = input.mode === 'exclusive' && input.also.length === 0;
   const granting = isAlone
@@ -211,7 +216,7 @@ async function acquirePersistent(
   input: Parameters<SkeinServices['locks']['acquire']>[0],
   signal: AbortSignal,
 ): Promise<{ token: number; names: string[] }> {
-  const request = toLockRequest(peer, input, input.waitMs > 0, true);
+  const request = await toLockRequest(peer, input, { wait: input.waitMs > 0, keeps: true }, signal);
   const timeout = deadlineAfter(Math.max(input.waitMs, releaseWaitMs));
   try {
     const held = await acquireLock(peer.replica, request, AbortSignal.any([signal, timeout.signal]), () => undefined);
@@ -225,16 +230,16 @@ async function acquirePersistent(
   }
 }
 
-function toLockRequest(
+async function toLockRequest(
   peer: LocksDependencies,
   input: Omit<HoldInput, 'wait' | 'waitMs'>,
-  wait: boolean,
-  keeps: boolean,
-): LockAcquireRequest {
+  { wait, keeps }: { readonly wait: boolean; readonly keeps: boolean },
+  signal: AbortSignal,
+): Promise<LockAcquireRequest> {
   const { permits, delayMs, label } = input;
   return {
     name: parseLockName(input.name),
-    session: heldSession(peer),
+    session: await heldSession(peer, signal),
     owner: `client:${randomUUID()}`,
     label,
     wait,
@@ -247,8 +252,8 @@ function toLockRequest(
   };
 }
 
-function heldSession(peer: LocksDependencies): SessionId {
-  const session = peer.sessionManager.held;
+async function heldSession(peer: LocksDependencies, signal: AbortSignal): Promise<SessionId> {
+  const session = await peer.sessionManager.waitUntilHeld(signal);
   if (session !== null) return session;
   throw new FailureError(noSession);
 }

@@ -24,6 +24,8 @@ const renewalsPerTtl = 4;
 const piggybackShare = 0.5;
 const checksPerTtl = 20;
 const reopenWaitMs = 500;
+/** Long enough to reconnect and elect a coordinator after a start or a sleep. */
+const heldWaitMs = 15_000;
 /** Retries forever, because without a session this machine cannot take part. */
 const recordRetry = { firstMs: 500, longestMs: 10_000, triesMax: Number.POSITIVE_INFINITY };
 /** How long a stopping node waits for its session to be closed in the log. Otherwise the session expires later. */
@@ -88,6 +90,19 @@ export class SessionManager {
   /** The session that is currently valid for this machine, or null. */
   get held(): SessionId | null {
     return this.#state === 'held' ? this.#session : null;
+  }
+
+  /** Like `held`, but gives a machine that has just started or woken up some time to get its session. */
+  async waitUntilHeld(signal: AbortSignal): Promise<SessionId | null> {
+    const { clock } = this.#options;
+    const deadline = clock.now() + heldWaitMs;
+    while (this.#state !== 'held' && this.#state !== 'closed' && !signal.aborted && clock.now() < deadline) {
+      const changed = new AbortController();
+      const unsubscribe = this.onState(() => changed.abort());
+      await pause(clock, deadline - clock.now(), AbortSignal.any([signal, changed.signal]));
+      unsubscribe();
+    }
+    return this.held;
   }
 
   /** The most recently opened session, even if its lease is no longer trusted. */

@@ -89,6 +89,25 @@ describe('a lock held through an API call', () => {
     expect((await first).value).toMatchObject({ type: 'granted' });
   });
 
+  it('waits for a session that is about to be renewed', async () => {
+    replica.held = true;
+    await clock.advance(ttlMs);
+    const first = hold().next();
+    await clock.advance(3_000);
+    replica.release();
+    expect((await first).value).toMatchObject({ type: 'granted' });
+  });
+
+  it('is refused if the machine stays without a session', async () => {
+    replica.held = true;
+    await clock.advance(ttlMs);
+    const refusal = hold()
+      .next()
+      .catch((error: unknown) => error);
+    await clock.advance(15_000);
+    expect(await refusal).toMatchObject({ failure: { code: 'no-coordinator' } });
+  });
+
   it('names the holder and its label to a caller that does not wait', async () => {
     await hold().next();
     const tried = locks

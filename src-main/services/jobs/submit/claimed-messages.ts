@@ -69,7 +69,7 @@ export async function withClaimedMessages<Value>(
   if (each.type !== 'messages') return submit(null);
   if (stdin !== undefined) throw new FailureError(fail('bad-input', msg('submit.messageIsStdin')).failure);
   const { replica, sessionManager, store } = peer;
-  const session = sessionManager.held;
+  const session = await sessionManager.waitUntilHeld(signal);
   if (session === null) throw new FailureError(fail('no-coordinator', msg('submit.notConnectedYet')).failure);
   const claimed = { queue: queueName(each.queue), session, claim: `job:${randomUUID()}` };
   const hold = store.hold();

@@ -41,7 +41,8 @@ it('a machine refuses all management until its owner allows it, and then from al
 it('an admin changes another machine with the usual commands, and it records each change', async () => {
   const { sh } = await folder();
   const own = await machine().api.policy.get();
-  await sh('skein accept nothing --machine nas; skein accept commands --from everyone --slots 3 --machine NAS');
+  await sh('skein accept nothing --machine nas; skein accept commands --from everyone --machine NAS');
+  await sh('skein accept --slots 3 --machine nas');
   expect(await sh('skein pause 1h --machine nas 2>&1')).toContain('skein resume --machine nas');
   await sh('skein peer drain --machine nas; skein keep --free --machine nas; skein daemon restart --machine nas');
   const onNas = async (command: string) => JSON.parse(await sh(`skein --json ${command} --machine nas`));
@@ -56,7 +57,7 @@ it('an admin changes another machine with the usual commands, and it records eac
   await machine('nas').start();
   const changes = (await machine('nas').api.management.changes()).reverse();
   expect(changes.map(({ procedure }) => procedure.split('.')[1]).join(' ')).toBe(
-    'set set pause drain free restart resume rename rename',
+    'set set set pause drain free restart resume rename rename',
   );
   expect(changes[1]).toMatchObject({ by: { name: 'desk' }, input: { slots: 3 } });
   expect(await machine().api.policy.get()).toEqual(own);

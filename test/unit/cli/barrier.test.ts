@@ -18,7 +18,7 @@ async function start(): Promise<LocalReplica> {
   const replica = new LocalReplica();
   replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 1_000, capacity });
   const clock = new ManualClock();
-  const sessionManager = { held: session, onState: () => () => undefined };
+  const sessionManager = { held: session, waitUntilHeld: async () => session, onState: () => () => undefined };
   const peer = {
     self: replica.self,
     replica: Object.assign(replica, { readIndex: async () => ok(replica.status().applied) }),

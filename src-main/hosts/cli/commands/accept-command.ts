@@ -125,7 +125,7 @@ async function accept(context: CliContext, flags: AcceptFlags, what: string | un
   const changesTerms = [when, wake, only, ask, askAgain, cores, memory, network, slots].some(
     (flag) => flag !== undefined,
   );
-  const keepsFrom = what === 'commands' && flags.from === undefined && changesTerms;
+  const keepsFrom = (what ?? 'commands') === 'commands' && flags.from === undefined && changesTerms;
   const accepts = keepsFrom ? undefined : await resolveAccepts(client, what ?? '', flags.from ?? []);
   const asks = flags.askAgain === true ? true : flags.ask;
   const choices = flags.only === undefined ? undefined : parseAllowList(flags.only);

@@ -17,6 +17,8 @@ import { type MembershipControl, refuseIfLastAdmin } from './swarm-service.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Replica } from '../replica/replica.ts';
 import { jobUploadsOf } from './swarm-home.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { handOverForGood, type HandoverParts } from '../jobs/handover.ts';
 
 interface StartOverDependencies {
   readonly self: NodeId;
@@ -26,13 +28,14 @@ interface StartOverDependencies {
 }
 
 interface StartOverOptions {
-  readonly holder: PeerHolder<StartOverDependencies>;
+  readonly holder: PeerHolder<StartOverDependencies & HandoverParts>;
   readonly membershipControl: MembershipControl;
   readonly logger: Logger;
+  readonly clock: Clock;
 }
 
 export function createStartOver(
-  { holder, membershipControl, logger }: StartOverOptions,
+  { holder, membershipControl, logger, clock }: StartOverOptions,
   { kv, plans }: Pick<SkeinServices, 'kv' | 'plans'>,
 ): SkeinServices['swarm']['startOver'] {
   return async ({ name, force = false }, call) => {
@@ -54,6 +57,7 @@ export function createStartOver(
       );
     }
     const saved = (await listSavedJobs(peer)).filter(({ by }) => by !== null);
+    if (peer.membership.members().length > 1) await handOverForGood(peer, clock, call.signal, force);
     let schedules = 0;
     await membershipControl.refound(name, async (from, to) => {
       const [before, after] = [await PlanStore.open(from.plans, logger), await PlanStore.open(to.plans, logger)];

@@ -1,9 +1,8 @@
 <script lang="ts">
   import { t } from '../../../shared/language/i18n.ts';
-  import { failureOf } from '../../../shared/contract/client.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import ConfirmDialog from '../parts/ConfirmDialog.svelte';
+  import LeaveDialog from '../parts/LeaveDialog.svelte';
 
   /** Offers a new swarm while no admin can be reached. */
   const app = useApp();
@@ -15,16 +14,10 @@
   );
   const name = $derived(app.overview.view?.swarm?.name ?? '');
   let asking = $state(false);
-  /** Set once the node has said what would be lost. */
-  let force = $state(false);
 
-  async function startOver(): Promise<void> {
-    const { schedules, savedJobs } = await app.client.swarm.startOver({ name, force }).catch((error: unknown) => {
-      force = failureOf(error).hint?.includes('--force') === true;
-      throw error;
-    });
+  async function startOver(force: boolean, signal: AbortSignal): Promise<void> {
+    const { schedules, savedJobs } = await app.client.swarm.startOver({ name, force }, { signal });
     app.notices.good(t('machines.startedOver', { schedules, savedJobs }));
-    app.router.go('overview');
   }
 </script>
 
@@ -43,19 +36,13 @@
   </section>
 {/if}
 {#if asking}
-  <ConfirmDialog
+  <LeaveDialog
     title={t('machines.startOver')}
-    proof={{ what: t('settings.theSwarmsName'), text: name }}
-    words={{
-      keep: t('consensus.keepWaiting'),
-      act: force ? t('settings.leaveAnyway') : t('machines.startOver'),
-      acting: t('settings.leaving'),
-    }}
-    failureTitle={t('settings.leaveFailed')}
-    run={startOver}
-    onclose={() => ([asking, force] = [false, false])}
+    action={t('machines.startOver')}
+    leave={startOver}
+    onclose={() => (asking = false)}
   >
     <p>{t('machines.startOverKeeps')}</p>
     <p>{t('machines.startOverLoses')}</p>
-  </ConfirmDialog>
+  </LeaveDialog>
 {/if}

@@ -1,30 +1,16 @@
 <script lang="ts">
   import LogOut from '@lucide/svelte/icons/log-out';
-  import { failureOf } from '../../../shared/contract/client.ts';
-  import ConfirmDialog from '../parts/ConfirmDialog.svelte';
+  import LeaveDialog from '../parts/LeaveDialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   let asking = $state(false);
-  /** Set once the node has said what would be lost. */
-  let force = $state(false);
-  let leaving = new AbortController();
   const name = $derived(app.overview.view?.swarm?.name ?? '');
 
-  function close(): void {
-    leaving.abort();
-    [asking, force] = [false, false];
-  }
-
-  async function leave(): Promise<void> {
-    leaving = new AbortController();
-    await app.client.swarm.leave({ force }, { signal: leaving.signal }).catch((error: unknown) => {
-      force = failureOf(error).hint?.includes('--force') === true;
-      throw error;
-    });
+  async function leave(force: boolean, signal: AbortSignal): Promise<void> {
+    await app.client.swarm.leave({ force }, { signal });
     app.notices.good(t('settings.left', { name }));
-    app.router.go('overview');
   }
 </script>
 
@@ -39,18 +25,12 @@
 </section>
 
 {#if asking}
-  <ConfirmDialog
+  <LeaveDialog
     title={t('settings.leaveTitle', { name })}
-    proof={{ what: t('settings.theSwarmsName'), text: name }}
-    words={{
-      keep: t('settings.stay'),
-      act: force ? t('settings.leaveAnyway') : t('settings.leaveLabel'),
-      acting: t('settings.leaving'),
-    }}
-    failureTitle={t('settings.leaveFailed')}
-    run={leave}
-    onclose={close}
+    action={t('settings.leaveLabel')}
+    {leave}
+    onclose={() => (asking = false)}
   >
     <p>{t('settings.leaveWarning')}</p>
-  </ConfirmDialog>
+  </LeaveDialog>
 {/if}

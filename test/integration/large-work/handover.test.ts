@@ -49,6 +49,7 @@ describe('a machine that goes', { timeout: 120_000 }, () => {
     await Promise.all([machine('ada').kill(), machine('cy').kill()]);
     const refusal = await sh(`touch go; on bob skein wait ${job}; on bob skein leave --yes 2>&1 || echo $?`);
     expect(refusal).toMatch(new RegExp(`job ${deferred},.*job ${job}, which ada.*--force.*6$`, 's'));
+    await expect(machine('bob').api.swarm.startOver({ name: 'other' })).rejects.toThrow(`job ${job}, which ada`);
     await machine('cy').start();
     await sh('eventually on bob skein leave --yes');
     await machine().start();

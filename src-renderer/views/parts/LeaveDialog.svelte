@@ -1,0 +1,46 @@
+<script lang="ts">
+  import { onDestroy, type Snippet } from 'svelte';
+  import { failureOf } from '../../../shared/contract/client.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import ConfirmDialog from './ConfirmDialog.svelte';
+
+  /** Asks before this machine leaves its swarm, and again if the node says that something would be lost. */
+  interface Props {
+    title: string;
+    action: string;
+    leave: (force: boolean, signal: AbortSignal) => Promise<void>;
+    onclose: () => void;
+    children: Snippet;
+  }
+  const { title, action, leave, onclose, children }: Props = $props();
+  const app = useApp();
+  const leaving = new AbortController();
+  let force = $state(false);
+  /** The dialog also closes when its page disappears with the swarm. That must not cancel the call. */
+  let isMounted = true;
+  onDestroy(() => (isMounted = false));
+
+  async function run(): Promise<void> {
+    await leave(force, leaving.signal).catch((error: unknown) => {
+      force = failureOf(error).hint?.includes('--force') === true;
+      throw error;
+    });
+    app.router.go('overview');
+  }
+
+  function close(): void {
+    if (isMounted) leaving.abort();
+    onclose();
+  }
+</script>
+
+<ConfirmDialog
+  {title}
+  proof={{ what: t('settings.theSwarmsName'), text: app.overview.view?.swarm?.name ?? '' }}
+  words={{ keep: t('settings.stay'), act: force ? t('settings.leaveAnyway') : action, acting: t('settings.leaving') }}
+  failureTitle={t('settings.leaveFailed')}
+  {run}
+  onclose={close}
+  {children}
+/>

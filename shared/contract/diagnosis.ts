@@ -6,6 +6,8 @@ const firewallRuleSchema = z.object({
   /** Whether the rule is for this machine's operating system. */
   applies: z.boolean(),
   commands: z.array(z.string()),
+  /** How to do the same in this machine's system settings, if they offer it. */
+  steps: z.optional(z.string()),
 });
 export type FirewallRule = z.infer<typeof firewallRuleSchema>;
 

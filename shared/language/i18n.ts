@@ -6,9 +6,11 @@ import { NodeTranslator } from './node-translator.ts';
 import { inWindow } from './english/node/in-window.ts';
 import { reworded } from './english/node/reworded.ts';
 import { fillTemplate } from './message-table.ts';
+import { withFieldLabels } from './field-labels.ts';
 
 export interface Translation {
   readonly language: Language;
+  readonly quotationMarks: readonly [string, string];
   /** The texts of the window and the desktop app, by message id. */
   readonly messages: Messages;
   /** The messages that the node sends in English, by message id. */
@@ -33,7 +35,13 @@ export function setLanguage(userLocale: string, chosen: Translation | null): voi
   locale = userLocale;
   translation = chosen;
   nodeTranslator =
-    chosen === null ? null : new NodeTranslator(chosen.nodeMessages, format, (0.5).toLocaleString(locale).slice(1, 2));
+    chosen === null
+      ? null
+      : new NodeTranslator(
+          chosen.nodeMessages,
+          (...message) => format(...withFieldLabels(chosen, ...message)),
+          (0.5).toLocaleString(locale).slice(1, 2),
+        );
   formatters = createFormatters(chosen?.language ?? 'en');
   parsed.clear();
 }
@@ -61,10 +69,13 @@ export const translated = (text: string): string => nodeTranslator?.translate(te
 let windowWording: NodeTranslator | undefined;
 
 function withoutCommands(text: string): string {
-  if (!/skein | --/.test(text)) return text;
+  if (!/skein |(?:^| )--/.test(text)) return text;
   windowWording ??= new NodeTranslator(
     { ...nodeMessages, ...reworded, ...inWindow },
-    (template, values) => fillTemplate(template, (name) => values[name] ?? ''),
+    (...message) => {
+      const [template, values] = withFieldLabels({ messages: english, quotationMarks: ['“', '”'] }, ...message);
+      return fillTemplate(template, (name) => values[name] ?? '');
+    },
     '.',
   );
   return windowWording.translate(text);

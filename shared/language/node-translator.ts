@@ -19,7 +19,7 @@ const specificCharsMin = 15;
 /** In a message with less fixed text than this, a nested message may not contain separators either. */
 const compoundCharsMin = 10;
 
-type Format = (message: string, values: Readonly<Record<string, string>>) => string;
+type Format = (id: NodeMessageId, message: string, values: Readonly<Record<string, string>>) => string;
 
 /**
  * Translates what the node sends. Messages with values arrive with their ids (`message-table.ts`). Texts from older
@@ -82,7 +82,7 @@ export class NodeTranslator {
   }
 
   #fill(id: NodeMessageId, values: Readonly<Record<string, string>>): string {
-    return this.#format(this.#catalog[id].replaceAll(/<\/?t>/g, ''), values);
+    return this.#format(id, this.#catalog[id].replaceAll(/<\/?t>/g, ''), values);
   }
 
   #plain(value: string): string {

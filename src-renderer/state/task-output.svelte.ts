@@ -13,6 +13,8 @@ export interface OutputSource {
   readonly attempt: number | undefined;
   /** The only stream to show; undefined for both. */
   readonly only: Stream | undefined;
+  /** Stops reading after this line, to show an earlier part of a long output. */
+  readonly lastLine?: number | undefined;
 }
 
 type Stream = Output['parts'][number]['stream'];
@@ -42,6 +44,8 @@ export class TaskOutput {
   /** Bytes that the process wrote beyond the retention limit, known once it has ended. */
   pastLimitBytes = $state(0);
   droppedLines = $state(0);
+  /** Whether reading stopped at `lastLine`, before the end. */
+  hasLaterLines = $state(false);
   ended = $state(false);
   started = $state(false);
   source = $state<Output['source']>('none');
@@ -54,7 +58,7 @@ export class TaskOutput {
   #shownAtMs = 0;
   #renderPauseMs = renderPauseMs;
 
-  async follow(readOutput: ReadOutput, source: OutputSource): Promise<void> {
+  async follow(readOutput: ReadOutput, { lastLine = Infinity, ...source }: OutputSource): Promise<void> {
     this.stop();
     this.#reset();
     const abort = new AbortController();
@@ -74,6 +78,11 @@ export class TaskOutput {
         this.started = true;
         this.failure = null;
         this.ended = output.ended;
+        if (this.droppedLines + this.#buffer.length > lastLine) {
+          this.#buffer.length = lastLine - this.droppedLines;
+          this.hasLaterLines = true;
+          return await this.#show();
+        }
         const isBehind = !this.ended && isFull(output);
         if (!isBehind || performance.now() - this.#shownAtMs > this.#renderPauseMs) await this.#show();
         // Pause, so that a node that answers at once with nothing is not polled in a tight loop.
@@ -117,6 +126,7 @@ export class TaskOutput {
     this.missingBytes = 0;
     this.pastLimitBytes = 0;
     this.droppedLines = 0;
+    this.hasLaterLines = false;
     this.ended = false;
     this.started = false;
     this.source = 'none';

@@ -150,7 +150,6 @@ export const jobs = {
   'jobs.outputMiddleDropped': 'in the middle are not kept.',
   'jobs.outputLost': 'are missing: they were lost with the machine that held them.',
   'jobs.outputTruncated': 'The program wrote {size} more than the limit for one stream.',
-  'jobs.outputLinesDropped': 'The first {count} lines are not kept in the window. “skein logs {task}” prints them all.',
   'jobs.outputLoadFailed': 'The output could not be read',
   'jobs.itWroteNothing': 'It wrote nothing.',
   'jobs.outputNotStarted': 'It has not started: there is no output yet.',
@@ -244,4 +243,7 @@ export const jobs = {
   'jobs.percentDone': '{percent} % done',
   'jobs.estimating': 'estimating the time left',
   'jobs.aboutLeft': 'about {time} left',
+  'jobs.outputRange': 'Lines {first} to {last} are shown.',
+  'jobs.privateTitle': 'This job is private',
+  'jobs.privateHint': 'Only {name} and the machines that run it can see its results and output.',
 };

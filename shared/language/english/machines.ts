@@ -231,8 +231,9 @@ export const machines = {
   'machines.startOverKeeps':
     'This machine becomes the admin of a new swarm. It keeps its schedules, watched folders and the saved jobs, and results stay in their folders.',
   'machines.startOverLoses':
-    'The list of jobs, values, queues and locks stay behind, and files kept here for other machines may be lost. Other machines must leave the old swarm and join the new one.',
+    'The list of jobs, values, queues and locks stay behind. Files kept here for other machines are lost unless another machine can take them. Other machines must leave the old swarm and join the new one.',
   'machines.startedOver':
     'The new swarm has {schedules, plural, one {# schedule} other {# schedules}} and {savedJobs, plural, one {# saved job} other {# saved jobs}}.',
   'machines.admitAsAdmin': 'It is my own: make it an admin too',
+  'machines.orInTerminal': 'Or in a terminal: {firewall}',
 };

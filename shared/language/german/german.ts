@@ -27,6 +27,7 @@ import { recipes } from './shipped-recipes.ts';
  */
 export const german: Translation = {
   language: 'de',
+  quotationMarks: ['„', '“'],
   messages,
   typed: timeWords,
   nodeMessages,

@@ -152,7 +152,6 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.outputMiddleDropped': 'in der Mitte sind nicht gespeichert.',
   'jobs.outputLost': 'fehlen: Sie gingen mit dem Rechner verloren, der sie hatte.',
   'jobs.outputTruncated': 'Das Programm hat {size} mehr geschrieben, als von einem Strom gespeichert wird.',
-  'jobs.outputLinesDropped': 'Die ersten {count} Zeilen sind nicht im Fenster. „skein logs {task}“ gibt alle aus.',
   'jobs.outputLoadFailed': 'Die Ausgabe konnte nicht gelesen werden',
   'jobs.itWroteNothing': 'Sie hat nichts ausgegeben.',
   'jobs.outputNotStarted': 'Sie hat nicht begonnen: Es gibt noch keine Ausgabe.',
@@ -248,4 +247,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.percentDone': '{percent} % fertig',
   'jobs.estimating': 'die Restzeit wird geschätzt',
   'jobs.aboutLeft': 'noch etwa {time}',
+  'jobs.outputRange': 'Die Zeilen {first} bis {last} werden angezeigt.',
+  'jobs.privateTitle': 'Dieser Auftrag ist privat',
+  'jobs.privateHint': 'Nur {name} und die Rechner, die ihn ausführen, sehen seine Ergebnisse und seine Ausgabe.',
 };

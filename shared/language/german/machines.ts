@@ -237,8 +237,9 @@ export const machines: Record<keyof typeof english, string> = {
   'machines.startOverKeeps':
     'Dieser Rechner wird Admin eines neuen Schwarms. Zeitpläne, beobachtete Ordner und gespeicherte Aufträge bleiben, ebenso die Ergebnisse in ihren Ordnern.',
   'machines.startOverLoses':
-    'Die Liste der Aufträge, Werte, Warteschlangen und Sperren bleiben zurück, und hier für andere Rechner aufbewahrte Dateien können verloren gehen. Andere Rechner müssen den alten Schwarm verlassen und dem neuen beitreten.',
+    'Die Liste der Aufträge, Werte, Warteschlangen und Sperren bleiben zurück. Dateien, die hier für andere Rechner liegen, gehen verloren, wenn kein anderer sie übernehmen kann. Andere Rechner müssen den alten Schwarm verlassen und dem neuen beitreten.',
   'machines.startedOver':
     'Der neue Schwarm hat {schedules, plural, one {# Zeitplan} other {# Zeitpläne}} und {savedJobs, plural, one {# gespeicherten Auftrag} other {# gespeicherte Aufträge}}.',
   'machines.admitAsAdmin': 'Er gehört mir: auch zum Admin machen',
+  'machines.orInTerminal': 'Oder im Terminal: {firewall}',
 };

@@ -1,6 +1,7 @@
 import type { FirewallRule } from '../../../shared/contract/diagnosis.ts';
 import { defaultPorts } from '../../../shared/domain/address.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 const mdnsPort = 5353;
 const socketfilterfw = 'sudo /usr/libexec/ApplicationFirewall/socketfilterfw';
@@ -39,6 +40,7 @@ export function firewallRules(memberPort: number | null, { os, executable }: Net
     {
       firewall: 'Windows (Administrator)',
       applies: os === 'win32',
+      ...(os === 'win32' && { steps: msg('doctor.windowsFirewallSteps', { program: executable }) }),
       commands: [
         ...tcp.map((ports) => `${netsh} protocol=TCP localport=${ports}`),
         `${netsh} protocol=UDP localport=${mdnsPort}`,
@@ -47,6 +49,7 @@ export function firewallRules(memberPort: number | null, { os, executable }: Net
     {
       firewall: 'macOS',
       applies: os === 'darwin',
+      ...(os === 'darwin' && { steps: msg('doctor.macFirewallSteps', { program: executable }) }),
       commands: [`${socketfilterfw} --add ${program}`, `${socketfilterfw} --unblockapp ${program}`],
     },
   ].sort((left, right) => Number(right.applies) - Number(left.applies));

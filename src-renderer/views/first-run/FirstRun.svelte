@@ -121,7 +121,7 @@
       <form onsubmit={(event) => void join(event)}>
         <h2 id="join-title">{t('common.joinWithLink')}</h2>
         <p class="soft">
-          {t('firstRun.askForInvitation')} <code>skein invite</code>{t('firstRun.inviteInSettings')}
+          {t('firstRun.askForInvitation')}
         </p>
         <label
           ><span class="label">{t('firstRun.invitation')}</span><textarea

@@ -56,10 +56,11 @@
           <div class="min-w-0">
             <p>{translated(text)}</p>
             {#if next !== ''}<p class="hint">{translated(next)}</p>{/if}
-            {#each rules.filter(({ applies }) => applies) as { firewall, commands } (firewall)}
+            {#each rules.filter(({ applies }) => applies) as { firewall, commands, steps } (firewall)}
+              {#if steps !== undefined}<p class="wrap-anywhere">{translated(steps)}</p>{/if}
               <div class="rule">
                 <div class="min-w-0 grow">
-                  <p class="hint">{firewall}</p>
+                  <p class="hint">{steps === undefined ? firewall : t('machines.orInTerminal', { firewall })}</p>
                   {#each commands as command (command)}<code>{command}</code>{/each}
                 </div>
                 <CopyButton text={commands.join('\n')} label={t('machines.copyFirewallCommands', { firewall })} />

@@ -7,7 +7,7 @@
   import { ansiSpans } from '../../format/ansi.ts';
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { findLines, TaskOutput } from '../../state/task-output.svelte.ts';
+  import { findLines, linesMax, TaskOutput } from '../../state/task-output.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   interface Props {
@@ -38,6 +38,9 @@
   const attempts = $derived([...(task?.attempts ?? [])].reverse());
   const attempt = $derived(picked === 'latest' ? undefined : Number(picked));
   const selector = $derived(detail.job.taskCount === 1 ? String(detail.job.id) : `${detail.job.id}.${index}`);
+  /** The end of the part that is shown, unless it is the newest. It is reset when another output is chosen. */
+  let lastLine = $derived.by((): number | undefined => void [selector, attempt, stream]);
+  const shownUpTo = $derived(output.droppedLines + output.lines.length);
   const found = $derived(findLines(output.lines, search));
   const marked = $derived(new Set(found));
   const fresh = $derived(output.lines.length - seen);
@@ -66,7 +69,7 @@
     const client = app.connection.client;
     // A new attempt starts a new stream; `latest` must be read again then.
     if (client === null || (picked === 'latest' && latest < 0)) return;
-    const source = { selector, attempt, only: stream === 'both' ? undefined : stream };
+    const source = { selector, attempt, lastLine, only: stream === 'both' ? undefined : stream };
     // Untracked, because `follow` reads state that it also writes: only a change of source may restart it.
     untrack(() => void output.follow((...call) => client.tasks.readOutput(...call), source));
     return () => output.stop();
@@ -166,8 +169,8 @@
     <button type="button" class="button button-small" aria-pressed={wrap} onclick={() => (wrap = !wrap)}
       >{wrap ? t('jobs.doNotWrap') : t('jobs.wrap')}</button
     >
-    <span class="hint end"
-      >{t('common.lineCount', { count: output.lines.length + output.droppedLines })}, {formatBytes(output.totalBytes)} · {output.ended
+    <span class="hint end" hidden={output.hasLaterLines}
+      >{t('common.lineCount', { count: shownUpTo })}, {formatBytes(output.totalBytes)} · {output.ended
         ? t('jobs.ended')
         : output.started && task?.attempts.length !== 0
           ? t('jobs.live')
@@ -184,8 +187,20 @@
   {#if output.pastLimitBytes > 0}<p class="note">
       {t('jobs.outputTruncated', { size: formatBytes(output.pastLimitBytes) })}
     </p>{/if}
-  {#if output.droppedLines > 0}<p class="note">
-      {t('jobs.outputLinesDropped', { count: formatNumber(output.droppedLines), task: selector })}
+  {#if output.droppedLines > 0 || output.hasLaterLines}<p class="tools hint">
+      {t('jobs.outputRange', { first: formatNumber(output.droppedLines + 1), last: formatNumber(shownUpTo) })}
+      <button
+        type="button"
+        class="button button-small"
+        disabled={output.droppedLines === 0}
+        onclick={() => (lastLine = output.droppedLines)}>{t('jobs.earlier')}</button
+      >
+      <button
+        type="button"
+        class="button button-small"
+        disabled={!output.hasLaterLines}
+        onclick={() => (lastLine = shownUpTo + linesMax)}>{t('common.later')}</button
+      >
     </p>{/if}
   {#if output.failure}<FailureCard title={t('jobs.outputLoadFailed')} failure={output.failure} />{/if}
 

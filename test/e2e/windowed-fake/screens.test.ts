@@ -206,7 +206,7 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     ] as const) {
       const { page, complaints } = await open({ name: `diagnosis-${name}`, ...where });
       await page.getByRole('button', { name: 'Find out why' }).click();
-      await page.getByText('sudo ufw allow 41730:41739/tcp').waitFor();
+      await page.getByText('/opt/skein/lib/node').first().waitFor();
       const found = await violationsOf(page);
       await page.screenshot({ path: `${screenshotFolder}/diagnosis-${name}-light.png`, fullPage: true });
       await page.context().close();

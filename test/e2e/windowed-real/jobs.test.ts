@@ -240,6 +240,24 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     }
   });
 
+  it('page through an output that is too long to show at once', async () => {
+    const { job } = await node.api.tasks.submit({ argv: ['seq', '450000'], cwd: work });
+    const lastLine = () => window.page.locator('.log .line .text').last().innerText();
+    await window.go(`#/tasks/${job}`);
+    await window.sees('Lines 250,001 to 450,000');
+    for (const [button, first, last] of [
+      ['Earlier', '50,001', 250],
+      ['Earlier', '1', 50],
+      ['Later', '50,001', 250],
+      ['Later', '250,001', 450],
+    ] as const) {
+      await window.click(button);
+      await window.sees(`Lines ${first} to ${last},000`);
+      await expect.poll(lastLine).toBe(`${last}000`);
+    }
+    await window.inspect('long-output');
+  });
+
   it('caused no CSP violation or console error in the tests above', () => {
     expect(window.consoleErrors).toEqual([]);
   });

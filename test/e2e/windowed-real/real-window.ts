@@ -77,7 +77,7 @@ export class RealWindow {
     });
   }
 
-  /** Saves a screenshot in both themes, and returns the serious accessibility violations in the light theme. */
+  /** Saves a screenshot in both themes, and returns the accessibility violations in the light theme. */
   async screenshot(name: string): Promise<readonly string[]> {
     const from = performance.now();
     for (const theme of ['dark', 'light'] as const) {
@@ -97,7 +97,7 @@ export class RealWindow {
       await this.page.screenshot({ path: join(pictures, `${name}-${theme}.png`) });
       await showNotices('');
     }
-    const violations = await seriousViolations(this.page);
+    const violations = await accessibilityViolations(this.page);
     RealWindow.screenshotTimeMs += performance.now() - from;
     return violations;
   }
@@ -116,11 +116,11 @@ export class RealWindow {
   }
 }
 
-async function seriousViolations(page: Page): Promise<string[]> {
+async function accessibilityViolations(page: Page): Promise<string[]> {
   const { violations } = await new AxeBuilder({ page })
     .withTags(['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa'])
     .analyze();
-  return violations
-    .filter((violation) => violation.impact === 'serious' || violation.impact === 'critical')
-    .map((violation) => `${violation.id} at ${violation.nodes.map((node) => node.target.join(' ')).join(', ')}`);
+  return violations.map(
+    (violation) => `${violation.id} at ${violation.nodes.map((node) => node.target.join(' ')).join(', ')}`,
+  );
 }

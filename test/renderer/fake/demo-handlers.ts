@@ -113,7 +113,13 @@ export function demoHandlers(
           text: 'render-box cannot connect to this machine directly.',
           next: 'If this machine has a firewall, allow TCP ports 41730-41739 and UDP port 5353:',
           rules: [
-            { firewall: 'ufw', applies: true, commands: ['sudo ufw allow 41730:41739/tcp', 'sudo ufw allow 5353/udp'] },
+            {
+              firewall: 'macOS',
+              applies: true,
+              commands: ["sudo /usr/libexec/ApplicationFirewall/socketfilterfw --add '/opt/skein/lib/node'"],
+              steps:
+                'In System Settings > Network > Firewall > Options, allow incoming connections for “/opt/skein/lib/node”.',
+            },
           ],
         },
         {

@@ -10,6 +10,8 @@ import { german } from '../../../shared/language/german/german.ts';
 import { nodeTexts } from './node-texts.ts';
 import { windowTexts } from './window-texts.ts';
 import { describeJobFile } from '../../../src-main/services/job-files/read-job.ts';
+import { withFieldLabels } from '../../../shared/language/field-labels.ts';
+import { msg } from '../../../shared/language/msg.ts';
 
 const { uses, bare } = windowTexts();
 const node = nodeTexts();
@@ -68,7 +70,10 @@ test('every message of the node is recognised from its English text and shown in
   setLanguage('de', german);
   onTestFinished(() => setLanguage('en', null));
   const inGerman = (id: NodeMessageId, values: Record<string, string>): unknown =>
-    new IntlMessageFormat(german.nodeMessages[id], 'de').format({ ...values, t: (parts) => parts.join('') });
+    new IntlMessageFormat(withFieldLabels(german, id, german.nodeMessages[id], values)[0], 'de').format({
+      ...values,
+      t: (parts) => parts.join(''),
+    });
   const shape = (text: string): string => fillTemplate(text, () => '{}');
   const entries = [...Object.entries(nodeMessages), ...Object.entries(reworded)] as [NodeMessageId, string][];
   const wrong = [...Map.groupBy(entries, ([, text]) => shape(text)).values()].flatMap((sameText) => {
@@ -81,20 +86,35 @@ test('every message of the node is recognised from its English text and shown in
   expect(wrong).toEqual([]);
 });
 
-test('no message sends a user of the window to a terminal', () => {
-  const onlyForCommands = [
-    'messaging.cancelPending',
-    'messaging.checkOutcome',
-    'messaging.seeServeOutput',
-    'schedule.givePlanNumber',
-    'submit.useWaitAndLogs',
-    'submit.changeToProject',
-  ];
-  const withCommand = Object.entries(nodeMessages).filter(([id, text]) => {
-    const shown = translated(fillTemplate(text, (name) => sampleValues(text)[name] ?? ''));
-    return /skein [a-z]/.test(shown + german.nodeMessages[id as NodeMessageId]);
-  });
-  expect(withCommand.map(([id]) => id)).toEqual(onlyForCommands);
+test.each(['en', 'de'])('no message in the window names a command or a flag (%s)', (language) => {
+  setLanguage(language, language === 'de' ? german : null);
+  onTestFinished(() => setLanguage('en', null));
+  const flags: Record<string, string> = { flags: '--input a', remedy: '--exclude a' };
+  const shown = Object.values({ ...nodeMessages, ...reworded }).map((text) =>
+    translated(fillTemplate(text, (name) => flags[name] ?? sampleValues(text)[name] ?? '')),
+  );
+  const namesCommand = (text: string): boolean => /skein [a-z]|--[a-z]/.test(text);
+  expect(shown.filter(namesCommand)).toEqual([]);
+  // Two name an alternative for machines without the app, and two follow the installation of the command line.
+  expect(ids.filter((id) => namesCommand(english[id] + german.messages[id])).sort()).toEqual([
+    'app.keyInvalidHint',
+    'app.signInHint',
+    'desktop.cliAddToPath',
+    'desktop.cliTryIt',
+  ]);
+});
+
+test('the window names an option by its field, and leaves the user’s text as it is', () => {
+  expect(translated(msg('placement.raceOff', { option: '--lock' }))).toBe(
+    '“Repeat slow tasks on idle machines” is off because of “Lock”: slow tasks are not repeated.',
+  );
+  expect(translated(msg('input.mutuallyExclusive', { names: '--batch and --new-only' }))).toBe(
+    '“Elements per task” and “Only what is new” cannot be used together',
+  );
+  expect(translated(msg('submit.excludedFiles', { names: '--output' }))).toBe(
+    'Left out by “Do not send” or an ignore file: --output.',
+  );
+  expect(translated('sort: unknown option --output')).toBe('sort: unknown option --output');
   expect(translated('3 waiting: it is on hold; to resume it: skein release 7')).toBe('3 waiting: it is on hold');
   expect(translated('“skein notes 1.5 s.txt” is my file')).toBe('“skein notes 1.5 s.txt” is my file');
 });

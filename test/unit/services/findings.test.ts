@@ -84,6 +84,7 @@ describe('network diagnostics', () => {
   it('list the rules for each firewall, those of this system first', () => {
     const rules = deriveFindings({ ...healthy, reached: [] }).flatMap((finding) => finding.rules ?? []);
     expect(rules.map(({ applies }) => applies)).toEqual([true, false, false, false]);
+    expect(rules[0]?.steps).toMatch(/^In System Settings .* “\/Users\/o'neil\/node”/);
     expect(rules.flatMap(({ commands }) => commands)).toEqual([
       "sudo /usr/libexec/ApplicationFirewall/socketfilterfw --add '/Users/o'\\''neil/node'",
       "sudo /usr/libexec/ApplicationFirewall/socketfilterfw --unblockapp '/Users/o'\\''neil/node'",

@@ -44,4 +44,8 @@ export const doctor = {
     'The clock of {name} is {minutes} min behind this one. Times in lists and on files are off by the same amount.',
   'doctor.oneOffline': '{names} is offline, of the {members} machines of “{name}”.',
   'doctor.severalOffline': '{names} are offline, of the {members} machines of “{name}”.',
+  'doctor.windowsFirewallSteps':
+    'In Windows Security > Firewall & network protection > Allow an app through firewall, add “{program}”.',
+  'doctor.macFirewallSteps':
+    'In System Settings > Network > Firewall > Options, allow incoming connections for “{program}”.',
 } as const;

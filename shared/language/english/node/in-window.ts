@@ -2,7 +2,7 @@ import type { NodeMessageId } from './messages.ts';
 
 /**
  * What the window shows in place of a message that names a command or a flag. Translations are only shown in the window, so they
- * follow these texts. As there, `<t>` marks a value that is a message itself.
+ * follow these texts. As there, `<t>` marks a value that is a message itself, and a flag stands for its field (`field-labels.ts`).
  */
 export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'status.jobIsHeld': 'it <t>{held}</t>',
@@ -112,4 +112,54 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'run.overRequestedMemory':
     'it used {used} of memory, more than the {requested} that it requested; duplicate the job and set its memory to {next}',
   'split.installTools': 'To split files, this machine needs FFmpeg for video and audio, and qpdf for PDFs.',
+  'doctor.discoveryOff': 'Skein was started with discovery turned off: it does not look for other machines.',
+  'join.discoveryOff': 'This machine does not look for others: it was started with discovery turned off.',
+  'jobFile.renameOrReplace': 'Give yours another name, or remove that one under Saved jobs.',
+  'messaging.cancelPending': 'Take some of the waiting messages back.',
+  'messaging.checkOutcome': 'The Services page shows which machines offer it. Check the outcome before you try again.',
+  'messaging.seeServeOutput': 'The standard error of the command is shown on the machine that offers the service.',
+  'network.chooseOtherPort': 'Stop that program, or start Skein on another port.',
+  'network.chooseHighPort': 'Start Skein on a port above 1023.',
+  'network.chooseOwnAddress': 'Start Skein on one of its addresses.',
+  'packages.nameOnlyDirect': 'Name only those that the command uses itself.',
+  'packages.useSetup': 'Enter a command for the others under --setup, such as: pip install NAME',
+  'recovery.addAbandonFlag': 'Confirm that these are gone for good: {machines}',
+  'run.useInputFlag': 'to send your own file, enter {program} under --input',
+  'schedule.givePlanNumber': 'Choose it on the Tasks page.',
+  'status.onEndFailed': 'The command at the end of job {job} failed: <t>{reason}</t>',
+  'stored.listJobs': 'It may have been deleted to free space. The Tasks page shows all jobs.',
+  'submit.firstRowIsHeader':
+    'The first row ({row}) was taken as the header and has no task. If it is data, turn off “The first row names the columns”.',
+  'submit.addRowOrNoHeader': 'Give at least one row, or turn off “The first row names the columns”.',
+  'submit.useWaitAndLogs': 'The job’s page shows the output of each machine.',
+  'submit.earlierResultsGetTasks':
+    'Results of an earlier run get tasks too: {names}. To leave them out, turn on --new-only.',
+  'submit.useGather': 'Files are sent as they are now. To work on results of a job, enter it under --gather.',
+  'submit.listFilesInShell': 'Have a shell list the files, such as: sh -c "cat *.txt"',
+  'submit.omitNewOnly': 'To run them anyway, turn off --new-only.',
+  'submit.omitBalanced': 'Let the coordinator assign the tasks: choose a strategy other than Balanced.',
+  'submit.gatherInsteadOfAfter':
+    'To read the files once its results are there, enter {job} under --gather instead of --after.',
+  'submit.stateFolderExample': 'Give a relative path, such as: checkpoints',
+  'submit.serviceNameExample': 'Use letters, digits and dashes, such as: wiki',
+  'submit.changeToProject': 'Choose the project’s folder.',
+  'submit.useNoCopy': 'Free some space, or choose fewer files.',
+  'swarm.allowSavedJob': 'Allow it as well.',
+  'transfer.waitForRecipient': 'Choose “Send when it is back”.',
+  'submit.notSentEarlierResult':
+    'Not sent, because an earlier run made it: {names}. If the command reads it, enter it under --input.',
+  'submit.notSentOutput':
+    'Not sent, because --output names it: {names}. If the command reads it, enter it under --input.',
+  'submit.notSentOutside':
+    'Not sent, because it is outside this folder: {names}. To send it, enter it under --input and use its bare name in the command.',
+  'submit.sendingSecrets':
+    'Sending files that look like secrets: {secrets}. To leave them out, enter them under --exclude.',
+  'submit.sendingIgnoredFolders':
+    'Sending folders that are usually ignored: {folders}. To leave them out, enter them under --exclude.',
+  'submit.notSentSecret': 'Not sent, because it looks like a secret: {names}. To send it, enter it under --input.',
+  'submit.notSentFolder': 'Not sent, because it is a folder: {names}. To send it, enter it under --input.',
+  'submit.notSentExcluded': 'Not sent, because it is excluded: {names}. To send it, enter it under --input.',
+  'submit.notSentPattern': 'Not sent, because it is a pattern: {names}. To send it, enter it under --input.',
+  'submit.notSentLink':
+    'Not sent, because a link leads out of this folder: {names}. To send it, enter it under --input.',
 };

@@ -22,7 +22,7 @@ export const input = {
   'input.noLines': '{flag} {source} has no lines',
   'input.giveLines': 'Give a file with at least one line.',
   'input.tooManyLines': '{flag} {source} has {count} lines: a job can have at most {max} tasks',
-  'input.splitList': 'Split it, and submit a job for each part: split -l {max} FILE',
+  'input.splitList': 'Divide it among several jobs of at most {max} lines.',
   'input.tooManyNumbers': '{flag} {text} has {count} numbers: a job can have at most {max} tasks',
   'input.rangeExamples':
     'Give numbers, such as 1,3,5, or the first and the last, such as 1-100, or 1-100:2 for every second.',

@@ -8,7 +8,7 @@ export const doctor: Record<keyof typeof english, string> = {
   'doctor.vpnOn': 'Ein VPN ist an ({name}). Manche trennen einen Rechner von denen im eigenen Netz.',
   'doctor.allowLanInVpn':
     'Wenn ein Rechner fehlt, erlaube in den Einstellungen des VPN das lokale Netz, oder schalte es kurz aus.',
-  'doctor.discoveryOff': 'Skein wurde mit --no-mdns gestartet: Es sucht nicht nach anderen Rechnern.',
+  'doctor.discoveryOff': 'Skein wurde mit ausgeschalteter Suche gestartet: Es sucht nicht nach anderen Rechnern.',
   'doctor.enableDiscovery': 'Starte es ohne, oder tritt mit einem Link bei.',
   'doctor.duplicateKey':
     'Ein anderer Rechner hat denselben Schlüssel wie dieser, unter {address}: Einer ist eine Kopie des anderen. Nur einer davon kann im Schwarm sein.',
@@ -47,4 +47,8 @@ export const doctor: Record<keyof typeof english, string> = {
     'Die Uhr von {name} geht gegenüber dieser {minutes} min nach. Zeiten in Listen und an Dateien weichen ebenso weit ab.',
   'doctor.oneOffline': 'Von den {members} Rechnern in „{name}“ ist {names} offline.',
   'doctor.severalOffline': 'Von den {members} Rechnern in „{name}“ sind {names} offline.',
+  'doctor.windowsFirewallSteps':
+    'Füg unter Windows-Sicherheit > Firewall- & Netzwerkschutz > Zugriff von App durch Firewall zulassen „{program}“ hinzu.',
+  'doctor.macFirewallSteps':
+    'Erlaube unter Systemeinstellungen > Netzwerk > Firewall > Optionen eingehende Verbindungen für „{program}“.',
 };

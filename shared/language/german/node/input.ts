@@ -24,7 +24,7 @@ export const input: Record<keyof typeof english, string> = {
   'input.noLines': '{flag} {source} hat keine Zeilen',
   'input.giveLines': 'Gib eine Datei mit mindestens einer Zeile an.',
   'input.tooManyLines': '{flag} {source} hat {count} Zeilen: Ein Auftrag darf {max} Aufgaben haben',
-  'input.splitList': 'Teile sie und mach für jeden Teil einen Auftrag: split -l {max} FILE',
+  'input.splitList': 'Verteile sie auf mehrere Aufträge mit höchstens {max} Zeilen.',
   'input.tooManyNumbers': '{flag} {text} hat {count} Zahlen: Ein Auftrag darf {max} Aufgaben haben',
   'input.rangeExamples':
     'Gib Zahlen an, etwa 1,3,5, oder die erste und die letzte, etwa 1-100, oder 1-100:2 für jede zweite.',

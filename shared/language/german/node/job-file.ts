@@ -12,7 +12,8 @@ export const jobFile: Record<keyof typeof english, string> = {
   'jobFile.savedJobTooLarge': 'Ein gespeicherter Auftrag darf {max} KiB haben.',
   'jobFile.keepListsInFiles': 'Schreib lange Listen in Dateien.',
   'jobFile.nameTaken': '{machine} hat einen anderen Auftrag als {name} gespeichert.',
-  'jobFile.renameOrReplace': 'Gib deinem einen anderen Namen, oder ersetze ihn: --replace',
+  'jobFile.renameOrReplace':
+    'Gib deinem einen anderen Namen, oder entferne den anderen bei den gespeicherten Aufträgen.',
   'jobFile.noSuchSavedJob': 'Niemand hat einen Auftrag als {name} gespeichert.',
   'jobFile.listSavedJobs': 'Siehe die gespeicherten Aufträge auf der Seite „Aufgaben“.',
   'jobFile.commandAsList': 'Schreib die Wörter des Befehls als Liste, wenn das leichter ist.',

@@ -31,7 +31,7 @@ export const join: Record<keyof typeof english, string> = {
     'Starte Skein dort, und erlaube Port {port} in seiner Firewall.<t>{localNetworkHint}</t> Oder benutze einen Einladungslink.',
   'join.peerDisconnected': '{name} antwortet nicht oder ist weg.',
   'join.alreadyMember': '{name} gehört schon zum Schwarm.',
-  'join.discoveryOff': 'Dieser Rechner sucht nicht nach anderen: Er wurde mit --no-mdns gestartet.',
+  'join.discoveryOff': 'Dieser Rechner sucht nicht nach anderen: Er wurde mit ausgeschalteter Suche gestartet.',
   'join.enableDiscoveryOrInvite': 'Benutze stattdessen einen Einladungslink.',
   'join.peerIsNoAdmin': 'Jener Rechner darf niemanden aufnehmen: Er ist kein Admin seines Schwarms.',
   'join.askAdminMachine': 'Frag an einem Rechner, der es ist.',

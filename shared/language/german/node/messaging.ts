@@ -41,7 +41,7 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.senderQuotaFull': 'in seinen Postfächern liegen <t>{max}</t> von einem Rechner',
   'messaging.mailboxesFull': 'in seinen Postfächern liegen <t>{max}</t>',
   'messaging.outboxFull': 'Hier warten höchstens <t>{max}</t> für andere Rechner.',
-  'messaging.cancelPending': 'Sieh sie an und nimm einige zurück: skein mail outbox',
+  'messaging.cancelPending': 'Nimm einige der wartenden Nachrichten zurück.',
   'messaging.messagesOrBytes': '{messages} Nachrichten oder {bytes}',
   'messaging.noSpace': 'Dafür ist kein Platz: <t>{what}</t>.',
   'messaging.resendAfterReading': 'Schick sie noch einmal, wenn ein Programm dort einige gelesen hat.',
@@ -76,13 +76,11 @@ export const messaging: Record<keyof typeof english, string> = {
     'Die meisten Steuerzeichen brauchen sechs Bytes. Kodiere Binärdaten vorher, etwa mit base64.',
   'messaging.observersMayNotPublish': 'Beobachter dürfen Themen lesen, aber nichts veröffentlichen.',
   'messaging.callInterrupted': 'der Aufruf von <t>{service}</t> ist abgebrochen und hat vielleicht trotzdem gewirkt',
-  'messaging.checkOutcome':
-    'Wer den Dienst jetzt anbietet, zeigt „skein services“. Sieh erst nach, bevor du noch einmal fragst.',
+  'messaging.checkOutcome': 'Die Seite „Dienste“ zeigt, wer ihn anbietet. Sieh erst nach, bevor du noch einmal fragst.',
   'messaging.callTimedOut': 'Innerhalb von {timeoutMs} ms kam keine Antwort.',
   'messaging.incompleteAnswer':
     'die Antwort von <t>{service}</t> ist nicht vollständig: Ihr Befehl endete mit dem Exit-Code {exitCode}',
-  'messaging.seeServeOutput':
-    'Was der Befehl auf die Standardfehlerausgabe geschrieben hat, steht dort, wo „skein serve“ läuft.',
+  'messaging.seeServeOutput': 'Die Fehlerausgabe des Befehls steht auf dem Rechner, der den Dienst anbietet.',
   'messaging.unordered': 'was immer kommt, sofort',
   'messaging.fifoOrder': 'bei jedem Absender dessen eigene',
   'messaging.causalOrder': 'Antworten nach dem, worauf sie antworten',

@@ -31,7 +31,7 @@ export const recovery: Record<keyof typeof english, string> = {
   'recovery.cannotAbandon': '{machines} ist erreichbar oder hat keine Stimme.',
   'recovery.nameListedVoters': 'Schließe diesen Dialog und öffne ihn noch einmal.',
   'recovery.mustAbandon': 'Damit es weitergeht, muss auch {machines} aufgegeben werden.',
-  'recovery.addAbandonFlag': 'Füg hinzu: --abandon {machines}',
+  'recovery.addAbandonFlag': 'Bestätige, dass diese endgültig weg sind: {machines}',
   'recovery.splitBrainWarning':
     'Wenn jene Rechner irgendwo noch laufen, kann derselbe Auftrag zweimal laufen, und was sie beschließen, wird beiseitegelegt.',
   'recovery.without': 'ohne {names}',

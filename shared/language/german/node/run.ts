@@ -19,7 +19,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.jobNumberReused': 'ein anderer Auftrag hat dieselbe Nummer',
   'run.attemptReplaced': 'ein anderer Versuch hat ihn ersetzt',
   'run.useShell': 'eine Zeile für eine Shell gibt man so an: sh -c {program}',
-  'run.useInputFlag': 'eine eigene Datei reist mit --input {program} mit',
+  'run.useInputFlag': 'um eine eigene Datei mitzuschicken, trag {program} unter --input ein',
   'run.overSharedMemory':
     'sie brauchte {used} Speicher, mehr als ihr Rechner anderen überlässt; kopiere den Auftrag und setze seinen Speicher auf {next}',
   'run.overRequestedMemory':

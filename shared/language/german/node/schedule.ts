@@ -18,7 +18,7 @@ export const schedule: Record<keyof typeof english, string> = {
   'schedule.noSuchPlan': 'Hier gibt es keinen Plan {selector}.',
   'schedule.listPlans': 'Die Seite „Aufgaben“ zeigt alle Pläne.',
   'schedule.ambiguousPlan': 'Mehrere Pläne heißen {selector}.',
-  'schedule.givePlanNumber': 'Gib die Nummer an: skein plans',
+  'schedule.givePlanNumber': 'Wähle ihn auf der Seite „Aufgaben“.',
   'schedule.beingSubmitted': 'Er ist gerade an der Reihe.',
   'schedule.showPlan': 'Siehe Plan {id} auf der Seite „Aufgaben“.',
   'schedule.planRemoved': 'Der Plan wurde entfernt.',

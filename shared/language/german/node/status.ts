@@ -125,7 +125,7 @@ export const status: Record<keyof typeof english, string> = {
   'status.andOthers': 'und andere',
   'status.noEligibleMachine': 'kein Rechner darf es ausführen (<t>{reasons}</t><t>{more}</t>)',
   'status.underOneSecond': 'weniger als 1 s',
-  'status.onEndFailed': 'Der --on-end-Befehl von Auftrag {job} ist gescheitert: <t>{reason}</t>',
+  'status.onEndFailed': 'Der Befehl am Ende von Auftrag {job} ist gescheitert: <t>{reason}</t>',
   'status.webhookFailed': 'Der Webhook von Auftrag {job} wurde nicht zugestellt: {reason}',
   'status.webhookRetrying': 'Der Webhook ist fehlgeschlagen und wird erneut versucht: {reason}',
   'status.noCheckpoint': 'Aufgabe {task} hat auf keinem erreichbaren Rechner einen Zwischenstand.',

@@ -16,7 +16,7 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.andMore': 'und weitere',
   'submit.noColumnUsed': 'Der Befehl benutzt keine Spalte der Tabelle.',
   'submit.firstRowIsHeader':
-    'Die erste Zeile ({row}) gilt als Kopfzeile und bekommt keine Aufgabe. Wenn sie Daten enthält, ergänze --no-header.',
+    'Die erste Zeile ({row}) gilt als Kopfzeile und bekommt keine Aufgabe. Wenn sie Daten enthält, schalte „Die erste Zeile nennt die Spalten“ aus.',
   'submit.outputConflict': '--output und --no-output gehen nicht zusammen.',
   'submit.omitOne': 'Lass eins davon weg.',
   'submit.createdFilesNeedUpdate':
@@ -25,7 +25,7 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.giveFullName': 'Um eines davon zu bearbeiten, gib seinen vollen Namen an.',
   'submit.earlierResultsSkipped': 'Nicht als Eingabe verwendet, weil es von einem früheren Lauf stammt: {names}.',
   'submit.followOneMachine': 'Nur einem Programm kann man folgen.',
-  'submit.useWaitAndLogs': 'Nimm „skein submit --on all --wait“, dann „skein logs last“.',
+  'submit.useWaitAndLogs': 'Die Seite des Auftrags zeigt die Ausgabe jedes Rechners.',
   'submit.ownerAskedFirst': '{name}: Sein Besitzer wird zuerst gefragt. Die Aufgabe wartet.',
   'submit.machineLeftOut': '{name} wird ausgelassen: <t>{reason}</t>.',
   'submit.machineUnavailable': '<t>{name}</t>: <t>{reason}</t>. Die Aufgabe wartet.',
@@ -33,19 +33,23 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.noEligibleMachine': 'Kein Rechner darf es ausführen.',
   'submit.listPeers': 'Die Seite „Rechner“ zeigt sie.',
   'submit.notSentEarlierResult':
-    'Nicht mitgeschickt, weil ein früherer Lauf es erzeugt hat: {names}. Falls der Befehl es liest: {flags}',
+    'Nicht mitgeschickt, weil ein früherer Lauf es erzeugt hat: {names}. Falls der Befehl es liest, trag es unter --input ein.',
   'submit.earlierResultsGetTasks':
-    'Auch Ergebnisse eines früheren Laufs bekommen Aufgaben: {names}. Zum Weglassen: --new-only',
-  'submit.notSentSecret': 'Nicht mitgeschickt, weil es wie ein Geheimnis aussieht: {names}. Zum Mitschicken: {flags}',
-  'submit.notSentFolder': 'Nicht mitgeschickt, weil es ein Ordner ist: {names}. Zum Mitschicken: {flags}',
-  'submit.notSentOutput': 'Nicht mitgeschickt, weil --output es nennt: {names}. Falls der Befehl es liest: {flags}',
-  'submit.notSentExcluded': 'Nicht mitgeschickt, weil es ausgeschlossen ist: {names}. Zum Mitschicken: {flags}',
+    'Auch Ergebnisse eines früheren Laufs bekommen Aufgaben: {names}. Zum Weglassen schalte --new-only ein.',
+  'submit.notSentSecret':
+    'Nicht mitgeschickt, weil es wie ein Geheimnis aussieht: {names}. Zum Mitschicken trag es unter --input ein.',
+  'submit.notSentFolder':
+    'Nicht mitgeschickt, weil es ein Ordner ist: {names}. Zum Mitschicken trag es unter --input ein.',
+  'submit.notSentOutput':
+    'Nicht mitgeschickt, weil --output es nennt: {names}. Falls der Befehl es liest, trag es unter --input ein.',
+  'submit.notSentExcluded':
+    'Nicht mitgeschickt, weil es ausgeschlossen ist: {names}. Zum Mitschicken trag es unter --input ein.',
   'submit.notSentPattern':
-    'Nicht mitgeschickt, weil es ein Muster ist: {names}. Um die passenden Dateien mitzuschicken: {flags}',
+    'Nicht mitgeschickt, weil es ein Muster ist: {names}. Zum Mitschicken trag es unter --input ein.',
   'submit.notSentLink':
-    'Nicht mitgeschickt, weil ein Link aus diesem Ordner herausführt: {names}. Zum Mitschicken: {flags}',
+    'Nicht mitgeschickt, weil ein Link aus diesem Ordner herausführt: {names}. Zum Mitschicken trag es unter --input ein.',
   'submit.notSentOutside':
-    'Nicht mitgeschickt, weil es außerhalb dieses Ordners liegt: {names}. Zum Mitschicken ergänze {flags} und nenne im Befehl nur den Dateinamen.',
+    'Nicht mitgeschickt, weil es außerhalb dieses Ordners liegt: {names}. Zum Mitschicken trag es unter --input ein und nenne im Befehl nur den Dateinamen.',
   'submit.notSentAbsolute':
     'Nicht mitgeschickt, weil der Pfad absolut ist: {names}. Zum Mitschicken gib den Pfad relativ zu diesem Ordner an.',
   'submit.sendingNamedFiles': 'Es gehen {total} mit, die der Befehl nennt: {sizes}.',
@@ -67,32 +71,34 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.resultGone': '{path} aus Auftrag {id} ist weg.',
   'submit.runAgain': 'Führe Auftrag {id} noch einmal aus.',
   'submit.excludedFiles': 'Durch --exclude oder eine Ignore-Datei ausgeschlossen: {names}.',
-  'submit.sendingSecrets': 'Es gehen Dateien mit, die wie Geheimnisse aussehen: {secrets}. Zum Weglassen: {remedy}',
-  'submit.sendingIgnoredFolders': 'Es gehen Ordner mit, die man meist ignoriert: {folders}. Zum Weglassen: {remedy}',
+  'submit.sendingSecrets':
+    'Es gehen Dateien mit, die wie Geheimnisse aussehen: {secrets}. Zum Weglassen trag sie unter --exclude ein.',
+  'submit.sendingIgnoredFolders':
+    'Es gehen Ordner mit, die man meist ignoriert: {folders}. Zum Weglassen trag sie unter --exclude ein.',
   'submit.cannotFollowBalancedJob':
     'Auftrag {job} verteilt nicht der Koordinator, und kein anderer Auftrag kann ihm folgen.',
   'submit.waitForJobFirst': 'Warte zuerst darauf.',
   'submit.alreadyFinished': 'Auftrag {id} ist schon vorbei: <t>{state}</t>.',
   'submit.retryOrFollowEnded': 'Wiederhole Auftrag {id}, oder folge ihm, wie er auch endete: {id}:ended',
   'submit.useGather':
-    'Dateien werden so geschickt, wie sie jetzt sind. Um mit Ergebnissen eines Auftrags zu arbeiten: --gather JOB',
+    'Dateien werden so geschickt, wie sie jetzt sind. Um mit Ergebnissen eines Auftrags zu arbeiten, trag ihn unter --gather ein.',
   'submit.duplicateFollower':
     'Auftrag {id} wartet schon mit demselben Befehl. Brich ihn ab, damit der Befehl nur einmal läuft.',
   'submit.selectByAttribute': 'Für das, was Rechner haben, schreib tag:studio, gpu oder ram>=32G. <t>{hint}</t>',
   'submit.tooManyArguments': 'Der Befehl hätte {count} Wörter, mehr als {max}.',
-  'submit.listFilesInShell': "Lass eine Shell die Dateien auflisten, etwa: -- sh -c ''cat *.txt''",
+  'submit.listFilesInShell': 'Lass eine Shell die Dateien auflisten, etwa: sh -c "cat *.txt"',
   'submit.textAmongNumbers':
     'In Zeile {line} steht Text, wo alle anderen Zahlen haben: Sie wird trotzdem eine Aufgabe.',
   'submit.tooFewCells': 'In Zeile {line} fehlen Zellen: Sie wird trotzdem eine Aufgabe, mit leeren Werten.',
   'submit.looksLikeTotal': 'Zeile {line} sieht aus wie die Summe der anderen: Sie wird trotzdem eine Aufgabe.',
   'submit.paddedCell': 'In Zeile {line} stehen Leerzeichen vor oder hinter einem Wert: Ihre Aufgabe bekommt sie mit.',
-  'submit.omitNewOnly': 'Um sie trotzdem alle auszuführen, lass --new-only weg.',
+  'submit.omitNewOnly': 'Um sie trotzdem alle auszuführen, schalte --new-only aus.',
   'submit.takeMessages': 'Nachrichten einer Warteschlange nehmen',
   'submit.takeLock': 'eine Sperre nehmen',
   'submit.waitForJobs': 'auf andere Aufträge warten',
   'submit.balancedCannot':
     'Ein Auftrag, den dieser Rechner selbst verteilt, kann nicht <t>{what}</t>: Das braucht den Koordinator.',
-  'submit.omitBalanced': 'Lass den Koordinator die Aufgaben zuteilen: ohne --assign balanced.',
+  'submit.omitBalanced': 'Lass den Koordinator die Aufgaben zuteilen: Wähle eine andere Strategie als Balanced.',
   'submit.privateJobWithQueue': 'Jedes Mitglied liest, was in einer Warteschlange ist, und dieser Auftrag ist privat.',
   'submit.pathsCollide': '{first} und {second} lägen im Ordner einer Aufgabe beide unter {path}.',
   'submit.useCommonFolder': 'Schick den Auftrag aus einem Ordner ab, der beide enthält.',
@@ -116,8 +122,7 @@ export const submit: Record<keyof typeof english, string> = {
     'Aufgaben bringen vielleicht Dateien mit gleichen Namen zurück: Jede bekommt einen Ordner in {folder}, etwa {example}.',
   'submit.useOneFolder': 'Wenn sich die Namen unterscheiden, verlange „{pattern}“: Dann liegen alle in einem Ordner.',
   'submit.noRows': 'Die Tabelle hat unter den Spaltennamen keine Zeilen.',
-  'submit.addRowOrNoHeader':
-    'Gib mindestens eine Zeile an, oder ergänze --no-header, wenn die erste Zeile Daten enthält.',
+  'submit.addRowOrNoHeader': 'Gib mindestens eine Zeile an, oder schalte „Die erste Zeile nennt die Spalten“ aus.',
   'submit.tooManyRows': 'Die Tabelle hat {count} Zeilen: Ein Auftrag darf {max} Aufgaben haben.',
   'submit.nulInCell': 'Eine Zelle enthält ein Nullzeichen, das kein Programm bekommen kann.',
   'submit.duplicateColumn': 'Mehrere Spalten heißen {name}.',
@@ -140,7 +145,7 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.upstreamMayReplace':
     'Auftrag {job} kann {path} noch ersetzen, und dieser Auftrag bekäme die Datei, wie sie jetzt ist.',
   'submit.gatherInsteadOfAfter':
-    'Um die Dateien erst zu lesen, wenn seine Ergebnisse da sind, nimm --gather {job} statt --after.',
+    'Um die Dateien erst zu lesen, wenn seine Ergebnisse da sind, trag {job} unter --gather statt unter --after ein.',
   'submit.resultsOnWorkers': 'Die Ergebnisse von Auftrag {id} liegen noch auf den Rechnern, die sie erzeugt haben.',
   'submit.fetchFirst': 'Hole sie zuerst auf der Seite von Auftrag {id}.',
   'submit.selectorIsTask': '{selector} ist eine Aufgabe.',
@@ -156,9 +161,9 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.useColumnNumber': 'Nenne die Spalte bei ihrer Nummer, etwa {example}.',
   'submit.oneObjectPerLine': 'Schreib ein Objekt je Zeile, etwa {example}.',
   'submit.invalidStateFolder': 'Der Zustandsordner „{path}“ ist kein Unterordner des Aufgabenordners.',
-  'submit.stateFolderExample': 'Gib einen relativen Pfad an, etwa: --state checkpoints',
+  'submit.stateFolderExample': 'Gib einen relativen Pfad an, etwa: checkpoints',
   'submit.portNeedsName': 'Ein Auftrag mit --port braucht einen Namen, der als Dienstname taugt.',
-  'submit.serviceNameExample': 'Nimm Buchstaben, Ziffern und Bindestriche, etwa: --name wiki',
+  'submit.serviceNameExample': 'Nimm Buchstaben, Ziffern und Bindestriche, etwa: wiki',
   'submit.replicasNeedKeepRunning': '--replicas braucht --keep-running.',
   'submit.useArray': 'Um einen Befehl mehrmals auszuführen, nimm --array.',
   'submit.eachExamples': 'Gib einen Namen und seine Werte an, etwa lr=0.1,0.01 oder seed=1-5.',
@@ -169,10 +174,9 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.webhookExample': 'Gib eine Adresse an, die mit https:// oder http:// beginnt.',
   'submit.eachResultNeedsSteps': 'each-result geht nur in einem Schritt einer Auftragsdatei.',
   'submit.notAProject': '{folder} ist kein Projekt: Alle eigenen Dateien würden gesendet',
-  'submit.changeToProject': 'In den Ordner des Projekts wechseln oder skein run verwenden.',
+  'submit.changeToProject': 'Wähle den Ordner des Projekts.',
   'submit.copyDoesNotFit': 'Auf diesem Rechner ist nicht genug Platz frei für eine Kopie der Eingabe ({size}).',
-  'submit.useNoCopy':
-    'Mit --no-copy werden die Dateien dort gelesen, wo sie liegen. Sie müssen dann bis zum Ende des Auftrags unverändert bleiben.',
+  'submit.useNoCopy': 'Gib Speicherplatz frei, oder wähle weniger Dateien.',
   'submit.notCopied':
     'Skein liest die Eingabedateien dort, wo sie liegen. Lass sie bis zum Ende des Auftrags unverändert und angeschlossen.',
   'submit.notReadToEnd': 'das Einreichen wurde unterbrochen oder schlug fehl',

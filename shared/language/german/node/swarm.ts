@@ -26,7 +26,7 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.endedAs': 'ist zu Ende: <t>{state}</t>',
   'swarm.taskEnded': 'Aufgabe {job}.{index} von <t>{name}</t> auf {machine}: <t>{state}</t>',
   'swarm.savedJobNotAllowed': '„{name}“ ist nicht ausgewählt.',
-  'swarm.allowSavedJob': 'Wähle ihn auch aus: --only saved:NAME',
+  'swarm.allowSavedJob': 'Erlaube ihn auch.',
   'swarm.savedJobReplaced': 'Gerade hat jemand einen anderen Auftrag als {name} gespeichert.',
   'swarm.reviewCommand': 'Sieh dir seinen Befehl noch einmal an.',
   'swarm.savedJobsTooLarge': 'Die gespeicherten Aufträge haben zu viele oder zu lange Befehle.',

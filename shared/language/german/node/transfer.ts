@@ -24,7 +24,7 @@ export const transfer: Record<keyof typeof english, string> = {
   'transfer.chooseOtherMachine': 'Nenne einen anderen.',
   'transfer.tooManyTransfers': '{max} Dinge sind schon unterwegs.',
   'transfer.waitOrCancel': 'Warte, oder brich einige ab.',
-  'transfer.waitForRecipient': 'Warte, bis er zurückkommt: --wait oder „Schicken, wenn er zurück ist“.',
+  'transfer.waitForRecipient': 'Wähle „Schicken, wenn er zurück ist“.',
   'transfer.stoppedWhileReading': 'Skein wurde beendet, während es die Dateien las.',
   'transfer.sendAgain': 'Schick sie noch einmal.',
   'transfer.recipientTooOld': 'Auf {name} läuft eine Version von Skein, die keine Dateien empfangen kann.',

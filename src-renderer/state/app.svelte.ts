@@ -92,6 +92,11 @@ export class App {
     return this.#role === 'observer';
   }
 
+  /** Whether this machine may see a job's results and output. */
+  mayRead({ private: isPrivate, submitter, where }: Job): boolean {
+    return isPrivate !== true || [submitter, ...where].some(({ id }) => id === this.overview.view?.self.id);
+  }
+
   /** Whether locks, queues and values can be changed from here. Without a quorum, they wait. */
   get canDecide(): boolean {
     const state = this.overview.view?.state;

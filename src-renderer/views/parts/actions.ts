@@ -44,12 +44,12 @@ export function actionsOf(app: App): readonly Action[] {
     ...themes.map((theme) =>
       action(`${t('settings.appearance')}: ${themeLabels[theme]}`, '', () => app.appearance.setTheme(theme)),
     ),
-    ...itemActions(app),
+    ...(app.isObserver ? [] : itemActions(app)),
   ];
 }
 
 /** Actions on one machine, lock or recent job. Each opens the item, where its button asks before anything changes. */
-function itemActions({ router, peers, locks, overview }: App): readonly Action[] {
+function itemActions({ router, peers, locks, overview, isAdmin }: App): readonly Action[] {
   const open = (what: string, command: string, ...route: Parameters<typeof router.go>): Action => ({
     what,
     command,
@@ -63,7 +63,7 @@ function itemActions({ router, peers, locks, overview }: App): readonly Action[]
     ),
     ...(peers.view?.peers ?? []).flatMap(({ id, name, self, wakeable }) => [
       ...(wakeable === undefined ? [] : [open(t('app.wakeMachine', { name }), 'wake', 'peers', id)]),
-      ...(self ? [] : [open(t('app.removeMachine', { name }), 'peer revoke', 'peers', id)]),
+      ...(self || !isAdmin ? [] : [open(t('app.removeMachine', { name }), 'peer revoke', 'peers', id)]),
     ]),
     ...(locks.view?.locks ?? []).flatMap(({ name, holders }) =>
       holders.length === 0 ? [] : open(t('app.releaseOrAwaitLock', { name }), 'lock', 'locks', name),

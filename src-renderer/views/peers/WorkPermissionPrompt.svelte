@@ -27,7 +27,7 @@
       app.client.policy.set({ accepts: { from }, management: isManaged || undefined }),
     );
     busy = false;
-    offersSample = policy !== null;
+    offersSample = policy !== null && !app.isObserver;
     if (policy !== null)
       app.notices.good(`${describeAcceptPolicy(policy.accepts)}.`, t('machines.permissionChangeHint'));
   }

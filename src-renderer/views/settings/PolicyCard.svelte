@@ -56,6 +56,7 @@
   let staysAwake = $state(false);
   let tags = $state('');
   let stored = $state('');
+  let storedFrom: From = 'nobody';
   let busy = $state(false);
   let failure = $state.raw<Failure | null>(null);
   const others = $derived((app.peers.view?.peers ?? []).filter((peer) => !peer.self));
@@ -108,7 +109,7 @@
     staysAwake?: boolean | undefined;
     tags?: readonly string[];
   }): void {
-    from = policy.accepts.from;
+    from = storedFrom = policy.accepts.from;
     members = policy.accepts.members ?? [];
     only = formatAllowedPrograms(policy.only ?? []);
     saved = allowedRowsFrom(policy.saved ?? []);
@@ -133,8 +134,10 @@
     try {
       const accepts = from === 'listed' ? { from, members: [...members] } : { from };
       const hours = toEnglishTime(when.hours);
+      // Choosing “nobody” withdraws management. Saving another field must not.
+      const keepsManagement = from === 'nobody' && storedFrom === from && app.overview.view?.self.managed === true;
       const change = {
-        accepts,
+        accepts: keepsManagement ? undefined : accepts,
         ...toAllowListUpdate(only, saved),
         asks,
         cores: parseCoresInput(part),

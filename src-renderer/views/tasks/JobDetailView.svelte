@@ -6,6 +6,7 @@
   import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
   import Ban from '@lucide/svelte/icons/ban';
   import Copy from '@lucide/svelte/icons/copy';
+  import EyeOff from '@lucide/svelte/icons/eye-off';
   import Repeat from '@lucide/svelte/icons/repeat';
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
@@ -44,6 +45,7 @@
   import { jobStatus, jobTitle } from './job-title.ts';
   import RemoveJob from './RemoveJob.svelte';
   import UploadAgain from './UploadAgain.svelte';
+  import EmptyState from '../../components/EmptyState.svelte';
 
   const { selector }: { selector: string } = $props();
   const app = useApp();
@@ -82,9 +84,12 @@
     return app.peers.view?.peers.find(({ id, state }) => state !== 'online' && involved.includes(id));
   });
   const isOwn = $derived(job?.submitter.id === app.overview.view?.self.id);
+  const isReadable = $derived(job !== null && app.mayRead(job));
   /** Whether the page speaks of files. The tasks are then details, on their tab. */
   const isAboutFiles = $derived(
-    job?.source !== undefined && (job.source.recipe !== undefined || job.source.fileCount < job.taskCount),
+    isReadable &&
+      job?.source !== undefined &&
+      (job.source.recipe !== undefined || job.source.fileCount < job.taskCount),
   );
   let removing = $state(false);
   /** The job to run again once its files have been uploaded anew. */
@@ -102,7 +107,7 @@
   /** The initial tab: the results, if the job has returned files or is about files. */
   function tabOf({ state, delivery, taskCount }: JobDetail['job']): (typeof tabs)[number] {
     if (isAboutFiles || (state === 'succeeded' && (delivery?.delivered ?? 0) > 0)) return 'results';
-    return taskCount === 1 ? 'output' : 'tasks';
+    return taskCount === 1 && isReadable ? 'output' : 'tasks';
   }
 
   /** Asks first if the retry would get other files than the user has now. */
@@ -310,7 +315,9 @@
         </p>
         {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint">{translated(remark)}</p>{/each}
         <DeferredResults {job} />
-      {:else if ended && detail.outputs.length === 0 && detail.createdFiles !== true}<UnreturnedFiles {job} />{/if}
+      {:else if ended && isOwn && detail.outputs.length === 0 && detail.createdFiles !== true}<UnreturnedFiles
+          {job}
+        />{/if}
     </section>
 
     <JobChain {job} />
@@ -335,6 +342,11 @@
           onopen={openOutput}
           onpage={(from) => app.router.filter('from', from === 0 ? '' : String(from))}
         />
+      {:else if !isReadable && (tab === 'results' || tab === 'output')}<section class="card">
+          <EmptyState icon={EyeOff} title={t('jobs.privateTitle')}
+            >{t('jobs.privateHint', { name: job.submitter.name })}</EmptyState
+          >
+        </section>
       {:else if tab === 'results'}<ResultList {detail} onopen={openOutput} />
       {:else if tab === 'timeline'}<JobTimeline {detail} onopen={openOutput} />
       {:else if tab === 'output'}<TaskOutputPane {detail} index={taskIndex} onpick={openOutput} />

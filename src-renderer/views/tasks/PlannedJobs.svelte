@@ -117,7 +117,7 @@
             {#if failed.length > 0}<button
                 type="button"
                 class="button button-small"
-                disabled={busy === plan.id}
+                disabled={busy === plan.id || app.isObserver}
                 onclick={() => void change(plan, (selector) => app.client.plans.retry({ selector }))}
                 >{t('jobs.retryFiles', { count: failed.length })}</button
               >
@@ -125,7 +125,7 @@
               <button
                 type="button"
                 class="button button-small"
-                disabled={busy === plan.id}
+                disabled={busy === plan.id || app.isObserver}
                 onclick={() => void runNow(plan)}><Zap size={14} />{t('jobs.runNow')}</button
               >
             {/if}

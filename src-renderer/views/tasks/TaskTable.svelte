@@ -21,7 +21,7 @@
   const errors = new LastErrors();
   $effect(() => {
     // Errors are ignored: without the error lines, the outcome is still shown.
-    if (app.connection.client !== null)
+    if (app.connection.client !== null && app.mayRead(detail.job))
       errors.find(app.connection.client, detail.job.id, detail.tasks).catch(() => undefined);
   });
   let showsDetails = $state(false);

@@ -1,0 +1,162 @@
+import { dirname } from 'node:path';
+import type { Browser, Locator } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { buildRenderer } from '../../../scripts/build-renderer.ts';
+import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
+import { household } from '../../integration/large-work/household.ts';
+import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
+import { RealWindow } from './real-window.ts';
+
+const [running, failed, secret, own] = ['tasks/1', 'tasks/2', 'tasks/3', 'tasks/4'];
+/** Each page, with a button that shows that it has loaded: for every role, or for a worker only. */
+const pages: Record<string, { any?: string; worker?: string }> = {
+  overview: { worker: 'New job' },
+  peers: { any: 'desk' },
+  'peers/desk': { any: 'Ping' },
+  'peers/guest': { any: 'Show the log' },
+  consensus: {},
+  settings: { any: 'Leave…' },
+  send: { worker: 'Send: desk' },
+  services: {},
+  tasks: { any: 'Saved jobs' },
+  [own]: {},
+  [running]: { any: 'Output' },
+  [failed]: { any: 'Output' },
+  [secret]: { any: 'Results', worker: 'Duplicate and edit' },
+  'locks/door': { worker: 'Force release…' },
+  'values/colour': { worker: 'New key' },
+  'queues/photos': { worker: 'Add' },
+  'topics/news': { worker: 'Publish' },
+  'table/menu': { any: 'Look up', worker: 'Put' },
+  'mail/orders': {},
+};
+/** These would disconnect the machine, reach beyond the swarm, or open a window of the system. */
+const leftAlone = /^(Pull the plug|Connect|Check the network|Find out why|Run a check|Show in folder|Choose|Copy)/;
+
+const flags = hasChromium ? ['--slots', '2', '--ui', await buildRenderer()] : [];
+
+describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => {
+  const { machine, folder } = household(['desk', 'guest'], {
+    build: (name, home) =>
+      new NodeProcess({ name, home, flags, environment: { HOME: dirname(home), XDG_CONFIG_HOME: '' } }),
+  });
+  let browser: Browser;
+  let window: RealWindow;
+  let lastStep = '';
+  const failures: { code: string; after: string }[] = [];
+
+  beforeAll(async () => {
+    const { sh } = await folder({ 'a.txt': 'a', 'b.txt': 'b' });
+    await sh(`skein kv put colour green; skein queue put photos a.jpg; skein topic pub news hello
+      skein mail send guest orders coffee; skein send guest a.txt >/dev/null 2>&1 &
+      skein submit --name running --on desk -- sleep 600
+      skein submit --name failed --on desk --no-output --wait -- sh -c 'touch made; false' || true
+      skein submit --name secret --on desk --private --each-file '*.txt' --wait -- sh -c 'grep a {} > {}.out' || true
+      export SKEIN_HOME='${machine('guest').home}'
+      skein dht put menu soup; skein submit --name nightly --every 24h -- true
+      skein submit --name own --wait -- false || true`);
+    await machine().api.locks.acquire({ name: 'door' });
+    browser = await openBrowser();
+    window = await RealWindow.open(browser, machine('guest').address);
+    await window.sees('2 of 2 online');
+    window.page.on('websocket', (socket) =>
+      socket.on('framereceived', ({ payload }) => {
+        const code = /not-authorised|not-found/.exec(String(payload))?.[0];
+        if (code !== undefined) failures.push({ code, after: lastStep });
+      }),
+    );
+  }, 120_000);
+
+  afterEach(async () => {
+    await machine('guest').api.policy.resume();
+    await machine('guest').api.policy.set({ accepts: { from: 'everyone' } });
+    await machine().api.management.setRole({ machine: 'guest', role: 'worker' });
+  });
+
+  afterAll(() => browser?.close());
+
+  /** Waits until the page has stopped changing, and fills in its empty fields, which enables their buttons. */
+  const fillIn = (part: Locator) =>
+    part.evaluateAll(async (roots) => {
+      for (let before = -1; before !== document.querySelectorAll('*').length || document.querySelector('.skeleton');) {
+        before = document.querySelectorAll('*').length;
+        await new Promise((resolve) => setTimeout(resolve, 60));
+      }
+      for (const field of roots.flatMap((root) => [...root.querySelectorAll<HTMLInputElement>('input, textarea')]))
+        if (field.type.startsWith('text') && field.value === '') {
+          field.value = 'door';
+          field.dispatchEvent(new Event('input', { bubbles: true }));
+        }
+    });
+
+  /** Clicks the first enabled button that is not in `done`, and returns its name. */
+  const clickNext = (buttons: Locator, done: readonly string[] = []) =>
+    buttons.evaluateAll(
+      (all: HTMLButtonElement[], skip) => {
+        const nameOf = (button: HTMLElement) => (button.ariaLabel ?? button.innerText).trim().replaceAll(/\d+/g, 'N');
+        const isNew = (name: string) => !skip.done.includes(name) && !skip.leftAlone.test(name);
+        const next = all.find((button) => !button.disabled && button.checkVisibility() && isNew(nameOf(button)));
+        const name = next && nameOf(next);
+        next?.click();
+        return name;
+      },
+      { done, leftAlone },
+    );
+
+  async function clickEverything(route: string, expected: string | undefined): Promise<void> {
+    const { page } = window;
+    const clicked: string[] = [];
+    const deadline = Date.now() + 60_000;
+    for (;;) {
+      expect(Date.now(), `${route}: waiting for ${expected}`).toBeLessThan(deadline);
+      await window.go(`#/${route}`);
+      await fillIn(page.locator('main'));
+      const name = await clickNext(page.locator('main button:not( [aria-pressed], th *)'), clicked);
+      if (name === undefined && (expected === undefined || clicked.includes(expected))) return;
+      if (name === undefined) continue;
+      lastStep = `${route}: ${name}`;
+      clicked.push(name);
+      const dialog = page.locator('dialog[open]');
+      await fillIn(dialog);
+      await clickNext(dialog.locator('[type=submit], .button-primary, .button-danger'));
+      if ((await dialog.count()) > 0) await window.press('Escape');
+    }
+  }
+
+  it('says calmly that a job is private', async () => {
+    await window.go(`#/${secret}?tab=output`);
+    await window.sees('Only desk and the machines that run it');
+    await window.inspect('private-job');
+  });
+
+  it.each(['observer', 'worker'] as const)('has no button that is refused to the role %s', async (role) => {
+    const { api } = machine('guest');
+    await machine().api.management.setRole({ machine: 'guest', role });
+    await expect.poll(async () => (await api.peers.list()).view.peers.find(({ self }) => self)?.role).toBe(role);
+    await window.page.reload();
+    await window.sees('2 of 2 online');
+    for (const [route, { any, worker = any }] of Object.entries(pages))
+      await clickEverything(route, role === 'worker' ? worker : any);
+
+    // This failure arrives after all others, and shows that failures are seen.
+    lastStep = 'the end';
+    await window.go('#/tasks/9999');
+    await expect.poll(() => failures).toContainEqual({ code: 'not-found', after: lastStep });
+    expect(failures.splice(0).filter(({ code }) => code === 'not-authorised')).toEqual([]);
+  });
+
+  it('withdraws management when its owner chooses to accept nobody, but not on saving another setting', async () => {
+    const { policy } = machine('guest').api;
+    const card = window.page.getByRole('region').filter({ has: window.page.locator('#policy-title') });
+    await policy.set({ management: true });
+    await window.go('#/settings');
+    await card.getByRole('radio').first().check();
+    await window.click(/^Save$/, card);
+    await expect.poll(() => policy.get()).toMatchObject({ accepts: { from: 'nobody' }, management: false });
+    await window.page.locator('[aria-labelledby=management-title]').getByRole('checkbox').check();
+    await expect.poll(() => policy.get()).toMatchObject({ management: true });
+    await card.getByRole('spinbutton').fill('3');
+    await window.click(/^Save$/, card);
+    await expect.poll(() => policy.get()).toMatchObject({ slots: 3, management: true });
+  });
+});

@@ -235,5 +235,5 @@ export const machines = {
   'machines.startedOver':
     'The new swarm has {schedules, plural, one {# schedule} other {# schedules}} and {savedJobs, plural, one {# saved job} other {# saved jobs}}.',
   'machines.admitAsAdmin': 'It is my own: make it an admin too',
-  'machines.orInTerminal': 'Or in a terminal: {firewall}',
+  'machines.orInTerminal': 'Or in a terminal, as an administrator',
 };

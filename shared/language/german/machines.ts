@@ -241,5 +241,5 @@ export const machines: Record<keyof typeof english, string> = {
   'machines.startedOver':
     'Der neue Schwarm hat {schedules, plural, one {# Zeitplan} other {# Zeitpläne}} und {savedJobs, plural, one {# gespeicherten Auftrag} other {# gespeicherte Aufträge}}.',
   'machines.admitAsAdmin': 'Er gehört mir: auch zum Admin machen',
-  'machines.orInTerminal': 'Oder im Terminal: {firewall}',
+  'machines.orInTerminal': 'Oder als Administrator im Terminal',
 };

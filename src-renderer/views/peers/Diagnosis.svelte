@@ -60,7 +60,7 @@
               {#if steps !== undefined}<p class="wrap-anywhere">{translated(steps)}</p>{/if}
               <div class="rule">
                 <div class="min-w-0 grow">
-                  <p class="hint">{steps === undefined ? firewall : t('machines.orInTerminal', { firewall })}</p>
+                  <p class="hint">{steps === undefined ? firewall : t('machines.orInTerminal')}</p>
                   {#each commands as command (command)}<code>{command}</code>{/each}
                 </div>
                 <CopyButton text={commands.join('\n')} label={t('machines.copyFirewallCommands', { firewall })} />

@@ -54,7 +54,7 @@
       const { rttMs } = await app.client.peers.ping({ id: peer.id });
       answers = [t('machines.pingResult', { duration: formatDuration(rttMs) }), ...answers].slice(0, answersMax);
     } catch (error) {
-      answers = [failureOf(error).message, ...answers].slice(0, answersMax);
+      answers = [translated(failureOf(error).message), ...answers].slice(0, answersMax);
     }
     pinging = false;
   }

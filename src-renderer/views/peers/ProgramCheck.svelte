@@ -2,7 +2,7 @@
   import { failureOf } from '../../../shared/contract/client.ts';
   import type { Peer } from '../../../shared/contract/peers.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t } from '../../../shared/language/i18n.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   /** Asks a machine whether it has the named executables. Machines do not publish a list of them. */
   const { peer }: { peer: Peer } = $props();
@@ -24,7 +24,7 @@
         return has ? `${program} ${version ?? t('machines.isThere')}` : t('machines.programMissing', { program });
       });
     } catch (error) {
-      answers = [failureOf(error).message];
+      answers = [translated(failureOf(error).message)];
     }
     busy = false;
   }

@@ -27,6 +27,7 @@ import type {
 } from './commands.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
 import {
+  liveCount,
   findAttemptByKey,
   isBelowConcurrencyLimit,
   isRacing,
@@ -84,6 +85,7 @@ export type TaskTableView = Pick<
   | 'task'
   | 'tasksPage'
   | 'begunTasks'
+  | 'unfinishedJobs'
   | 'waitingJobs'
   | 'record'
   | 'records'
@@ -106,6 +108,8 @@ export class TaskTable {
   readonly #live = new LiveAttempts();
   readonly #runTimes = new RunTimes();
   readonly #inputLocality = new InputLocality((id) => this.job(id));
+  /** Contains every unfinished job. Null after a submission or a retry, the only ways to get another. */
+  #unfinished: readonly MutableJob[] | null = null;
   #nextJob = 1;
   #removedUpTo: number | undefined;
 
@@ -146,9 +150,15 @@ export class TaskTable {
     return [{ endedAt: job.endedAt ?? Infinity, tasks: () => job.touched.values() }, ...job.packed.portions(id)];
   }
 
+  /** Oldest first. Cached, because the scheduler asks at every step and most jobs have finished. */
+  unfinishedJobs(): readonly MutableJob[] {
+    const candidates = this.#unfinished ?? [...this.#jobs.values()];
+    return (this.#unfinished = candidates.filter(({ counts }) => counts.waiting + liveCount(counts) > 0));
+  }
+
   /** Unfinished jobs that have waiting tasks, oldest first; the input for placement. */
   *waitingJobs(): IterableIterator<MutableJob> {
-    for (const job of this.#jobs.values()) if (job.counts.waiting > 0) yield job;
+    for (const job of this.unfinishedJobs()) if (job.counts.waiting > 0) yield job;
   }
 
   /** The machine's attempts that have not ended, including those that are `unknown`. */
@@ -228,6 +238,7 @@ export class TaskTable {
     }
     const id = number ?? this.reserveNumber(0);
     this.#jobs.set(id, createJob(id, command, at));
+    this.#unfinished = null;
     return ok({ job: id, removed });
   }
 
@@ -396,6 +407,7 @@ export class TaskTable {
       setUntouched(job, { state: 'waiting', reason, ...nextRound(job.untouched, rules) }, at);
     for (const node of job.lacking) forgetLack(job, node);
     job.tallies.clear();
+    this.#unfinished = null;
     return ok({ count: job.counts.waiting - before, ended: [] });
   }
 

@@ -108,8 +108,8 @@ export class InputCopies {
     for (const [id, copy] of this.#jobs)
       if (state.tasks.job(id)?.endedAt !== null && this.#jobs.delete(id)) copy.drop();
     copies.evictInputs(copies.excess('inputs'));
-    for (const job of state.tasks.records()) {
-      if (job.endedAt !== null || job.submitter === self) continue;
+    for (const job of state.tasks.unfinishedJobs()) {
+      if (job.submitter === self) continue;
       this.#timer.within(reportMs);
       const candidates = inputReplicaCandidates(job, view, state);
       const isWanted = job.copies.has(self) || candidates.slice(0, 2 * copiesWanted).includes(self);

@@ -41,13 +41,8 @@ export class JobReconciler {
     const { self, stores } = this.#options;
     // The CLI commands that waited for these attended jobs ended with the previous run of the node.
     for (const store of stores.all)
-      for (const job of store.state.tasks.records())
-        if (
-          job.endedAt === null &&
-          job.submitter === self &&
-          job.attended === true &&
-          !hasStarted(store.state.tasks.task(job.id, 0))
-        )
+      for (const job of store.state.tasks.unfinishedJobs())
+        if (job.submitter === self && job.attended === true && !hasStarted(store.state.tasks.task(job.id, 0)))
           this.#propose(store, job, cancelAbandonedCommand(job.id));
     this.#tick();
   }
@@ -60,9 +55,8 @@ export class JobReconciler {
     const { self, stores, clock } = this.#options;
     this.#cancelTick = clock.setTimer(tickMs, () => this.#tick());
     for (const store of stores.all)
-      for (const job of store.writer === null ? [] : store.state.tasks.records()) {
-        if (job.endedAt !== null || this.#pending.has(job.id) || (store.writer !== self && job.submitter !== self))
-          continue;
+      for (const job of store.writer === null ? [] : store.state.tasks.unfinishedJobs()) {
+        if (this.#pending.has(job.id) || (store.writer !== self && job.submitter !== self)) continue;
         const command = this.#commandForRemovedNodes(job) ?? this.#commandForDependencies(job);
         if (command !== null) this.#propose(store, job, command);
       }

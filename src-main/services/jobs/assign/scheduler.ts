@@ -85,7 +85,7 @@ export class Scheduler {
       return this.#timer.within(proposalWaitMs);
     const ready = stores.all.filter((store) => store.writer !== null && !this.#proposedAt.has(store));
     const jobs = ready.flatMap((store) =>
-      [...new Set([...schedulableJobs(store.state), ...racingJobs(store.state.tasks.records())])].filter(
+      [...new Set([...schedulableJobs(store.state), ...racingJobs(store.state.tasks.unfinishedJobs())])].filter(
         (job) => stores.of(job.id) === store && !catchUp.holds(job),
       ),
     );
@@ -165,8 +165,8 @@ export class Scheduler {
   }
 }
 
-const racingJobs = (jobs: Iterable<MutableJob>): readonly MutableJob[] =>
-  [...jobs].filter((job) => liveCount(job.counts) > 0 && isRacing(job) && job.arranged?.held !== true);
+const racingJobs = (jobs: readonly MutableJob[]): readonly MutableJob[] =>
+  jobs.filter((job) => liveCount(job.counts) > 0 && isRacing(job) && job.arranged?.held !== true);
 
 /**
  * Key-value writes, queue operations and renewals make up most of the consensus log, and never make a task schedulable.

@@ -52,6 +52,10 @@ export class JoinedTasks implements TaskTableView {
     for (const table of this.#tables) yield* table.records();
   }
 
+  unfinishedJobs(): ReturnType<TaskTableView['unfinishedJobs']> {
+    return this.#tables.flatMap((table) => table.unfinishedJobs());
+  }
+
   *waitingJobs(): ReturnType<TaskTableView['waitingJobs']> {
     for (const table of this.#tables) yield* table.waitingJobs();
   }

@@ -27,6 +27,18 @@ describe('tasks in the log', () => {
     expect(log.job(1).refusedResults).toBe(1);
   });
 
+  it('are listed as unfinished in the order of submission, also after a retry', () => {
+    const { log, key } = oneLive();
+    const unfinished = () => log.state.tasks.unfinishedJobs().map(({ id }) => id);
+    expect(unfinished()).toEqual([1]);
+    log.submit(1);
+    expect(unfinished()).toEqual([1, 2]);
+    log.finish('a', key);
+    expect(unfinished()).toEqual([2]);
+    log.do({ type: 'tasks-retried', job: jobId(1), indices: [0], by: 'a' });
+    expect(unfinished()).toEqual([1, 2]);
+  });
+
   it('refuse a result whose token is not the live one, and stay unchanged', () => {
     const { log, key } = oneLive();
     const { result, events } = log.finish('a', { ...key, token: token(key.token - 1) });

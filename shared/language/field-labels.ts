@@ -23,9 +23,7 @@ const labels: Readonly<Record<string, MessageId>> = {
   '--lock': 'common.lock',
   '--needs': 'newJob.itNeeds',
   '--new-only': 'newJob.onlyNew',
-
   '--no-output': 'newJob.noOutputs',
-  '--on-end': 'newJob.onEnd',
   '--once': 'newJob.atMostOnce',
   '--output': 'newJob.bringBack',
   '--port': 'newJob.port',

@@ -135,7 +135,7 @@
       const accepts = from === 'listed' ? { from, members: [...members] } : { from };
       const hours = toEnglishTime(when.hours);
       // Choosing “nobody” withdraws management. Saving another field must not.
-      const keepsManagement = from === 'nobody' && storedFrom === from && app.overview.view?.self.managed === true;
+      const keepsManagement = from === 'nobody' && storedFrom === from;
       const change = {
         accepts: keepsManagement ? undefined : accepts,
         ...toAllowListUpdate(only, saved),

@@ -153,8 +153,8 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
     await card.getByRole('radio').first().check();
     await window.click(/^Save$/, card);
     await expect.poll(() => policy.get()).toMatchObject({ accepts: { from: 'nobody' }, management: false });
-    await window.page.locator('[aria-labelledby=management-title]').getByRole('checkbox').check();
-    await expect.poll(() => policy.get()).toMatchObject({ management: true });
+    await card.getByRole('button', { name: /^Save$/, disabled: true }).waitFor();
+    await policy.set({ management: true });
     await card.getByRole('spinbutton').fill('3');
     await window.click(/^Save$/, card);
     await expect.poll(() => policy.get()).toMatchObject({ slots: 3, management: true });

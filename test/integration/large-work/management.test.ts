@@ -59,7 +59,7 @@ it('an admin changes another machine with the usual commands, and it records eac
   expect(changes.map(({ procedure }) => procedure.split('.')[1]).join(' ')).toBe(
     'set set set pause drain free restart resume rename rename',
   );
-  expect(changes[1]).toMatchObject({ by: { name: 'desk' }, input: { slots: 3 } });
+  expect(changes[2]).toMatchObject({ by: { name: 'desk' }, input: { slots: 3 } });
   expect(await machine().api.policy.get()).toEqual(own);
 });
 

@@ -282,7 +282,11 @@ it.skipIf(!hasIpv6)(
   'reaches a server on ::1, and the same port when it has moved to 127.0.0.1',
   async () => {
     const serverOn = async (host: string, port: number): Promise<Server> => {
-      const server = createServer((_request, response) => response.setHeader('connection', 'close').end(host));
+      // Closing with the request's body unread would reset the connection, which can discard the response.
+      const server = createServer(
+        (request, response) =>
+          void request.resume().on('end', () => response.setHeader('connection', 'close').end(host)),
+      );
       ends.push(() => server.close());
       await once(server.listen(port, host), 'listening');
       return server;

@@ -92,6 +92,7 @@ export class DrillTimeline {
   /** Ends the timeline; no more steps are added. */
   close(): void {
     this.stop();
+    this.#flushReassignments(Number.POSITIVE_INFINITY);
     this.#end ??= computeDrillVerdict(this.#options.state().tasks, this.#jobs);
   }
 
@@ -177,8 +178,7 @@ export class DrillTimeline {
       this.#recordStep('back', msg('drill.machineBack', { name }));
     }
     const isSettled = [...this.#jobs].every((id) => state().tasks.job(id)?.endedAt !== null);
-    if (this.#backAt !== null && (isSettled || clock.now() - this.#backAt > settlingMsMax))
-      this.#end = computeDrillVerdict(state().tasks, this.#jobs);
+    if (this.#backAt !== null && (isSettled || clock.now() - this.#backAt > settlingMsMax)) this.close();
     if (this.#backAt === null && this.#afterMs() > forMs + settlingMsMax)
       this.#end = {
         good: false,

@@ -32,7 +32,6 @@ describe('a drill that disconnects one of three node processes', () => {
     const { client } = witness.connection;
     const { job } = await client.tasks.submit({
       ...{ argv: ['sh', '-c', 'sleep 3'], cwd: three.processes.folder, name: 'naps' },
-      // A silent machine's task is repeated only by an idle slot, so the others must be done well before it returns.
       each: { type: 'range', from: 1, to: 10 },
     });
     await eventually('a task runs there', 20_000, async () => {
@@ -43,12 +42,19 @@ describe('a drill that disconnects one of three node processes', () => {
     });
     const { effects } = await client.outages.preview({ machine: lost.name });
     expect(effects.join(' ')).toContain(`${lost.name} is the coordinator: another machine takes over`);
-    const { id } = await lost.connection.client.outages.begin({ machine: lost.name, forMs: 16_000 });
+    const { id } = await lost.connection.client.outages.begin({ machine: lost.name, forMs: 120_000 });
     expect((await viewOf(lost)).own).toMatchObject({ by: { name: lost.name } });
     await eventually('it hears nobody', 2_000, async () => ((await connected(lost)) === 0 ? true : null));
     await expect(lost.connection.client.outages.begin({ machine: lost.name, forMs: 16_000 })).rejects.toThrow(
       'already unplugged',
     );
+
+    // The delay before a task is repeated depends on when the silence was noticed, so the drill lasts until then.
+    await eventually('its tasks go to the others', 90_000, async () => {
+      const found = (await viewOf(witness)).outages.find((outage) => outage.id === id);
+      return found?.steps.find(({ kind }) => kind === 'tasks') ?? null;
+    });
+    await lost.connection.client.outages.end();
 
     const account = await eventually(
       'the account is whole',
@@ -63,7 +69,7 @@ describe('a drill that disconnects one of three node processes', () => {
     expect(after('noticed')).toBeGreaterThan(500);
     expect(after('coordinator')).toBeGreaterThanOrEqual(after('noticed'));
     expect(after('tasks')).toBeGreaterThan(ttlMs / 2);
-    expect(after('back')).toBeGreaterThan(15_000);
+    expect(after('back')).toBeGreaterThan(after('tasks'));
     expect(account.result).toEqual({ good: true, text: 'All 10 tasks are done, each once: nothing was lost.' });
     const own = await eventually('it has heard the account', 20_000, async () => {
       const found = (await viewOf(lost)).outages.find((outage) => outage.id === id);
@@ -73,6 +79,17 @@ describe('a drill that disconnects one of three node processes', () => {
     const theirs = (await viewOf(told)).outages.find((outage) => outage.id === id);
     expect(own).toMatchObject({ seenBy: theirs?.seenBy, steps: theirs?.steps, result: account.result });
   }, 180_000);
+
+  it('ends by itself after the chosen time', async () => {
+    const [witness, lost] = [three.of(0), three.of(1)];
+    await three.waitUntilHealthy(witness, 3, 3);
+    const { id } = await lost.connection.client.outages.begin({ machine: lost.name, forMs: 16_000 });
+    const back = await eventually('it is back', 60_000, async () => {
+      const found = (await viewOf(witness)).outages.find((outage) => outage.id === id);
+      return found?.steps.find(({ kind }) => kind === 'back') ?? null;
+    });
+    expect(back.afterMs).toBeGreaterThan(15_000);
+  }, 120_000);
 
   it('can be ended locally and ends with a crash; only an admin may start it remotely', async () => {
     const [founder, other, third] = [three.of(0), three.of(1), three.of(2)];

@@ -83,6 +83,19 @@ it('credits a new coordinator with noticing, even if this machine has not notice
   expect(timelineSteps(record)).toEqual(['1.5 carl notices that berta is silent', '1.5 carl is now the coordinator']);
 });
 
+it('lists tasks that were reassigned just before the timeline ended', async () => {
+  const record = watch();
+  connected.clear();
+  await clock.advance(20_000);
+  recordApplied(record, log.full({ type: 'session-expired', session: run('berta'), renewal: 0 }));
+  connected.add(machine('berta'));
+  await clock.advance(500);
+  recordApplied(record, log.full({ type: 'tasks-assigned', assignments: log.place().assignments }));
+  for (const { key } of log.state.tasks.runningOn(nodeId('anna'))) log.finish('anna', key);
+  await clock.advance(500);
+  expect([record.view().state, timelineSteps(record).at(-1)]).toEqual(['over', '20.5 Tasks 1.0, 1.1 go to anna']);
+});
+
 it('a closed timeline has its verdict and ignores further events', async () => {
   const record = watch();
   record.close();

@@ -29,21 +29,22 @@ export const awaitsLeaseEnd = (job: MutableJob, now: WallTime): boolean =>
 /**
  * How much longer a waiting task is held back; 0 if it may start now. An attempt on an unreachable machine is probably
  * still running, and the longer it has run, the more a duplicate would waste. `graceMs` is the least time that such a
- * machine is given.
+ * machine is given, unless its attempt is not known or assumed to have started.
  */
-export function restartDelayMs(spec: JobSpec, task: Task, now: WallTime, graceMs: number): number {
+export function restartDelayMs(
+  spec: JobSpec,
+  task: Task,
+  now: WallTime,
+  { graceMs, assumeStarted }: { readonly graceMs: number; readonly assumeStarted: boolean },
+): number {
   // The absolute value keeps a clock that is far behind the writer's from holding a task back for long.
   const left = (since: number, delayMs: number): number => Math.min(delayMs, delayMsMax) - Math.abs(now - since);
   const delays = task.attempts.filter(isOpen).map(({ startedAt, silentSince = now }) => {
     if (spec.once === true) return Infinity;
     // Little work is lost by moving these, so they do not wait longer the longer they have run.
     if (isMovable(spec)) return left(silentSince, spec.keepRunning === true ? graceMs / 15 : graceMs / 2);
-    return left(
-      silentSince,
-      startedAt === null
-        ? Math.min(unstartedMs, graceMs)
-        : graceMs + 4 * Math.max(0, silentSince - startedAt - detectionMs),
-    );
+    if (startedAt === null) return left(silentSince, assumeStarted ? graceMs : Math.min(unstartedMs, graceMs));
+    return left(silentSince, graceMs + 4 * Math.max(0, silentSince - startedAt - detectionMs));
   });
   const { endedAt = null, state, outcome } = task.attempts.at(-1) ?? {};
   if (endedAt !== null && state === 'failed' && spec.keepRunning === true) delays.push(left(endedAt, backOffMs(task)));

@@ -104,6 +104,16 @@ describe.each(assignmentModes)('with %s assignment', (way) => {
     expect([runSummaries(job), world.isSettled]).toEqual([['ben succeeded'], true]);
   });
 
+  it('only the submitter repeats a task whose start went unreported in a router reboot', async () => {
+    for (const { node } of [ada, ben, cleo]) await submit(ada, 1, node === ben.node ? 10 : 15, { on: node });
+    // Ada ranks first, so she continues the jobs of others without a network.
+    const job = await submit(cleo, 1, 100, { policy: 'spread' });
+    while (world.runsOf(job).length === 0 || ada.task(job)?.attempts.length === 0) await world.pass(1);
+    for (const machine of world.machines) machine.dropWifi(60_000);
+    await pass(55);
+    expect(runSummaries(job)).toEqual(['ben runs', 'cleo runs']);
+  });
+
   it('a result made offline counts, also after a restart', async () => {
     const job = await onBen(10);
     ben.dropWifi(25_000);

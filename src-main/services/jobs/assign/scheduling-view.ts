@@ -153,14 +153,18 @@ export class SchedulingView {
    * attempt.
    */
   delayMs(job: Job, task: Task): number {
-    const { stores, clock, isRemoved, isOnline, sessionTtlMs } = this.#options;
+    const { self, stores, clock, isRemoved, isOnline, sessionTtlMs } = this.#options;
     const store = task.attempts.length === 0 ? null : stores.of(job.id);
     if (store === null) return 0;
     const silent = task.attempts.filter(isOpen).map(({ node }) => node);
     if (silent.some((node) => this.#isPresent(store, node))) return Infinity;
     if (silent.length > 0 && silent.every(isRemoved) && job.spec.once !== true) return 0;
-    // A machine without a network waits longer, because the silence is probably on its own side.
-    return restartDelayMs(job.spec, task, clock.wall(), sessionTtlMs * (isOnline() ? 1.5 : 9));
+    return restartDelayMs(job.spec, task, clock.wall(), {
+      // A machine without a network waits longer, because the silence is probably on its own side.
+      graceMs: sessionTtlMs * (isOnline() ? 1.5 : 9),
+      // The submitter soon repeats an attempt whose start was not reported. An isolated deputy would add a third.
+      assumeStarted: !isOnline() && job.submitter !== self,
+    });
   }
 
   *#readyTasks(job: MutableJob): Generator<Task, undefined> {

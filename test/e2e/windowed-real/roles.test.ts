@@ -7,7 +7,7 @@ import { household } from '../../integration/large-work/household.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 import { RealWindow } from './real-window.ts';
 
-const [running, failed, secret, own] = ['tasks/1', 'tasks/2', 'tasks/3', 'tasks/4'];
+const [running, failed, secret] = ['tasks/1', 'tasks/2', 'tasks/3'];
 /** Each page, with a button that shows that it has loaded: for every role, or for a worker only. */
 const pages: Record<string, { any?: string; worker?: string }> = {
   overview: { worker: 'New job' },
@@ -19,7 +19,6 @@ const pages: Record<string, { any?: string; worker?: string }> = {
   send: { worker: 'Send: desk' },
   services: {},
   tasks: { any: 'Saved jobs' },
-  [own]: {},
   [running]: { any: 'Output' },
   [failed]: { any: 'Output' },
   [secret]: { any: 'Results', worker: 'Duplicate and edit' },
@@ -48,13 +47,9 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
   beforeAll(async () => {
     const { sh } = await folder({ 'a.txt': 'a', 'b.txt': 'b' });
     await sh(`skein kv put colour green; skein queue put photos a.jpg; skein topic pub news hello
-      skein mail send guest orders coffee; skein send guest a.txt >/dev/null 2>&1 &
       skein submit --name running --on desk -- sleep 600
       skein submit --name failed --on desk --no-output --wait -- sh -c 'touch made; false' || true
-      skein submit --name secret --on desk --private --each-file '*.txt' --wait -- sh -c 'grep a {} > {}.out' || true
-      export SKEIN_HOME='${machine('guest').home}'
-      skein dht put menu soup; skein submit --name nightly --every 24h -- true
-      skein submit --name own --wait -- false || true`);
+      skein submit --name secret --on desk --private --each-file '*.txt' --wait -- sh -c 'grep a {} > {}.out' || true`);
     await machine().api.locks.acquire({ name: 'door' });
     browser = await openBrowser();
     window = await RealWindow.open(browser, machine('guest').address);
@@ -70,10 +65,28 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
   afterEach(async () => {
     await machine('guest').api.policy.resume();
     await machine('guest').api.policy.set({ accepts: { from: 'everyone' } });
-    await machine().api.management.setRole({ machine: 'guest', role: 'worker' });
+    await setRole('worker');
   });
 
   afterAll(() => browser?.close());
+
+  /** Gives the guest things of its own, which its buttons may remove. Returns the route of its job. */
+  async function createOwnItems(name: string): Promise<string> {
+    const { home, api } = machine('guest');
+    const { sh } = await folder({ 'a.txt': 'a' });
+    await sh(`skein mail send guest orders coffee; skein send guest a.txt >/dev/null 2>&1 &
+      export SKEIN_HOME='${home}'
+      skein dht put menu soup; skein submit --name nightly-${name} --every 24h -- true
+      skein submit --name ${name} --wait -- false || true`);
+    const { jobs } = (await api.tasks.list({})).view;
+    return `tasks/${jobs.find((job) => job.name === name)!.id}`;
+  }
+
+  async function setRole(role: 'observer' | 'worker'): Promise<void> {
+    const { api } = machine('guest');
+    await machine().api.management.setRole({ machine: 'guest', role });
+    await expect.poll(async () => (await api.peers.list()).view.peers.find(({ self }) => self)?.role).toBe(role);
+  }
 
   /** Waits until the page has stopped changing, and fills in its empty fields, which enables their buttons. */
   const fillIn = (part: Locator) =>
@@ -111,7 +124,7 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
       expect(Date.now(), `${route}: waiting for ${expected}`).toBeLessThan(deadline);
       await window.go(`#/${route}`);
       await fillIn(page.locator('main'));
-      const name = await clickNext(page.locator('main button:not( [aria-pressed], th *)'), clicked);
+      const name = await clickNext(page.locator('main button:not([aria-pressed], th *)'), clicked);
       if (name === undefined && (expected === undefined || clicked.includes(expected))) return;
       if (name === undefined) continue;
       lastStep = `${route}: ${name}`;
@@ -130,11 +143,11 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
   });
 
   it.each(['observer', 'worker'] as const)('has no button that is refused to the role %s', async (role) => {
-    const { api } = machine('guest');
-    await machine().api.management.setRole({ machine: 'guest', role });
-    await expect.poll(async () => (await api.peers.list()).view.peers.find(({ self }) => self)?.role).toBe(role);
+    const own = await createOwnItems(role);
+    await setRole(role);
     await window.page.reload();
     await window.sees('2 of 2 online');
+    await clickEverything(own, role === 'worker' ? 'Duplicate and edit' : undefined);
     for (const [route, { any, worker = any }] of Object.entries(pages))
       await clickEverything(route, role === 'worker' ? worker : any);
 

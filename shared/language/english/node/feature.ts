@@ -51,4 +51,6 @@ export const feature = {
   'feature.workspace': 'A job with a workspace',
   'feature.interactive': 'An interactive job',
   'feature.removingJobs': 'Removing jobs',
+  'feature.inputsInPlace': 'Reading inputs without a copy',
+  'feature.downloadingPrograms': 'Downloading programs',
 } as const;

@@ -55,4 +55,6 @@ export const feature: Record<keyof typeof english, string> = {
   'feature.workspace': 'Ein Auftrag mit Arbeitskopie',
   'feature.interactive': 'Ein interaktiver Auftrag',
   'feature.removingJobs': 'Das Entfernen von Aufträgen',
+  'feature.inputsInPlace': 'Das Lesen von Eingaben ohne Kopie',
+  'feature.downloadingPrograms': 'Das Herunterladen von Programmen',
 };

@@ -33,7 +33,7 @@ export async function chooseInputStorage(
   { noCopy = false, mayReadInPlace = false, split, stdin }: CheckedSubmission,
   { hold, levels }: { readonly hold: BlobPin; readonly levels: LevelView },
 ): Promise<InputStorage> {
-  const unsupported = checkFeatureLevel('--no-copy', upcomingLevel, levels);
+  const unsupported = checkFeatureLevel(msg('feature.inputsInPlace'), upcomingLevel, levels);
   const hasWorkspace = plan.workspace !== undefined;
   if (noCopy && unsupported !== null) throw new FailureError(unsupported);
   if (noCopy) refuseTogether('--no-copy', { project: plan.spec.workdir !== undefined });

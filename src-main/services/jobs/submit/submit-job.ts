@@ -277,7 +277,7 @@ export async function planFor(
   );
   const packages = await readPackageSpecs(submission.with ?? [], asked.cwd);
   if (packages.length > 0 || submission.download === true)
-    requireLevel(peer, packages.length > 0 ? '--with' : '--download', upcomingLevel);
+    requireLevel(peer, packages.length > 0 ? '--with' : msg('feature.downloadingPrograms'), upcomingLevel);
   const planned = await planSubmission(
     submission,
     peer.store.statReader,

@@ -246,4 +246,6 @@ export const jobs = {
   'jobs.outputRange': 'Lines {first} to {last} are shown.',
   'jobs.privateTitle': 'This job is private',
   'jobs.privateHint': 'Only {name} and the machines that run it can see its results and output.',
+  'jobs.notFoundTitle': 'This job was not found',
+  'jobs.notFoundHint': 'It may have been removed. Result files stay in their folder.',
 };

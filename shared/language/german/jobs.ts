@@ -250,4 +250,6 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.outputRange': 'Die Zeilen {first} bis {last} werden angezeigt.',
   'jobs.privateTitle': 'Dieser Auftrag ist privat',
   'jobs.privateHint': 'Nur {name} und die Rechner, die ihn ausführen, sehen seine Ergebnisse und seine Ausgabe.',
+  'jobs.notFoundTitle': 'Dieser Auftrag wurde nicht gefunden',
+  'jobs.notFoundHint': 'Er wurde vielleicht entfernt. Die Ergebnisse bleiben in ihrem Ordner.',
 };

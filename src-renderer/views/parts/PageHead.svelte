@@ -6,7 +6,7 @@
   interface Props {
     title: string;
     about?: string;
-    source?: LiveView<unknown>;
+    source?: LiveView<unknown> | undefined;
     children?: Snippet;
   }
   const { title, about = '', source, children }: Props = $props();

@@ -9,6 +9,7 @@
   import EyeOff from '@lucide/svelte/icons/eye-off';
   import Repeat from '@lucide/svelte/icons/repeat';
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
+  import SearchX from '@lucide/svelte/icons/search-x';
   import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import FailureCard from '../../components/FailureCard.svelte';
@@ -61,6 +62,8 @@
 
   const detail = $derived(app.jobFollowed?.selector === selector ? app.job.view : null);
   const job = $derived(detail?.job ?? null);
+  /** The last view of a removed job stays in `detail`. */
+  const isGone = $derived(app.job.failure?.code === 'not-found');
   const filters = $derived(app.router.route.filters);
   /** The initial tab is chosen once, so that it does not switch when a task ends or a file arrives. */
   let opening: (typeof tabs)[number] | null = null;
@@ -182,26 +185,36 @@
   >{/snippet}
 
 <div class="page" class:filled={tab === 'output' && job !== null}>
-  <PageHead title={job === null ? t('common.jobTitle', { id: selector }) : jobTitle(job)} source={app.job}>
+  <PageHead
+    title={job === null ? t('common.jobTitle', { id: selector }) : jobTitle(job)}
+    source={isGone ? undefined : app.job}
+  >
     <button type="button" class="button button-quiet" onclick={() => app.router.go('tasks')}
       ><ArrowLeft size={15} />{t('common.allJobs')}</button
     >
-    <button type="button" class="button" disabled={detail === null || app.isObserver} onclick={() => void duplicate()}
-      ><Copy size={15} />{t('jobs.duplicateAndEdit')}</button
-    >
-    {#if ended && again === 0 && isOwn && !app.isObserver}{@render runAgainButton()}{/if}
-    {#if ended && isOwn}<button type="button" class="button" onclick={() => (removing = true)}
-        ><Trash size={15} />{t('newJob.remove')}</button
-      >{/if}
-    {#if job !== null && !ended && !app.isObserver}<JobPriority {job} /><button
-        type="button"
-        class="button button-danger"
-        onclick={() => (cancelling = true)}><Ban size={15} />{t('jobs.cancel')}</button
-      >{/if}
+    {#if !isGone}
+      <button type="button" class="button" disabled={detail === null || app.isObserver} onclick={() => void duplicate()}
+        ><Copy size={15} />{t('jobs.duplicateAndEdit')}</button
+      >
+      {#if ended && again === 0 && isOwn && !app.isObserver}{@render runAgainButton()}{/if}
+      {#if ended && isOwn}<button type="button" class="button" onclick={() => (removing = true)}
+          ><Trash size={15} />{t('newJob.remove')}</button
+        >{/if}
+      {#if job !== null && !ended && !app.isObserver}<JobPriority {job} /><button
+          type="button"
+          class="button button-danger"
+          onclick={() => (cancelling = true)}><Ban size={15} />{t('jobs.cancel')}</button
+        >{/if}
+    {/if}
   </PageHead>
-  {#if app.job.failure}<FailureCard title={t('jobs.jobLoadFailed')} failure={app.job.failure} />{/if}
 
-  {#if detail === null || job === null}
+  {#if app.job.failure && !isGone}<FailureCard title={t('jobs.jobLoadFailed')} failure={app.job.failure} />{/if}
+
+  {#if isGone}
+    <section class="card">
+      <EmptyState icon={SearchX} title={t('jobs.notFoundTitle')}>{t('jobs.notFoundHint')}</EmptyState>
+    </section>
+  {:else if detail === null || job === null}
     {#if !app.job.failure}<section class="card"><Skeleton rows={6} /></section>{/if}
   {:else}
     <section class="card summary" aria-label={t('jobs.summary')}>

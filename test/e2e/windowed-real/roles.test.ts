@@ -108,7 +108,9 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
       (all: HTMLButtonElement[], skip) => {
         const nameOf = (button: HTMLElement) => (button.ariaLabel ?? button.innerText).trim().replaceAll(/\d+/g, 'N');
         const isNew = (name: string) => !skip.done.includes(name) && !skip.leftAlone.test(name);
-        const next = all.find((button) => !button.disabled && button.checkVisibility() && isNew(nameOf(button)));
+        const left = all.filter((button) => !button.disabled && button.checkVisibility() && isNew(nameOf(button)));
+        // Removing something also removes its other buttons.
+        const next = left.find((button) => !nameOf(button).startsWith('Remove')) ?? left[0];
         const name = next && nameOf(next);
         next?.click();
         return name;
@@ -147,7 +149,7 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
     await setRole(role);
     await window.page.reload();
     await window.sees('2 of 2 online');
-    await clickEverything(own, role === 'worker' ? 'Duplicate and edit' : undefined);
+    await clickEverything(own, 'Remove…');
     for (const [route, { any, worker = any }] of Object.entries(pages))
       await clickEverything(route, role === 'worker' ? worker : any);
 
@@ -156,6 +158,16 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
     await window.go('#/tasks/9999');
     await expect.poll(() => failures).toContainEqual({ code: 'not-found', after: lastStep });
     expect(failures.splice(0).filter(({ code }) => code === 'not-authorised')).toEqual([]);
+  });
+
+  it('offers nothing on the page of a job that has been removed', async () => {
+    const own = await createOwnItems('removed');
+    await window.go(`#/${own}`);
+    await window.sees('Run again');
+    await machine('guest').api.tasks.remove({ selector: own.replace('tasks/', '') });
+    await window.sees('It may have been removed');
+    expect(await window.page.locator('main button:enabled').allInnerTexts()).toEqual(['All jobs']);
+    await window.inspect('removed-job');
   });
 
   it('withdraws management when its owner chooses to accept nobody, but not on saving another setting', async () => {

@@ -29,7 +29,7 @@ export const awaitsLeaseEnd = (job: MutableJob, now: WallTime): boolean =>
 /**
  * How much longer a waiting task is held back; 0 if it may start now. An attempt on an unreachable machine is probably
  * still running, and the longer it has run, the more a duplicate would waste. `graceMs` is the least time that such a
- * machine is given, unless its attempt is not known or assumed to have started.
+ * machine is given once its attempt has started. `assumeStarted` also gives it that time if no start was reported.
  */
 export function restartDelayMs(
   spec: JobSpec,

@@ -105,9 +105,11 @@ describe.each(assignmentModes)('with %s assignment', (way) => {
   });
 
   it('only the submitter repeats a task whose start went unreported in a router reboot', async () => {
+    // All slots are busy while the job's inputs are copied, and ben's is free first.
     for (const { node } of [ada, ben, cleo]) await submit(ada, 1, node === ben.node ? 10 : 15, { on: node });
     // Ada ranks first, so she continues the jobs of others without a network.
     const job = await submit(cleo, 1, 100, { policy: 'spread' });
+    // Stops at the millisecond in which the task runs and ada knows of its assignment.
     while (world.runsOf(job).length === 0 || ada.task(job)?.attempts.length === 0) await world.pass(1);
     for (const machine of world.machines) machine.dropWifi(60_000);
     await pass(55);

@@ -6,15 +6,10 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { upcomingLevel } from '../../../core/levels/feature-levels.ts';
 import { mayPrefetch } from '../../../core/tasks/input-prefetch.ts';
 import type { Job } from '../../../core/tasks/job.ts';
+import { JobFit, type TaskClaim } from '../../../core/tasks/memory/job-fit.ts';
 import { isPinned, isResident, JobPeak } from '../../../core/tasks/memory/job-peak.ts';
-import { MemoryBudget, type MemoryClaim } from '../../../core/tasks/memory/memory-budget.ts';
-import {
-  commandKeyOf,
-  lightTaskBytes,
-  neededBytesOf,
-  peaksForExceptions,
-} from '../../../core/tasks/memory/peak-history.ts';
-import { attainableShare } from '../../../core/tasks/memory/worker-memory.ts';
+import { MemoryBudget } from '../../../core/tasks/memory/memory-budget.ts';
+import { commandKeyOf, lightTaskBytes, neededBytesOf } from '../../../core/tasks/memory/peak-history.ts';
 import type { WorkerMemory } from '../../../core/tasks/worker-choosers.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { MemoryMeter } from '../../../ports/memory-meter.ts';
@@ -37,17 +32,6 @@ const freshMs = 1_000;
 const settleMs = 1_500;
 /** An estimate is forgotten when no task of its job has been here for this long. */
 const forgetMs = 600_000;
-/**
- * How long a task that fits nowhere waits for other programs to free memory before it is tried anyway; longer if such tasks have
- * run here before those programs grew. It doubles.
- */
-const patienceMs = { unproven: 30_000, proven: 1_800_000 };
-/** A task fails when it has run out of memory this often with no other task beside it. */
-const stopsAloneMax = 3;
-/** A task that was stopped while it grew needs more than it had. */
-const headroom = 1.25;
-/** A task that has run for this long before its budget shrank was displaced by the owner's programs. */
-const provenMs = 60_000;
 
 interface MemoryGovernorOptions {
   readonly self: NodeId;
@@ -81,18 +65,11 @@ interface LocalJob {
   readonly peak: JobPeak;
   readonly since: number;
   lastAt: number;
-  /** The smallest budget with which a task has succeeded. */
-  sufficientBytes: number;
-  /** The largest budget with which a task has succeeded, or has run for long. */
-  provenBytes: number;
-  readonly stopsAlone: Map<number, number>;
+  readonly fit: JobFit;
 }
 
-interface Claim extends MemoryClaim, Attempt {
+interface Claim extends TaskClaim, Attempt {
   readonly local: LocalJob;
-  /** When it first had to wait for memory, or later when it started. */
-  since: number;
-  budgetAtStart: number;
   hasSucceeded: boolean;
   verdict: AttemptOutcome | null;
 }
@@ -151,9 +128,7 @@ export class MemoryGovernor {
       peak: new JobPeak(spec, this.#options.view.tasks().pastPeak(spec)),
       since: now,
       lastAt: now,
-      sufficientBytes: Infinity,
-      provenBytes: 0,
-      stopsAlone: new Map(),
+      fit: new JobFit(this.#budget),
     };
     this.#jobs.set(key.job, local);
     const task = key.attempt === 1 ? null : stores.of(key.job)?.state.tasks.task(key.job, key.index);
@@ -162,6 +137,7 @@ export class MemoryGovernor {
       stop,
       local,
       job: local.peak,
+      index: key.index,
       neededBytes: task ? neededBytesOf(task) : 0,
       isOwn: work.submitter === self,
       isSuspended: () => isSuspended(work),
@@ -194,11 +170,12 @@ export class MemoryGovernor {
     const budget = this.#freshBudget();
     if (claim.job.isUnknown) this.#learnFromSameCommand(claim.job);
     // Memory that becomes free is kept for the first in line, unless that one only waits for the owner's programs.
-    const first = [...this.#waiting].find((other) => other === claim || !this.#isPatient(other, now)) ?? claim;
+    const first =
+      [...this.#waiting].find((other) => other === claim || !other.local.fit.isPatient(other, now)) ?? claim;
     if (first === claim && budget.fits(claim, now)) return 'fits';
     if (budget.mayProbe(claim)) return 'probes';
     const isLastResort = first === claim && budget.isAlone(claim) && likelyBytes(claim) > budget.bytes;
-    return isLastResort && !this.#isPatient(claim, now) && this.#isPlaceFor(claim, claim.neededBytes)
+    return isLastResort && !claim.local.fit.isPatient(claim, now) && this.#isPlaceFor(claim, claim.neededBytes)
       ? 'alone'
       : 'waits';
   }
@@ -210,34 +187,12 @@ export class MemoryGovernor {
       if (job !== unknown && !job.isGrowing && commandKeyOf(job.spec) === command) unknown.resemble(job);
   }
 
-  /** Whether a task that is known not to fit should still wait for the owner's programs to free memory. */
-  #isPatient({ job, local, work, neededBytes, isOwn, since }: Claim, now: number): boolean {
-    const { bytes: budgetBytes, machine } = this.#budget;
-    const bytes = Math.max(neededBytes, budgetBytes * headroom > local.sufficientBytes ? 0 : job.measuredBytes);
-    const stops = local.stopsAlone.get(work.key.index) ?? 1;
-    return (
-      bytes > budgetBytes + (isOwn ? machine.swapBytes : 0) &&
-      bytes <= attainableShare * machine.totalBytes &&
-      now - since < patienceMs[bytes <= local.provenBytes ? 'proven' : 'unproven'] * 2 ** (stops - 1)
-    );
-  }
-
   #leave(claim: Claim): void {
     const now = this.#options.clock.now();
     this.#waiting.delete(claim);
     if (!this.#running.delete(claim)) return;
-    const { local, hasSucceeded, peakBytes } = claim;
-    if (hasSucceeded && peakBytes >= Math.max(lightTaskBytes, claim.job.measuredBytes / headroom))
-      local.sufficientBytes = Math.min(local.sufficientBytes, Math.max(peakBytes, this.#budget.bytes));
-    if (hasSucceeded || now - claim.since >= provenMs)
-      local.provenBytes = Math.max(local.provenBytes, claim.budgetAtStart);
-    this.#budget.end(claim, now);
-    // A few tasks that are too large for this machine do not keep it from trying the others.
-    const mayExclude = hasSucceeded || local.stopsAlone.size >= peaksForExceptions;
-    claim.job.ended(
-      mayExclude ? peakBytes : Math.min(peakBytes, this.#budget.bytes / headroom),
-      hasSucceeded ? 'succeeded' : claim.verdict === null ? 'failed' : 'stopped',
-    );
+    const { local, hasSucceeded, verdict } = claim;
+    local.fit.end(claim, hasSucceeded ? 'succeeded' : verdict === null ? 'failed' : 'stopped', now);
     // The others have not been measured since the last sample.
     this.#measure(local, claim.job.isGrowing && !claim.job.isUnknown ? this.#budget.sampledAt : now);
   }
@@ -279,17 +234,9 @@ export class MemoryGovernor {
 
   #evict(claim: Claim): void {
     if (claim.stop.signal.aborted) return;
-    const { local, work, peakBytes, since } = claim;
+    const { local, work, peakBytes } = claim;
     const { totalBytes } = this.#budget.machine;
-    const isAlone = this.#budget.isAlone(claim) && !claim.isSuspended();
-    const mayGrow = isAlone && (local.sufficientBytes === Infinity || peakBytes > claim.job.measuredBytes);
-    const neededBytes = Math.ceil(Math.max(lightTaskBytes, (mayGrow ? headroom : 1) * peakBytes));
-    const isDisplaced =
-      this.#options.clock.now() - since >= provenMs && this.#budget.bytes * headroom < claim.budgetAtStart;
-    const counts = isAlone && !isDisplaced;
-    const stops = (local.stopsAlone.get(work.key.index) ?? 0) + Number(counts);
-    if (counts) local.stopsAlone.set(work.key.index, stops);
-    const isHopeless = isAlone && (stops >= stopsAloneMax || peakBytes > attainableShare * totalBytes);
+    const { neededBytes, isHopeless } = local.fit.ranOut(claim, this.#options.clock.now());
     const figures = {
       used: formatIecSize(peakBytes),
       total: formatIecSize(totalBytes),

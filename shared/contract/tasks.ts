@@ -211,7 +211,10 @@ export const submissionSchema = z.object({
   mayReadInPlace: z.optional(z.boolean()),
   /** The input is one piece of a larger one, which the caller has cut itself. */
   isPiece: z.optional(z.boolean()),
-  /** The command has no side effects, so a task that fails is tried on another machine. Set for shipped recipes. */
+  /**
+   * The command has no side effects, so a task that fails is tried on another machine. Set for shipped recipes. With
+   * `interactive: 'pipe'`, it only lets a task be requeued when memory runs short; the client must then attach again.
+   */
   repeatable: z.optional(z.boolean()),
   /** The saved job that this was made from, and the values of its fields, so that the window can open it again. */
   recipe: z.optional(z.object({ name: text(200), title: text(4_096), values: z.record(z.string(), z.string()) })),
@@ -341,6 +344,8 @@ export const attemptSchema = z.object({
   moved: z.optional(z.boolean()),
   /** The process was stopped because memory ran short, and the task starts over. */
   requeued: z.optional(z.boolean()),
+  /** The process ran out of memory alone on the machine with the most room. */
+  fitsNowhere: z.optional(z.boolean()),
   /** A description of how the attempt ended: "exit code 137: killed, probably out of memory". */
   outcome: z.string(),
   /** The process's exit code, or the shell's code for a command that cannot start (126, 127). */

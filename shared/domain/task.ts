@@ -94,7 +94,10 @@ export interface JobSpec extends Readonly<SpecFields> {
   readonly createdFiles?: boolean | undefined;
   /** The tasks search pieces of one input, so exit code 1, which means no match, counts as 0. */
   readonly isSearch?: boolean | undefined;
-  /** The command has no side effects, so a task that fails is tried on another machine. From feature level 36. */
+  /**
+   * The command has no side effects, so a task that fails is tried on another machine. A task with a pipe is only
+   * requeued for memory. From feature level 36.
+   */
   readonly repeatable?: boolean | undefined;
   /** Identifies, among those of the submitter, the folder that workers keep between jobs. */
   readonly workspace?: string | undefined;

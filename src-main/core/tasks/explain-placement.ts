@@ -15,6 +15,7 @@ import type { PlacementView } from './placement.ts';
 import { backlogOf, usesEstimates, describeSlotUsage, schedulableJobs, whyIneligible } from './placement.ts';
 import { CostModel } from './cost-model.ts';
 import { Forecast } from './forecast.ts';
+import { shownStateOf } from './shown-state.ts';
 import { allocatableTo, capacityFor, createAllocations, noMachines, type WorkerAllocation } from './worker-choosers.ts';
 import { resourcesPerTask, describeShortage, fitsCapacity } from './task-resources.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
@@ -94,7 +95,8 @@ const describeEnd = (state: TaskState): string =>
 function jobSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
   const { waiting } = job.counts;
   const live = liveCount(job.counts);
-  if (waiting === 0 && live === 0) return msg('placement.jobStatus', { state: describeEnd(job.state) });
+  if (waiting === 0 && live === 0)
+    return msg('placement.jobStatus', { state: describeEnd(shownStateOf(view.tasks, job)) });
   const running = live === 0 ? '' : `${msg('placement.tasksOnMachines', { live, taskCount: job.taskCount })} `;
   if (waiting === 0) return running.trimEnd();
   return `${running}${msg('placement.waitingCount', { waiting })} ${waitingSentence(view, job, machines)}`;

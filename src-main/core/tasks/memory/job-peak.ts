@@ -15,8 +15,9 @@ const pauseMs = { least: 450, most: 20_000 };
 /** Tasks that cannot be requeued get a margin, and the doubt about them only halves in this time. */
 const caution = { margin: 1.2, halfLifeMs: 10_000 };
 
-/** Whether a task must not be stopped and started again. */
-export const isPinned = ({ once, interactive }: JobSpec): boolean => once === true || interactive === 'terminal';
+/** Whether a task must not be stopped and started again. The client of a repeatable pipe, a Python pool, attaches again. */
+export const isPinned = ({ once, interactive, repeatable }: JobSpec): boolean =>
+  interactive === 'pipe' ? repeatable !== true : once === true || interactive === 'terminal';
 
 /** Whether a task may run for so long that no other should wait for its memory. */
 export const isResident = ({ keepRunning, interactive }: JobSpec): boolean =>

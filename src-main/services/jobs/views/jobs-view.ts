@@ -27,6 +27,7 @@ import { describeMemoryLimits, describeMemoryWait } from '../../../core/tasks/me
 import { neededBytesOf } from '../../../core/tasks/memory/peak-history.ts';
 import { describeExecutableAvailability } from '../../../core/tasks/missing-executable.ts';
 import { hasCapacityFor, whyIneligible, type PlacementView, type Worker } from '../../../core/tasks/placement.ts';
+import { shownStateOf } from '../../../core/tasks/shown-state.ts';
 import type { TaskResources } from '../../../core/tasks/task-resources.ts';
 import { nodeRef, listedJobs } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
@@ -78,7 +79,7 @@ export function jobView(peer: JobViewDependencies, job: Job): JobView {
     name: job.spec.name,
     source: peer.delivery.sourceOf(job.id),
     command: quoteShellCommand(job.spec.argv),
-    state: job.state,
+    state: shownStateOf(peer.replica.state().tasks, job),
     taskCount: job.taskCount,
     counts: {
       waiting: counts.waiting + counts.unknown + counts.lost + counts.rejected,
@@ -338,6 +339,7 @@ function attemptView(peer: JobViewDependencies, job: Job, attempt: Attempt): Att
     endedAt: attempt.endedAt,
     ...(attempt.outcome?.type === 'returned' && { moved: true }),
     ...(neededBytesOf({ attempts: [attempt] }) > 0 && !isMovable(job.spec) && { requeued: true }),
+    ...(attempt.outcome?.type === 'broken' && attempt.outcome.fitsNowhere === true && { fitsNowhere: true }),
     outcome: formatAttemptOutcome(attempt.outcome),
     exitCode: exitCodeOf(attempt.outcome),
     signal: attempt.outcome?.type === 'signalled' ? attempt.outcome.signal : null,

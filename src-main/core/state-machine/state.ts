@@ -87,6 +87,7 @@ export function placementViewOf(
   return {
     tasks: state.tasks,
     workers: workersIn(state),
+    lockOf: ({ spec }) => (spec.lock === null ? null : state.locks.get(spec.lock)),
     lockBlocker: (job) => lockBlockerIn(state, job),
     sessionFor: (_job, { session }) => session,
     candidates: waitingTasks,

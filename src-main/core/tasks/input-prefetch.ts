@@ -3,6 +3,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { Assignment } from './commands.ts';
 import { CostModel } from './cost-model.ts';
 import { FairShareQueue } from './fairness/fair-share-queue.ts';
+import { lockWaitOf } from './fairness/lock-wait.ts';
 import { priorityValueOf } from './fairness/shares.ts';
 import { Forecast } from './forecast.ts';
 import { isBelowConcurrencyLimit, liveCount, startsInOrder, type Job } from './job.ts';
@@ -49,7 +50,9 @@ export function mustYield(view: PlacementView, job: Job, worker: Worker, waiting
     const takesTurns =
       isNoWider && mayPrefetch(other.spec) && (liveCount(other.counts) > 0 || !shares.precedes(other, job));
     if (other.id === job.id || lead < 0 || (lead === 0 && takesTurns)) return false;
-    const mayStart = isBelowConcurrencyLimit(other) && view.lockBlocker(other) === null;
+    const mayStart =
+      isBelowConcurrencyLimit(other) &&
+      (view.lockBlocker(other) === null || lockWaitOf(view, other)?.exempts(job) === false);
     return mayStart && whyIneligible(other, worker) === null && view.candidates(other).next().done !== true;
   });
 }

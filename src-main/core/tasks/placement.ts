@@ -4,6 +4,7 @@ import type { JobId, LockName, NodeId, SessionId } from '../../../shared/domain/
 import { formatApproximateDuration } from '../../../shared/domain/approximate-duration.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import type { Lock } from '../locks/records.ts';
 import type { Assignment } from './commands.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
 import type { Job, Task } from './job.ts';
@@ -39,6 +40,7 @@ import { SoonestFirstChooser } from './soonest-first-chooser.ts';
 import type { TaskTable } from './task-table.ts';
 import { Backfill } from './fairness/backfill.ts';
 import { FairShareQueue } from './fairness/fair-share-queue.ts';
+import { lockWaitOf } from './fairness/lock-wait.ts';
 import { Shares, type SharedWork } from './fairness/shares.ts';
 import { whyWorkerIsFaulty } from './faulty-workers.ts';
 
@@ -46,6 +48,7 @@ export type { Worker } from './worker-choosers.ts';
 
 export interface PlacementView extends SharedWork {
   readonly tasks: SharedWork['tasks'] & Pick<TaskTable, 'record' | 'waitingJobs' | 'attemptsUnder' | 'takenOn'>;
+  lockOf(job: Job): Lock | null;
   /** Who is ahead of the job at its lock; null if nobody is, or it needs none. */
   lockBlocker(job: Job): 'holder' | 'waiter' | null;
   /** The worker's session in the log that holds the job; null if that log can assign nothing to it now. */
@@ -121,7 +124,12 @@ export function placeTasks(
   const placeOne = (job: MutableJob): boolean => {
     const { lock, policy } = job.spec;
     const count = assignedCounts.get(job.id) ?? 0;
-    if (!mayStartTask(view, job, count) || (lock !== null && locksTaken.has(lock))) return false;
+    if (!mayStartTask(view, job, count) || (lock !== null && locksTaken.has(lock))) {
+      const wait = count === 0 ? lockWaitOf(view, job) : null;
+      if (wait !== null)
+        backfill.reserve(job, machinesForNext(view, job, eligibleFor(view, job, allocations), 0), wait);
+      return false;
+    }
     const plan = plans.get(job.id) ?? planFor(view, job, allocations, waiting);
     plans.set(job.id, plan);
     const chosen = nextPlaceable(view, job, plan, roundRobinNext);

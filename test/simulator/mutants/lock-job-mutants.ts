@@ -6,6 +6,7 @@ const inPlanner = {
   simulation: 'lock-jobs',
   seedsMax: 50,
 } as const;
+const inLockWait = { ...inPlanner, file: 'src-main/core/tasks/fairness/lock-wait.ts', seedsMax: 200 } as const;
 
 /** Mutants of the rule that a job waits in its lock's queue, and blocks nobody if it cannot run. */
 export const lockJobMutants: readonly Mutant[] = [
@@ -57,5 +58,26 @@ export const lockJobMutants: readonly Mutant[] = [
     fault: 'a task with slow inputs misses every turn',
     original: 'timers.startWaitMs *= 2',
     mutated: 'timers.startWaitMs *= 1',
+  },
+  {
+    ...inLockWait,
+    name: 'lock-job-reserves-in-turn-only',
+    fault: 'a wide job reserves room only during its turn',
+    original: 'earlierMs < assignmentWaitMs',
+    mutated: 'true',
+  },
+  {
+    ...inLockWait,
+    name: 'lock-job-reserves-forever',
+    fault: 'a holder that waits for a task deadlocks with the reservation',
+    original: ' || heldMs > patienceMs',
+    mutated: '',
+  },
+  {
+    ...inLockWait,
+    name: 'lock-job-blocks-holders-task',
+    fault: 'the task of a holder only starts when the reservation is given up',
+    original: ' || mayBeHolders(other)',
+    mutated: '',
   },
 ];

@@ -2,6 +2,7 @@ import type { Job } from '../job.ts';
 import { isResident } from '../memory/job-peak.ts';
 import { addResources, fitsCapacity, noResources, subtractResources, type TaskResources } from '../task-resources.ts';
 import { allocatableTo, resourcesOn, type Reservation, type WorkerAllocation } from '../worker-choosers.ts';
+import type { LockWait } from './lock-wait.ts';
 import { ageMsOf, isPoolWorker, priorityValueOf, type SharedWork, type Shares } from './shares.ts';
 
 /** Bounds the work of one pass. Later jobs reserve when the earlier ones have started. */
@@ -65,12 +66,12 @@ export class Backfill {
   }
 
   /** Reserves room for one task of the job on one of these machines, unless none will ever have it. */
-  reserve(job: Job, among: readonly WorkerAllocation[]): void {
+  reserve(job: Job, among: readonly WorkerAllocation[], lockWait?: LockWait): void {
     const opening = this.findOpening(
       job,
-      among.filter((allocation) => mayReserve(job, allocation)),
+      among.filter((allocation) => mayReserve(job, allocation, lockWait !== undefined)),
     );
-    if (opening !== null) opening.allocation.reservations.push(this.#reservationOf(job, opening));
+    if (opening !== null) opening.allocation.reservations.push(this.#reservationOf(job, opening, lockWait));
   }
 
   /**
@@ -111,7 +112,7 @@ export class Backfill {
     return { allocation, leaving: needed, inMs: needed[0]?.leftMs ?? 0 };
   }
 
-  #reservationOf(job: Job, { allocation, leaving }: Opening): Reservation {
+  #reservationOf(job: Job, { allocation, leaving }: Opening, lockWait?: LockWait): Reservation {
     const { worker } = allocation;
     const [capacity, wanted] = [allocatableTo(allocation, job.submitter), resourcesOn(worker, job)];
     const freed = leaving.map(({ takes }) => takes).reduce(addResources, noResources);
@@ -120,6 +121,7 @@ export class Backfill {
     const emptyMs = Math.max(0, ...trusted.map(({ leftMs }) => leftMs));
     const admits = (other: Job, used: TaskResources): boolean => {
       if (other.id === job.id || !this.#shares.precedes(job, other)) return true;
+      if (lockWait?.exempts(other) === true) return true;
       // An owner who shares only a part of the machine keeps the use of all of it.
       if (other.submitter === worker.node && !fitsCapacity(capacity, noResources, allocation.offer)) return true;
       const takes = resourcesOn(worker, other);
@@ -181,13 +183,13 @@ const isShortOf = (
     (name) => takes[name] > 0 && wanted[name] > 0 && used[name] + wanted[name] > capacity[name],
   );
 
-/** A machine needs no reservation for a task that fits now, or into the room that is being cleared for another. */
-function mayReserve(job: Job, allocation: WorkerAllocation): boolean {
+/** A machine needs no reservation for a task that can start now, or fits into the room that is being cleared for another. */
+function mayReserve(job: Job, allocation: WorkerAllocation, awaitsLock: boolean): boolean {
   const { worker, used, reservations } = allocation;
   const wanted = resourcesOn(worker, job);
   return (
     reservations.length < reservationsPerMachineMax &&
-    !fitsCapacity(allocatableTo(allocation, job.submitter), used, wanted) &&
+    (awaitsLock || !fitsCapacity(allocatableTo(allocation, job.submitter), used, wanted)) &&
     !reservations.some((earlier) => fitsCapacity(resourcesOn(worker, earlier.job), noResources, wanted))
   );
 }

@@ -13,6 +13,7 @@ import {
 import { createAllocations, type Worker } from '../worker-choosers.ts';
 import { Backfill, outlasts, soonMs } from './backfill.ts';
 import { FairShareQueue } from './fair-share-queue.ts';
+import { lockWaitOf } from './lock-wait.ts';
 import { ageMsOf, priorityValueOf } from './shares.ts';
 
 /** Starting a worker takes time, so room that cannot be divided evenly changes hands no more often than this. */
@@ -53,7 +54,8 @@ export function planGivingWay(view: PlacementView, pool: ReadonlySet<JobId>, are
   const placed = new Map<Job, number>();
   const placeOne = (rival: MutableJob): boolean => {
     const count = placed.get(rival) ?? 0;
-    if (!mayStartTask(view, rival, count)) return false;
+    const lockWait = count === 0 ? lockWaitOf(view, rival) : null;
+    if (!mayStartTask(view, rival, count) && (lockWait === null || own.some(lockWait.exempts))) return false;
     const stays = (other: Job): boolean =>
       areIdle && isOwn(other) ? isResident(other.spec) : placed.has(other) || outlasts(other, rival);
     const machines = machinesForNext(view, rival, eligibleFor(view, rival, allocations), count);

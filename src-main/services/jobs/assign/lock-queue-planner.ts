@@ -4,6 +4,7 @@ import type { Lock } from '../../../core/locks/records.ts';
 import type { CommandOf } from '../../../core/state-machine/command.ts';
 import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
 import type { SwarmStateView } from '../../../core/state-machine/state.ts';
+import { assignmentWaitMs } from '../../../core/tasks/fairness/lock-wait.ts';
 import { isTaskAllowedOn, liveCount } from '../../../core/tasks/job.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
 import {
@@ -14,9 +15,7 @@ import {
   type Worker,
 } from '../../../core/tasks/placement.ts';
 
-/** How long a lock is kept for a job that has yet to find a slot and memory. */
-const assignmentWaitMs = 5_000;
-/** How long it is kept for an assigned task. Doubles whenever that was too short, so that slow inputs get through. */
+/** How long a lock is kept for an assigned task. Doubles whenever that was too short, so that slow inputs get through. */
 const startWaitMs = 15_000;
 /** The longest that a job stays out of the queue after a missed turn. */
 const backoffMaxMs = 60_000;

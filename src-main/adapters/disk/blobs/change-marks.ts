@@ -1,4 +1,4 @@
-import { type BigIntStats, chmodSync, lstatSync, statfsSync } from 'node:fs';
+import { type BigIntStats, chmodSync, lstatSync, readdirSync, statfsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FileFingerprints, FileToStore } from '../../../ports/content-store.ts';
@@ -65,6 +65,7 @@ export function removeChangedFiles(root: string, marks: FileFingerprints): FileF
     return unchanged.has(path);
   };
   resetTaskFolderMode(root);
-  emptyFolderSync(root, isUnchanged, defaultFolderMode);
+  // Showing that a folder is Skein's costs more than seeing that it is empty.
+  if (readdirSync(toFsPath(root)).length > 0) emptyFolderSync(root, isUnchanged, defaultFolderMode);
   return unchanged;
 }

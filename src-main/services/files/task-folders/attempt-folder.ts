@@ -1,5 +1,5 @@
-import { constants } from 'node:fs';
-import { access, chmod, readdir, writeFile } from 'node:fs/promises';
+import { constants, readdirSync, writeFileSync } from 'node:fs';
+import { access, chmod, readdir } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { fail, ok, type Result } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -185,9 +185,14 @@ async function filterReadable(
 }
 
 /** A task may have written beside its working folder, as in `../out`. Without the marker that would pass for a user's file. */
-export async function claimStrayFiles({ root }: AttemptFolder): Promise<void> {
-  if ((await readdir(root).catch(() => [])).some((name) => !attemptEntry.test(name)))
-    await succeeds(writeFile(join(root, attemptMarker), '', { flag: 'wx' }));
+export function claimStrayFiles({ root }: AttemptFolder): void {
+  // Blocking: the folder has a few entries, and the task keeps its slot meanwhile.
+  try {
+    if (readdirSync(root).some((name) => !attemptEntry.test(name)))
+      writeFileSync(join(root, attemptMarker), '', { flag: 'wx' });
+  } catch {
+    // The folder is gone, or has the marker already.
+  }
 }
 
 /** Deletes an attempt's working files; its stdout and stderr stay readable. A failure only wastes space. */

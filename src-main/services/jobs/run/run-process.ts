@@ -112,7 +112,7 @@ export async function runProcess(
   if (interactive !== undefined) await client?.stream.closeWrite();
   client?.close();
   await workspace?.unlink();
-  await claimStrayFiles(context.folder);
+  claimStrayFiles(context.folder);
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
   for (const cause of causes) cause.removeEventListener('abort', kill);
   await saving;

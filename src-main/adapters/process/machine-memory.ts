@@ -83,16 +83,22 @@ export function parseVmStat(output: string): number | null {
   return Number.isNaN(bytes) ? null : bytes;
 }
 
+let macAvailableBytes: number | undefined;
+
+/** vm_stat may time out just when memory is short, so its last answer stands. Without any, only free memory counts. */
+function readMacAvailable(): number {
+  const { stdout } = spawnSync('/usr/bin/vm_stat', { encoding: 'latin1', timeout: 2_000 });
+  macAvailableBytes = parseVmStat(stdout ?? '') ?? macAvailableBytes;
+  return macAvailableBytes ?? freemem();
+}
+
 let readLinux: (() => MachineMemory) | undefined;
 
 export function readMachineMemory(): MachineMemory {
   if (process.platform === 'linux') return (readLinux ??= linuxMemoryReader())();
   const totalBytes = totalmem();
   // On Windows `freemem` includes the standby list, which is the file cache. On macOS it does not.
-  const availableBytes =
-    process.platform === 'darwin'
-      ? (parseVmStat(spawnSync('/usr/bin/vm_stat', { encoding: 'latin1', timeout: 2_000 }).stdout ?? '') ?? totalBytes)
-      : freemem();
+  const availableBytes = process.platform === 'darwin' ? readMacAvailable() : freemem();
   // Both systems enlarge their swap files as needed.
   return { totalBytes, availableBytes, swapBytes: totalBytes };
 }

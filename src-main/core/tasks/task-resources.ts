@@ -74,7 +74,9 @@ export const scaleResources = (resources: TaskResources, factor: number): TaskRe
 /** Describes the resource that is too scarce for `wanted` in addition to `used`; null if it fits. */
 export function describeShortage(capacity: TaskResources, used: TaskResources, wanted: TaskResources): string | null {
   if (used.slots + wanted.slots > capacity.slots)
-    return msg('placement.slotsUsed', { used: Math.min(used.slots, capacity.slots), slots: capacity.slots });
+    return used.slots < capacity.slots
+      ? msg('placement.slotsShort', { used: used.slots, slots: capacity.slots, needed: wanted.slots })
+      : msg('placement.slotsUsed', { used: capacity.slots, slots: capacity.slots });
   if (used.cores + wanted.cores > capacity.cores)
     return msg('placement.coresInUse', { used: used.cores, total: capacity.cores });
   if (used.memoryBytes + wanted.memoryBytes > capacity.memoryBytes)

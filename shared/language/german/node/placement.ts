@@ -90,6 +90,9 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.waitsForMemoryOn':
     'wartet auf etwa {needed} Speicher auf {machine}, wo andere Programme {free} übrig lassen',
   'placement.gpusFilled': 'andere Programme haben seinen Grafikspeicher gefüllt',
+  'placement.slotsShort': '{used} von {slots} Plätzen belegt, und eine Aufgabe braucht {needed}',
+  'placement.mayNotFitOn': 'höchstens eine auf {machine}, wo sie vielleicht nicht passt',
+  'placement.memoryJustShort': 'eine Aufgabe braucht etwa {needed} Arbeitsspeicher, etwas mehr als übrig ist',
   'placement.noneOn': 'keine Aufgabe auf {machine}',
   'placement.memoryInUse': 'seine Aufgaben dürfen {used} von {total} Speicher nehmen',
   'placement.submitterRemoved': '{machine} wurde aus dem Schwarm entfernt',

@@ -26,11 +26,14 @@ export function describeMemoryLimits(job: Job, workers: readonly Worker[]): stri
   const limits = workers
     .flatMap((worker) => {
       const count = tasksAllowed(job, worker);
-      return count === null ? [] : { count, machine: worker.name };
+      const fits = worker.memory === undefined || worker.memory.peakOf(job) <= worker.memory.budgetBytes;
+      return count === null ? [] : { count, fits, machine: worker.name };
     })
     .sort((one, other) => other.count - one.count)
-    .map(({ count, machine }) =>
-      count === 0 ? msg('placement.noneOn', { machine }) : msg('placement.atATimeOn', { count, machine }),
+    .map(({ count, fits, machine }) =>
+      count > 0 && fits
+        ? msg('placement.atATimeOn', { count, machine })
+        : msg(count === 0 ? 'placement.noneOn' : 'placement.mayNotFitOn', { machine }),
     );
   if (limits.length === 0 || job.spec.lock !== null) return null;
   return [...limits.slice(0, machinesNamed), ...(limits.length > machinesNamed ? ['…'] : [])].join(', ');
@@ -42,7 +45,8 @@ export function describeMemoryShortage(job: Job, { memory }: Worker, neededBytes
   const [needed, free] = [Math.max(neededBytes, memory.peakOf(job)), memory.budgetBytes - memory.takenBytes()];
   if (needed === 0 || (memory.isPlaceFor(job, neededBytes) && Math.min(needed, memory.budgetBytes) <= free))
     return null;
-  return msg('placement.memoryShort', { needed: formatIecSize(needed), free: formatIecSize(Math.max(0, free - 1)) });
+  const figures = { needed: formatIecSize(needed), free: formatIecSize(Math.max(0, free - 1)) };
+  return msg(figures.needed === figures.free ? 'placement.memoryJustShort' : 'placement.memoryShort', figures);
 }
 
 /** If none of the job's tasks runs because the one that is assigned waits for its machine's memory, says so. */

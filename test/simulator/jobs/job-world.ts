@@ -148,7 +148,9 @@ export class JobWorld {
 
   recordStart(run: TaskExecution): void {
     const { key, spec } = run;
-    if (spec.once === true && this.runsOf(key.job, key.index).length > 0)
+    // `checkMemory` says which tasks may be requeued.
+    const isOnlyRun = ({ end }: TaskExecution): boolean => spec.repeatable !== true || end !== 'requeued';
+    if (spec.once === true && this.runsOf(key.job, key.index).some(isOnlyRun))
       this.violate(`${key.job}.${key.index} started twice`);
     const others = this.machines.flatMap(({ isAwake, programs }) => (isAwake ? [...programs] : []));
     if (others.filter((other) => other.key.job === key.job).length >= (spec.atOnce ?? Infinity))

@@ -25,7 +25,8 @@ export function checkMemory(world: JobWorld): void {
       const name = `${run.key.job}.${run.key.index}`;
       if (run.end === 'out of memory') world.violate(`the system of ${node} killed ${name}`);
       if (run.end !== 'requeued') return;
-      if (run.spec.once === true) world.violate(`${name} was requeued in spite of --once`);
+      const mayAttachAgain = run.spec.interactive === 'pipe' && run.spec.repeatable === true;
+      if (run.spec.once === true && !mayAttachAgain) world.violate(`${name} was requeued in spite of --once`);
       // Tasks that are stopped together end one after the other.
       world.queue.after(0, () => {
         const isNewer = (other: TaskExecution): boolean =>

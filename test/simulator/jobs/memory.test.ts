@@ -95,6 +95,17 @@ describe('memory', () => {
     expect([ada.job(id)!.state, world.runs.length]).toEqual(['succeeded', 16]);
   });
 
+  it('starts Python workers at once, and requeues them for the owner’s programs', async () => {
+    const { world, ada } = await household(machineWith(8, 3));
+    const pool = { assign: 'balanced', once: true, interactive: 'pipe', repeatable: true } as const;
+    const id = await submitTasks(world, tasksOf(8, 0.1, { growMs: 0, workMs: 60_000 }), pool);
+    await world.pass(2_000);
+    expect(ada.programs.size).toBe(8);
+    ada.memory.changeOwnerBytes(2.4 * gibibyte);
+    await finish(world, id);
+    expect([ada.job(id)!.state, requeuedSeconds(world) > 0]).toEqual(['succeeded', true]);
+  });
+
   it('learns across jobs of one task each', async () => {
     const { world } = await household(machineWith(16, 3));
     const ids = [];

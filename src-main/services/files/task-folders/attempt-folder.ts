@@ -1,5 +1,5 @@
-import { constants, readdirSync, writeFileSync } from 'node:fs';
-import { access, chmod, readdir } from 'node:fs/promises';
+import { constants, opendirSync, readdirSync, writeFileSync } from 'node:fs';
+import { access, chmod } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { fail, ok, type Result } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -129,8 +129,7 @@ export async function storeCreatedFiles(
   folder: AttemptFolder,
   options: Omit<StoreOutputsOptions, 'complete'>,
 ): Promise<Result<StoredOutputs>> {
-  if (options.inputs.length === 0 && (await readdir(toFsPath(folder.work)).catch(() => [])).length === 0)
-    return ok({ entries: [], remarks: [] });
+  if (options.inputs.length === 0 && !hasEntries(folder.work)) return ok({ entries: [], remarks: [] });
   const outputs = await storeOutputs(folder, ['.'], { ...options, complete: false, isConfined: true });
   if (outputs.ok || isDiskFailure(outputs.failure)) return outputs;
   const remark =
@@ -138,6 +137,20 @@ export async function storeCreatedFiles(
       ? msg('files.tooManyCreatedFiles', { max: outputFilesMax })
       : msg('files.notReturned', { message: outputs.failure.message });
   return ok({ entries: [], remarks: [remark] });
+}
+
+/** Reads at most one entry, which takes less time than waking a thread to do it. */
+function hasEntries(path: string): boolean {
+  try {
+    const folder = opendirSync(toFsPath(path), { bufferSize: 1 });
+    try {
+      return folder.readSync() !== null;
+    } finally {
+      folder.closeSync();
+    }
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'ENOENT';
+  }
 }
 
 /**

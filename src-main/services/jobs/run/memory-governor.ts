@@ -249,7 +249,11 @@ export class MemoryGovernor {
       ? {
           type: 'broken',
           reason,
-          retryable: false,
+          // An older scheduler has not looked for the largest machine, but moves on to another after each failure.
+          retryable:
+            !isPinned(work.spec) &&
+            !this.#isUnderstood(work) &&
+            work.key.attempt < 2 * this.#options.view.workers().length,
           ...(!isPinned(work.spec) && this.#isUnderstood(work) && { fitsNowhere: true }),
         }
       : { type: 'returned', reason, ...(this.#isUnderstood(work) && { neededBytes }) };

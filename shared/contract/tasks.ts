@@ -402,6 +402,8 @@ export const jobDetailSchema = z.object({
   bottleneck: z.optional(z.string()),
   /** Present if `race` would make the job faster, or would have. */
   raceHint: z.optional(z.string()),
+  /** Once all tasks have succeeded, the machines on which they did. */
+  succeededOn: z.optional(z.array(nodeRefSchema)),
   /** Sentences about hooks that have failed, files left in a workspace and, only from `show`, about checkpoints. */
   notices: z.optional(z.array(z.string())),
   argv: z.array(z.string()),

@@ -2,7 +2,7 @@ import type { WallTime } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { nextRound } from '../tasks/attempts.ts';
 import { assessBlame, type BlameChanges } from '../tasks/blame.ts';
-import { tallyOf } from '../tasks/faulty-workers.ts';
+import { setStanding } from '../tasks/faulty-workers.ts';
 import { moveTask } from '../tasks/job-record.ts';
 import { describeAttempt } from '../tasks/live-attempts.ts';
 import type { MutableJob } from '../tasks/mutable-job.ts';
@@ -46,7 +46,7 @@ export function settleBlame(context: ApplyContext, command: Command, applied: Ap
 
 function* settleJob({ state, at }: ApplyContext, job: MutableJob): Generator<EndedAttempt, undefined> {
   const { standings = [], fates = [] } = pendingBlame(state, job, at) ?? {};
-  for (const [node, standing] of standings) job.tallies.set(node, { ...tallyOf(job, node), standing });
+  for (const [node, standing] of standings) setStanding(job, node, standing, at);
   // Tasks are reopened first, so that the job does not end in between.
   for (const [task, fate] of fates) {
     if (fate === 'failed') continue;

@@ -9,8 +9,11 @@ import type { TaskTable } from './task-table.ts';
 
 /** A machine's first failures are not final while further ones follow this quickly. */
 const quickFailureMs = 5_000;
-/** Machines that have not started a task of the job for this long count as unable to: another log's service may fill them. */
-const witnessWaitMs = 600_000;
+/**
+ * Witnesses that have not started a task of the job for this long count as unable to. The more the results suggest that
+ * the command fails everywhere, the shorter the wait.
+ */
+const witnessWaitMs = { commandWorks: 600_000, failedOnOne: 180_000, failedOnSeveral: 45_000 };
 /** The most machines that a harmless task is tried on before any of them is suspect. */
 const trialMachinesMax = 3;
 
@@ -38,9 +41,16 @@ export function assessBlame(job: MutableJob, circumstances: Circumstances): Blam
   return changes.standings.length + changes.fates.length === 0 ? null : changes;
 }
 
+function witnessWaitMsOf({ spec, counts, tallies }: MutableJob): number {
+  if (counts.succeeded > 0) return witnessWaitMs.commandWorks;
+  if (tallies.size > 1) return witnessWaitMs.failedOnSeveral;
+  return spec.repeatable === true ? witnessWaitMs.commandWorks : witnessWaitMs.failedOnOne;
+}
+
 class Assessment {
   readonly #job: MutableJob;
   readonly #at: WallTime;
+  readonly #waitMs: number;
   /** The machines that could show who is to blame: they can take tasks, and are not suspect themselves. */
   readonly #witnesses: readonly NodeId[];
   readonly #liveCounts = new Map<NodeId, number>();
@@ -55,14 +65,20 @@ class Assessment {
 
   constructor(job: MutableJob, { tasks, workers, at }: Circumstances) {
     [this.#job, this.#tasks, this.#at] = [job, tasks, at];
+    this.#waitMs = witnessWaitMsOf(job);
+    const isSubmitterAway = !workers().some(({ node }) => node === job.submitter);
     const unjudged = { ...job, tallies: new Map() };
     this.#witnesses = workers()
       .filter((worker) => !isSuspect(tallyOf(job, worker.node)) && whyIneligible(unjudged, worker) === null)
       .filter((worker) => !isOccupied(tasks, worker, job))
       .map(({ node }) => node);
+    // Nobody waits for the job while its submitter is away, and a laptop that has run its tasks will do so again.
+    const hasSubstitute = this.#witnesses.length > 0 || (isSubmitterAway && tallyOf(job, job.submitter).done > 0);
     for (const [node, tally] of job.tallies) {
       const verdict = isSuspect(tally) ? judgeSuspect(job, tally) : 'cleared';
-      if (verdict === 'faulty') this.#standings.set(node, 'excluded');
+      if (verdict === 'faulty' && hasSubstitute) this.#standings.set(node, 'excluded');
+      else if (verdict === 'faulty' && (tally.standing === 'excluded' || this.#isRecent(tally.failedAt)))
+        this.#standings.set(node, 'held');
       if (verdict === 'open' && this.#mayAwait(this.#witnesses, tally.failedAt)) this.#standings.set(node, 'held');
     }
     const doubted = [...job.waiting].flatMap((index) => job.touched.get(index) ?? []).filter(({ doubt }) => doubt);
@@ -167,7 +183,7 @@ class Assessment {
   }
 
   #isRecent(at: WallTime | null | undefined): boolean {
-    return Math.abs(this.#at - (at ?? 0)) < witnessWaitMs;
+    return Math.abs(this.#at - (at ?? 0)) < this.#waitMs;
   }
 
   #hasJustSucceeded(witness: NodeId): boolean {

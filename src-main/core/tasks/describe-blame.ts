@@ -2,7 +2,7 @@ import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
-import { whyWorkerIsFaulty } from './faulty-workers.ts';
+import { soleFailingWorker, tallyOf, whyWorkerIsFaulty } from './faulty-workers.ts';
 import type { Job, Task } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
 
@@ -14,6 +14,26 @@ export const describeLeftOut = (job: Job, nameOf: NameOf): readonly string[] =>
     const why = standing === 'held' && job.endedAt !== null ? null : whyWorkerIsFaulty(job, node);
     return why === null ? [] : msg('placement.leftOut', { name: nameOf(node), why });
   });
+
+/** Names the machine that has probably failed the job, and says how to run the tasks elsewhere. */
+export function describeSoleFailing(job: Job, nameOf: NameOf): readonly string[] {
+  const node = job.endedAt === null || job.state === 'succeeded' ? null : soleFailingWorker(job);
+  // Below feature level 36, there is no `failedAt`, and a retry avoids no machine.
+  if (node === null || tallyOf(job, node).failedAt === undefined || job.counts.failed + job.counts['timed-out'] === 0)
+    return [];
+  const name = nameOf(node);
+  return [job.counts.cancelled > 0 ? msg('placement.stoppedByOne', { name }) : msg('placement.failedOnlyOn', { name })];
+}
+
+/** The machines on which a task has succeeded. The tallies alone would not do, because a retry clears them. */
+export function successfulWorkers(job: MutableJob): readonly NodeId[] {
+  const nodes = new Set(
+    [...job.touched.values(), ...job.packed.latest(job.id)].flatMap(({ state, attempts }) =>
+      state === 'succeeded' ? (attempts.at(-1)?.node ?? []) : [],
+    ),
+  );
+  return [...job.where].filter((node) => nodes.has(node) || tallyOf(job, node).done > 0);
+}
 
 /** Why a task that has failed is waiting; null for other tasks. */
 export function describeDoubt({ doubt, reason, attempts }: Task, nameOf: NameOf): string | null {

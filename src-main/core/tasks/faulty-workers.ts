@@ -1,7 +1,7 @@
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { isOpen, type Job, type Task, type WorkerResultCounts } from './job.ts';
+import { isOpen, type Job, type Task, type WorkerResultCounts, type WorkerStanding } from './job.ts';
 import { isFaultyByLegacyRule } from './legacy-faulty-workers.ts';
 import type { MutableJob } from './mutable-job.ts';
 
@@ -31,9 +31,9 @@ export function judgeSuspect({ tallies }: Job, suspect: WorkerResultCounts): 'fa
 
 /** Returns why a worker's failures keep it from getting tasks of the job; null if they do not. */
 export function whyWorkerIsFaulty(job: Partial<Pick<Job, 'tallies'>>, node: NodeId): string | null {
-  const { failed, standing } = tallyOf(job, node);
+  const { failed, failedAt, standing } = tallyOf(job, node);
   if (standing === 'held') return msg('placement.heldAfterFailures', { failed });
-  const isExcluded = standing === 'excluded' || isFaultyByLegacyRule(job, node);
+  const isExcluded = standing === 'excluded' || (failedAt === undefined && isFaultyByLegacyRule(job, node));
   return isExcluded ? msg('placement.excludedAfterFailures', { failed }) : null;
 }
 
@@ -61,6 +61,20 @@ export function countResult(job: MutableJob, node: NodeId, hasSucceeded: boolean
   // With `--each-machine`, nobody else could take over the task.
   else if (job.spec.eachMachine !== true)
     job.tallies.set(node, { ...tally, failed: failed + 1, failedAt: failed < failedMin ? at : failedAt });
+}
+
+/** An excluded worker is held when the last other one leaves. The wait for their return starts then. */
+export function setStanding(job: MutableJob, node: NodeId, standing: WorkerStanding | undefined, at: WallTime): void {
+  const tally = tallyOf(job, node);
+  job.tallies.set(node, { ...tally, standing, ...(tally.standing === 'excluded' && { failedAt: at }) });
+}
+
+/** The worker that has all of the job's failures and no success, if others have succeeded or `--stop-after` stopped them. */
+export function soleFailingWorker({ spec, tallies, counts, where }: Job): NodeId | null {
+  const [first, second] = [...tallies].filter(([, { failed }]) => failed > 0);
+  if (first === undefined || second !== undefined || first[1].done > 0) return null;
+  const wereOthersStopped = spec.stopAfter !== undefined && counts.cancelled > 0 && where.size > 1;
+  return tallies.size > 1 || wereOthersStopped ? first[0] : null;
 }
 
 /** An excluded worker that returns may have been repaired. It gets tasks until its next failure. */

@@ -151,7 +151,7 @@ export interface LiveAttempt {
 export interface WorkerResultCounts {
   readonly done: number;
   readonly failed: number;
-  /** The time of the latest of the machine's first five failures. From feature level 36, as is `standing`. */
+  /** The time of the latest of its first five failures, or of the end of its exclusion. From level 36, as is `standing`. */
   readonly failedAt?: WallTime | undefined;
   /** Present while the machine gets no tasks: `held` until others have shown who is to blame, then `excluded`. */
   readonly standing?: WorkerStanding | undefined;

@@ -49,7 +49,7 @@ import type { TaskRules, SessionEnd } from './task-rules.ts';
 import { RunTimes, type EstimatedJob, type ExpectedRunTime } from './run-times.ts';
 import type { TaskResources } from './task-resources.ts';
 import { validateJobSubmission } from './validate-job.ts';
-import { countResult, failureOf, mayRepeat, readmitWorker } from './faulty-workers.ts';
+import { countResult, failureOf, mayRepeat, readmitWorker, soleFailingWorker } from './faulty-workers.ts';
 import { recordLegacyResult } from './legacy-faulty-workers.ts';
 
 type Submission = Extract<TaskCommand, { type: 'job-submitted' }>;
@@ -398,15 +398,17 @@ export class TaskTable {
     if (problem !== null) return { ok: false, failure: problem };
     let before = job.counts.waiting;
     const reason = msg('stored.retriedBy', { by });
+    const failing = rules.holdsSuspectWorkers ? soleFailingWorker(job) : null;
     for (const index of indices ?? [...job.touched.keys()].sort((left, right) => left - right)) {
       const { state, doubt } = taskOf(job, index) ?? {};
       if (state === undefined || (!finalTaskStates.has(state) && doubt === undefined)) continue;
       if (doubt !== undefined) before -= 1;
       if (indices === null && state === 'succeeded') continue;
       const task = touchTask(job, index);
+      const avoided = task.avoided.filter((node) => node === failing);
       Object.assign(
         task,
-        { failures: 0, broken: 0, lost: 0, avoided: [], outputs: null, reason, doubt: undefined },
+        { failures: 0, broken: 0, lost: 0, avoided, outputs: null, reason, doubt: undefined },
         nextRound(task, rules),
       );
       moveTask(job, task, 'waiting', at);

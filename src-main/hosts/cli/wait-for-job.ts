@@ -67,9 +67,10 @@ function formatProgress({ job }: JobDetail): string {
 }
 
 /** Prints a job's final summary: outcome, duration, location of its files and the next step. */
-export function reportJobOutcome(context: CliContext, { job, raceHint, notices = [] }: JobDetail): void {
+export function reportJobOutcome(context: CliContext, { job, raceHint, succeededOn, notices = [] }: JobDetail): void {
   const took = job.endedAt === null ? '' : ` in ${formatTimeSpan(job.endedAt - job.submittedAt)}`;
-  const where = job.where.length === 0 ? '' : ` on ${job.where.map((node) => node.name).join(', ')}`;
+  const machines = succeededOn ?? job.where;
+  const where = machines.length === 0 ? '' : ` on ${machines.map((node) => node.name).join(', ')}`;
   const { counts, delivery } = job;
   const failed = counts.failed > 0 ? `, ${counts.failed} failed` : '';
   const cancelled = counts.cancelled > 0 ? `, ${counts.cancelled} cancelled` : '';

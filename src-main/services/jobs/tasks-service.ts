@@ -1,4 +1,4 @@
-import { describeLeftOut } from '../../core/tasks/describe-blame.ts';
+import { describeLeftOut, describeSoleFailing, successfulWorkers } from '../../core/tasks/describe-blame.ts';
 import { previewEnvironment } from './submit/job-environment.ts';
 import { surveyPrograms } from './submit/program-survey.ts';
 import { resolve } from 'node:path';
@@ -111,14 +111,19 @@ export function createTasksService(
     const page: TaskPage = { offset, limit, state, failedFirst, index };
     const detail = jobDetail(peer, job, page, await peer.manifests.read(job.manifest));
     const checkpoints = asksPeers ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];
+    const record = peer.replica.state().tasks.record(job.id);
     const notices = [
       ...peer.hooks.failuresOf(job.manifest),
       ...unreturnedNotices(job, detail.tasks),
-      ...memoryNotices(peer.replica.state().tasks.record(job.id)),
+      ...memoryNotices(record),
       ...describeLeftOut(job, (node) => nodeRef(peer.membership, node).name),
+      ...describeSoleFailing(job, (node) => nodeRef(peer.membership, node).name),
       ...checkpoints,
     ];
-    return frame(peer, notices.length === 0 ? detail : { ...detail, notices });
+    const succeededOn =
+      record?.counts.succeeded === job.taskCount &&
+      successfulWorkers(record).map((node) => nodeRef(peer.membership, node));
+    return frame(peer, { ...detail, ...(notices.length > 0 && { notices }), ...(succeededOn && { succeededOn }) });
   };
   const watchDetail = (input: ShowInput, signal: AbortSignal): AsyncGenerator<Frame<JobDetail>> => {
     let last: JobDetail['job'] | null = null;

@@ -40,6 +40,10 @@ export const placement = {
   'placement.heldAfterFailures':
     '{failed} tasks of this job failed there and none succeeded, so other machines try first',
   'placement.leftOut': '{name} is left out: {why}.',
+  'placement.failedOnlyOn':
+    'Tasks failed only on {name}, and none succeeded there. A retry runs them on other machines.',
+  'placement.stoppedByOne':
+    'Tasks failed only on {name}, and none succeeded there. Submit the job again without that machine.',
   'placement.failureParked': '{what}; waits until it is clear whether {name} is to blame',
   'placement.failureOnTrial': '{what}; waits for a machine other than {name}',
   'placement.blameUnclear': 'for other machines to show whether the failures are due to {names}',

@@ -43,6 +43,10 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.heldAfterFailures':
     '{failed} Aufgaben dieses Auftrags sind dort gescheitert und keine gelungen, deshalb versuchen es erst andere Rechner',
   'placement.leftOut': '{name} wird ausgelassen: <t>{why}</t>.',
+  'placement.failedOnlyOn':
+    'Aufgaben sind nur auf {name} gescheitert, und keine ist dort gelungen. Beim Wiederholen laufen sie auf anderen Rechnern.',
+  'placement.stoppedByOne':
+    'Aufgaben sind nur auf {name} gescheitert, und keine ist dort gelungen. Ein neuer Auftrag ohne diesen Rechner kann gelingen.',
   'placement.failureParked': '<t>{what}</t>; wartet, bis klar ist, ob es an {name} liegt',
   'placement.failureOnTrial': '<t>{what}</t>; wartet auf einen anderen Rechner als {name}',
   'placement.blameUnclear': 'darauf, dass andere Rechner zeigen, ob die Fehler an {names} liegen',

@@ -104,7 +104,7 @@ class LockJobWorld {
   *#client(owner: string): Actor {
     const node = pick(this.#random, ['a', 'busy']);
     const claim = { session: run(node), owner };
-    for (let round = 1; ; round++) {
+    for (;;) {
       const isShared = chance(this.#random, 0.3);
       const wishes = [{ name, mode: { type: isShared ? 'shared' : 'exclusive' } }] as const;
       this.#wantedSince.set(owner, this.#second);
@@ -121,7 +121,7 @@ class LockJobWorld {
       while (this.#log.state.locks.holderOf(name, claim) === null) yield;
       yield* sleep(1 + this.#random.below(8));
       if (this.#habit === 'own task') yield* this.#awaitTask(node);
-      if (this.#habit === 'foreign task' && round === 3) yield* this.#awaitTask(node === 'a' ? 'busy' : 'a');
+      if (this.#habit === 'foreign task' && this.#second < 300) yield* this.#awaitTask(node === 'a' ? 'busy' : 'a');
       this.#do({ type: 'lock-abandoned', name, ...claim });
     }
   }
@@ -134,7 +134,9 @@ class LockJobWorld {
   *#wideSubmitter(slots: number): Actor {
     this.#submit(5_000, { lock: null, on: machine('a'), argv: ['sweep'] });
     yield* sleep(30);
-    this.#mustSucceed.push(this.#submit(1, { on: machine('a'), slots }));
+    this.#mustSucceed.push(
+      this.#submit(1, { on: machine('a'), slots, ...(chance(this.#random, 0.5) && { priority: 'high' }) }),
+    );
   }
 
   *#submitter(long: JobId): Actor {

@@ -120,16 +120,15 @@ export function placeTasks(
   const isContested = view.tasks.unfinishedJobs().length > 1;
   const shares = sharesOf(view, waiting, Math.max(...view.workers.map(perSlot)));
   const backfill = new Backfill(view, shares);
+  for (const job of waiting) {
+    const wait = lockWaitOf(view, job);
+    if (wait !== null) backfill.reserve(job, machinesForNext(view, job, eligibleFor(view, job, allocations), 0), wait);
+  }
   const fairShare = new FairShareQueue(waiting, shares);
   const placeOne = (job: MutableJob): boolean => {
     const { lock, policy } = job.spec;
     const count = assignedCounts.get(job.id) ?? 0;
-    if (!mayStartTask(view, job, count) || (lock !== null && locksTaken.has(lock))) {
-      const wait = count === 0 ? lockWaitOf(view, job) : null;
-      if (wait !== null)
-        backfill.reserve(job, machinesForNext(view, job, eligibleFor(view, job, allocations), 0), wait);
-      return false;
-    }
+    if (!mayStartTask(view, job, count) || (lock !== null && locksTaken.has(lock))) return false;
     const plan = plans.get(job.id) ?? planFor(view, job, allocations, waiting);
     plans.set(job.id, plan);
     const chosen = nextPlaceable(view, job, plan, roundRobinNext);

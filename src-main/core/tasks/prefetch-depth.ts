@@ -42,7 +42,10 @@ function addCompletion(before: RecentCompletions | undefined, at: WallTime): Rec
 
 /** Decides how many tasks of each unfinished job a worker may hold per slot, from how long the job's latest task took. */
 export class PrefetchDepth {
-  readonly #jobs = new Map<JobId, { readonly perSlot: number; readonly lately: Map<NodeId, RecentCompletions> }>();
+  readonly #jobs = new Map<
+    JobId,
+    { readonly perSlot: number; readonly onlyFails: boolean; readonly lately: Map<NodeId, RecentCompletions> }
+  >();
 
   recordEnded(job: Job | null, task: Task | null): void {
     const attempt = task?.attempts.at(-1);
@@ -64,12 +67,18 @@ export class PrefetchDepth {
     lately.set(node, addCompletion(lately.get(node), endedAt));
     if (job.endedAt !== null) this.#jobs.delete(job.id);
     else
-      this.#jobs.set(job.id, { perSlot: perSlotAfter(job, endedAt - assignedAt, startedAt !== null, perSlot), lately });
+      this.#jobs.set(job.id, {
+        perSlot: perSlotAfter(job, endedAt - assignedAt, startedAt !== null, perSlot),
+        onlyFails: job.counts.succeeded === 0,
+        lately,
+      });
   }
 
   /** Returns 1 for a job without measurements. For tiny tasks, a worker may hold as many as it has recently finished. */
   perSlot(job: JobId, { node, slots }: Pick<Worker, 'node' | 'slots'>): number {
-    const { perSlot = 1, lately } = this.#jobs.get(job) ?? {};
+    const { perSlot = 1, onlyFails, lately } = this.#jobs.get(job) ?? {};
+    // On another machine, the tasks may be long, or wait behind those of another job.
+    if (onlyFails === true && lately?.has(node) !== true) return 1;
     if (perSlot < tinyTasksPerSlot) return perSlot;
     return Math.max(perSlot, Math.floor((lately?.get(node)?.ends ?? 0) / Math.max(1, slots)));
   }

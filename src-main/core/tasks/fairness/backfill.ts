@@ -120,8 +120,7 @@ export class Backfill {
     const trusted = leaving.filter(({ isGuess, ageMs }) => !isGuess || ageMs >= oldShare * this.#shares.waitedMs(job));
     const emptyMs = Math.max(0, ...trusted.map(({ leftMs }) => leftMs));
     const admits = (other: Job, used: TaskResources): boolean => {
-      if (other.id === job.id || !this.#shares.precedes(job, other)) return true;
-      if (lockWait?.exempts(other) === true) return true;
+      if (other.id === job.id || (lockWait?.exempts(other) ?? !this.#shares.precedes(job, other))) return true;
       // An owner who shares only a part of the machine keeps the use of all of it.
       if (other.submitter === worker.node && !fitsCapacity(capacity, noResources, allocation.offer)) return true;
       const takes = resourcesOn(worker, other);
@@ -190,6 +189,10 @@ function mayReserve(job: Job, allocation: WorkerAllocation, awaitsLock: boolean)
   return (
     reservations.length < reservationsPerMachineMax &&
     (awaitsLock || !fitsCapacity(allocatableTo(allocation, job.submitter), used, wanted)) &&
-    !reservations.some((earlier) => fitsCapacity(resourcesOn(worker, earlier.job), noResources, wanted))
+    !reservations.some(
+      (earlier) =>
+        priorityValueOf(earlier.job) >= priorityValueOf(job) &&
+        fitsCapacity(resourcesOn(worker, earlier.job), noResources, wanted),
+    )
   );
 }

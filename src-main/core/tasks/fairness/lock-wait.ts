@@ -1,7 +1,7 @@
 import { jobClaim } from '../../locks/job-waiters.ts';
 import { isSameClaim, type Lock } from '../../locks/records.ts';
 import { liveCount, type Job } from '../job.ts';
-import { waitedMsOf, type SharedWork } from './shares.ts';
+import { priorityValueOf, waitedMsOf, type SharedWork } from './shares.ts';
 
 /** How long a lock is kept for a job that has yet to find a slot and memory. */
 export const assignmentWaitMs = 5_000;
@@ -14,7 +14,7 @@ const overdueMinMs = 30_000;
 const waitShare = { holder: 1 / 2, holdersJob: 1 / 8 };
 
 export interface LockWait {
-  /** Whether the job may use the reserved room, because the lock may not be released before its task has run. */
+  /** Whether the job may use the reserved room, because it goes first, or the lock may be held until its task has run. */
   readonly exempts: (other: Job) => boolean;
 }
 
@@ -26,6 +26,7 @@ export function lockWaitOf(work: SharedWork & { lockOf(job: Job): Lock | null },
   const [lock, now] = [work.lockOf(job), work.timeFor(job)];
   if (lock === null || now === null || liveCount(job.counts) > 0) return null;
   const { holders, waiters, history } = lock;
+  if (holders.length + waiters.length === 0) return null;
   const heldMs = now - (holders[0]?.since ?? history[0]?.endedAt ?? waiters[0]?.since ?? now);
   const queuedMs = now - (waiters.find((waiter) => isSameClaim(waiter, jobClaim(job.id)))?.since ?? now);
   const earlierMs = waitedMsOf(work, job) - Math.max(heldMs, queuedMs);
@@ -39,5 +40,8 @@ export function lockWaitOf(work: SharedWork & { lockOf(job: Job): Lock | null },
       holders.some(({ node, since }) => node === other.submitter && ageMs <= now - since)
     );
   };
-  return { exempts: (other) => other.spec.lock === lock.name || mayBeHolders(other) };
+  // Shares do not count: they shift while the room is empty, and it would be filled again before the turn comes.
+  const goesFirst = (other: Job): boolean =>
+    (priorityValueOf(other) - priorityValueOf(job) || waitedMsOf(work, other) - waitedMsOf(work, job)) >= 0;
+  return { exempts: (other) => goesFirst(other) || other.spec.lock === lock.name || mayBeHolders(other) };
 }

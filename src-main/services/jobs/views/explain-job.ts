@@ -68,7 +68,9 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
     ],
     history: single
       ? taskHistory(peer, task)
-      : state.tasks.tasksPage(job.id, 0, historyTasksMax).tasks.flatMap((each) => taskHistory(peer, each)),
+      : state.tasks
+          .tasksPage(job.id, 0, historyTasksMax)
+          .tasks.flatMap((each) => taskHistory(peer, { ...each, attempts: each.attempts.filter(isNotable) })),
   };
 }
 
@@ -129,13 +131,19 @@ function formatUnsignedNote(peer: ExplainDependencies, job: Job, node: NodeId): 
   return `; ${msg('status.unsignedJob', { name: nodeRef(peer.membership, job.submitter).name })}`;
 }
 
+/** A heavy job begins with many tasks that are handed back before they start. */
+const isNotable = ({ outcome }: Task['attempts'][number]): boolean =>
+  outcome?.type !== 'returned' || outcome.reason !== msg('run.noMemoryYet');
+
 function taskHistory(peer: ExplainDependencies, task: Task): string[] {
   return task.attempts.map((attempt) => {
     const where = nodeRef(peer.membership, attempt.node).name;
     const end =
       attempt.endedAt === null
         ? attempt.state
-        : `${attempt.state}${attempt.outcome === null ? '' : ` (${formatAttemptOutcome(attempt.outcome)})`}`;
+        : attempt.outcome?.type === 'returned'
+          ? attempt.outcome.reason
+          : `${attempt.state}${attempt.outcome === null ? '' : ` (${formatAttemptOutcome(attempt.outcome)})`}`;
     const what = msg('status.attemptHistory', {
       job: task.job,
       index: task.index,

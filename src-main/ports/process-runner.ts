@@ -80,6 +80,8 @@ export type ProcessExit = (
   readonly peakBytes?: number;
   /** The process failed just after the system had killed one for lack of memory. */
   readonly followsOomKill?: boolean;
+  /** The system seems to have killed it or a descendant for lack of memory, whatever the exit code says. */
+  readonly lostProcess?: boolean;
 };
 
 /** In bytes, for each stream. */

@@ -266,10 +266,17 @@ export class ChildProcessRunner implements ProcessRunner, MemoryMeter {
       child.started(fail(report.code, report.message));
       return;
     }
-    const { dropped, isSilent, peakBytes, followsOomKill } = report;
+    const { dropped, isSilent, peakBytes, followsOomKill, lostProcess } = report;
     if (dropped.stdout + dropped.stderr > 0)
       this.#options.logger?.warn('output was lost on a full disk', { pid: child.pid, ...dropped });
-    child.ended({ ...report.exit, dropped, isSilent, peakBytes, ...(followsOomKill && { followsOomKill }) });
+    child.ended({
+      ...report.exit,
+      dropped,
+      isSilent,
+      peakBytes,
+      ...(followsOomKill && { followsOomKill }),
+      ...(lostProcess && { lostProcess }),
+    });
   }
 
   /** Without the helper no exits are reported, so kill all its processes and report them as killed. */

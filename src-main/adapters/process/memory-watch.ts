@@ -1,14 +1,13 @@
 import type { MachineMemory } from '../../../shared/domain/machine-memory.ts';
 import type { ProcessTreeRef } from '../../ports/process-runner.ts';
 import { countOomKills, readMachineMemory } from './machine-memory.ts';
+import { OomVictims } from './oom-victims.ts';
 import { treeMeter, type TreeMemory, type TreeMeter } from './tree-memory.ts';
 
 const pollMs = 250;
 /** The machine's memory is read this often, and a fall by `fallShare` brings the next poll forward. macOS needs a process for it. */
 const glanceMs = process.platform === 'darwin' ? pollMs : 50;
 const fallShare = 0.15;
-/** For this long after the system has killed a process for lack of memory, one that dies may be that process. */
-const oomKillMs = 5_000;
 /** Polling may use at most this fraction of one CPU. */
 const pollCpuShare = 0.05;
 /** Younger processes are not measured, because a process that has just started still shows its parent's memory. */
@@ -39,6 +38,8 @@ export interface WatchedMemory {
   readonly peakBytes: number;
   /** The latest measurement; null if there was none. */
   readonly residentBytes: number | null;
+  /** Whether the system seems to have killed one of the processes for lack of memory. */
+  lostProcess(): boolean;
   stop(): void;
 }
 
@@ -53,7 +54,7 @@ class MemoryWatch {
   #timer: NodeJS.Timeout | null = null;
   #nextPollMs = 0;
   #availableBytes = 0;
-  #oomKills = { count: countOomKills(), seenMs: -Infinity };
+  readonly #victims = new OomVictims<Watched>(countOomKills());
 
   /** `exceeded` is called once, when the tree exceeds a limit. */
   watch(tree: ProcessTreeRef, wanted: MemoryLimits, exceeded: Exceeded): WatchedMemory {
@@ -69,15 +70,24 @@ class MemoryWatch {
       get residentBytes() {
         return watched.latest?.residentBytes ?? null;
       },
-      stop: () => void this.#all.delete(watched),
+      lostProcess: () => this.#victims.has(watched),
+      stop: () => {
+        if (this.#all.delete(watched) && this.#victims.resized(performance.now(), watched, bytesOf(watched), 0))
+          this.#readMachine();
+      },
     };
   }
 
   /** Whether the system has just killed some process for lack of memory. */
   followsOomKill(): boolean {
-    const count = countOomKills();
-    if (count > this.#oomKills.count) this.#oomKills = { count, seenMs: performance.now() };
-    return performance.now() - this.#oomKills.seenMs < oomKillMs;
+    if (process.platform === 'linux') this.#readMachine();
+    return this.#victims.followsKill(performance.now());
+  }
+
+  #readMachine(): MachineMemory {
+    const machine = readMachineMemory();
+    this.#victims.sample(performance.now(), machine, countOomKills());
+    return machine;
   }
 
   #reportExceeded(watched: Watched, isShared: boolean): void {
@@ -106,7 +116,7 @@ class MemoryWatch {
     const fromMs = performance.now();
     const oldEnough = [...this.#all].filter(({ sinceMs }) => fromMs - sinceMs >= ageMsMin);
     if (oldEnough.length === 0) return;
-    if (fromMs < this.#nextPollMs && readMachineMemory().availableBytes >= (1 - fallShare) * this.#availableBytes)
+    if (fromMs < this.#nextPollMs && this.#readMachine().availableBytes >= (1 - fallShare) * this.#availableBytes)
       return;
     // Processor time counts, because on a busy machine a poll takes long just when it matters.
     const before = process.cpuUsage();
@@ -125,13 +135,13 @@ class MemoryWatch {
       const { bytes: limitBytes } = watched.limits;
       const isOver = memory.bytes > limitBytes && measure(watched.tree, limitBytes).bytes > limitBytes;
       if (memory.bytes > limitBytes && !isOver) continue;
+      this.#victims.resized(performance.now(), watched, bytesOf(watched), memory.bytes);
       watched.latest = memory;
       watched.peakBytes = Math.max(watched.peakBytes, memory.bytes);
       if (isOver) this.#reportExceeded(watched, false);
     }
     this.#enforceSharedLimit(measure);
-    this.followsOomKill();
-    const machine = readMachineMemory();
+    const machine = this.#readMachine();
     this.#availableBytes = machine.availableBytes;
     this.onSample(machine);
   }

@@ -114,6 +114,7 @@ export type HelperReport =
       readonly isSilent: boolean;
       readonly peakBytes: number;
       readonly followsOomKill: boolean;
+      readonly lostProcess: boolean;
     };
 
 /**

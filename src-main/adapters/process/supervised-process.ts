@@ -246,7 +246,17 @@ export class SupervisedProcess {
     lastSilentExitMs = isSilent && nowMs - this.#sinceMs < watchDelayMs ? nowMs : -Infinity;
     const peakBytes = this.#memory?.peakBytes ?? 0;
     const followsOomKill = (exit.type !== 'exited' || exit.exitCode !== 0) && memoryWatch.followsOomKill();
-    this.#report({ type: 'ended', id: this.#command.id, exit, dropped, isSilent, peakBytes, followsOomKill });
+    const lostProcess = this.#memory?.lostProcess() === true;
+    this.#report({
+      type: 'ended',
+      id: this.#command.id,
+      exit,
+      dropped,
+      isSilent,
+      peakBytes,
+      followsOomKill,
+      lostProcess,
+    });
   }
 
   /** Kills what the exited process left running, which would otherwise use the machine without its owner's knowledge. */

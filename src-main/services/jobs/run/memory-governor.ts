@@ -116,7 +116,8 @@ export class MemoryGovernor {
       exited: (exit) => this.#onExit(claim(), exit),
       tasksAllowed: () =>
         Math.floor(this.#budget.bytes / claim().job.likelyBytes) || (this.#budget.isLight(claim()) ? Infinity : 1),
-      outcome: (of) => (of.type === 'exited' && of.exitCode === 0 ? of : (made?.verdict ?? of)),
+      outcome: (of) =>
+        of.type === 'exited' && of.exitCode === 0 && made?.hasSucceeded === true ? of : (made?.verdict ?? of),
     };
   }
 
@@ -216,7 +217,9 @@ export class MemoryGovernor {
 
   #onExit(claim: Claim, exit: ProcessExit): void {
     claim.bytes = 0;
-    claim.hasSucceeded = exit.type === 'exited' && exit.exitCode === 0;
+    const lostChild = exit.lostProcess === true && exit.type === 'exited' && claim.work.spec.interactive === undefined;
+    claim.hasSucceeded = exit.type === 'exited' && exit.exitCode === 0 && !lostChild;
+    if (lostChild && exit.exitCode !== 137) return this.#evict(claim);
     // A shell reports the signal as an exit code.
     const isKilled =
       exit.type === 'signalled' ? exit.signal === 'SIGKILL' : exit.type === 'exited' && exit.exitCode === 137;

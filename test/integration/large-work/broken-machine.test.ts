@@ -1,0 +1,43 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { isUsable } from '../../../scripts/example-tools.ts';
+import { household } from './household.ts';
+
+const hasFfmpeg = isUsable('ffmpeg');
+const [bin, path] = [mkdtempSync(join(tmpdir(), 'skein-broken-')), process.env['PATH'] ?? ''];
+const failOnBob = `test ! -f "${bin}/$SKEIN_PEER" || exit 1`;
+writeFileSync(join(bin, 'ffmpeg'), `#!/bin/sh\n${failOnBob}\nPATH='${path}' exec ffmpeg "$@"\n`, { mode: 0o755 });
+vi.stubEnv('PATH', `${bin}:${path}`);
+afterAll(() => {
+  vi.unstubAllEnvs();
+  rmSync(bin, { recursive: true });
+});
+const { folder, machine, tasksOf } = household(['ada', 'bob'], { slots: 1 });
+
+describe('with a program that is broken on bob', { timeout: 120_000 }, () => {
+  beforeAll(async () => {
+    const { peers } = (await machine().api.peers.list()).view;
+    writeFileSync(join(bin, peers.find(({ name }) => name === 'bob')!.id), '');
+  });
+
+  it('the summary names bob, and a retry runs elsewhere', async () => {
+    const { sh } = await folder();
+    expect(
+      await sh(`skein submit --array 1-4 --policy spread --wait -- sh -c '${failOnBob}; sleep 0.5' 2>&1 || true`),
+    ).toMatch(/failed only on bob.*skein retry/s);
+    expect(await sh('skein retry last; skein wait last 2>&1')).toMatch(/4 of 4 tasks succeeded in .* on ada\./);
+  });
+
+  it.skipIf(!hasFfmpeg)('the pieces of the video recipe move after one failure', async () => {
+    const { sh } = await folder();
+    await sh(
+      'ffmpeg -nostdin -v error -f lavfi -i testsrc=d=70:s=160x90 -g 25 a.mov; skein submit --saved videos --split 30s --no-race --policy spread --wait; test -s a-1080p.mp4',
+    );
+    const tasks = await tasksOf('last');
+    const failures = tasks.flatMap(({ attempts }) => attempts).filter(({ state }) => state === 'failed');
+    expect(tasks.length).toBeGreaterThan(1);
+    expect([1, 2, 3, 4]).toContain(failures.length);
+  });
+});

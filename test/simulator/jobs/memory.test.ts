@@ -157,6 +157,20 @@ describe('memory', () => {
     expect(ada.job(id)!.counts).toMatchObject({ failed: 6, succeeded: 3 });
   });
 
+  it.each([
+    [300_000, 'succeeded'],
+    [900_000, 'failed'],
+  ])('waits a while for the only machine that is large enough: %i ms, %s', async (asleepMs, state) => {
+    const { world, ada } = await household(machineWith(4, 2), machineWith(4, 16));
+    await finish(world, await submitTasks(world, tasksOf(1, 0.001)));
+    world.machines[1]!.sleep(asleepMs);
+    await world.pass(20_000);
+    const id = await submitTasks(world, tasksOf(2, 4, { growMs: 20_000 }));
+    await world.pass(asleepMs);
+    await finish(world, id);
+    expect(ada.job(id)!.state).toBe(state);
+  });
+
   it('does not wait forever for the owner’s programs', async () => {
     const { world, ada } = await household(machineWith(4, 8));
     ada.memory.ownerBytes = 6 * gibibyte;

@@ -19,19 +19,26 @@ const clearlyMore = 1.1;
 type Tasks = Pick<TaskTable, 'job' | 'record' | 'unfinishedJobs' | 'runningOn' | 'pastPeak'>;
 
 /** Adds to each worker what the scheduler knows about its memory. */
-export function withMemory(workers: readonly Worker[], tasks: Tasks, measured: Measurements): readonly Worker[] {
-  const swarm = new SwarmMemory(workers, tasks, measured);
+export function withMemory(
+  workers: readonly Worker[],
+  tasks: Tasks,
+  measured: Measurements,
+  absent: readonly Worker[] = [],
+): readonly Worker[] {
+  const swarm = new SwarmMemory(workers, tasks, measured, absent);
   return workers.map((worker) => ({ ...worker, memory: swarm.of(worker) }));
 }
 
 /** The machines' budgets and the jobs' peaks at one moment. */
 class SwarmMemory {
   readonly #workers: readonly Worker[];
+  readonly #absent: readonly Worker[];
   readonly #tasks: Tasks;
   readonly #measured: Measurements;
   readonly #peaks = new Map<JobId, number>();
 
-  constructor(workers: readonly Worker[], tasks: Tasks, measured: Measurements) {
+  constructor(workers: readonly Worker[], tasks: Tasks, measured: Measurements, absent: readonly Worker[]) {
+    this.#absent = absent;
     this.#workers = workers;
     this.#tasks = tasks;
     this.#measured = measured;
@@ -102,7 +109,9 @@ class SwarmMemory {
     };
     const here = prospectOn(worker);
     if (here.rank === 0 || job.spec.eachMachine === true) return true;
-    return !this.#workers.some((other) => {
+    // Rather than fail, a task waits for a machine that has just fallen asleep.
+    const awaited = here.rank === 2 ? this.#absent.filter((other) => prospectOn(other).rank < 2) : [];
+    return ![...this.#workers, ...awaited].some((other) => {
       const { rank, roomBytes } = prospectOn(other);
       const isBetter = rank < here.rank || (rank === here.rank && roomBytes > clearlyMore * here.roomBytes);
       // Only a task that has itself run out of memory is left to a machine on which the job has only failed.

@@ -4,6 +4,7 @@ import { tasksPerCommandMax } from '../../../core/machine/limits.ts';
 import type { Capacity } from '../../../core/state-machine/command.ts';
 import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
 import { placementViewOf, workerOf, type PlacementHints } from '../../../core/state-machine/state.ts';
+import { AbsentWorkers } from '../../../core/tasks/absent-workers.ts';
 import type { InputCopy } from '../../../core/tasks/commands.ts';
 import { UsageHistory } from '../../../core/tasks/fairness/usage-history.ts';
 import {
@@ -58,12 +59,19 @@ export class SchedulingView {
   /** How far the clock of each log's writer is ahead of this machine's, judging by its latest assignment. */
   readonly #clockOffsets = new WeakMap<JobStore, number>();
   readonly #usage = new UsageHistory();
+  readonly #absent = new AbsentWorkers();
   #reserved: { readonly at: number; readonly reservations: readonly Reservation[] } | null = null;
 
   constructor(options: SchedulingViewOptions) {
     this.#options = options;
     options.stores.onEvent((event, store) => {
       this.#reserved = null;
+      // Notes who is there, also while no job asks.
+      if (
+        event.type !== 'applied' ||
+        event.events.some(({ type }) => type === 'session-opened' || type === 'session-ended')
+      )
+        this.workers();
       if (event.type === 'applied') recordUsage(this.#usage, event.events, () => this.placement(), options.clock.now());
       const change = event.type === 'applied' ? event.events[0] : undefined;
       if (change?.type !== 'attempt-assigned') return;
@@ -74,7 +82,7 @@ export class SchedulingView {
 
   /** The machines that can be given tasks of this job, or of any job. */
   workers(job?: Pick<Job, 'id'>): readonly Worker[] {
-    const { stores, consensus } = this.#options;
+    const { stores, consensus, clock, isRemoved, measured } = this.#options;
     const store = job && stores.of(job.id);
     // Before the first job is submitted, only the consensus log lists the workers, with or without a coordinator.
     const sources = store ? [store] : stores.all.filter(({ writer, owner }) => writer !== null || owner === null);
@@ -88,7 +96,12 @@ export class SchedulingView {
       for (const session of source.state.sessions.list())
         if (isBetter(source, session) && this.#isPresent(source, session.node))
           workers.set(session.node, workerOf(session, inventory));
-    return withMemory([...workers.values()], this.tasks(), this.#options.measured);
+    if (!store) this.#absent.update(workers, clock.now());
+    const absent = this.#absent
+      .at(clock.now())
+      .filter(({ node }) => !isRemoved(node))
+      .map((worker) => ({ ...worker, facts: inventory.attributesOf(worker.node) }));
+    return withMemory([...workers.values()], this.tasks(), measured, absent);
   }
 
   /** The jobs of all logs that have a writer. The running tasks of the others are out of date. */

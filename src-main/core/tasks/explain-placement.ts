@@ -150,13 +150,16 @@ function unschedulableSentence(view: PlacementView, job: Job, machines: readonly
 }
 
 /** Whether some machine lacks nothing but the memory for the job's next task. */
-export const waitsForMemory = ({ workers, tasks }: PlacementView, job: Job): boolean =>
-  workers.some(
+export function waitsForMemory({ workers, tasks }: PlacementView, job: Job): boolean {
+  const [requeued] = tasks.record(job.id)?.waiting ?? [];
+  const task = requeued === undefined ? null : tasks.task(job.id, requeued);
+  return workers.some(
     (worker) =>
       whyIneligible(job, worker) === null &&
       fitsCapacity(capacityFor(worker, job.submitter), tasks.takenOn(worker.node), resourcesPerTask(job.spec)) &&
-      describeMemoryShortage(job, worker) !== null,
+      describeMemoryShortage(job, worker, task === null ? 0 : neededBytesOf(task)) !== null,
   );
+}
 
 /**
  * Returns the name of the busy machine that the job's next task waits for although others are free; null if there is

@@ -20,6 +20,7 @@ class Call:
         self.kwargs = {name: Pickled(value) for name, value in kwargs.items()}
         self.future: Future[Any] = Future()
         self.crashes = 0
+        self.failed_on: tuple[str, ...] = ()
 
     def settle(self, result: object = None, error: BaseException | None = None) -> None:
         """The first outcome counts: a call on a machine that fell silent may also have run elsewhere."""

@@ -1,9 +1,12 @@
-"""Which of an executor's workers leave, so that other jobs get their turn."""
+"""Which of an executor's workers leave, so that other jobs and its own requeued calls get their turn."""
 
 from __future__ import annotations
 
 import threading
+import time
 from typing import Any, Iterable
+
+TURN_SECONDS = 5
 
 
 class Departures:
@@ -13,6 +16,8 @@ class Departures:
         self._lock = threading.Lock()
         self._wanted: dict[str, Any] = {}
         self._leaving: dict[threading.Thread, str] = {}
+        # Since when a call has been waiting for a machine with enough memory.
+        self.requeued_at: float | None = None
 
     def forget_ended(self) -> None:
         """Call before asking the node, whose answer still counts the workers that are on their way out."""
@@ -24,8 +29,14 @@ class Departures:
         with self._lock:
             self._wanted = {machine["node"]["name"]: machine for machine in machines}
 
-    def claim(self, worker: threading.Thread, machine: str, is_idle: bool) -> bool:
+    def claim(self, worker: threading.Thread, machine: str, started_at: float, is_idle: bool) -> bool:
         """Returns whether the worker is to leave."""
+        requeued_at = self.requeued_at
+        if requeued_at is not None:
+            waited, age = time.monotonic() - requeued_at, time.monotonic() - started_at
+            # The call may be waiting for the owner's programs instead, so busy workers make room ever more rarely.
+            if is_idle or (waited > TURN_SECONDS and age > waited / 2):
+                return True
         with self._lock:
             wanted = self._wanted.get(machine, {}).get("idle" if is_idle else "busy", 0)
             if wanted > list(self._leaving.values()).count(machine):

@@ -52,4 +52,6 @@ def worker_job(python: str | None, options: dict[str, Any]) -> dict[str, Any]:
         "cwd": str(cwd),
         "inputs": [str(program), str(program.with_name("_worker_effects.py")), *options.get("inputs", [])],
         "interactive": "pipe",
+        # The node may requeue a worker when memory runs short, because the executor attaches to it again.
+        "repeatable": not options.get("once"),
     }

@@ -10,10 +10,12 @@ import logging
 import pickle
 import sys
 import threading
+import time
 from concurrent.futures import Future
 from concurrent.futures.process import BrokenProcessPool
 from typing import Any, BinaryIO, Callable
 
+from ._blame import Blame
 from ._calls import Call, CallQueue
 from ._departures import Departures
 from ._effects import Effects, ResultFolder
@@ -27,6 +29,10 @@ BATCH_SECONDS = 0.02
 BATCH_MAX = 128
 CACHE_BYTES = 512 * 1024**2
 CRASHES_MAX = 3
+# How long the node may take to record why a process has gone.
+OUTCOME_SECONDS = 10
+# The node recognizes this reason, and does not show the job as cancelled.
+NOT_NEEDED = "its pool did not need it"
 
 
 class RemoteTraceback(Exception):
@@ -45,10 +51,17 @@ class Pool:
     calls_per_worker: int
     # Whether a machine other than this one might run the calls.
     has_other: Callable[[str], bool]
+    may_repeat: bool
+    blame: Blame
     # The machines that cannot run the calls, with the reason.
     unfit: dict[str, str] = dataclasses.field(default_factory=dict)
     departures: Departures = dataclasses.field(default_factory=Departures)
+    initializer_error: BaseException | None = None
     broken: BaseException | None = None
+
+    def give_up(self, error: BaseException) -> None:
+        logging.getLogger("concurrent.futures").critical("Exception in initializer:", exc_info=error.__cause__)
+        self.broken = error
 
 
 class RemoteWorker(threading.Thread):
@@ -62,16 +75,26 @@ class RemoteWorker(threading.Thread):
         self._pool, self._skein, self._queue, self._unfit = pool, pool.skein, pool.queue, pool.unfit
         self._effects = Effects(pool.results, f"{job}.{index}")
         self._modules: ModuleSnapshot | None = None
-        self._machine = ""
+        self.machine = ""
+        # Set while the task waits, with its call, after it was stopped for lack of memory.
+        self.requeued_at: float | None = None
+        self._attempt = self._requeued_attempt = 0
+        self._was_requeued = False
+        self._started_at = self._sent_at = time.monotonic()
         self._offered: list[Call] | None = None
         self._cached: collections.OrderedDict[str, int] = collections.OrderedDict()
 
     def run(self) -> None:
         try:
-            with self._skein.attach(f"{self.job}.{self.index}") as pipe:
-                self._serve(pipe)
-        except Exception:
-            self._on_lost()
+            while True:
+                try:
+                    with self._skein.attach(f"{self.job}.{self.index}") as pipe:
+                        return self._serve(pipe)
+                except Exception:
+                    task = self._await_outcome()
+                    if task is None or task["state"] in OVER:
+                        return self._on_lost(task)
+                    self._on_requeued(task)
         finally:
             self._queue.put_back(self.batch)
 
@@ -80,21 +103,26 @@ class RemoteWorker(threading.Thread):
         with contextlib.suppress(SkeinError):
             self._skein.ask("tasks/cancel", selector=f"{self.job}.{self.index}", reason=reason)
 
-    def set_silent(self, is_silent: bool) -> None:
+    def observe(self, task: Any) -> None:
         """While the worker's machine is unreachable, each of its batches is also offered to the others."""
-        self.is_silent, batch = is_silent, self.batch
-        if is_silent and batch is not self._offered:
+        self._was_requeued = any(each["number"] == self._attempt and each.get("requeued") for each in task["attempts"])
+        self.is_silent, batch = task.get("unconfirmed", False) or task["state"] in ("unknown", "lost"), self.batch
+        if self.is_silent and self._pool.may_repeat and batch is not self._offered:
             self._offered = batch
             self._queue.put_back(batch.copy())
 
     def _serve(self, pipe: BinaryIO) -> None:
         _, version = pickle.load(pipe)
-        self.has_started = True
-        self._machine = self._task()["attempts"][-1]["node"]["name"]
+        self.has_started, self.requeued_at = True, None
+        self._started_at = self._sent_at = time.monotonic()
+        attempt = self._task()["attempts"][-1]
+        self.machine, self._attempt, self._was_requeued = attempt["node"]["name"], attempt["number"], False
         if version != VERSION:
-            self._unfit[self._machine] = f"has Python {version}, but this program runs on {VERSION}"
+            self._unfit[self.machine] = f"has Python {version}, but this program runs on {VERSION}"
+        if self._is_left_out():
+            self._return_batch()
         else:
-            self.batch = self._take(1)
+            self.batch = [call for call in self.batch if not call.future.done()] or self._take(1)
         if self.batch:
             self._modules = self.batch[0].modules
             _send(pipe, {"outputs": self._pool.outputs, "has_initializer": self._pool.initializer is not None})
@@ -118,35 +146,45 @@ class RemoteWorker(threading.Thread):
         _send(pipe, self._encode([call]))
         self._read_replies(pipe, [call])
         if call.future.done() and call.future.exception() is not None:
-            broken = BrokenProcessPool(f"The initializer failed on {self._machine}: {call.future.exception()!r}")
+            broken = BrokenProcessPool(f"The initializer failed on {self.machine}: {call.future.exception()!r}")
             broken.__cause__ = call.future.exception()
-            logging.getLogger("concurrent.futures").critical("Exception in initializer:", exc_info=broken.__cause__)
-            self._pool.broken = broken
+            self._pool.initializer_error = broken
+            if self._pool.has_other(self.machine):
+                self._unfit[self.machine] = "could not run the initializer"
+            else:
+                self._pool.give_up(broken)
         return self._pool.broken is None
 
     def _run_calls(self, pipe: BinaryIO) -> None:
         size, left = 1, self._pool.calls_per_worker
         # Calls that were made after a reload need a new process.
-        while self.batch and self._machine not in self._unfit and all(call.modules is self._modules for call in self.batch):
-            count = len(self.batch)
+        while self.batch and not self._is_left_out() and all(call.modules is self._modules for call in self.batch):
+            count, self._sent_at = len(self.batch), time.monotonic()
             _send(pipe, self._encode(self.batch))
             seconds = self._read_replies(pipe, self.batch)
             left -= count - len(self.batch)
             size = max(1, min(2 * size, BATCH_MAX, int(BATCH_SECONDS * count / (seconds + 1e-6))))
+            if not self._pool.may_repeat or self._pool.blame.is_untested(self.machine):
+                size = 1
             self._return_batch()
-            if left > 0 and self._machine not in self._unfit and not self._gives_way(is_idle=False):
+            if left > 0 and not self._is_left_out() and not self._gives_way(is_idle=False):
                 self.batch = self._take(min(size, left))
 
     def _take(self, count: int) -> list[Call]:
         """Waits for calls. Empty if none came, or if another job can use the slot meanwhile."""
         for _ in range(IDLE_SECONDS):
+            if self._was_requeued:
+                raise EOFError
             batch = self._queue.take(count, timeout=1)
-            if batch or self._gives_way(is_idle=True):
+            if batch or self._is_left_out() or self._gives_way(is_idle=True):
                 return batch
         return []
 
     def _gives_way(self, is_idle: bool) -> bool:
-        return self._pool.departures.claim(self, self._machine, is_idle)
+        return self._pool.departures.claim(self, self.machine, self._started_at, is_idle)
+
+    def _is_left_out(self) -> bool:
+        return self.machine in self._unfit or self.machine in self._pool.blame.barred
 
     def _return_batch(self) -> None:
         rest, self.batch = self.batch, []
@@ -188,6 +226,8 @@ class RemoteWorker(threading.Thread):
                 if kind == "import":
                     answer = self._modules and self._modules.get(value)
                 elif kind == "result":
+                    if calls is self.batch:
+                        self._pool.blame.succeeded(self.machine)
                     calls[0].settle(pickle.loads(value))
                 elif kind == "error":
                     self._on_error(calls[0], value, *more)
@@ -210,32 +250,74 @@ class RemoteWorker(threading.Thread):
         except Exception:
             error = RuntimeError(traceback.strip().splitlines()[-1])
         if isinstance(error, ModuleNotFoundError) and error.name and "." not in error.name and find_spec(error.name):
-            if self._pool.has_other(self._machine):
-                self._unfit[self._machine] = f"lacks the Python package {error.name}"
+            if self._pool.has_other(self.machine):
+                self._unfit[self.machine] = f"lacks the Python package {error.name}"
                 return self._queue.put_back([call] if call in self.batch else [])
-            error.msg = f"{error} on {self._machine}, and no other machine fits. Install it there, or use Executor(setup=...)."
-        error.__cause__ = RemoteTraceback(f"on {self._machine}\n{traceback}")
-        call.settle(error=error)
+            error.msg = f"{error} on {self.machine}, and no other machine fits. Install it there, or use Executor(setup=...)."
+        error.__cause__ = RemoteTraceback(f"on {self.machine}\n{traceback}")
+        if call in self.batch:
+            self._on_failure(call, error)
+        else:
+            call.settle(error=error)
 
-    def _on_lost(self) -> None:
-        for call in self.batch[:1]:
-            call.crashes += 1
-            if call.crashes >= CRASHES_MAX:
-                message = f"The worker process died in each of {CRASHES_MAX} tries of this call, last on {self._machine}."
-                call.settle(error=SkeinError("task-failed", message, f"See: skein show {self.job}.{self.index}"))
-        if self.has_started:
-            return
-        with contextlib.suppress(SkeinError):
-            frames = self._skein.follow("tasks/watchOne", selector=f"{self.job}.{self.index}")
-            tasks = (frame["view"]["tasks"][0] for frame in frames)
-            ended = next(task for task in tasks if task["state"] in OVER)
+    def _on_failure(self, call: Call, error: BaseException | None) -> None:
+        self._pool.blame.failed(call, self.machine, error, time.monotonic() - self._sent_at)
+
+    def _await_outcome(self) -> Any:
+        """Returns the task once it has ended or been requeued. None if it was cancelled here, or only the connection broke."""
+        batch, self.batch = self.batch, self.batch[:1]
+        self._queue.put_back(batch[1:])
+        deadline, pause = time.monotonic() + OUTCOME_SECONDS, 0.02
+        with contextlib.suppress(SkeinError, OSError):
+            while not self.is_cancelled and (time.monotonic() < deadline or not self.has_started):
+                task = self._task()
+                if task["state"] in OVER or _last_requeue(task) > self._requeued_attempt:
+                    return task
+                time.sleep(pause := min(2 * pause, 1))
+        return None
+
+    def _on_requeued(self, task: Any) -> None:
+        """The call stays with the task, because the node now knows what that needs, and finds it a machine where it fits."""
+        self._requeued_attempt = _last_requeue(task)
+        self.has_started = self.has_run_calls = False
+        self._cached.clear()
+        self._effects = Effects(self._pool.results, f"{self.job}.{self.index}-{self._requeued_attempt + 1}")
+        if self.batch:
+            self.requeued_at = time.monotonic()
+        else:
+            self.cancel(NOT_NEEDED)
+
+    def _on_lost(self, ended: Any) -> None:
+        attempt = ended["attempts"][-1] if ended and ended["attempts"] else {}
+        hint = f"See: skein show {self.job}.{self.index}"
+        if self.batch and attempt.get("fitsNowhere"):
+            message = f"No machine has enough memory for this call. On {attempt['node']['name']}: {attempt['outcome']}"
+            self.batch.pop().settle(error=SkeinError("task-failed", message, hint))
+        elif self.batch and self.has_started and not self.is_cancelled:
+            self._on_crash(attempt.get("outcome") or "the connection was lost", hint)
+        elif ended and not self.has_started:
             task = Task(self._skein, ended)
             if task.state == "failed" and task.machine:
                 self._unfit[task.machine] = f"could not start Python ({ended['reason']})"
-                self._unfit[task.machine] += f" {task.text('stderr')[-500:]}".rstrip()
+                with contextlib.suppress(SkeinError):
+                    self._unfit[task.machine] += f" {task.text('stderr')[-500:]}".rstrip()
+
+    def _on_crash(self, outcome: str, hint: str) -> None:
+        call = self.batch[0]
+        call.crashes += 1
+        if self._pool.may_repeat and call.crashes < CRASHES_MAX:
+            return self._on_failure(call, None)
+        tries = f"in each of {call.crashes} tries of this call, last " if self._pool.may_repeat else ""
+        self.batch = []
+        self._on_failure(call, SkeinError("task-failed", f"The worker process died {tries}on {self.machine}: {outcome}", hint))
 
     def _task(self) -> Any:
         return self._skein.ask("tasks/show", selector=f"{self.job}.{self.index}")["view"]["tasks"][0]
+
+
+def _last_requeue(task: Any) -> int:
+    """The number of the last attempt that was stopped for lack of memory, or 0."""
+    return max((each["number"] for each in task["attempts"] if each.get("requeued")), default=0)
 
 
 def _send(pipe: BinaryIO, message: object) -> None:

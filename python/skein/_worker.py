@@ -89,7 +89,7 @@ def pickle_main_by_value(dumps: Callable[[object], bytes]) -> None:
 
 
 def report_first_call() -> None:
-    """The node starts further workers cautiously until it has seen how much memory a whole call needs."""
+    """With `once`, the node starts further workers cautiously until it has seen how much memory a whole call needs."""
     with contextlib.suppress(KeyError, OSError), open(os.environ["SKEIN_PROGRESS"], "a") as progress:
         progress.write("\n")
 

@@ -14,11 +14,12 @@ import time
 import warnings
 from typing import Any, Callable, Iterable, TypeVar
 
+from ._blame import Blame
 from ._calls import Call, CallQueue
 from ._effects import ResultFolder
 from ._job import job_fields, worker_job
 from ._modules import ModuleSnapshot
-from ._remote import Pool, RemoteWorker
+from ._remote import NOT_NEEDED, Pool, RemoteWorker
 from .client import Skein, SkeinError
 
 T = TypeVar("T")
@@ -33,8 +34,8 @@ class Executor(concurrent.futures.Executor):
 
     `python` is the interpreter on the workers. With `packages`, such as `["numpy"]`, they need none: they get this version of Python
     and the packages from conda-forge. `options` are fields of a job, such as `needs="ram>=8G"`, `on="desk"`, `gpus=1`,
-    `inputs=["data"]` or `setup="uv sync"`. A call whose machine is lost runs again on another. The other arguments are those of
-    `ProcessPoolExecutor`.
+    `inputs=["data"]` or `setup="uv sync"`. A call whose machine is lost runs again on another, unless `once=True`. The other
+    arguments are those of `ProcessPoolExecutor`.
     """
 
     def __init__(
@@ -75,6 +76,8 @@ class Executor(concurrent.futures.Executor):
             None if initializer is None else Call(_without_result(initializer), initargs, {}, self._modules),
             max_tasks_per_child or sys.maxsize,
             self._has_other,
+            self._job["repeatable"],
+            Blame(self._queue, self._job["repeatable"]),
         )
         self._unfit = self._pool.unfit
         self._is_shut_down = False
@@ -152,9 +155,9 @@ class Executor(concurrent.futures.Executor):
     def _preview(self) -> Any:
         return self._skein.ask("tasks/preview", **self._submission())
 
-    def _submission(self) -> dict[str, Any]:
+    def _submission(self, barred: Iterable[str] = ()) -> dict[str, Any]:
         excluded = self._job.get("notOn", [])
-        return {**self._job, "notOn": [*([excluded] if isinstance(excluded, str) else excluded), *self._unfit.copy()]}
+        return {**self._job, "notOn": [*([excluded] if isinstance(excluded, str) else excluded), *self._unfit.copy(), *barred]}
 
     def _run(self) -> None:
         try:
@@ -164,7 +167,8 @@ class Executor(concurrent.futures.Executor):
             self._stopped.set()
 
     def _supervise(self) -> None:
-        capacity, refresh_at, ask_at = 0, 0.0, 0.0
+        slots: dict[str, int] = {}
+        refresh_at = ask_at = 0.0
         while not self._cancelled and (not self._is_shut_down or self._queue.unfinished):
             time.sleep(TICK_SECONDS)
             alive = [worker for worker in self._workers if worker.is_alive()]
@@ -172,25 +176,44 @@ class Executor(concurrent.futures.Executor):
             self._workers = alive
             if alive and time.monotonic() >= ask_at:
                 self._ask_who_leaves()
+                with contextlib.suppress(SkeinError):
+                    self._observe_workers()
                 ask_at = time.monotonic() + REFRESH_SECONDS
+            self._make_room_for_requeued()
+            self._update_blame(slots)
             if self._broken is not None:
                 self._queue.fail_waiting(self._broken)
             if not self._queue.unfinished or self._broken is not None:
                 continue
             try:
                 if is_due:
-                    self._notice_silent_workers()
-                    capacity, refresh_at = self.capacity(), time.monotonic() + REFRESH_SECONDS
-                    if capacity == 0:
+                    slots, refresh_at = self._slots(), time.monotonic() + REFRESH_SECONDS
+                    self._update_blame(slots)
+                    if not any(slots.values()):
                         self._explain_no_machine()
-                self._start_workers(min(capacity, len(self._queue.unfinished)) - sum(not each.is_silent for each in alive))
+                self._start_workers(slots)
             except SkeinError as error:
                 if not alive and error.code != "unknown-outcome":
                     self._queue.fail_waiting(error)
 
-    def _start_workers(self, count: int) -> None:
-        if count > 0:
-            job = self._skein.ask("tasks/submit", **self._submission(), each={"type": "range", "from": 1, "to": count})["job"]
+    def _update_blame(self, slots: dict[str, int]) -> None:
+        machines = [name for name, count in slots.items() if count > 0]
+        self._pool.blame.update(machines, [worker.machine for worker in self._workers if worker.has_started])
+
+    def _make_room_for_requeued(self) -> None:
+        requeued_at = min(filter(None, (worker.requeued_at for worker in self._workers)), default=None)
+        self._pool.departures.requeued_at = requeued_at
+        if requeued_at is not None and len(self._queue) == 0:
+            for worker in self._workers:
+                if not (worker.has_started or worker.batch or worker.is_cancelled):
+                    worker.cancel(NOT_NEEDED)
+
+    def _start_workers(self, slots: dict[str, int]) -> None:
+        barred = self._pool.blame.barred
+        capacity = min(self._max_workers, sum(count for name, count in slots.items() if name not in barred))
+        count = min(capacity, len(self._queue.unfinished)) - sum(not worker.is_silent for worker in self._workers)
+        if count > 0 and len(self._queue) > 0 and not self._cancelled:
+            job = self._skein.ask("tasks/submit", **self._submission(barred), each={"type": "range", "from": 1, "to": count})["job"]
             for index in range(count):
                 self._workers.append(RemoteWorker(self._pool, job, index))
                 self._workers[-1].start()
@@ -204,17 +227,19 @@ class Executor(concurrent.futures.Executor):
             machines = self._skein.ask("tasks/giveWay", jobs=list({worker.job for worker in self._workers}))["machines"]
         self._pool.departures.update(machines)
 
-    def _notice_silent_workers(self) -> None:
+    def _observe_workers(self) -> None:
         """An unreachable machine may come back with its results, but others get its calls meanwhile."""
         for job in {worker.job for worker in self._workers}:
             tasks = self._skein.ask("tasks/show", selector=str(job), limit=WORKERS_MAX)["view"]["tasks"]
             for worker in (each for each in self._workers if each.job == job):
                 task = tasks[worker.index]
-                worker.set_silent(task.get("unconfirmed", False) or task["state"] in ("unknown", "lost"))
+                worker.observe(task)
                 if task["state"] == "cancelled" and not worker.is_cancelled:
                     self._cancelled = self._is_shut_down = True
 
     def _explain_no_machine(self) -> None:
+        if self._pool.initializer_error is not None:
+            return self._pool.give_up(self._pool.initializer_error)
         preview = self._preview()
         reasons = [f"{name} {reason}" for name, reason in self._unfit.copy().items()]
         reasons += [f"{each['node']['name']} lacks {', '.join(each['missing'])}" for each in preview["machines"] if each.get("missing")]
@@ -233,9 +258,9 @@ class Executor(concurrent.futures.Executor):
                 if worker.batch or not worker.has_run_calls or self._cancelled:
                     break
                 with contextlib.suppress(SkeinError):
-                    self._notice_silent_workers()
+                    self._observe_workers()
             if worker.is_alive():
-                worker.cancel("its executor was shut down")
+                worker.cancel("its executor was shut down" if self._cancelled else NOT_NEEDED)
         self._workers = []
 
 

@@ -155,6 +155,33 @@ for options in [dict(python="./py", prefer="bob"), dict(python="./py", on="bob")
       expect((await run(program, files)).split('\n')).toEqual(expected.map((text) => expect.stringMatching(text)));
     });
 
+    it('leaves out a machine on which all calls or the initializer fail, and repeats nothing with once', async () => {
+      const { id } = (await machine('bob').api.swarm.overview()).view.self;
+      const program = `
+def check(): assert os.environ["SKEIN_PEER"] != "${id}"
+def crash(): os.environ["SKEIN_PEER"] != "${id}" or os._exit(1)
+for call, options in [(check, {}), (crash, {}), (int, dict(initializer=check)), (check, dict(once=True))]:
+    with skein.Executor(1, prefer="bob", **options) as pool:
+        print(sum(each.exception() is not None for each in [pool.submit(call) for _ in range(20)]))`;
+      expect(await run(program)).toBe('0\n0\n0\n5');
+    });
+
+    it('blames a machine only on evidence', async () => {
+      expect(await (await folder()).sh(`${python} ${root}/test/checkers/python_blame.py 2>&1`)).toBe('');
+    });
+
+    it('shows a pool that had spare workers as succeeded, unless it was terminated', async () => {
+      const program = `
+for end in ["shutdown", "terminate_workers"]:
+    pool = skein.Executor(at_once=1)
+    list(pool.map(abs, range(3)))
+    node = skein.Skein()
+    node.ask("tasks/arrange", selector="last", held=True)
+    getattr(pool, end)()
+    os.system("skein wait last >/dev/null 2>&1; skein explain last | head -1")`;
+      expect(await run(program)).toMatch(/succeeded.*\n.*cancelled/);
+    });
+
     it('gives the local result of a grid search, although a machine is killed halfway', async () => {
       const { sh } = await folder({
         'main.py': `${head}

@@ -3,9 +3,10 @@ import { rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { isUsable } from '../../../scripts/example-tools.ts';
 import { SmallMemory } from '../../../scripts/swarm/small-memory.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
-import { UserShell } from '../docs/user-shell.ts';
+import { root, UserShell } from '../docs/user-shell.ts';
 
 /** Grows to so many megabytes, by 100 a second. */
 const grow = 'for (1 .. $ARGV[0] / 10) { vec($held[$_], 10 * 2**20, 8) = 1; select undef, undef, undef, .1 }';
@@ -68,6 +69,35 @@ describe.runIf(spawnSync('unshare', ['-rm', 'perl', '-e', '1']).status === 0)('1
 
   it('report no success if it printed something else the first time', async () => {
     expect(await displaced('run', 'print "$ENV{SKEIN_ATTEMPT}\\n"')).toBe('1\n2\nend\nexit 125\n');
+  });
+
+  describe.runIf(isUsable('/usr/bin/python3'))('with a Python pool', () => {
+    const python = (program: string) =>
+      sh(`PYTHONPATH=${root}/python /usr/bin/python3 -B -c 'import os, skein, time\n${program}'`);
+
+    it('requeue a call for the owner’s programs, without using one of its tries', async () => {
+      const ready = join(shell.home, 'called');
+      const output = python(`
+skein._remote.CRASHES_MAX = 1
+def call(data):
+    held = data * 100
+    if os.environ["SKEIN_ATTEMPT"] == "1": time.sleep(1); os.mkdir("${ready}"); time.sleep(100)
+    return len(held)
+with skein.Executor() as pool: print(pool.submit(call, b"x" * 10**6).result())`);
+      await sh(`until [ -e "${ready}" ]; do sleep .1; done`);
+      memory.availableMegabytesMax = 10;
+      await expect.poll(() => sh('skein show last'), { timeout: 60_000 }).toContain('went back to the queue');
+      memory.availableMegabytesMax = Infinity;
+      expect(await output).toBe('100000000\n');
+    });
+
+    it('give the figures for a call that does not fit, and run the others', async () => {
+      const output = await python(`
+def call(count): return len([time.sleep(0.05) or b"x" * 10**7 for _ in range(count)])
+with skein.Executor(2) as pool:
+    for each in [pool.submit(call, count) for count in (1, 200, 2)]: print(each.exception() or each.result())`);
+      expect(output).toMatch(/^1\nNo machine has enough memory.* The machine has 1\.2 GiB.*\n2\n$/s);
+    });
   });
 
   it('let a task save its state first', async () => {

@@ -63,6 +63,19 @@ describe.runIf(spawnSync('unshare', ['-rm', 'perl', '-e', '1']).status === 0)('1
     expect(output).toMatch(/ran out of memory at [\d.]+ [MG]iB\. The machine has 1\.2 GiB/);
   });
 
+  it('report no success if the system killed part of a pipeline', async () => {
+    const ready = join(shell.home, 'grown');
+    const output = sh(
+      `skein run --once -- sh -c '(perl -e "do q(./grow.pl); open F, q(>${ready}); print F \\$\\$; close F; sleep 100" 200) | wc -l' 2>&1 || echo "exit $?"`,
+    );
+    await sh(`until [ -s "${ready}" ]; do sleep .1; done`);
+    memory.availableMegabytesMax = 0;
+    await sh(`sleep .5; kill -9 $(cat "${ready}")`);
+    await expect(output.finally(() => (memory.availableMegabytesMax = Infinity))).resolves.toMatch(
+      /ran out of memory at .*exit 125/s,
+    );
+  });
+
   it('print the output of a requeued command once', async () => {
     expect(await displaced('run', 'print "start\\n"')).toBe('start\nend\n');
   });

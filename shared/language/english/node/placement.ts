@@ -92,6 +92,7 @@ export const placement = {
   'placement.slotsShort': '{used} of {slots} slots used, and a task takes {needed}',
   'placement.mayNotFitOn': 'at most one on {machine}, where it may not fit',
   'placement.memoryJustShort': 'a task needs about {needed} of memory, slightly more than is left',
+  'placement.poolWorkerNotNeeded': 'its pool did not need it',
   'placement.noneOn': 'no task on {machine}',
   'placement.memoryInUse': 'its tasks may take {used} of {total} memory',
   'placement.submitterRemoved': '{machine} was removed from the swarm',

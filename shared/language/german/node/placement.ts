@@ -97,6 +97,7 @@ export const placement: Record<keyof typeof english, string> = {
   'placement.slotsShort': '{used} von {slots} Plätzen belegt, und eine Aufgabe braucht {needed}',
   'placement.mayNotFitOn': 'höchstens eine auf {machine}, wo sie vielleicht nicht passt',
   'placement.memoryJustShort': 'eine Aufgabe braucht etwa {needed} Arbeitsspeicher, etwas mehr als übrig ist',
+  'placement.poolWorkerNotNeeded': 'sein Pool brauchte ihn nicht',
   'placement.noneOn': 'keine Aufgabe auf {machine}',
   'placement.memoryInUse': 'seine Aufgaben dürfen {used} von {total} Speicher nehmen',
   'placement.submitterRemoved': '{machine} wurde aus dem Schwarm entfernt',

@@ -66,7 +66,7 @@ describe.runIf(spawnSync('unshare', ['-rm', 'perl', '-e', '1']).status === 0)('1
   it('report no success if the system killed part of a pipeline', async () => {
     const ready = join(shell.home, 'grown');
     const output = sh(
-      `skein run --once -- sh -c '(perl -e "do q(./grow.pl); open F, q(>${ready}); print F \\$\\$; close F; sleep 100" 200) | wc -l' 2>&1 || echo "exit $?"`,
+      `skein run --once -- sh -c '(perl -e "vec(\\$held, 2e8, 8) = 1; sleep 1; open F, q(>${ready}); print F \\$\\$; close F; sleep 100") | wc -l' 2>&1 || echo "exit $?"`,
     );
     await sh(`until [ -s "${ready}" ]; do sleep .1; done`);
     memory.availableMegabytesMax = 0;

@@ -1,6 +1,6 @@
 import type { MachineMemory } from '../../../../shared/domain/machine-memory.ts';
 import { isPinned, isResident, type JobPeak } from './job-peak.ts';
-import { lightTaskBytes } from './peak-history.ts';
+import { commandKeyOf, lightTaskBytes } from './peak-history.ts';
 
 const mebibyte = 1_024 ** 2;
 
@@ -44,6 +44,8 @@ export class MemoryBudget {
   /** The available memory plus that of the tasks, which a start or an end does not change: now, and a moment ago. */
   #poolBytes: readonly [number, number] = [0, 0];
   #pressure = { at: -Infinity, availableBytes: 0, freedBytes: 0, tasksLeft: 0, backOffMs: 0 };
+  /** The commands that ran at the last pressure. Others are held back only for the first moment. */
+  #suspects: ReadonlySet<ReturnType<typeof commandKeyOf>> = new Set();
   #leftAt = -Infinity;
 
   get machine(): MachineMemory {
@@ -106,7 +108,8 @@ export class MemoryBudget {
   fits(claim: MemoryClaim, now: number): boolean {
     const active = this.#active();
     const { at, tasksLeft, backOffMs: forMs } = this.#pressure;
-    if (now < at + forMs && active.length >= Math.max(1, tasksLeft) && !this.isAlone(claim)) return false;
+    const isHeld = now < at + backOffMs.first || (now < at + forMs && this.#suspects.has(commandKeyOf(claim.job.spec)));
+    if (isHeld && active.length >= Math.max(1, tasksLeft) && !this.isAlone(claim)) return false;
     const isFirst = !active.some(({ job }) => job === claim.job);
     const wanted = isFirst ? claim.job.likelyBytes : this.expectedBytes(claim.job);
     return Math.max(wanted, claim.neededBytes) <= this.#roomBeside(active);
@@ -158,6 +161,7 @@ export class MemoryBudget {
     const tasksLeft = this.#active().filter((claim) => this.#running.get(claim)?.isLeaving === false).length;
     const forMs = isRepeated ? Math.min(2 * this.#pressure.backOffMs, backOffMs.most) : backOffMs.first;
     this.#pressure = { at: now, availableBytes, freedBytes, tasksLeft, backOffMs: forMs };
+    this.#suspects = new Set(this.#claims().map(({ job }) => commandKeyOf(job.spec)));
     return victims;
   }
 

@@ -10,6 +10,7 @@ import { JobFit, type TaskClaim } from '../../../core/tasks/memory/job-fit.ts';
 import { isPinned, isResident, JobPeak } from '../../../core/tasks/memory/job-peak.ts';
 import { MemoryBudget } from '../../../core/tasks/memory/memory-budget.ts';
 import { commandKeyOf, lightTaskBytes, neededBytesOf } from '../../../core/tasks/memory/peak-history.ts';
+import { whyIneligible } from '../../../core/tasks/placement.ts';
 import type { WorkerMemory } from '../../../core/tasks/worker-choosers.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { MemoryMeter } from '../../../ports/memory-meter.ts';
@@ -19,8 +20,10 @@ import { EarliestTimer } from '../../common/earliest-timer.ts';
 import type { MemoryReports } from '../assign/memory-reports.ts';
 import type { SchedulingView } from '../assign/scheduling-view.ts';
 import type { JobStores } from '../log/job-store.ts';
+import { broken } from './attempt-outcomes.ts';
 import type { SupervisedAttempt } from './attempt-supervisor.ts';
 import type { GpuAllocator } from './gpu-allocator.ts';
+import { sharedMemoryLimitMessage } from './memory-limit-messages.ts';
 import { PlannedMove } from './planned-move.ts';
 import type { AdmissionGate } from './resource-limiter.ts';
 
@@ -220,6 +223,8 @@ export class MemoryGovernor {
     const lostChild = exit.lostProcess === true && exit.type === 'exited' && claim.work.spec.interactive === undefined;
     claim.hasSucceeded = exit.type === 'exited' && exit.exitCode === 0 && !lostChild;
     if (lostChild && exit.exitCode !== 137) return this.#evict(claim);
+    if (exit.type === 'over-memory' && this.#isAllowedElsewhere(claim, exit.tookBytes))
+      claim.verdict = broken(sharedMemoryLimitMessage(exit.tookBytes), true).outcome;
     // A shell reports the signal as an exit code.
     const isKilled =
       exit.type === 'signalled' ? exit.signal === 'SIGKILL' : exit.type === 'exited' && exit.exitCode === 137;
@@ -233,6 +238,20 @@ export class MemoryGovernor {
     // It may have grown faster than it was measured.
     if (this.#budget.isAlone(claim)) claim.peakBytes = Math.max(claim.peakBytes, this.#freshBudget().bytes);
     this.#evict(claim);
+  }
+
+  /** Whether the limit that a task has exceeded is only this owner's. */
+  #isAllowedElsewhere({ work }: Claim, bytes: number): boolean {
+    const { view } = this.#options;
+    const job = view.tasks().job(work.key.job);
+    if (job === null || job.spec.eachMachine === true || bytes > (job.spec.memoryBytes ?? Infinity)) return false;
+    return view
+      .workers(job)
+      .some(
+        (other) =>
+          whyIneligible(job, other) === null &&
+          (other.node === job.submitter || bytes < (other.limits?.memoryBytes ?? Infinity)),
+      );
   }
 
   #evict(claim: Claim): void {

@@ -61,6 +61,8 @@ function describeSlots(job: MutableJob, workers: readonly Worker[], end: number)
   const limits = describeMemoryLimits(job, workers);
   if (limits !== null) return msg('placement.limitedByMemory', { limits });
   const slots = slotsOf(workers.filter(({ node }) => where.has(node)));
+  // Its tasks wait for something other than each other.
+  if (taskCount <= slots && job.counts.waiting > 0) return undefined;
   return taskCount <= slots || hasTaskThatSpansJob(job, end)
     ? msg('placement.limitedByLongestTask')
     : msg('placement.limitedBySlots', { slots });

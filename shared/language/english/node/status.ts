@@ -23,6 +23,7 @@ export const status = {
   'status.hoursLeft': 'about {hours} h left',
   'status.waitsBecause': 'It waits: {reason}. {hint}',
   'status.continuesWithout': '{name} is offline, and the others continue without it.',
+  'status.isOffline': 'is offline',
   'status.asleep': 'is asleep: it is woken when no other machine has capacity',
   'status.timesSoFar': '{times} times so far',
   'status.wokenNotOnline': 'woken up {duration} ago{again}: not online yet',

@@ -25,6 +25,7 @@ export const status: Record<keyof typeof english, string> = {
   'status.hoursLeft': 'noch etwa {hours} h',
   'status.waitsBecause': 'Wartet: {reason}. <t>{hint}</t>',
   'status.continuesWithout': '{name} ist weg, und die anderen machen ohne ihn weiter.',
+  'status.isOffline': 'ist offline',
   'status.asleep': 'schläft: Er wird geweckt, wenn kein anderer Rechner Platz hat',
   'status.timesSoFar': 'bisher {times}-mal',
   'status.wokenNotOnline': 'vor <t>{duration}</t> geweckt<t>{again}</t>: noch nicht da',

@@ -51,6 +51,7 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
   };
   const suspension = single ? formatTaskSuspension(peer, job, task) : '';
   const { bottleneck, raceHint } = index === null ? bottleneckOf(peer, job) : {};
+  const absent = [...olderMachines(peer, job), ...sleepingMachines(peer, asking)];
   return {
     sentence: [why, suspension && msg('placement.jobStatus', { state: suspension }), bottleneck, raceHint]
       .filter(Boolean)
@@ -63,8 +64,8 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
         doneInMs: machine.doneInMs ?? undefined,
         distance: machine.distance ?? undefined,
       })),
-      ...olderMachines(peer, job),
-      ...sleepingMachines(peer, asking),
+      ...absent,
+      ...offlineMachines(peer, job, [...machines.map(({ node }) => node), ...absent.map(({ node }) => node.id)]),
     ],
     history: single
       ? taskHistory(peer, task)
@@ -88,6 +89,19 @@ function sleepingMachines(peer: ExplainDependencies, job: Job): Explanation['mac
     verdict: formatWakeStatus(peer, node),
     eligible: false,
   }));
+}
+
+/** A job that cannot start may be waiting for one of these. */
+function offlineMachines(
+  peer: ExplainDependencies,
+  { counts }: Job,
+  listed: readonly string[],
+): Explanation['machines'] {
+  if (counts.waiting === 0 || counts.running > 0) return [];
+  return peer.membership
+    .members()
+    .filter(({ id, role }) => role !== 'observer' && !listed.includes(id) && !peer.jobs.view.isConnected(id))
+    .map(({ id }) => ({ node: nodeRef(peer.membership, id), verdict: msg('status.isOffline'), eligible: false }));
 }
 
 function formatWakeStatus(peer: ExplainDependencies, node: NodeId): string {

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
 import type { PieceSize } from '../../../shared/domain/piece-size.ts';
 import {
   commonLines,
@@ -27,6 +27,8 @@ export const defaultBlockSize = '32M';
 /** Blocks in progress per slot: one runs while the next travels. */
 const blocksPerSlot = 2;
 const blocksMax = 64;
+/** As for the tasks of one job: fewer failures on a machine repeat nothing, since the command may have side effects. */
+const failuresMin = 5;
 const cancelTimeoutMs = 15_000;
 
 /**
@@ -94,6 +96,9 @@ class Pipe {
   readonly #whenStopped = new Promise<void>((resolve) => this.stopped.addEventListener('abort', () => resolve()));
   readonly #unfinished = new Set<Promise<Submitted>>();
   readonly #warned = new Set<string>();
+  readonly #succeededOn = new Set<string>();
+  readonly #failedOn = new Map<number, string>();
+  readonly #leftOut = new Set<string>();
   #written = Promise.resolve();
   /** What the first result started with, which may be a header. */
   #firstStart = '';
@@ -149,7 +154,7 @@ class Pipe {
 
   async #submit(path: string): Promise<Submitted> {
     const { client } = await this.#context.node();
-    const { argv, name = argv.join(' ') } = this.#submission;
+    const { argv, name = argv.join(' '), notOn = [] } = this.#submission;
     const files = {
       stdin: { type: 'file', path, stays: true },
       stdoutTo: `${basename(path)}.out`,
@@ -158,6 +163,7 @@ class Pipe {
     return client.tasks.submit({
       ...this.#submission,
       ...files,
+      ...(this.#leftOut.size > 0 && { notOn: [notOn, ...this.#leftOut].flat() }),
       isPiece: true,
       name: `${name.slice(0, 100)} (${basename(path)})`,
     });
@@ -167,8 +173,13 @@ class Pipe {
     const result = `${block}.out`;
     const context = this.#context;
     this.stopped.throwIfAborted();
-    const detail = await waitForJob(context, job, null);
-    this.stopped.throwIfAborted();
+    const detail = await this.#ended(job);
+    if (await this.#isFaultOfMachine(detail)) {
+      const again = this.#submit(block);
+      this.#unfinished.add(again);
+      await this.#write(String((await again).job), block);
+      return void this.#unfinished.delete(again);
+    }
     for (const task of detail.tasks) await printTaskOutput(context, task, ['stderr']);
     const code = outcomeExitCode(detail, false);
     if (code !== exitCodes.done) {
@@ -188,6 +199,34 @@ class Pipe {
     if (last !== undefined && this.#hasHeader) this.#lineEnd = missingLineEnd(await readStart(result), last);
     this.hasOutput ||= last !== undefined;
     await Promise.all([removeFile(block), removeFile(result)]);
+  }
+
+  async #ended(job: string): Promise<JobDetail> {
+    const detail = await waitForJob(this.#context, job, null);
+    this.stopped.throwIfAborted();
+    const last = detail.tasks[0]?.attempts.at(-1);
+    if (last?.state === 'succeeded') this.#succeededOn.add(last.node.id);
+    if (last?.state === 'failed') this.#failedOn.set(detail.job.id, last.node.id);
+    return detail;
+  }
+
+  /** Each block is a job, so the scheduler cannot see that a machine fails them all. The blocks under way show it. */
+  async #isFaultOfMachine({ job, tasks }: JobDetail): Promise<boolean> {
+    const node = tasks[0]?.attempts.at(-1)?.node;
+    if (node === undefined || job.state !== 'failed' || this.#submission.once === true) return false;
+    if (this.#leftOut.has(node.id)) return true;
+    for (const other of this.#unfinished) {
+      if (this.#succeededOn.has(node.id)) return false;
+      const { job: id } = await other;
+      if (!this.#failedOn.has(id)) await this.#ended(String(id));
+    }
+    const failures = [...this.#failedOn.values()].filter((id) => id === node.id).length;
+    if (failures < failuresMin || this.#succeededOn.size === 0 || this.#succeededOn.has(node.id)) return false;
+    this.#leftOut.add(node.id);
+    this.#context.note(
+      `skein: ${node.name} is left out: ${failures} blocks failed there, while other machines succeed`,
+    );
+    return true;
   }
 
   async #repeatedHeaderBytes(block: string, result: string): Promise<number> {

@@ -30,6 +30,13 @@ describe('with a program that is broken on bob', { timeout: 120_000 }, () => {
     expect(await sh('skein retry last; skein wait last 2>&1')).toMatch(/4 of 4 tasks succeeded in .* on ada\./);
   });
 
+  it('the blocks of a pipe move after five failures', async () => {
+    const { sh } = await folder();
+    expect(await sh(`seq 12 | skein split --pipe --by 1lines --at-once 12 -- sh -c '${failOnBob}; sleep 1; cat'`)).toBe(
+      await sh('seq 12'),
+    );
+  });
+
   it.skipIf(!hasFfmpeg)('the pieces of the video recipe move after one failure', async () => {
     const { sh } = await folder();
     await sh(

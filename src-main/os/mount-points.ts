@@ -7,6 +7,10 @@ import { toFsPath } from './fs-path.ts';
 export class MountPoints {
   #listed: readonly string[] | null | undefined;
 
+  constructor({ byDeviceOnly = false } = {}) {
+    if (byDeviceOnly) this.#listed = null;
+  }
+
   /** `stats` are those of the folder itself. */
   has(folder: string, stats: Stats): boolean {
     if (this.#listed === undefined) this.#listed = listMountPoints();

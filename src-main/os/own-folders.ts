@@ -158,7 +158,8 @@ export async function moveTree(from: string, to: string, { except = '' } = {}): 
 
 /** The blocking `moveTree`, for a folder that is Skein's as a whole. */
 export function moveTreeSync(from: string, to: string): void {
-  requireWhollyOwn(from, new MountPoints());
+  // rename(2) itself refuses to move a mount point or to leave a mount, and the table is slow to read for each short task.
+  requireWhollyOwn(from, new MountPoints({ byDeviceOnly: true }));
   renameSync(toFsPath(from), toFsPath(to));
 }
 

@@ -94,7 +94,9 @@ export class AttachedTasks {
     entry.connections++;
     entry.cancelTimeout();
     await entry.stream.carryOver(connection);
-    if (--entry.connections === 0 && !entry.stream.closed.aborted)
-      entry.cancelTimeout = this.#clock.setTimer(patienceMs[entry.work.spec.interactive ?? 'pipe'], entry.close);
+    if (--entry.connections > 0 || entry.stream.closed.aborted) return;
+    // A client that has left does not connect again, even if its last acknowledgement was lost.
+    if (entry.stream.hasReadAll) return entry.close();
+    entry.cancelTimeout = this.#clock.setTimer(patienceMs[entry.work.spec.interactive ?? 'pipe'], entry.close);
   }
 }

@@ -33,11 +33,17 @@ export class ResumableStream implements LocalSocket {
   #consumed = 0;
   #unacknowledgedBytes = 0;
   #inboxBytes = 0;
+  #hasReadAll = false;
   #link: { send(frame: Frame): void; close(): void } | null = null;
   #change = Promise.withResolvers<void>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
+  }
+
+  /** Whether `chunks` has reached the end that the other side wrote. */
+  get hasReadAll(): boolean {
+    return this.#hasReadAll;
   }
 
   /** Queues the bytes at once, so callers need not wait for each other. Resolves when there is room for more. */
@@ -126,6 +132,7 @@ export class ResumableStream implements LocalSocket {
       const bytes = this.#inbox.shift();
       if (bytes === undefined) return;
       this.#consumed++;
+      this.#hasReadAll = bytes.length === 0;
       this.#inboxBytes -= headerBytes + bytes.length;
       unreportedBytes += headerBytes + bytes.length;
       if (bytes.length === 0 || unreportedBytes >= windowBytes / 4) {

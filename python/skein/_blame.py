@@ -20,14 +20,16 @@ class Blame:
     """A future cannot be reopened, so an exception is parked for as long as its machine may turn out to be the cause."""
 
     def __init__(self, queue: CallQueue, may_repeat: bool, clock: Callable[[], float] = time.monotonic) -> None:
-        # The machines that get no calls: "held" until the others have shown who is to blame, or "excluded".
-        self.barred: dict[str, str] = {}
+        # The machines that get no calls.
+        self.barred: set[str] = set()
         self._queue, self._may_repeat, self._clock = queue, may_repeat, clock
         self._lock = threading.Lock()
         self._done: collections.Counter[str] = collections.Counter()
         self._failed: collections.Counter[str] = collections.Counter()
         self._next_failure_by: dict[str, float] = {}
         self._parked: dict[Call, tuple[str, BaseException]] = {}
+        # Calls that have crashed repeatedly, but only on one machine, and until when they wait for another.
+        self._moving: dict[Call, float] = {}
         self._machines: set[str] = set()
         self._awaited_since = clock()
 
@@ -46,6 +48,10 @@ class Blame:
             self._next_failure_by[machine] = self._clock() + max(QUICK_FAILURE_SECONDS, 2 * seconds)
             if error is not None:
                 self._parked[call] = machine, error
+            if error is None and call.failed_on == (machine, machine):
+                self._moving[call] = self._clock() + WITNESS_WAIT_SECONDS
+            else:
+                self._moving.pop(call, None)
         self._assess()
 
     def update(self, machines: Iterable[str], with_workers: Iterable[str]) -> None:
@@ -60,11 +66,12 @@ class Blame:
         repeated, final = [], []
         with self._lock:
             witnesses = {machine for machine in self._machines if not self._is_suspect(machine)}
-            self.barred = {machine: standing for machine in self._failed if witnesses and (standing := self._standing(machine))}
+            standings = {machine: standing for machine in self._failed if witnesses and (standing := self._standing(machine))}
+            self.barred = {*standings, *self._avoided(witnesses)}
             self._parked = {call: failure for call, failure in self._parked.items() if not call.future.done()}
             others = len(self._queue.unfinished) - len(self._parked)
             for call, (machine, error) in list(self._parked.items()):
-                fate = self._fate(machine, witnesses.difference(call.failed_on), others) if self._may_repeat else "final"
+                fate = self._fate(machine, standings.get(machine), witnesses - {*call.failed_on}, others) if self._may_repeat else "final"
                 if fate == "parked":
                     continue
                 del self._parked[call]
@@ -78,10 +85,17 @@ class Blame:
         for call, error in final:
             call.settle(error=error)
 
+    def _avoided(self, witnesses: set[str]) -> set[str]:
+        """A machine on which nothing has succeeded must not use up all the tries of a call."""
+        self._moving = {call: until for call, until in self._moving.items() if not call.future.done() and self._clock() < until}
+        machines = {call.failed_on[0] for call in self._moving if self._done[call.failed_on[0]] == 0}
+        return machines if witnesses - machines else set()
+
     def _is_suspect(self, machine: str) -> bool:
         return self._done[machine] == 0 and self._failed[machine] >= FAILURES_MIN
 
     def _standing(self, machine: str) -> str | None:
+        """A suspect is "held" until the others have shown who is to blame, or "excluded"."""
         if not self._is_suspect(machine):
             return None
         done, failed = sum(self._done.values()), sum(self._failed[proven] for proven in self._done)
@@ -89,14 +103,14 @@ class Blame:
             return "excluded" if (failed / (done + failed)) ** self._failed[machine] < CHANCE_MAX else None
         return "held" if failed < EVIDENCE_MIN and self._clock() - self._awaited_since < WITNESS_WAIT_SECONDS else None
 
-    def _fate(self, machine: str, witnesses: set[str], others: int) -> str:
+    def _fate(self, machine: str, standing: str | None, witnesses: set[str], others: int) -> str:
         """`others` is the number of calls that are waiting or running."""
         if not witnesses:
             return "final"
-        if machine not in self.barred:
+        if standing is None:
             may_become_suspect = self.is_untested(machine) and self._failed[machine] + others >= FAILURES_MIN
             return "parked" if may_become_suspect and self._clock() < self._next_failure_by[machine] else "final"
-        if self.barred[machine] == "excluded":
+        if standing == "excluded":
             return "repeated"
         # Calls that have not run yet are the better test, because they repeat no side effects.
         if len(self._queue) == 0 and any(self._done[each] > self._failed[each] for each in witnesses):

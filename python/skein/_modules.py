@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import functools
 import importlib.util
 import os
 import pathlib
+import subprocess
 import sys
 import threading
 import warnings
 from typing import Any, Dict, Iterator, Optional, Tuple
 
 DATA_BYTES_MAX = 32 * 1024**2
+IMPORT_SECONDS_MAX = 60
 _STANDARD_LIBRARY = pathlib.Path(threading.__file__).parent
 
 # The folder to import from, relative to the worker's, and the content and mode of each file below it.
@@ -89,6 +92,18 @@ def _read_archive(path: str, prefix: str) -> dict[str, tuple[bytes, int]]:
     with zipfile.ZipFile(path) as archive:
         names = (name for name in archive.namelist() if name.startswith(prefix.replace(os.sep, "/")) and not name.endswith("/"))
         return {name[len(prefix) :]: (archive.read(name), 0o644) for name in names}
+
+
+@functools.lru_cache(maxsize=None)
+def can_import(name: str) -> bool:
+    """Tries it in another process, so that neither a crash nor the module's side effects reach the user's program."""
+    if sys.modules.get(name) is not None:
+        return True
+    program = f"import sys; sys.path[:] = {[*map(str, sys.path)]!r}; __import__({name!r})"
+    try:
+        return subprocess.run([sys.executable, "-c", program], input=b"", capture_output=True, timeout=IMPORT_SECONDS_MAX).returncode == 0
+    except (OSError, subprocess.TimeoutExpired):
+        return False
 
 
 def find_spec(name: str) -> Any:

@@ -19,7 +19,7 @@ from ._blame import Blame
 from ._calls import Call, CallQueue
 from ._departures import Departures
 from ._effects import Effects, ResultFolder
-from ._modules import ModuleSnapshot, find_spec
+from ._modules import ModuleSnapshot, can_import, find_spec
 from ._shipping import Chunk, Pickled
 from ._worker import VERSION
 from .client import OVER, Skein, SkeinError, Task
@@ -244,7 +244,7 @@ class RemoteWorker(threading.Thread):
             elif kind in ("result", "error"):
                 del calls[0]
 
-    def _on_error(self, call: Call, pickled: bytes, traceback: str) -> None:
+    def _on_error(self, call: Call, pickled: bytes, traceback: str, failed_imports: list[str]) -> None:
         try:
             error = pickle.loads(pickled)
         except Exception:
@@ -254,6 +254,11 @@ class RemoteWorker(threading.Thread):
                 self._unfit[self.machine] = f"lacks the Python package {error.name}"
                 return self._queue.put_back([call] if call in self.batch else [])
             error.msg = f"{error} on {self.machine}, and no other machine fits. Install it there, or use Executor(setup=...)."
+        elif call in self.batch and self._pool.may_repeat:
+            installed = next((name for name in failed_imports if call.modules.get(name.partition(".")[0]) is None), None)
+            if installed and can_import(installed) and self._pool.has_other(self.machine):
+                self._unfit[self.machine] = f"cannot import {installed} ({error!r})"
+                return self._queue.put_back([call])
         error.__cause__ = RemoteTraceback(f"on {self.machine}\n{traceback}")
         if call in self.batch:
             self._on_failure(call, error)

@@ -94,6 +94,15 @@ def report_first_call() -> None:
         progress.write("\n")
 
 
+def failed_imports(error: BaseException) -> list[str]:
+    """The modules whose import the exception has interrupted, outermost first."""
+    frames = (frame for frame, _ in traceback.walk_tb(error.__traceback__) if frame.f_code.co_name == "<module>")
+    names = [getattr(frame.f_globals.get("__spec__"), "name", None) for frame in frames]
+    # A compiled module has no frame.
+    names.append(error.name if isinstance(error, ImportError) else None)
+    return [name for name in names if isinstance(name, str) and name not in sys.modules]
+
+
 def serve(submitter: Submitter) -> None:
     settings = submitter.ask("hello", VERSION)
     if settings is None:
@@ -122,7 +131,7 @@ def serve(submitter: Submitter) -> None:
             return "result", cloudpickle.dumps(result)
         except BaseException as error:
             lines = traceback.format_exception(type(error), error, getattr(error.__traceback__, "tb_next"))
-            return "error", dump_if_possible(error), "".join(lines)
+            return "error", dump_if_possible(error), "".join(lines), failed_imports(error)
 
     output = Output(submitter.send, dump_if_possible)
     batches = -1 if settings["has_initializer"] else 0

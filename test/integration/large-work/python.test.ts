@@ -166,6 +166,27 @@ for call, options in [(check, {}), (crash, {}), (int, dict(initializer=check)), 
       expect(await run(program)).toBe('0\n0\n0\n5');
     });
 
+    it('moves even a single call away from a broken package, but not for a mistake of its own', async () => {
+      const { id } = (await machine('bob').api.swarm.overview()).view.self;
+      const onBob = (statement: string) => `import os\nif os.environ.get("SKEIN_PEER") == "${id}": ${statement}`;
+      const files = {
+        'site-packages/unlinked.py': onBob('raise ImportError("libopenblas")'),
+        'site-packages/mismatched.py': onBob('raise ValueError("dtype size changed")'),
+        'site-packages/crashing.py': onBob('os._exit(1)'),
+        'site-packages/hopeless.py': 'raise ImportError',
+        'own.py': 'import mismatched',
+      };
+      const program = `
+sys.path.append(os.path.abspath("site-packages"))
+def call(statement): sys.path.append("site-packages"); exec(statement)
+imports = [f"import {name}" for name in ["unlinked", "own", "crashing", "hopeless"]] + ["from os import typo"]
+for statement, options in [(each, {}) for each in imports] + [(imports[0], dict(once=True))]:
+    with skein.Executor(1, prefer="bob", inputs="site-packages", **options) as pool:
+        error = pool.submit(call, statement).exception()
+        print(error and str(error.__cause__ or error).splitlines()[0])`;
+      expect(await run(program, files)).toBe('None\nNone\nNone\non bob\non bob\non bob');
+    });
+
     it('blames a machine only on evidence', async () => {
       expect(await (await folder()).sh(`${python} ${root}/test/checkers/python_blame.py 2>&1`)).toBe('');
     });

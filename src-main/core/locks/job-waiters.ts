@@ -23,6 +23,9 @@ export const jobOfClaim = ({ owner }: Pick<LockClaim, 'owner'>): JobId =>
 export const isJobFirst = ({ waiters: [first] }: Lock, job: JobId): boolean =>
   first !== undefined && isSameClaim(first, jobClaim(job));
 
+export const queuedAtOf = ({ waiters }: Lock, job: JobId): number | undefined =>
+  waiters.find((waiter) => isSameClaim(waiter, jobClaim(job)))?.since;
+
 /** What keeps the job's next task from taking the lock; null if it is the job's turn, or nobody else wants the lock. */
 export function lockBlockerOf(lock: Lock | null, job: JobId): 'holder' | 'waiter' | null {
   if (lock === null) return null;

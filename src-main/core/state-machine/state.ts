@@ -1,7 +1,7 @@
 import { Inventory } from '../inventory/inventory.ts';
 import { KvStore } from '../kv/kv-store.ts';
 import { LevelTable } from '../levels/level-table.ts';
-import { lockBlockerOf } from '../locks/job-waiters.ts';
+import { lockBlockerOf, queuedAtOf } from '../locks/job-waiters.ts';
 import { LockTable } from '../locks/lock-table.ts';
 import { Sessions, type Session } from '../locks/sessions.ts';
 import { QueueTable } from '../queues/queue-table.ts';
@@ -87,7 +87,10 @@ export function placementViewOf(
   return {
     tasks: state.tasks,
     workers: workersIn(state),
-    lockOf: ({ spec }) => (spec.lock === null ? null : state.locks.get(spec.lock)),
+    lockOf: ({ id, spec }) => {
+      const lock = spec.lock === null ? null : state.locks.get(spec.lock);
+      return lock && { ...lock, queuedAt: queuedAtOf(lock, id) };
+    },
     lockBlocker: (job) => lockBlockerIn(state, job),
     sessionFor: (_job, { session }) => session,
     candidates: waitingTasks,

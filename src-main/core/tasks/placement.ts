@@ -4,7 +4,6 @@ import type { JobId, LockName, NodeId, SessionId } from '../../../shared/domain/
 import { formatApproximateDuration } from '../../../shared/domain/approximate-duration.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import type { Lock } from '../locks/records.ts';
 import type { Assignment } from './commands.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
 import type { Job, Task } from './job.ts';
@@ -40,7 +39,7 @@ import { SoonestFirstChooser } from './soonest-first-chooser.ts';
 import type { TaskTable } from './task-table.ts';
 import { Backfill } from './fairness/backfill.ts';
 import { FairShareQueue } from './fairness/fair-share-queue.ts';
-import { lockWaitOf } from './fairness/lock-wait.ts';
+import { lockWaitOf, type JobLock } from './fairness/lock-wait.ts';
 import { Shares, type SharedWork } from './fairness/shares.ts';
 import { whyWorkerIsFaulty } from './faulty-workers.ts';
 
@@ -48,7 +47,7 @@ export type { Worker } from './worker-choosers.ts';
 
 export interface PlacementView extends SharedWork {
   readonly tasks: SharedWork['tasks'] & Pick<TaskTable, 'record' | 'waitingJobs' | 'attemptsUnder' | 'takenOn'>;
-  lockOf(job: Job): Lock | null;
+  lockOf(job: Job): JobLock | null;
   /** Who is ahead of the job at its lock; null if nobody is, or it needs none. */
   lockBlocker(job: Job): 'holder' | 'waiter' | null;
   /** The worker's session in the log that holds the job; null if that log can assign nothing to it now. */

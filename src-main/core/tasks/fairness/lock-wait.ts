@@ -1,5 +1,4 @@
-import { jobClaim } from '../../locks/job-waiters.ts';
-import { isSameClaim, type Lock } from '../../locks/records.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { liveCount, type Job } from '../job.ts';
 import { priorityValueOf, waitedMsOf, type SharedWork } from './shares.ts';
 
@@ -13,6 +12,16 @@ const overdueMinMs = 30_000;
  */
 const waitShare = { holder: 1 / 2, holdersJob: 1 / 8 };
 
+/** What placement knows of a job's lock. */
+export interface JobLock {
+  readonly name: string;
+  readonly holders: readonly { readonly node: NodeId; readonly since: number }[];
+  readonly waiters: readonly { readonly since: number }[];
+  readonly history: readonly { readonly grantedAt: number; readonly endedAt: number | null }[];
+  /** When the job joined the wait queue. */
+  readonly queuedAt: number | undefined;
+}
+
 export interface LockWait {
   /** Whether the job may use the reserved room, because it goes first, or the lock may be held until its task has run. */
   readonly exempts: (other: Job) => boolean;
@@ -22,13 +31,13 @@ export interface LockWait {
  * A turn at a lock is too short to clear a machine, so a job that has missed one reserves room until its next. Returns
  * null if it may not: it has missed none, or the lock does not change hands, perhaps because the holder needs that room.
  */
-export function lockWaitOf(work: SharedWork & { lockOf(job: Job): Lock | null }, job: Job): LockWait | null {
+export function lockWaitOf(work: SharedWork & { lockOf(job: Job): JobLock | null }, job: Job): LockWait | null {
   const [lock, now] = [work.lockOf(job), work.timeFor(job)];
   if (lock === null || now === null || liveCount(job.counts) > 0) return null;
   const { holders, waiters, history } = lock;
   if (holders.length + waiters.length === 0) return null;
   const heldMs = now - (holders[0]?.since ?? history[0]?.endedAt ?? waiters[0]?.since ?? now);
-  const queuedMs = now - (waiters.find((waiter) => isSameClaim(waiter, jobClaim(job.id)))?.since ?? now);
+  const queuedMs = now - (lock.queuedAt ?? now);
   const earlierMs = waitedMsOf(work, job) - Math.max(heldMs, queuedMs);
   const holdsMs = history.map(({ grantedAt, endedAt }) => (endedAt ?? grantedAt) - grantedAt);
   const patienceMs = Math.min(waitShare.holder * earlierMs, Math.max(overdueMinMs, 2 * Math.max(...holdsMs)));

@@ -56,3 +56,12 @@ it.runIf(process.platform === 'linux')('a task that needs more memory than bob s
   const [task] = await tasksOf('last');
   expect(task!.attempts.map(({ state }) => state)).toEqual(['failed', 'succeeded']);
 });
+
+it.runIf(process.platform === 'linux')('tasks that fit what bob shares only one at a time take turns', async () => {
+  const { sh } = await folder();
+  await machine('bob').api.policy.set({ memoryBytes: 150 * 1_024 ** 2, slots: 3 });
+  await sh(`skein submit --on bob --array 1-3 --wait -- perl -e 'vec($held, 1e8, 8) = 1; sleep 2'`);
+  expect((await tasksOf('last')).flatMap(({ attempts }) => attempts).filter(({ state }) => state === 'failed')).toEqual(
+    [],
+  );
+});

@@ -17,7 +17,10 @@ function tasksAllowed(job: Job, worker: Worker): number | null {
   const others = (['slots', 'cores', 'gpus'] as const).flatMap((name) =>
     task[name] === 0 ? [] : Math.floor(capacity[name] / task[name]),
   );
-  const allowed = memory.isPlaceFor(job) ? Math.max(1, Math.floor(memory.budgetBytes / memory.peakOf(job))) : 0;
+  const sharedBytes = worker.node === job.submitter ? Infinity : (worker.limits?.memoryBytes ?? Infinity);
+  const allowed = memory.isPlaceFor(job)
+    ? Math.max(1, Math.floor(Math.min(memory.budgetBytes, sharedBytes) / memory.peakOf(job)))
+    : 0;
   return allowed < Math.min(...others, job.taskCount, job.spec.atOnce ?? Infinity) ? allowed : null;
 }
 

@@ -115,6 +115,16 @@ export class MemoryBudget {
     return Math.max(wanted, claim.neededBytes) <= this.#roomBeside(active);
   }
 
+  /** Whether another member's task must wait for others, because together they would exceed what the owner shares. */
+  exceedsShared(claim: MemoryClaim, sharedBytes = Infinity): boolean {
+    if (claim.isOwn || sharedBytes === Infinity) return false;
+    const others = this.#active().filter(({ isOwn }) => !isOwn);
+    const sizes = [claim, ...others].map(({ job, neededBytes, peakBytes }) =>
+      Math.max(this.expectedBytes(job), neededBytes, peakBytes),
+    );
+    return !others.every(isStaying) && sum(sizes) > sharedBytes;
+  }
+
   /** Most programs are small, so an unknown one is tried although the memory is promised to others, one at a time. */
   mayProbe({ job, neededBytes }: MemoryClaim): boolean {
     const mustFit = isPinned(job.spec) ? job.spec.interactive !== 'terminal' : job.spec.assumedBytes !== undefined;

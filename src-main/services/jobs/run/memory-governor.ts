@@ -45,6 +45,8 @@ interface MemoryGovernorOptions {
   readonly gpus?: Pick<GpuAllocator, 'memory' | 'refresh'>;
   readonly memoryReports: Pick<MemoryReports, 'offer'>;
   readonly isSuspended: (work: AttemptWork) => boolean;
+  /** The owner's limit for other members' tasks. */
+  readonly sharedBytes?: () => number | undefined;
   /** Called when a waiting task may have come to fit. */
   readonly changed: () => void;
 }
@@ -173,9 +175,13 @@ export class MemoryGovernor {
   #admission(claim: Claim, now: number): 'fits' | 'probes' | 'alone' | 'waits' {
     const budget = this.#freshBudget();
     if (claim.job.isUnknown) this.#learnFromSameCommand(claim.job);
+    const isOverLimit = (each: Claim): boolean => budget.exceedsShared(each, this.#options.sharedBytes?.());
+    if (isOverLimit(claim)) return budget.mayProbe(claim) ? 'probes' : 'waits';
     // Memory that becomes free is kept for the first in line, unless that one only waits for the owner's programs.
     const first =
-      [...this.#waiting].find((other) => other === claim || !other.local.fit.isPatient(other, now)) ?? claim;
+      [...this.#waiting].find(
+        (other) => other === claim || !(isOverLimit(other) || other.local.fit.isPatient(other, now)),
+      ) ?? claim;
     if (first === claim && budget.fits(claim, now)) return 'fits';
     if (budget.mayProbe(claim)) return 'probes';
     const isLastResort = first === claim && budget.isAlone(claim) && likelyBytes(claim) > budget.bytes;

@@ -156,6 +156,7 @@ export class TaskExecutor {
     this.#memory = new MemoryGovernor({
       ...options,
       isSuspended: ({ submitter }) => submitter !== options.self && options.rest() !== null,
+      sharedBytes: () => options.policy().limits?.memoryBytes,
       changed: () => this.#capacity.admit(),
     });
     this.#suspender = new TaskSuspender({

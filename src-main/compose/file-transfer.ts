@@ -21,8 +21,8 @@ import { ManifestStore } from '../services/files/manifests/manifest-store.ts';
 import { InputCopies } from '../services/jobs/input-copies.ts';
 import type { JobManager } from '../services/jobs/job-manager.ts';
 import { TaskProgress } from '../services/jobs/output/task-progress.ts';
-import { AbsentInputs } from '../services/jobs/submit/absent-inputs.ts';
-import { InputReader } from '../services/jobs/submit/input-reader.ts';
+import { AbsentInputs } from '../services/jobs/submit/store/absent-inputs.ts';
+import { InputReader } from '../services/jobs/submit/store/input-reader.ts';
 import { EtaEstimator } from '../services/jobs/views/eta-estimator.ts';
 import { TransferProgressTracker } from '../services/files/transfer/transfer-progress.ts';
 import { nodeRef } from '../services/common/name-resolution.ts';
@@ -42,7 +42,7 @@ import { baseEnvironment } from '../services/jobs/run/task-environment.ts';
 import { createEnvironmentParts } from './environments.ts';
 import { Pieces } from '../services/files/pieces/pieces.ts';
 import { openLedger, type Ledger } from '../services/files/ledger/ledger.ts';
-import { JobRecorder } from '../services/jobs/submit/job-recorder.ts';
+import { JobRecorder } from '../services/jobs/submit/record/job-recorder.ts';
 
 /** The components that move files between machines and into folders. */
 export interface FileParts {

@@ -1,6 +1,6 @@
 import { mkdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
-import { storePlan } from '../../src-main/services/jobs/submit/store-plan.ts';
+import { storePlan } from '../../src-main/services/jobs/submit/store/store-plan.ts';
 import fc from '../seeded-check.ts';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { unwrapResult } from '../../shared/domain/failure.ts';
@@ -22,7 +22,7 @@ import { readManifest } from '../../src-main/services/files/manifests/manifest-c
 import { filesOf } from '../../src-main/formats/staged-entries.ts';
 import { SubmissionRecords } from '../../src-main/services/files/results/submission-records.ts';
 import { WorkFolders } from '../../src-main/services/files/task-folders/work-folders.ts';
-import { planSubmission } from '../../src-main/services/jobs/submit/submission-plan.ts';
+import { planSubmission } from '../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import {
   pacing,
   LocalReplica,

@@ -14,8 +14,8 @@ import { attemptFolder } from '../../src-main/services/files/task-folders/attemp
 import { readManifest } from '../../src-main/services/files/manifests/manifest-codec.ts';
 import { ManifestStore } from '../../src-main/services/files/manifests/manifest-store.ts';
 import { WorkFolders } from '../../src-main/services/files/task-folders/work-folders.ts';
-import { storePlan } from '../../src-main/services/jobs/submit/store-plan.ts';
-import { planSubmission } from '../../src-main/services/jobs/submit/submission-plan.ts';
+import { storePlan } from '../../src-main/services/jobs/submit/store/store-plan.ts';
+import { planSubmission } from '../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import fc from '../seeded-check.ts';
 import { ManualClock, silentLogger } from '../unit/services/fakes.ts';
 import { describeTree, growTree, randomTree } from './random-trees.ts';

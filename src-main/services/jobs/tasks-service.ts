@@ -1,6 +1,6 @@
 import { describeLeftOut, describeSoleFailing, successfulWorkers } from '../../core/tasks/describe-blame.ts';
-import { previewEnvironment } from './submit/job-environment.ts';
-import { surveyPrograms } from './submit/program-survey.ts';
+import { previewEnvironment } from './submit/check/job-environment.ts';
+import { surveyPrograms } from './submit/check/program-survey.ts';
 import { resolve } from 'node:path';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
@@ -15,12 +15,12 @@ import { cancelAbandonedCommand } from './assign/job-reconciler.ts';
 import type { StdinStreams } from './stdin-streams.ts';
 import type { JobStore } from './log/job-store.ts';
 import { readInterleavedOutput } from './output/interleaved-output.ts';
-import { previewQueueMessages } from './submit/claimed-messages.ts';
+import { previewQueueMessages } from './submit/select/claimed-messages.ts';
 import { findAttempt } from './output/bulk-output.ts';
 import { lastErrors } from './output/last-errors.ts';
 import { checkpointNotices } from './views/checkpoint-notices.ts';
 import { explain, type ExplainDependencies } from './views/explain-job.ts';
-import { checkFirstOnly } from './submit/first-task-only.ts';
+import { checkFirstOnly } from './submit/plan/first-task-only.ts';
 import { giveWayView } from './views/give-way-view.ts';
 import { JobListCache, JobChangeTracker, type JobChanges } from './views/job-list-cache.ts';
 import { jobDetail, jobView, jobsView, workersOf, type TaskPage, type JobViewDependencies } from './views/jobs-view.ts';
@@ -30,23 +30,23 @@ import { labelOf } from '../common/placeholders.ts';
 import { provenanceOf, type Frame, type Provenance } from '../common/provenance.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { probePlacementOutlook, missingExecutables, outlookWarnings } from './executable-probe.ts';
-import { withListFileRead } from './submit/read-task-list.ts';
+import { withListFileRead } from './submit/parse/read-task-list.ts';
 import { memoryNotices } from './views/memory-notices.ts';
 import { unreturnedNotices } from './views/unreturned-notices.ts';
 import { unschedulableReason } from './views/unschedulable-reason.ts';
 import { workerUnavailableReason } from './views/unavailable-reason.ts';
 import { findUnmetRequirements } from './views/unmet-requirements.ts';
-import { InputReadProgress } from './submit/input-read-progress.ts';
+import { InputReadProgress } from './submit/store/input-read-progress.ts';
 import type { RecentFolders } from '../files/inputs/recent-folders.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { swarmTimelineOf, timelineOf } from './views/attempt-timeline.ts';
 import { findUncollectedFiles, type UnaskedFilesDependencies } from './output/uncollected-files.ts';
 import { changedInputs } from './submit/changed-inputs.ts';
-import { withCurrentList } from './submit/current-inputs.ts';
-import { AllUpToDateError } from './submit/skip-up-to-date.ts';
+import { withCurrentList } from './submit/reuse/current-inputs.ts';
+import { AllUpToDateError } from './submit/reuse/skip-up-to-date.ts';
 import { dryRunOf } from './submit/dry-run.ts';
 import { taskCommand } from './run/task-command.ts';
-import { checkAssigner, type SubmissionPlan } from './submit/submission-plan.ts';
+import { checkAssigner, type SubmissionPlan } from './submit/plan/submission-plan.ts';
 import {
   planFor,
   submitJob,
@@ -54,8 +54,8 @@ import {
   planWarnings,
   type SubmitDependencies,
 } from './submit/submit-job.ts';
-import { usesHandedFiles, withSampleFile } from './submit/handed-files.ts';
-import { findProjectRoot } from './submit/project-files.ts';
+import { usesHandedFiles, withSampleFile } from './submit/select/handed-files.ts';
+import { findProjectRoot } from './submit/select/project-files.ts';
 import { deleteJob } from './delete-job.ts';
 import { findJobsByFile } from '../files/results/input-files.ts';
 

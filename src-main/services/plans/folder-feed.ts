@@ -22,8 +22,8 @@ import { realPath, type SelectedFile } from '../files/inputs/folder-walk.ts';
 import { InputPatterns, parseGlob } from '../files/inputs/input-patterns.ts';
 import { pathWithin } from '../files/inputs/path-matching.ts';
 import { realFolder, runIdOf } from '../files/ledger/runs.ts';
-import type { ResultsPeer } from '../jobs/submit/recorded-results.ts';
-import { ResultIndex } from '../jobs/submit/result-index.ts';
+import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
+import { ResultIndex } from '../jobs/submit/reuse/result-index.ts';
 import type { Feed } from './feeds.ts';
 import { isRunUnfinished } from './run-state.ts';
 

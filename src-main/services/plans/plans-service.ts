@@ -15,8 +15,8 @@ import { similarScheduleWarnings } from './duplicate-schedules.ts';
 import { jobNameOf } from './step-dependencies.ts';
 import type { PlanScheduler, NewPlan } from './plan-scheduler.ts';
 import { parseFutureSchedule } from './parse-schedule.ts';
-import { withSampleFile } from '../jobs/submit/handed-files.ts';
-import { refuseTogether } from '../jobs/submit/refuse-together.ts';
+import { withSampleFile } from '../jobs/submit/select/handed-files.ts';
+import { refuseTogether } from '../jobs/submit/parse/refuse-together.ts';
 import { watchRoot } from './folder-feed.ts';
 
 const timesShown = 3;

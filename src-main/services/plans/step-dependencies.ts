@@ -6,7 +6,7 @@ import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
 import type { StepDependency } from '../../../shared/domain/plan.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
-import { rangeLength } from '../jobs/submit/submission-plan.ts';
+import { rangeLength } from '../jobs/submit/plan/submission-plan.ts';
 
 /** A workflow step: a job that may depend on others. */
 export interface NewStep {

@@ -7,7 +7,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { parseTemplateFields, fillTemplateFields } from '../job-files/template-fields.ts';
 import { parseJobFileEntries, lineLocatorFor, type JobFileEntry } from '../job-files/yaml-entries.ts';
 import { entryAsArgv } from '../job-files/entry-values.ts';
-import { buildCommandTemplate } from '../jobs/submit/command-template.ts';
+import { buildCommandTemplate } from '../jobs/submit/parse/command-template.ts';
 
 /** The `each` mode for every job file key that affects the command. `each-row` is absent because its columns are named. */
 const eachByKey: Readonly<Record<string, CheckedSubmission['each']>> = {

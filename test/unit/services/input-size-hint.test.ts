@@ -3,8 +3,8 @@ import { contentHash, nodeId } from '../../../shared/domain/ids.ts';
 import { type JobManifest, type JobSpec, type StagedEntry } from '../../../shared/domain/task.ts';
 import { level32 } from '../../../src-main/core/levels/feature-levels.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import { inputSizeHint } from '../../../src-main/services/jobs/submit/input-size-hint.ts';
-import type { PlannedItem } from '../../../src-main/services/jobs/submit/submission-plan.ts';
+import { inputSizeHint } from '../../../src-main/services/jobs/submit/store/input-size-hint.ts';
+import type { PlannedItem } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { plainJob } from './fakes.ts';
 
 const mebibyte = 1_024 ** 2;

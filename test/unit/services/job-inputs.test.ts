@@ -12,8 +12,8 @@ import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
 import { readManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
 import { isSecretName } from '../../../src-main/services/files/inputs/secret-files.ts';
-import { storePlan } from '../../../src-main/services/jobs/submit/store-plan.ts';
-import { planSubmission } from '../../../src-main/services/jobs/submit/submission-plan.ts';
+import { storePlan } from '../../../src-main/services/jobs/submit/store/store-plan.ts';
+import { planSubmission } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { testFileStats } from './fakes.ts';
 
 let root: string;

@@ -9,8 +9,8 @@ import { taskItemAt } from '../../../src-main/services/files/manifests/long-list
 import { parseJobFile } from '../../../src-main/services/job-files/read-job.ts';
 import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
 import { taskCommand } from '../../../src-main/services/jobs/run/task-command.ts';
-import { checkOlderWorkers } from '../../../src-main/services/jobs/submit/old-worker-compatibility.ts';
-import { planSubmission } from '../../../src-main/services/jobs/submit/submission-plan.ts';
+import { checkOlderWorkers } from '../../../src-main/services/jobs/submit/check/old-worker-compatibility.ts';
+import { planSubmission } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { taskPlaceholderValues } from '../../../src-main/services/jobs/submit/submit-job.ts';
 
 const parseLongList = (value: unknown) => manifestSchema.shape.long.safeParse(value).data ?? null;

@@ -6,7 +6,7 @@ import type { Plan } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
 import { FailureError, fail, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId, sessionId, type JobId } from '../../../shared/domain/ids.ts';
-import { AllUpToDateError } from '../../../src-main/services/jobs/submit/skip-up-to-date.ts';
+import { AllUpToDateError } from '../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';
 import { PlanStore } from '../../../src-main/services/plans/plan-store.ts';
 import { similarScheduleWarnings } from '../../../src-main/services/plans/duplicate-schedules.ts';
 import { PlanScheduler } from '../../../src-main/services/plans/plan-scheduler.ts';

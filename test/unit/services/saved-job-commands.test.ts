@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { matchesAllowedCommand } from '../../../shared/domain/allowed-commands.ts';
 import { parseJobFile } from '../../../src-main/services/job-files/read-job.ts';
 import { deriveSavedJobCommands } from '../../../src-main/services/swarm/saved-job-commands.ts';
-import { buildCommandTemplate } from '../../../src-main/services/jobs/submit/command-template.ts';
+import { buildCommandTemplate } from '../../../src-main/services/jobs/submit/parse/command-template.ts';
 
 const thumbs = `
 fields:

@@ -13,10 +13,10 @@ import { encodeManifest } from '../../../src-main/services/files/manifests/manif
 import { openLedger, type Ledger } from '../../../src-main/services/files/ledger/ledger.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
-import { JobRecorder } from '../../../src-main/services/jobs/submit/job-recorder.ts';
+import { JobRecorder } from '../../../src-main/services/jobs/submit/record/job-recorder.ts';
 import { jobsMax } from '../../../src-main/core/machine/limits.ts';
-import { skipUpToDateTasks } from '../../../src-main/services/jobs/submit/skip-up-to-date.ts';
-import type { SubmissionPlan } from '../../../src-main/services/jobs/submit/submission-plan.ts';
+import { skipUpToDateTasks } from '../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';
+import type { SubmissionPlan } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { LocalReplica, ManualClock, plainJob, silentLogger } from './fakes.ts';
 
 const session = sessionId('self#aa.1');

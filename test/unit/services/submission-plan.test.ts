@@ -16,8 +16,8 @@ import {
   taskFolderNames,
 } from '../../../src-main/services/files/results/per-task-folders.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import { storePlan } from '../../../src-main/services/jobs/submit/store-plan.ts';
-import { planSubmission } from '../../../src-main/services/jobs/submit/submission-plan.ts';
+import { storePlan } from '../../../src-main/services/jobs/submit/store/store-plan.ts';
+import { planSubmission } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { testFileStats } from './fakes.ts';
 
 describe('a submission', () => {

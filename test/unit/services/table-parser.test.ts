@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findColumn, readTable } from '../../../src-main/services/jobs/submit/table-parser.ts';
+import { findColumn, readTable } from '../../../src-main/services/jobs/submit/parse/table-parser.ts';
 
 const names = ['name', 'city'];
 const people = [

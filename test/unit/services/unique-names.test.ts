@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { expect, it } from 'vitest';
-import { withUniqueNames } from '../../../src-main/services/jobs/submit/unique-names.ts';
+import { withUniqueNames } from '../../../src-main/services/jobs/submit/plan/unique-names.ts';
 
 it.each([
   [

@@ -3,7 +3,7 @@ import { taskCommand } from '../../../src-main/services/jobs/run/task-command.ts
 import { batchCommandLine } from '../../../src-main/windows/cmd-quoting.ts';
 import { programFileNames, shebangCommand } from '../../../src-main/windows/resolve-command.ts';
 import fc from '../../seeded-check.ts';
-import { expandResultsPlaceholder } from '../../../src-main/services/jobs/submit/results-placeholder.ts';
+import { expandResultsPlaceholder } from '../../../src-main/services/jobs/submit/parse/results-placeholder.ts';
 
 const hostile = fc.string({ unit: fc.constantFrom(...'ab1 \t&|<>^%!"()\\,;=ü'), maxLength: 12 });
 

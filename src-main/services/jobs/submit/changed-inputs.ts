@@ -8,11 +8,11 @@ import { toFsPath } from '../../../os/fs-path.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { identityOf, isSameJob } from '../../files/ledger/runs.ts';
 import { stdinStagingPath } from '../task-stdin.ts';
-import { differences } from './planned-files.ts';
-import { ResultIndex } from './result-index.ts';
-import { filesOfItem } from './submission-plan.ts';
+import { differences } from './plan/planned-files.ts';
+import { ResultIndex } from './reuse/result-index.ts';
+import { filesOfItem } from './plan/submission-plan.ts';
 import { planFor, type SubmissionPlanDependencies } from './submit-job.ts';
-import { usesHandedFiles } from './handed-files.ts';
+import { usesHandedFiles } from './select/handed-files.ts';
 
 const pathsShown = 10;
 

@@ -2,7 +2,7 @@ import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { labelOf } from '../../common/placeholders.ts';
 import { taskCommand } from '../run/task-command.ts';
-import type { SubmissionPlan } from './submission-plan.ts';
+import type { SubmissionPlan } from './plan/submission-plan.ts';
 import { taskPlaceholderValues, planWarnings } from './submit-job.ts';
 
 /** The tasks, commands and files of a job that is not submitted. */

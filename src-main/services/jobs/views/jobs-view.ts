@@ -35,7 +35,7 @@ import { labelOf, pathPlaceholders } from '../../common/placeholders.ts';
 import type { TransferProgressTracker } from '../../files/transfer/transfer-progress.ts';
 import type { JobManager } from '../job-manager.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
-import { placementConstraintsView } from '../submit/placement-constraints.ts';
+import { placementConstraintsView } from '../submit/parse/placement-constraints.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { unreachableReason, type AbsenceDependencies } from './unreachable-reason.ts';
 import { bottleneckOf } from './job-bottleneck.ts';

@@ -10,7 +10,7 @@ import { nodeRef } from '../../common/name-resolution.ts';
 import type { ResultDelivery } from '../../files/results/result-delivery.ts';
 import type { JobManager } from '../job-manager.ts';
 import { currentWording } from '../../../../shared/language/stored-text.ts';
-import type { AbsentInputs } from '../submit/absent-inputs.ts';
+import type { AbsentInputs } from '../submit/store/absent-inputs.ts';
 
 /** Why a job or task waits, and a hint at what would end the wait. */
 interface WaitReason {

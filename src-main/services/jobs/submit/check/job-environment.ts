@@ -1,0 +1,181 @@
+/** Gets the packages that a survey has found to be needed, or says what that would take. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { CheckedSubmission, DownloadOffer } from '../../../../../shared/contract/tasks.ts';
+import {
+  platformNames,
+  platforms as allPlatforms,
+  type Build,
+  type Pin,
+  type Platform,
+  type StoredBuild,
+} from '../../../../../shared/domain/environment.ts';
+import { fallbackOnFailure, usageError } from '../../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import { formatProgramUse } from '../../../../../shared/domain/known-programs.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { requests } from '../../../../formats/requests.ts';
+import type { BlobPin } from '../../../../ports/content-store.ts';
+import { examplesFolder } from '../../../common/examples-folder.ts';
+import { nodeRef } from '../../../common/name-resolution.ts';
+import { idOfBuild } from '../../../environments/environments.ts';
+import { installerFiles } from '../../../environments/micromamba-release.ts';
+import { totalBytes } from '../../../environments/package-downloader.ts';
+import { type SubmissionPlan } from '../plan/submission-plan.ts';
+import {
+  membersOf,
+  platformOfMember,
+  platformsOf,
+  unsolvedEnvironment,
+  type JobEnvironmentDependencies,
+  type Need,
+  type ProgramSurvey,
+} from './program-survey.ts';
+
+/** The builds, if their packages are on this machine already. */
+async function storedBuilds(peer: JobEnvironmentDependencies, need: Need, hold?: BlobPin): Promise<Build[] | null> {
+  const builds = peer.packages
+    .lockedBuilds(need.specs, need.platforms)
+    ?.filter(({ platform }) => need.platforms.includes(platform));
+  const stored =
+    builds &&
+    (await peer.packages.stored(
+      builds.flatMap(({ packages }) => packages),
+      hold,
+    ));
+  return stored && builds.length > 0 ? builds : null;
+}
+
+/** What a submission would run with if it downloads nothing, and the download that the user may be asked about. */
+export async function previewEnvironment(
+  peer: JobEnvironmentDependencies,
+  { spec }: SubmissionPlan,
+  { missing, forTasks, forSplit }: ProgramSurvey,
+  { download, split }: CheckedSubmission,
+): Promise<{ readonly spec: JobSpec; readonly offer?: DownloadOffer }> {
+  if (spec.environment !== undefined) return { spec };
+  const suitable = suitableNodes(missing);
+  const builds = forTasks && (download === true ? [] : await storedBuilds(peer, forTasks));
+  if (forTasks !== null && builds !== null) {
+    const platforms = download === true ? allPlatforms : builds.map(({ platform }) => platform);
+    return {
+      spec: { ...spec, environment: { ...unsolvedEnvironment(forTasks.specs), platforms, ownProgramsOn: suitable } },
+    };
+  }
+  const tool = download === true || split === 'auto' ? undefined : forSplit[0];
+  const need = forTasks ?? (tool && (await storedBuilds(peer, tool)) === null ? tool : null);
+  if (need === null) return { spec };
+  const offer = {
+    name: need.title,
+    bytes: need.megabytes * need.platforms.length * 1_000_000,
+    machines: (forTasks?.nodes ?? [peer.self]).map((node) => nodeRef(peer.membership, node)),
+    isRequired: forTasks === null || suitable.length === 0,
+  };
+  return { spec, offer };
+}
+
+const suitableNodes = (missing: ProgramSurvey['missing']): NodeId[] =>
+  [...missing].flatMap(([node, { length }]) => (length === 0 ? node : []));
+
+interface Operation {
+  readonly hold: BlobPin;
+  readonly signal: AbortSignal;
+}
+
+/** Adds the environment to a plan, and downloads what is missing if the submission allows it. Throws a FailureError. */
+export async function withEnvironment(
+  peer: JobEnvironmentDependencies,
+  plan: SubmissionPlan,
+  { missing, uses, forTasks, forSplit }: ProgramSurvey,
+  { download, ...operation }: Operation & { readonly download: boolean },
+): Promise<SubmissionPlan> {
+  const isRequested = plan.spec.environment !== undefined;
+  const provide = (need: Need, nodes: readonly NodeId[]) =>
+    provideBuilds(peer, need, nodes, download || isRequested, operation);
+  const provided = forTasks && (await provide(forTasks, forTasks.nodes));
+  for (const tool of forSplit) await provide(tool, [peer.self]);
+  if (forTasks === null) return plan;
+  if (provided === null) {
+    const size = forTasks.megabytes * forTasks.platforms.length;
+    return { ...plan, remarks: [...plan.remarks, msg('packages.couldDownload', { name: forTasks.title, size })] };
+  }
+  const { builds, readyOn } = provided;
+  const leftOut = forTasks.nodes.flatMap((node) => {
+    const platform = platformOfMember(peer, node);
+    if (platform === null || builds.some((build) => build.platform === platform)) return [];
+    const reason = msg('packages.noBuild', { names: forTasks.title, system: platformNames[platform] });
+    return msg('packages.leftOut', { name: nodeRef(peer.membership, node).name, reason });
+  });
+  const script = forTasks.script && (await readFile(join(examplesFolder, forTasks.script), 'utf8'));
+  const environment = {
+    packages: forTasks.specs,
+    platforms: builds.map(({ platform }) => platform),
+    bytes: Math.max(...builds.map(({ packages }) => totalBytes(packages))),
+    readyOn,
+    ...(!isRequested && { ownProgramsOn: suitableNodes(missing) }),
+  };
+  return {
+    ...plan,
+    spec: { ...plan.spec, environment },
+    environment: { builds, checks: uses.map(formatProgramUse), script },
+    remarks: [
+      ...plan.remarks,
+      ...leftOut,
+      ...(script ? [msg('packages.substituted', { program: plan.spec.argv[0] ?? '', name: forTasks.title })] : []),
+    ],
+  };
+}
+
+/** The pieces of a file must come from one encoder, so no machine uses its own beside the environment. */
+export const withOneEncoder = (plan: SubmissionPlan): SubmissionPlan =>
+  plan.spec.environment?.ownProgramsOn === undefined || !plan.splits?.length
+    ? plan
+    : { ...plan, spec: { ...plan.spec, environment: { ...plan.spec.environment, ownProgramsOn: [] } } };
+
+/** Returns null if that would need a download which is not allowed. */
+async function provideBuilds(
+  peer: JobEnvironmentDependencies,
+  need: Need,
+  nodes: readonly NodeId[],
+  mayDownload: boolean,
+  { hold, signal }: Operation,
+): Promise<{ readonly builds: readonly StoredBuild[]; readonly readyOn: readonly NodeId[] } | null> {
+  const { packages, self } = peer;
+  // Solving for all members keeps the versions the same when the next job is for other machines.
+  const known = [...new Set([...platformsOf(peer, membersOf(peer)), ...need.platforms])];
+  const solved = mayDownload
+    ? await packages.solve(need.title, need.specs, known, signal)
+    : await storedBuilds(peer, need, hold);
+  if (solved === null) return null;
+  const builds = solved.filter(({ platform }) => need.platforms.includes(platform));
+  if (builds.length === 0) {
+    const system = need.platforms.map((platform) => platformNames[platform]).join(', ');
+    throw usageError(msg('packages.noBuild', { names: need.title, system }), msg('packages.loosenVersions'));
+  }
+
+  const ids = builds.map(idOfBuild);
+  const online = new Set(peer.jobs.view.workers().map(({ node }) => node));
+  const statuses = await peer.rpc.askAll(
+    requests.environmentStatus,
+    nodes.filter((node) => node !== self && online.has(node)),
+    { ids },
+  );
+  statuses.set(self, await peer.environments.status(self, ids));
+  const installerFor = (platform: Platform): readonly Pin[] =>
+    nodes.some((node) => platformOfMember(peer, node) === platform && statuses.get(node)?.hasInstaller !== true)
+      ? installerFiles[platform]
+      : [];
+  await packages.gather(need.title, new Map(builds.map((build) => [build.platform, build.packages])), { hold, signal });
+  // Without it, only the machines that have no micromamba are left out.
+  for (const { platform } of builds)
+    await packages
+      .gather('micromamba', new Map([[platform, installerFor(platform)]]), { hold, signal })
+      .catch(fallbackOnFailure(undefined));
+  const stored: StoredBuild[] = [];
+  for (const build of builds) {
+    const installer = (await packages.stored(installerFor(build.platform), hold)) ?? [];
+    stored.push({ ...build, packages: (await packages.stored(build.packages, hold)) ?? [], installer });
+  }
+  return { builds: stored, readyOn: [...statuses].flatMap(([node, { isReady }]) => (isReady ? node : [])) };
+}

@@ -1,0 +1,159 @@
+/** Finds out which packages a job needs, and for which machines. */
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { awaitingConsentReason } from '../../../../../shared/domain/accept-limits.ts';
+import {
+  formatPackageNames,
+  platformOf,
+  platforms as allPlatforms,
+  type JobEnvironment,
+  type Platform,
+} from '../../../../../shared/domain/environment.ts';
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import {
+  knownPrograms,
+  parseProgramUse,
+  programUsesMax,
+  type ProgramUse,
+} from '../../../../../shared/domain/known-programs.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { level35 } from '../../../../core/levels/feature-levels.ts';
+import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts';
+import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
+import { whyIneligible, type Worker } from '../../../../core/tasks/placement.ts';
+import type { EnvironmentParts } from '../../../environments/environment-parts.ts';
+import { ownPlatform } from '../../../environments/package-downloader.ts';
+import { withInputFeatures } from '../../../environments/program-features.ts';
+import { isAudio, isVideo } from '../../../files/pieces/media-probe.ts';
+import type { OutlookDependencies } from '../../executable-probe.ts';
+import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+
+export type JobEnvironmentDependencies = OutlookDependencies & EnvironmentParts;
+
+/** Packages that a job needs, or that would let more machines run it. */
+export interface Need {
+  readonly title: string;
+  readonly specs: readonly string[];
+  readonly platforms: readonly Platform[];
+  /** An estimate for one platform. */
+  readonly megabytes: number;
+}
+
+export interface ProgramSurvey {
+  /** What the machines lack of the programs that the job uses. Those that did not answer are left out. */
+  readonly missing: ReadonlyMap<NodeId, string[]>;
+  readonly uses: readonly ProgramUse[];
+  /** The packages for the tasks. */
+  readonly forTasks: (Need & { readonly nodes: readonly NodeId[]; readonly script?: string | undefined }) | null;
+  /** The packages with which this machine cuts and joins files. */
+  readonly forSplit: readonly Need[];
+}
+
+/** The environment of a job that is not solved yet, as if every platform had a build. */
+export const unsolvedEnvironment = (packages: readonly string[]): JobEnvironment => ({
+  ...{ packages, platforms: allPlatforms },
+  ...{ bytes: 0, readyOn: [] },
+});
+
+export const platformOfMember = ({ replica, self }: OutlookDependencies, node: NodeId): Platform | null => {
+  const attributes = replica.state().inventory.attributesOf(node);
+  return node === self ? ownPlatform : attributes && platformOf(attributes);
+};
+
+export const platformsOf = (peer: OutlookDependencies, nodes: readonly NodeId[]): readonly Platform[] => [
+  ...new Set(nodes.flatMap((node) => platformOfMember(peer, node) ?? [])),
+];
+
+/** The members that may run tasks, this machine first. */
+export const membersOf = ({ membership, self }: OutlookDependencies): readonly NodeId[] => [
+  ...new Set([self, ...membership.members().flatMap(({ id, role }) => (role === 'observer' ? [] : id))]),
+];
+
+function wouldRun({ self }: OutlookDependencies, spec: JobSpec, worker: Worker): boolean {
+  const why = whyIneligible({ spec, submitter: self, rejectedBy: new Map(), lacking: new Set() }, worker);
+  return why === null || why === awaitingConsentReason;
+}
+
+/** Asks the machines about the programs that a job uses. Downloads nothing. Throws `bad-input`. */
+export async function surveyPrograms(
+  peer: JobEnvironmentDependencies,
+  plan: SubmissionPlan,
+  { uses: declared, download, split }: CheckedSubmission,
+): Promise<ProgramSurvey> {
+  const { spec } = plan;
+  const [program = ''] = spec.argv;
+  const implied =
+    download === true && knownPrograms.get(program)?.download?.substitute === undefined && knownPrograms.has(program);
+  const named = spec.environment === undefined ? (declared ?? (implied ? [program] : [])) : [];
+  const paths = named.length > 0 || split !== undefined ? plan.items.flatMap(filesOfItem).map(({ path }) => path) : [];
+  const uses = named.slice(0, programUsesMax).map((text) => withInputFeatures(parseProgramUse(text), paths));
+  const isSupported = peer.replica.state().levels.level >= level35;
+  const forSplit = split === undefined || !isSupported ? [] : await splitTools(peer, paths, split);
+  if (spec.environment !== undefined)
+    return { missing: new Map(), uses, forSplit, forTasks: requestedPackages(peer, spec, spec.environment.packages) };
+  // With its own PATH or a set-up, a job may bring the programs itself.
+  if (uses.length === 0 || spec.env['PATH'] !== undefined || spec.setup !== undefined)
+    return { missing: new Map(), uses, forSplit, forTasks: null };
+
+  const workers = peer.jobs.view.workers().filter((worker) => wouldRun(peer, spec, worker));
+  const missing = await peer.checker.missingOn(
+    workers.map(({ node }) => node),
+    uses,
+  );
+  const downloads = uses.map((use) => knownPrograms.get(use.program)?.download);
+  const specs = [...new Set(downloads.flatMap((each) => each?.packages ?? []))];
+  const installing = { ...spec, environment: unsolvedEnvironment(specs) };
+  const nodes = workers.flatMap((worker) =>
+    missing.get(worker.node)?.length && wouldRun(peer, installing, worker) ? worker.node : [],
+  );
+  const script = knownPrograms.get(program)?.download?.substitute?.script;
+  // A substitute's results differ in detail, so it never works beside the real program.
+  const isMixed = script !== undefined && [...missing.values()].some(({ length }) => length === 0);
+  if (!isSupported || nodes.length === 0 || downloads.includes(undefined) || isMixed)
+    return { missing, uses, forSplit, forTasks: null };
+  const needs = uses.map((use) => needOf(use.program, platformsOf(peer, nodes)));
+  const forTasks = {
+    ...{ specs, nodes, script, platforms: platformsOf(peer, nodes) },
+    title: [...new Set(needs.map(({ title }) => title))].join(', '),
+    megabytes: needs.reduce((sum, { megabytes }) => sum + megabytes, 0),
+  };
+  return { missing, uses, forSplit, forTasks };
+}
+
+function needOf(program: string, platforms: readonly Platform[]): Need {
+  const { title = program, download } = knownPrograms.get(program) ?? {};
+  return {
+    title: download?.substitute?.title ?? title,
+    specs: download?.packages ?? [],
+    megabytes: download?.megabytes ?? 0,
+    platforms,
+  };
+}
+
+/** A machine that sleeps gets a build too, since it may wake up while the job runs. */
+function requestedPackages(
+  peer: OutlookDependencies,
+  spec: JobSpec,
+  specs: readonly string[],
+): ProgramSurvey['forTasks'] {
+  const online = new Map(peer.jobs.view.workers().map((worker) => [worker.node, worker]));
+  const allowed = membersOf(peer).filter(
+    (node) =>
+      isJobAllowedOn(spec, node) &&
+      unmetJobRequirements(spec, peer.replica.state().inventory.attributesOf(node)).length === 0,
+  );
+  const willing = allowed.filter((node) => {
+    const worker = online.get(node);
+    return worker === undefined || worker.slots === 0 || wouldRun(peer, spec, worker);
+  });
+  const nodes = [willing, allowed].find(({ length }) => length > 0) ?? [peer.self];
+  return { title: formatPackageNames(specs), specs, nodes, platforms: platformsOf(peer, nodes), megabytes: 0 };
+}
+
+async function splitTools(peer: JobEnvironmentDependencies, paths: readonly string[], split: string): Promise<Need[]> {
+  const tools = [
+    ...(paths.some((path) => isVideo(path) || (split !== 'auto' && isAudio(path))) ? ['ffmpeg'] : []),
+    ...(split !== 'auto' && paths.some((path) => /\.pdf$/i.test(path)) ? ['qpdf'] : []),
+  ];
+  const missing = await peer.checker.missingHere(tools.map(parseProgramUse));
+  return missing.map((program) => needOf(program, ownPlatform === null ? [] : [ownPlatform]));
+}

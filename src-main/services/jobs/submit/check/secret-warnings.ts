@@ -1,0 +1,39 @@
+import { readFile } from 'node:fs/promises';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { holdsSecret, isSecretVariable } from '../../../common/secret-text.ts';
+import type { SubmissionPlan } from '../plan/submission-plan.ts';
+
+const jobFilesMax = 50;
+const jobFileBytesMax = 65_536;
+
+/** Warns of secrets that other members can read: in the command, in variables, or in a job file among the inputs. */
+export async function withSecretWarnings(
+  plan: SubmissionPlan,
+  { argv, setup = '', env, webhook }: CheckedSubmission,
+): Promise<SubmissionPlan> {
+  const variables = Object.entries(env).flatMap(([name, value]) => (isSecretVariable(name, value) ? name : []));
+  const files = webhook === undefined ? [] : await jobFilesWith(webhook, plan);
+  return {
+    ...plan,
+    remarks: [
+      ...(holdsSecret([...argv, setup].join(' ')) ? [msg('jobFile.secretShared')] : []),
+      ...(variables.length > 0 ? [msg('submit.secretVariables', { names: formatNameList(variables) })] : []),
+      ...(files.length > 0
+        ? [msg('submit.sendingSecrets', { secrets: formatNameList(files), remedy: '.skeinignore' })]
+        : []),
+      ...plan.remarks,
+    ],
+  };
+}
+
+async function jobFilesWith(text: string, { shared }: SubmissionPlan): Promise<readonly string[]> {
+  const candidates = shared
+    .filter((entry) => entry.type === 'file')
+    .filter(({ path, bytes }) => /\.(ya?ml|json)$/.test(path) && bytes <= jobFileBytesMax)
+    .sort((a, b) => a.path.length - b.path.length)
+    .slice(0, jobFilesMax);
+  const texts = await Promise.all(candidates.map(({ absolute }) => readFile(absolute, 'utf8').catch(() => '')));
+  return candidates.filter((_, at) => texts[at]?.includes(text)).map(({ path }) => path);
+}

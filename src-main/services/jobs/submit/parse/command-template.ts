@@ -1,0 +1,173 @@
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import {
+  missingPlaceholders,
+  pathPlaceholders,
+  placeholderNames,
+  placeholdersIn,
+  replaceBraces,
+  unescapeBraces,
+  namesInBraces,
+} from '../../../common/placeholders.ts';
+import { isPosixShell, shellScriptsIn } from '../../../common/shell-scripts.ts';
+import { findColumn, type ParsedTable } from './table-parser.ts';
+import { parseDimensions } from './combinations.ts';
+
+/**
+ * A submission's command and outputs, normalised to the placeholders that every worker knows, plus the values of named
+ * placeholders.
+ */
+export interface CommandTemplate {
+  readonly argv: readonly string[];
+  readonly outputs: readonly string[];
+  /** The values of one task's named placeholders; undefined if there are none. */
+  named(element: {
+    readonly file?: string;
+    readonly row?: readonly string[];
+  }): Readonly<Record<string, string>> | undefined;
+  readonly remarks: readonly string[];
+}
+
+type TemplateInput = Pick<CheckedSubmission, 'argv' | 'outputs' | 'env' | 'each' | 'isFollowed' | 'split' | 'matrix'>;
+
+/** The placeholder that is the whole element, as `{}` is in GNU Parallel. */
+const wholeElement = {
+  files: '{file}',
+  lines: '{line}',
+  messages: '{line}',
+  machines: '{line}',
+  range: '{index}',
+  numbers: '{index}',
+} as const;
+const columnsShown = 12;
+
+/** Resolves the placeholders of a submission. Throws `bad-input` for one that has no meaning. */
+export function buildCommandTemplate(input: TemplateInput, table: ParsedTable | null): CommandTemplate {
+  const { each, argv, outputs } = input;
+  // `skein run` has no elements, so braces belong to the command itself.
+  if (table === null && input.isFollowed !== true) checkMissing(input);
+  const template =
+    table !== null
+      ? templateForRows(input, table)
+      : each.type === 'once' || each.type === 'rows'
+        ? { argv, outputs, named: () => undefined, remarks: [] }
+        : templateForElements(input, wholeElement[each.type], each.type);
+  if (input.isFollowed === true) return template;
+  // A worker unescapes only the names that its task has a value for.
+  const valueless = missingPlaceholders(
+    placeholderNames.map((name) => `{${name}}`),
+    elementsOf(each),
+  ).filter((name) => table === null || findColumn(table, name) === null);
+  const unescaped = (texts: readonly string[]): string[] => texts.map((text) => unescapeBraces(text, valueless));
+  return { ...template, argv: unescaped(template.argv), outputs: unescaped(template.outputs) };
+}
+
+/**
+ * `{}` stands for the element, unless the command already uses the element's named placeholder: then `{}` belongs to
+ * the command, as in `find {file} -exec cat {} +`. A command over files or lines that uses no placeholder gets the
+ * element as its last argument.
+ */
+function templateForElements(
+  { argv, outputs, env, split = 'auto' }: TemplateInput,
+  whole: string,
+  type: keyof typeof wholeElement,
+): CommandTemplate {
+  const replacing = (value: string) => (text: string) =>
+    replaceBraces(text, (name) => (name === '' ? value : undefined));
+  const isNamed = placeholdersIn(argv).includes(whole.slice(1, -1));
+  const command = argv.map(replacing(isNamed ? '{}' : whole));
+  const results = outputs.map(replacing(whole));
+  const settings = Object.values(env);
+  const isPart = (word: string): boolean => type === 'files' && Object.hasOwn(pathPlaceholders(''), word);
+  const parts = namesInBraces([...command, ...results, ...settings]).filter(isPart);
+  const getsElement = placeholdersIn([...command, ...settings]).some(
+    (word) => isPart(word) || placeholderNames.some((name) => name === word),
+  );
+  // A command that does not name its piece of a split file reads it from standard input.
+  const appendsElement = !getsElement && split === 'auto' && (type === 'files' || type === 'lines');
+  return {
+    ...(appendsElement ? withLastArgument(command, whole) : { argv: command, remarks: [] }),
+    outputs: results,
+    named: ({ file }) => (file === undefined || parts.length === 0 ? undefined : picked(pathPlaceholders(file), parts)),
+  };
+}
+
+/** The first argument after the script of `sh -c` is `$0`, so a script that reads `$1` needs a name before the element. */
+function withLastArgument(argv: readonly string[], element: string): Pick<CommandTemplate, 'argv' | 'remarks'> {
+  const script = shellScriptsIn(argv).at(-1);
+  const appended = { argv: [...argv, element], remarks: [] };
+  if (script?.language !== 'posix' || script.to < argv.length || !argv.some(isPosixShell)) return appended;
+  // In `awk '{print $0}'` the variable is not the shell's.
+  const text = argv.at(-1)?.replace(/("(?:\\.|[^"\\])*")|\\.|'[^']*'/gs, '$1') ?? '';
+  if (/\$\{?0/.test(text)) return appended;
+  if (/\$\{?[1@*]/.test(text)) return { argv: [...argv, 'sh', element], remarks: [] };
+  return {
+    ...appended,
+    remarks: [msg('submit.elementUnused', { element })],
+  };
+}
+
+function templateForRows({ argv, outputs, env, matrix }: TemplateInput, table: ParsedTable): CommandTemplate {
+  const known = table.columns.filter((column) => column !== '').map((column) => `{${column}}`);
+  const columns = msg('submit.columnList', {
+    columns: known.slice(0, columnsShown).join(', '),
+    more: known.length > columnsShown ? ` ${msg('submit.andMore')}` : '',
+  });
+  const columnIndicesOf = (texts: readonly string[]): ReadonlyMap<string, number> =>
+    new Map(
+      namesInBraces(texts).flatMap((word) => {
+        const at = findColumn(table, word);
+        return at === null ? [] : [[word, at] as const];
+      }),
+    );
+  const used = placeholdersIn([...argv, ...Object.values(env)]).filter((word) => findColumn(table, word) !== null);
+  if (used.length === 0) refuse(msg('submit.noColumnUsed'), columns);
+  const all = [...argv, ...outputs, ...Object.values(env)];
+  const columnIndices = columnIndicesOf(all);
+  const unknown = [...new Set(placeholdersIn(all))].filter(
+    (word) => /^[\p{L}_][\p{L}\p{N}_ -]*$/u.test(word) && !columnIndices.has(word),
+  );
+  return {
+    argv,
+    outputs,
+    named: ({ row }) =>
+      row === undefined ? undefined : Object.fromEntries([...columnIndices].map(([word, at]) => [word, row[at] ?? ''])),
+    remarks: [
+      ...headerRemarks(table, used),
+      ...table.remarks,
+      ...unknown
+        .filter((word) => word !== 'index' && !parseDimensions(matrix).some(({ name }) => name === word))
+        .map((word) => msg('submit.notAColumn', { placeholder: `{${word}}`, columns })),
+    ],
+  };
+}
+
+/** Warns if the command uses columns only by number, since nothing then suggests that the first row is a header. */
+function headerRemarks({ columns, hasHeader }: ParsedTable, used: readonly string[]): readonly string[] {
+  if (!hasHeader || !used.every((word) => /^\d+$/.test(word) && Number(word) <= columns.length)) return [];
+  const row = columns.join(', ').slice(0, 100);
+  return [msg('submit.firstRowIsHeader', { row })];
+}
+
+const elementsOf = ({ type }: TemplateInput['each']): { readonly file: boolean; readonly line: boolean } => ({
+  file: type === 'files',
+  line: ['lines', 'messages', 'machines'].includes(type),
+});
+
+const picked = (values: Readonly<Record<string, string>>, names: readonly string[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(names.map((name) => [name, values[name] ?? '']));
+
+function checkMissing({ each, argv, outputs, env }: TemplateInput): void {
+  const missing = missingPlaceholders([...argv, ...outputs, ...Object.values(env)], elementsOf(each))[0];
+  if (missing === undefined) return;
+  const option = missing === 'line' ? '--each-line' : '--each-file';
+  refuse(
+    msg(missing === 'line' ? 'submit.jobHasNoLines' : 'submit.jobHasNoFiles', { placeholder: `{${missing}}` }),
+    msg('submit.useOptionOrEscape', { option, escaped: `{{${missing}}}` }),
+  );
+}
+
+function refuse(message: string, hint: string): never {
+  throw new FailureError(fail('bad-input', message, hint).failure);
+}

@@ -1,0 +1,87 @@
+import { cmdCommandIndex } from '../../../../windows/cmd-quoting.ts';
+import { shellScriptsIn } from '../../../common/shell-scripts.ts';
+
+/** A word of a command that may name a file. It may still hold placeholders. */
+export interface CommandWord {
+  readonly text: string;
+  /** A `glob` is expanded by the shell; a `script` is a placeholder whose value the shell executes. */
+  readonly role: 'program' | 'argument' | 'glob' | 'script';
+  readonly shell?: Shell;
+}
+
+/** Backslashes escape in POSIX shells, and separate folders in `cmd` and PowerShell. */
+type Shell = 'posix' | 'windows';
+
+const operators = String.raw`#.*|(?<output>[\d&*]?>[>|&]?)|(?<text><<[<-]?)|(?<input>\d?<)|(?<separator>[;&|()\x60\n])`;
+const tokens = {
+  posix: new RegExp(
+    String.raw`${operators}|(?<word>(?:'[^']*'|"(?:\\[^]|[^"\\])*"|\\[^]|\{\w[\w ]*\}|[^\s;&|()<>\x60'"\\])+)`,
+    'g',
+  ),
+  windows: new RegExp(String.raw`${operators}|(?<word>(?:'[^']*'|"[^"]*"|\{\w[\w ]*\}|[^\s;&|()<>\x60"])+)`, 'g'),
+};
+const quoted = { posix: /'([^']*)'|"((?:\\[^]|[^"\\])*)"|\\([^])/g, windows: /'([^']*)'|"([^"]*)"/g };
+const hereDocument = /<<-?[ \t]*(['"]?)(\w+)\1(.*)\n[^]*?^\t*\2$/gm;
+/** Words that are followed by the name of the program to run. */
+const beforeProgram = /^(if|then|elif|else|while|until|do|time|exec|env|nohup|[!{])$|^\w+=/;
+
+/**
+ * The words of a command, including those inside the script of `sh -c`, `cmd /c` or `powershell -Command`. Scripts are only split
+ * into words, not interpreted: variables stay unexpanded, and the targets of `>` are dropped.
+ */
+export const tokenizeCommand = (argv: readonly string[]): readonly CommandWord[] =>
+  withScripts(argv.map((text, at) => ({ text, role: at === 0 ? 'program' : 'argument' })));
+
+/** Replaces the script in one simple command by its words. */
+function withScripts(words: readonly CommandWord[]): readonly CommandWord[] {
+  const argv = words.map(({ text }) => text);
+  // A line or cell that is only printed stays text, even if a file happens to have that name.
+  const program = words.find(({ role }) => role === 'program')?.text ?? '';
+  if (/^(echo|printf)$/.test(program)) return words.filter(({ text }) => !/\{[^{}]*\}/.test(text));
+  const forCmd = cmdCommandIndex(argv);
+  const [script] = forCmd < 0 ? shellScriptsIn(argv) : [{ language: 'cmd', from: forCmd, to: argv.length }];
+  if (script === undefined) return words;
+  const parts = argv.slice(script.from, script.to);
+  // Windows shells join several arguments into the script, and one that holds spaces is then meant as a single word.
+  const text = parts.map((part) => (parts.length > 1 && part.includes(' ') ? `"${part}"` : part)).join(' ');
+  const inner = tokenizeScript(text, script.language === 'posix' ? 'posix' : 'windows');
+  return [...words.slice(0, script.from), ...inner, ...words.slice(script.to)];
+}
+
+export function tokenizeScript(script: string, shell: Shell): readonly CommandWord[] {
+  if (/^\{[^{}]*\}$/.test(script) && !/[;\n]/.test(script)) return [{ text: script, role: 'script', shell }];
+  const found: CommandWord[] = [];
+  let command: CommandWord[] = [];
+  let previous: Partial<Record<string, string>> = {};
+  for (const { groups = {} } of `${script.replace(hereDocument, '$3')}\n`.matchAll(tokens[shell])) {
+    const { word, separator } = groups;
+    if (separator !== undefined) {
+      found.push(...withScripts(command));
+      command = [];
+    } else if (word !== undefined && previous['output'] === undefined && previous['text'] === undefined) {
+      const text = unquoted(word, shell);
+      const hasProgram = command.some(({ role }) => role === 'program');
+      const isProgram = !hasProgram && previous['input'] === undefined && !beforeProgram.test(word);
+      const isGlob = /[*?]/.test(word.replace(quoted[shell], ''));
+      command.push({ text, role: isProgram ? 'program' : isGlob ? 'glob' : 'argument' });
+      for (const [, inner = ''] of word.matchAll(/\$\(([^()]*)\)/g)) found.push(...tokenizeScript(inner, shell));
+    }
+    previous = groups;
+  }
+  return found;
+}
+
+const unquoted = (word: string, shell: Shell): string =>
+  word.replace(quoted[shell], (part: string, single?: string, double?: string) => {
+    if (double !== undefined) return shell === 'posix' ? double.replace(/\\(["\\$`])/g, '$1') : double;
+    return single ?? part.slice(1).replace('\n', '');
+  });
+
+/** The paths that a word may stand for: `x`, `--config=x`, `key=@x`, `@x`, `-fx.mk`, `x.pdf[0]`, `x.py::test`. */
+export function candidatePaths({ text, role }: CommandWord): readonly string[] {
+  // A bare program name is looked up in PATH, except that Windows also finds its own executables in the current folder.
+  if (role === 'program') return /[\\/]|\.(bat|cmd|exe|ps1)$/i.test(text) ? [text] : [];
+  const values = [text, text.slice(text.indexOf('=') + 1), text.slice(text.lastIndexOf('=') + 1)];
+  const bare = values.map((value) => value.replace(/^@|^-[A-Za-z](?=[^=]*[./][^=]*$)|\[[^[\]]*\]$|::.*$/g, ''));
+  return [...new Set([...values, ...bare])].filter((path) => path !== '');
+}

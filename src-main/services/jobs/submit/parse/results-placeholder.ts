@@ -1,0 +1,57 @@
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { resultsPlaceholder } from '../../../../../shared/domain/allowed-commands.ts';
+import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { quoteShellCommand } from '../../../../../shared/domain/shell-quote.ts';
+import { argvLengthMax } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { cmdCommandIndex } from '../../../../windows/cmd-quoting.ts';
+import { fillCommand } from '../../../common/fill-command.ts';
+import { placeholderNames, replaceBraces } from '../../../common/placeholders.ts';
+import { shellScriptsIn } from '../../../common/shell-scripts.ts';
+import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+
+/**
+ * Replaces `{results}` in a command with the names of the results: as separate arguments, or quoted inside a shell
+ * script.
+ */
+export function expandResultsPlaceholder(
+  { argv }: Pick<CheckedSubmission, 'argv'>,
+  results: readonly SelectedEntry[],
+): string[] {
+  const names = results.map(({ path }) => withLiteralBraces(path));
+  const scripts = shellScriptsIn(argv);
+  const isScript = (at: number): boolean =>
+    cmdCommandIndex(argv) >= 0 || scripts.some(({ from, to }) => from <= at && at < to);
+  const words = fillCommand((mark) => {
+    const marks = (): string[] => names.map((text) => mark({ text, isPath: true }));
+    return argv.flatMap((word, at) => {
+      if (word === resultsPlaceholder) return marks();
+      // Other programs, such as ssh, get a list that a shell can read.
+      if (!isScript(at)) return replacePlaceholder(word, () => quoteShellCommand(names));
+      // Like "$@", a quoted "{results}" is still one argument for each name.
+      const unquoted = word.replace(
+        quotedResults,
+        (_, quote: string) => quote + marks().join(`${quote} ${quote}`) + quote,
+      );
+      return replacePlaceholder(unquoted, () => marks().join(' '));
+    });
+  }, 'if-needed');
+  if (words.length > argvLengthMax)
+    throw new FailureError(
+      fail(
+        'precondition-failed',
+        msg('submit.tooManyArguments', { count: words.length, max: argvLengthMax }),
+        msg('submit.listFilesInShell'),
+      ).failure,
+    );
+  return [...words];
+}
+
+const quotedResults = /(?<=\s)(["'])\{results\}\1(?![^\s;|&)<>])/g;
+
+const replacePlaceholder = (word: string, list: () => string): string =>
+  replaceBraces(word, (name) => (`{${name}}` === resultsPlaceholder ? '' : undefined), list);
+
+/** The worker replaces placeholders later, and must not find one in a name such as `page{index}.txt`. */
+const withLiteralBraces = (name: string): string =>
+  name.replace(new RegExp(`(?<!\\$)\\{(?:${placeholderNames.join('|')})\\}`, 'g'), '{$&}');

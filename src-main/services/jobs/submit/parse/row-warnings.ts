@@ -1,0 +1,43 @@
+import { msg } from '../../../../../shared/language/msg.ts';
+
+/** A row of a table, with its line number in the file. */
+export interface TableFileRow {
+  readonly line: number;
+  readonly cells: readonly string[];
+}
+
+const sumWord = /^((grand )?totals?|sum|summe|gesamt(summe|ergebnis)?|insgesamt):?$/i;
+const number = /^[-+]?\d[\d.,]*$/;
+
+/**
+ * Warns of rows that may not be meant as data. Only the user can know, so each still becomes a task. `width` is the
+ * number of header columns.
+ */
+export function rowWarnings(rows: readonly TableFileRow[], width: number): readonly string[] {
+  const [first, last] = [rows[0], rows.at(-1)];
+  // A short row may be a note below the table.
+  const short = rows.find(({ cells }) => cells.length < width);
+  const spaced = rows.find(({ cells }) => cells.some(hasSpacesAround));
+  const remarks: string[] = [];
+  if (first !== undefined && looksLikeUnitsRow(first, rows.slice(1)))
+    remarks.push(msg('submit.textAmongNumbers', { line: first.line }));
+  if (short !== undefined) remarks.push(msg('submit.tooFewCells', { line: short.line }));
+  if (last !== undefined && last !== first && isSum(last))
+    remarks.push(msg('submit.looksLikeTotal', { line: last.line }));
+  if (spaced !== undefined) remarks.push(spacesRemark(spaced.line));
+  return remarks;
+}
+
+export const hasSpacesAround = (text: string): boolean => text !== text.trim() && text.trim() !== '';
+
+export const spacesRemark = (line: number): string => msg('submit.paddedCell', { line });
+
+const isSum = ({ cells }: TableFileRow): boolean =>
+  sumWord.test(cells.find((cell) => cell.trim() !== '')?.trim() ?? '');
+
+const looksLikeUnitsRow = ({ cells }: TableFileRow, others: readonly TableFileRow[]): boolean =>
+  others.length > 1 &&
+  cells.some(
+    (cell, at) =>
+      cell.trim() !== '' && !/\d/.test(cell) && others.every((row) => number.test(row.cells[at]?.trim() ?? '')),
+  );

@@ -1,0 +1,109 @@
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { awaitingConsentReason } from '../../../../../shared/domain/accept-limits.ts';
+import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { compareText, type NodeId } from '../../../../../shared/domain/ids.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts';
+import { whyIneligible } from '../../../../core/tasks/placement.ts';
+import type { MembershipSet } from '../../../../swarm/membership-set.ts';
+import { resolveMember } from '../../../common/name-resolution.ts';
+import type { PeerHints } from '../../../common/peer-hints.ts';
+import { namesInBraces } from '../../../common/placeholders.ts';
+import { unavailableMessage } from '../../../common/unavailability.ts';
+import type { JobManager } from '../../job-manager.ts';
+import { workersOf } from '../../views/jobs-view.ts';
+import type { Replica } from '../../../replica/replica.ts';
+import type { SubmissionPlan } from './submission-plan.ts';
+
+export interface EachMachineDependencies {
+  readonly self: NodeId;
+  readonly membership: MembershipSet;
+  readonly replica: Replica;
+  readonly jobs: JobManager;
+  readonly hints: PeerHints;
+}
+
+/**
+ * Resolves `on: all`, unless a machine has that name: a single command runs on each machine, and a list on any. Throws
+ * a FailureError.
+ */
+export function expandOnAll({ membership }: EachMachineDependencies, submission: CheckedSubmission): CheckedSubmission {
+  const { on, ...rest } = submission;
+  const [name, second] = [on ?? []].flat();
+  if (name?.toLowerCase() !== 'all' || second !== undefined || resolveMember(membership, name).ok) return submission;
+  if (rest.isFollowed === true)
+    throw new FailureError(fail('bad-input', msg('submit.followOneMachine'), msg('submit.useWaitAndLogs')).failure);
+  return rest.each.type === 'once' ? { ...rest, each: { type: 'machines' } } : rest;
+}
+
+/**
+ * Gives a plan one task per machine: those that `--on` names, or all that may run it. Offline machines run their task
+ * when they return. Throws a FailureError if no machine is left.
+ */
+export function forEachMachine(
+  peer: EachMachineDependencies,
+  { each }: Pick<CheckedSubmission, 'each'>,
+  plan: SubmissionPlan,
+): SubmissionPlan {
+  if (each.type !== 'machines') return plan;
+  const { on, among, ...spec } = plan.spec;
+  const requested = among ?? (on === null ? null : [on]);
+  const online = new Map(workersOf(peer).map((worker) => [worker.node, worker]));
+  const job = { spec: { ...spec, on: null }, submitter: peer.self, rejectedBy: new Map(), lacking: new Set<never>() };
+  const isNamed = namesInBraces([...spec.argv, ...spec.outputs, ...Object.values(spec.env)]).includes('machine');
+  const { inventory } = peer.replica.state();
+  const unmetNeedsOffline = (id: NodeId): string | null => {
+    const attributes = inventory.attributesOf(id);
+    const lacks = attributes === null ? [] : unmetJobRequirements(plan.spec, attributes);
+    return lacks.length === 0 ? null : lacks.join(', ');
+  };
+  const remarks: string[] = [];
+  const machines = peer.membership
+    .members()
+    .filter(({ id, role }) => (requested === null ? role !== 'observer' : requested.includes(id)))
+    .filter(({ id }) => spec.notOn?.includes(id) !== true)
+    .toSorted((one, other) => compareText(one.name, other.name))
+    .filter(({ id, name }) => {
+      const worker = online.get(id);
+      const rest = worker === undefined ? null : peer.hints.unavailabilityOf(id);
+      const reason =
+        worker === undefined
+          ? unmetNeedsOffline(id)
+          : whyIneligible(job, {
+              ...worker,
+              memory: undefined,
+              ...(rest !== null && { accepts: { from: 'everyone' } }),
+            });
+      const needsApproval = reason === awaitingConsentReason;
+      if (needsApproval) remarks.push(msg('submit.ownerAskedFirst', { name }));
+      else if (reason !== null) remarks.push(msg('submit.machineLeftOut', { name, reason }));
+      else if (rest !== null)
+        remarks.push(msg('submit.machineUnavailable', { name, reason: unavailableMessage(rest, Date.now()) }));
+      else if (worker === undefined) remarks.push(msg('submit.machineOffline', { name }));
+      return reason === null || needsApproval;
+    });
+  if (machines.length === 0)
+    throw new FailureError(
+      fail('precondition-failed', [msg('submit.noEligibleMachine'), ...remarks].join(' '), msg('submit.listPeers'))
+        .failure,
+    );
+  return {
+    ...plan,
+    spec: { ...spec, on: null, among: machines.map(({ id }) => id), eachMachine: true },
+    items: machines.map(({ name }, index) => ({
+      file: null,
+      line: name,
+      index,
+      ...(isNamed ? { named: { machine: name } } : {}),
+    })),
+    taskCount: machines.length,
+    remarks: [...plan.remarks, ...remarks],
+  };
+}
+
+/** Keeps each remaining task on its machine after some tasks were dropped from the plan. */
+export function realignMachines(plan: SubmissionPlan): SubmissionPlan {
+  const { eachMachine, among = [] } = plan.spec;
+  if (eachMachine !== true || among.length === plan.items.length) return plan;
+  return { ...plan, spec: { ...plan.spec, among: plan.items.flatMap(({ index }) => among[index] ?? []) } };
+}

@@ -1,0 +1,32 @@
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { taskItemAt } from '../../../files/manifests/long-list.ts';
+import type { JobManager } from '../../job-manager.ts';
+import { workersOf } from '../../views/jobs-view.ts';
+import { withFiles } from './planned-files.ts';
+import type { SubmissionPlan } from './submission-plan.ts';
+
+/** Throws `bad-input` for a trial run of a queue job, which would consume a message for good. */
+export function checkFirstOnly({ firstOnly, each }: Pick<CheckedSubmission, 'firstOnly' | 'each'>): void {
+  if (firstOnly !== true || each.type !== 'messages') return;
+  throw new FailureError(fail('bad-input', msg('submit.cannotTryMessages'), msg('submit.useTestQueue')).failure);
+}
+
+/** Reduces a plan to its first task. For an each-machine job, that is the task of the first online machine. */
+export function planFirstTaskOnly(peer: { readonly jobs: JobManager }, plan: SubmissionPlan): SubmissionPlan {
+  const { among = [], eachMachine } = plan.spec;
+  const online = new Set(eachMachine === true ? workersOf(peer).map(({ node }) => node) : []);
+  const at = Math.max(
+    0,
+    among.findIndex((machine) => online.has(machine)),
+  );
+  const first = plan.items[at] ?? firstOfLong(plan);
+  const spec = eachMachine === true ? { ...plan.spec, among: among.slice(at, at + 1) } : plan.spec;
+  return withFiles({ ...plan, spec, long: undefined }, { items: [first] });
+}
+
+function firstOfLong({ long }: SubmissionPlan): SubmissionPlan['items'][number] {
+  const { index = 0, line = null } = taskItemAt({ items: [], long }, 0) ?? {};
+  return { file: null, line, index };
+}

@@ -1,0 +1,44 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { serviceNameSchema } from '../../../../../shared/contract/services.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { usageError } from '../../../../../shared/domain/failure.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { isPlainRelativePath } from '../../../files/manifests/portable-paths.ts';
+import { refuseTogether } from '../parse/refuse-together.ts';
+
+/** Checks `--keep-running`, `--replicas`, `--port` and `--state`, and makes one task per replica. Throws `bad-input`. */
+export function withLongRunningOptions(submission: CheckedSubmission): CheckedSubmission {
+  const { keepRunning, replicas, port, name = '', each, once, lock } = submission;
+  const state = submission.state?.replaceAll('\\', '/').replace(/^\.\/|\/+$/g, '');
+  if (state !== undefined && !isPlainRelativePath(state))
+    throw usageError(
+      msg('submit.invalidStateFolder', { path: submission.state ?? '' }),
+      msg('submit.stateFolderExample'),
+    );
+  if (port !== undefined && submission.isFollowed !== true && !serviceNameSchema.safeParse(name).success)
+    throw usageError(msg('submit.portNeedsName'), msg('submit.serviceNameExample'));
+  // An existing folder is the starting state.
+  const start =
+    state === undefined
+      ? []
+      : [join(submission.cwd, submission.project?.workdir ?? '', state)].filter((path) => existsSync(path));
+  const checked = state === undefined ? submission : { ...submission, state, inputs: [...submission.inputs, ...start] };
+  if (keepRunning !== true) {
+    if (replicas !== undefined) throw usageError(msg('submit.replicasNeedKeepRunning'), msg('submit.useArray'));
+    return checked;
+  }
+  refuseTogether('--keep-running', {
+    '--once': once === true,
+    '--each-message': each.type === 'messages',
+    '--output': submission.outputs.length > 0,
+  });
+  if ((replicas ?? 1) > 1)
+    refuseTogether('--replicas', { '--lock': lock !== undefined, '--each-…': each.type !== 'once' });
+  return {
+    ...checked,
+    policy: submission.policy ?? 'spread',
+    noOutput: true,
+    each: replicas === undefined || replicas === 1 ? each : { type: 'range', from: 1, to: replicas, step: 1 },
+  };
+}

@@ -1,0 +1,397 @@
+import type { EnvironmentDetails } from '../../../../../shared/domain/environment.ts';
+import { isAbsolute, resolve } from 'node:path';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { FailureError, fail, type Result } from '../../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import { specFieldsOf } from '../../../../../shared/domain/job-fields.ts';
+import { parseStopAfter } from '../../../../../shared/domain/stop-after.ts';
+import type {
+  CompactElementList,
+  JobManifest,
+  JobSpec,
+  StagedFile,
+  TaskItem,
+  WorkspaceDetails,
+} from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../../core/machine/limits.ts';
+import { mayBeLongJob } from '../../../../core/tasks/long-jobs.ts';
+import type { SplitFile } from '../../../../formats/job-inputs.ts';
+import type { FileStatReader } from '../../../../ports/file-stats.ts';
+import { paddedIndex, placeholdersIn, type PlaceholderValues } from '../../../common/placeholders.ts';
+import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { packLines } from '../../../files/manifests/long-list.ts';
+import { checkResultsFolder } from '../../../files/results/results-folder-errors.ts';
+import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { parseLockName } from '../../../locks/lock-names.ts';
+import type { ClaimedMessages } from '../select/claimed-messages.ts';
+import { selectInputs, skippedFilesRemarks, type InputOptions } from '../select/input-files.ts';
+import { findNamedFiles, noNamedFiles } from '../select/files-named-in-command.ts';
+import { hasSpacesAround, spacesRemark } from '../parse/row-warnings.ts';
+import { readTable, type ParsedTable } from '../parse/table-parser.ts';
+import { parsePlacementConstraints } from '../parse/placement-constraints.ts';
+import { selectStdinFile } from '../../task-stdin.ts';
+import { withToneMapping } from './tone-mapping.ts';
+import { withUniqueNames } from './unique-names.ts';
+import { buildCommandTemplate, type CommandTemplate } from '../parse/command-template.ts';
+import { parseDimensions, withCombinations } from '../parse/combinations.ts';
+import { handedFiles } from '../select/handed-files.ts';
+
+/** The checked and expanded form of a submission, before anything is stored or proposed. */
+export interface SubmissionPlan {
+  readonly spec: JobSpec;
+  readonly taskCount: number;
+  readonly inputBytes: number;
+  readonly folder: string;
+  readonly overwrite: boolean;
+  readonly resultsTo: string | undefined;
+  readonly shared: readonly SelectedEntry[];
+  /** The paths of the files, shared or of single tasks, that are sent only because the command names them. */
+  readonly namedPaths: ReadonlySet<string>;
+  readonly stdin: JobManifest['stdin'];
+  readonly isFollowed: boolean;
+  /**
+   * Whether to wait briefly for files that were just written. Off for API callers, which write their inputs right
+   * before and want low latency.
+   */
+  readonly awaitsWriters: boolean;
+  /** One item per task. `file` is the task's own input file, or null if it has none. */
+  readonly items: readonly {
+    readonly file: SelectedFile | null;
+    readonly line: string | null;
+    readonly index: number;
+    readonly named?: TaskItem['named'];
+    readonly more?: TaskItem['more'];
+    /** Files that the command names through the placeholders of this task. */
+    readonly namedFiles?: readonly SelectedFile[];
+    /** The task's standard input, already in the content store. */
+    readonly input?: StagedFile | null;
+  }[];
+  /** A compact list that replaces `items` for jobs with very many tasks. */
+  readonly long?: CompactElementList | undefined;
+  readonly environment?: EnvironmentDetails;
+  readonly workspace?: WorkspaceDetails;
+  /** The topmost paths of a project that its ignore rules leave out. */
+  readonly unsent?: string[];
+  readonly splits?: readonly SplitFile[];
+  /** The up-to-date tasks that `newOnly` left out. */
+  readonly reused?: ReusedTasks;
+  /** Whether each task gets its own results folder, decided before any task was left out. */
+  readonly isPerTask?: boolean;
+  /** The names of those folders, if they depend on tasks that were left out. */
+  readonly taskFolders?: readonly string[] | undefined;
+  /** Warnings for the user about what is left out or will not work. */
+  readonly remarks: readonly string[];
+}
+
+/** Throws `bad-input` for an `--assign balanced` job that uses a feature which needs consensus. */
+export function checkAssigner({ assign, lock, each, after = [] }: CheckedSubmission): void {
+  const what =
+    each.type === 'messages'
+      ? msg('submit.takeMessages')
+      : lock !== undefined
+        ? msg('submit.takeLock')
+        : after.length > 0
+          ? msg('submit.waitForJobs')
+          : null;
+  if (assign !== 'balanced' || what === null) return;
+  refuse(fail('bad-input', msg('submit.balancedCannot', { what }), msg('submit.omitBalanced')));
+}
+
+/** Checks a submission and expands its globs. Throws a FailureError that names what is wrong. */
+export async function planSubmission(
+  submission: CheckedSubmission,
+  statCache: FileStatReader,
+  memberNamed: (text: string) => Result<NodeId>,
+  claimedMessages: ClaimedMessages | null = null,
+  gathered: readonly SelectedEntry[] = [],
+): Promise<SubmissionPlan> {
+  if (!isAbsolute(submission.cwd))
+    refuse(fail('bad-input', msg('jobFile.folderNotAbsolute', { folder: submission.cwd })));
+  const cwd = resolve(submission.cwd);
+  const table = submission.each.type === 'rows' ? readTable(submission.each.text, submission.each.header) : null;
+  const template = buildCommandTemplate(submission, table);
+  checkOutputs(submission.outputs);
+  if (submission.private === true && submission.resultsTo !== undefined)
+    refuse(fail('bad-input', msg('submit.privateJobWithQueue'), msg('submit.omitOne')));
+  const folder = resolve(cwd, submission.outputFolder ?? '.');
+  const folderFailure = submission.outputs.length === 0 ? null : await checkResultsFolder(folder);
+  if (folderFailure !== null) throw new FailureError(folderFailure);
+  const selecting = { statReader: statCache, cwd, exclude: submission.exclude, gitignore: submission.gitignore };
+  const shared = await selectInputs(submission.inputs, 'shared', selecting);
+  const long = longListOf(submission.each);
+  const { items: listed, remarks } =
+    claimedMessages === null && long === undefined
+      ? await planItems(submission, selecting, template, table)
+      : { items: claimedMessages === null ? [] : itemsFrom(claimedMessages), remarks: lineWarnings(submission.each) };
+  const elements = withCombinations(listed, submission);
+  const used = placeholdersIn([...template.argv, ...Object.values(submission.env)]);
+  const unused = parseDimensions(submission.matrix).flatMap(({ name }) =>
+    used.includes(name) ? [] : msg('submit.listUnused', { placeholder: `{${name}}` }),
+  );
+  const input =
+    submission.stdin?.type === 'file' ? [unwrap(await selectStdinFile(submission.stdin.path, statCache))] : [];
+  const requested = [...shared.entries, ...withoutPaths(gathered, shared.entries)];
+  // Other members write the messages of a queue, and must not be able to choose files of this machine.
+  const tasks = claimedMessages === null ? elements.map(valuesOfItem) : [];
+  const named =
+    submission.namedFiles === true
+      ? await findNamedFiles({ argv: template.argv, outputs: template.outputs, tasks, entries: requested }, selecting)
+      : noNamedFiles;
+  const items = elements.map((item, at) => {
+    const namedFiles = named.perTask[at] ?? [];
+    return namedFiles.length === 0 ? item : { ...item, namedFiles };
+  });
+  const namedFiles = new Map([...named.shared, ...named.perTask.flat()].map((file) => [file.path, file]));
+  const entries = [...requested, ...named.shared, ...input];
+  const results = gathered.filter((entry) => entry.type === 'file');
+  const others = [...input, ...namedFiles.values(), ...listed.flatMap(({ file }) => file ?? [])];
+  const files = [...shared.entries.filter((entry) => entry.type === 'file'), ...others];
+  // The shared files were already checked for conflicts when they were selected.
+  if (others.length > 0) checkPathConflicts(files);
+  // A gathered result may share its path with another input, which it then replaces.
+  checkPathConflicts(results);
+  const spec = specOf(submission, template, memberNamed, claimedMessages);
+  if (long !== undefined) checkLong(submission, spec, long);
+  return {
+    spec,
+    long,
+    taskCount: long?.count ?? items.length,
+    inputBytes: [...files, ...results, ...items.flatMap(({ input }) => input ?? [])].reduce(
+      (sum, { bytes }) => sum + bytes,
+      0,
+    ),
+    folder,
+    overwrite: submission.overwrite === true,
+    resultsTo: submission.resultsTo,
+    shared: entries,
+    namedPaths: new Set(namedFiles.keys()),
+    stdin: claimedMessages === null ? submission.stdin?.type : 'file',
+    isFollowed: submission.isFollowed === true,
+    awaitsWriters: submission.namedFiles === true,
+    items,
+    remarks: [...template.remarks, ...named.remarks, ...shared.remarks, ...remarks, ...unused],
+  };
+}
+
+export type PlannedItem = SubmissionPlan['items'][number];
+
+/** The input files of one task, with the task's own file first. */
+export const filesOfItem = ({ file, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
+  file === null ? namedFiles : [file, ...namedFiles];
+
+export const valuesOfItem = ({ index, file, line, named, more }: PlannedItem): PlaceholderValues => ({
+  ...(more && { more }),
+  index,
+  named,
+  ...(file === null ? {} : { file: file.path }),
+  ...(line === null ? {} : { line }),
+});
+
+function withoutPaths(entries: readonly SelectedEntry[], others: readonly SelectedEntry[]): readonly SelectedEntry[] {
+  if (entries.length === 0) return [];
+  const taken = new Set(others.map(({ path }) => path));
+  return entries.filter(({ path }) => !taken.has(path));
+}
+
+/**
+ * Throws if two different files would have the same path: a task's own files and the shared files are staged in one
+ * folder.
+ */
+function checkPathConflicts(files: readonly SelectedFile[]): void {
+  const known = new Map<string, string>();
+  for (const { path, absolute } of files) {
+    const other = known.get(path) ?? absolute;
+    if (other !== absolute)
+      refuse(
+        fail(
+          'bad-input',
+          msg('submit.pathsCollide', {
+            first: readableName(other),
+            second: readableName(absolute),
+            path: readableName(path),
+          }),
+          msg('submit.useCommonFolder'),
+        ),
+      );
+    known.set(path, absolute);
+  }
+}
+
+const itemsFrom = ({ messages }: ClaimedMessages): SubmissionPlan['items'] =>
+  messages.map(({ line, input }, index) => ({ file: null, line, index, input }));
+
+/** The compact list for lines or numbers that exceed `tasksPerJobMax`; undefined for smaller jobs. */
+function longListOf(each: CheckedSubmission['each']): CompactElementList | undefined {
+  if (each.type === 'range') {
+    const count = rangeLength(each);
+    const { from, step, digits } = each;
+    return count > tasksPerJobMax
+      ? { type: 'range', from, step, count, ...(digits === undefined ? {} : { digits }) }
+      : undefined;
+  }
+  if (each.type !== 'lines' || each.lines.length <= tasksPerJobMax) return undefined;
+  return (
+    packLines(each.lines) ??
+    refuse(fail('bad-input', msg('submit.delInElement'), msg('submit.removeDel', { max: tasksPerJobMax })))
+  );
+}
+
+/** Rejects a job with too many tasks, or with features that long jobs lack, before anything is stored. */
+function checkLong({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: CompactElementList): void {
+  const isPlain = resultsTo === undefined && mayBeLongJob(spec);
+  if (isPlain && count <= tasksPerLongJobMax) return;
+  const why = isPlain ? '' : ` ${msg('submit.largeJobConditions')}`;
+  const message = msg('submit.tooManyTasks', { count, max: isPlain ? tasksPerLongJobMax : tasksPerJobMax });
+  refuse(fail('limit-reached', `${message}${why}`, msg('submit.splitJob')));
+}
+
+export const rangeLength = ({
+  from,
+  to,
+  step,
+}: {
+  readonly from: number;
+  readonly to: number;
+  readonly step: number;
+}): number => Math.floor((to - from) / step) + 1;
+
+async function planItems(
+  { each, workflow, listSkipped }: CheckedSubmission,
+  selecting: InputOptions,
+  template: CommandTemplate,
+  table: ParsedTable | null,
+): Promise<Pick<SubmissionPlan, 'items' | 'remarks'>> {
+  if (each.type === 'messages') refuse(fail('internal', msg('submit.messagesNotTaken')));
+  // `forEachMachine` fills in the items later, since the machines are not known here.
+  if (each.type === 'machines') return { items: [], remarks: [] };
+  if (each.type !== 'files') return { items: itemsOf(each, template, table), remarks: lineWarnings(each) };
+  const selected =
+    workflow?.each === undefined
+      ? await selectInputs(each.globs, 'each', selecting)
+      : { entries: handedFiles(workflow.each), remarks: [] };
+  const files = selected.entries.filter((entry) => entry.type === 'file');
+  const items = files.map((file, index) => ({ file, line: null, index, named: template.named({ file: file.path }) }));
+  const skipped =
+    listSkipped === true && workflow?.each === undefined ? await skippedFilesRemarks(each.globs, files, selecting) : [];
+  const mapped = await withToneMapping(withUniqueNames(items), template.argv);
+  return { items: mapped.items, remarks: [...selected.remarks, ...skipped, ...mapped.remarks] };
+}
+
+function lineWarnings(each: CheckedSubmission['each']): readonly string[] {
+  if (each.type !== 'lines') return [];
+  const empty = each.lines.findIndex((line) => line.trim() === '');
+  const spaced = each.lines.findIndex(hasSpacesAround);
+  return [
+    ...(empty < 0 ? [] : [msg('submit.emptyLine', { line: empty + 1 })]),
+    ...(spaced < 0 ? [] : [spacesRemark(spaced + 1)]),
+  ];
+}
+
+function itemsOf(
+  each: Exclude<CheckedSubmission['each'], { type: 'files' | 'messages' | 'machines' }>,
+  template: CommandTemplate,
+  table: ParsedTable | null,
+): SubmissionPlan['items'] {
+  switch (each.type) {
+    case 'once':
+      return [{ file: null, line: null, index: 0 }];
+    case 'lines':
+      return each.lines.map((line, index) => ({ file: null, line, index }));
+    case 'rows':
+      return (table?.rows ?? []).map((row, index) => ({
+        file: null,
+        line: null,
+        index,
+        named: template.named({ row }),
+      }));
+    case 'numbers':
+      return each.numbers.map((index, at) => ({
+        file: null,
+        line: null,
+        index,
+        ...paddedIndex(index, each.digits?.[at]),
+      }));
+    case 'range': {
+      const count = rangeLength(each);
+      if (count < 1)
+        refuse(fail('bad-input', msg('submit.emptyRange', { from: each.from, to: each.to }), msg('submit.rangeOrder')));
+      return Array.from({ length: count }, (_, position) => ({
+        file: null,
+        line: null,
+        index: each.from + position * each.step,
+        ...paddedIndex(each.from + position * each.step, each.digits),
+      }));
+    }
+  }
+}
+
+function specOf(
+  submission: CheckedSubmission,
+  { argv, outputs }: CommandTemplate,
+  memberNamed: (text: string) => Result<NodeId>,
+  claimedMessages: ClaimedMessages | null,
+): JobSpec {
+  const spec: JobSpec = {
+    name: submission.name ?? [submission.argv[0], ...submission.argv.slice(1, 4)].join(' ').slice(0, 120),
+    argv,
+    env: submission.env,
+    outputs,
+    lock: submission.lock === undefined ? null : parseLockName(submission.lock),
+    retries: submission.retries,
+    timeoutMs: submission.timeoutMs ?? null,
+    ...stopOf(submission),
+    ...machinesOf(submission.on, memberNamed),
+    ...parsePlacementConstraints(submission, memberNamed),
+    policy: submission.policy ?? 'least-loaded',
+    slots: submission.slots,
+    ...specFieldsOf(submission),
+    ...(submission.interactive && { interactive: submission.interactive, once: true }),
+    ...(submission.stdoutTo === undefined ? {} : { stdoutTo: outputs.at(-1) }),
+    ...(submission.workflow?.handOn === undefined ? {} : { handOn: submission.workflow.handOn }),
+    ...(submission.memoryBytes === undefined ? {} : { memoryBytes: submission.memoryBytes }),
+    ...(submission.priority === undefined ? {} : { priority: submission.priority }),
+    ...(submission.assign === undefined ? {} : { assign: submission.assign }),
+    ...(claimedMessages === null || claimedMessages.claimed === null ? {} : { messages: claimedMessages.claimed }),
+  };
+  const bytes = Buffer.byteLength(JSON.stringify(spec));
+  if (bytes > jobSpecBytesMax)
+    refuse(
+      fail('limit-reached', msg('submit.commandTooLarge', { bytes, max: jobSpecBytesMax }), msg('submit.useInputFile')),
+    );
+  return spec;
+}
+
+function stopOf({ stopAfter }: CheckedSubmission): Pick<JobSpec, 'stopAfter'> {
+  if (stopAfter === undefined) return {};
+  unwrap(parseStopAfter(stopAfter));
+  return { stopAfter: stopAfter.trim().toLowerCase() };
+}
+
+function machinesOf(
+  on: CheckedSubmission['on'],
+  memberNamed: (text: string) => Result<NodeId>,
+): Pick<JobSpec, 'on' | 'among'> {
+  const nodes = [...new Set([on ?? []].flat().map((name) => unwrap(memberNamed(name))))].sort();
+  const [only = null, second] = nodes;
+  return second === undefined ? { on: only } : { on: null, among: nodes };
+}
+
+function checkOutputs(outputs: readonly string[]): void {
+  for (const output of outputs) {
+    const outside = isAbsolute(output) || /^[A-Za-z]:/.test(output) || output.split(/[\\/]/).includes('..');
+    if (outside || pathWithin(resolve('/'), resolve('/', output)) === null) {
+      refuse(fail('bad-input', msg('submit.outputOutsideFolder', { output }), msg('submit.useRelativeOutputs')));
+    }
+  }
+}
+
+function unwrap<Value>(result: Result<Value>): Value {
+  return result.ok ? result.value : refuse(result);
+}
+
+function refuse(result: ReturnType<typeof fail>): never {
+  throw new FailureError(result.failure);
+}

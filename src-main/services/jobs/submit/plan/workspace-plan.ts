@@ -1,0 +1,160 @@
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join, posix } from 'node:path';
+import { type Job } from '../../../../core/tasks/job.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { whyIneligible } from '../../../../core/tasks/placement.ts';
+import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
+import { toFsPath } from '../../../../os/fs-path.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import type { RunTool } from '../../../../ports/local-tool.ts';
+import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { isSecretName } from '../../../files/inputs/secret-files.ts';
+import { isInGitFolder, parentsOf } from '../../../files/workspaces/scan-tree.ts';
+import type { OutlookDependencies, PlacementOutlook } from '../../executable-probe.ts';
+import { findNamedFiles } from '../select/files-named-in-command.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { selectGitFolders } from '../select/git-folders.ts';
+import { selectInputs } from '../select/input-files.ts';
+import { selectProjectFiles } from '../select/project-files.ts';
+import type { SubmissionPlan } from './submission-plan.ts';
+
+/** The files in which package managers list dependencies. */
+const dependencyList =
+  /(^|\/)([^/]*[.-]lock(b|\.json|\.ya?ml)?|(package|npm-shrinkwrap|composer)\.json|requirements[^/]*\.txt|(pyproject|Cargo|pixi)\.toml|environment\.ya?ml|go\.(mod|sum)|(Gem|Pip)file)$/;
+
+const unsentMax = 1_000;
+
+export interface WorkspacePlanDependencies extends OutlookDependencies {
+  readonly store: ContentStore;
+  readonly runTool: RunTool;
+}
+
+/** Adds what a job needs in order to run in a project's workspace, or after a set-up. Throws a FailureError. */
+export async function withWorkspace(
+  peer: WorkspacePlanDependencies,
+  plan: SubmissionPlan,
+  submission: CheckedSubmission,
+): Promise<SubmissionPlan> {
+  const { cwd, project, setup, noOutput } = submission;
+  if (project === undefined && setup === undefined) return plan;
+  const { entries, ignore, ignored } =
+    project === undefined
+      ? { entries: [], ignore: { exclude: [], git: [] }, ignored: [] }
+      : await selectProjectFiles(peer, submission);
+  const { workdir, setupDir = workdir ?? '.' } = project ?? {};
+  const needed = setup === undefined ? [] : await setupFiles(peer, submission, setupDir, [...entries, ...plan.shared]);
+  // `--input .git` asks for the history, with that of submodules.
+  const asked = plan.shared.flatMap(({ path }) => /^(.*\/)?\.git(?=$|\/objects\/)/.exec(path)?.[0] ?? []);
+  const dotGits = ignored.filter((path) => isInGitFolder(path) && (asked.includes('.git') || asked.includes(path)));
+  const inputs = plan.shared.filter(({ path }) => !dotGits.some((dotGit) => `${path}/`.startsWith(`${dotGit}/`)));
+  const extra = [...needed, ...inputs, ...(await selectGitFolders(cwd, dotGits, peer.store))];
+  const added = parentsOf(extra.map(({ path }) => `${path}/`));
+  const shared =
+    extra.length === 0 ? entries : [...new Map([...entries, ...extra].map((entry) => [entry.path, entry])).values()];
+  // Other jobs from the same folder send few of its files, and would make the worker delete the rest.
+  const id = createHash('sha256')
+    .update(`${cwd}\0${project === undefined ? setup : ''}`)
+    .digest('hex')
+    .slice(0, 16);
+  // An earlier run has warned of the files that have not changed since.
+  const warnedAt = lastJobIn(peer, id)?.submittedAt ?? 0;
+  const secrets = entries
+    .filter((entry) => entry.type === 'file' && entry.changedMs >= warnedAt && isSecretName(entry.path))
+    .map(({ path }) => path);
+  return {
+    ...plan,
+    shared,
+    ...(project && { isPerTask: false, unsent: ignored.filter((path) => !added.has(path)).slice(0, unsentMax) }),
+    inputBytes: plan.inputBytes + bytesOf(shared) - bytesOf(plan.shared),
+    workspace: { root: cwd, ignore, setupDir, setupKey: await hashOfSetup(`${setup}\0${setupDir}`, needed) },
+    spec: {
+      ...plan.spec,
+      workspace: id,
+      ...(project && { workdir, ...(noOutput !== true && { createdFiles: true }) }),
+    },
+    remarks: [
+      ...plan.remarks,
+      ...(secrets.length > 0
+        ? [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: '.skeinignore' })]
+        : []),
+    ],
+  };
+}
+
+/** A single command in a project prefers the machine on which the project last ran, or else the largest other one. */
+export function workspacePreference(
+  peer: OutlookDependencies,
+  outlook: PlacementOutlook,
+  taskCount: number,
+): Pick<JobSpec, 'prefer'> {
+  const { workspace = '', workdir, prefer } = outlook.spec;
+  if (workdir === undefined || prefer !== undefined || taskCount > 1) return {};
+  const warm = lastJobIn(peer, workspace)?.where;
+  const isWarm = ({ node }: Worker): number => Number(warm?.has(node) === true);
+  const [best] = peer.jobs.view
+    .workers()
+    .filter((worker) => worker.node !== peer.self && whyIneligible(outlook, worker) === null)
+    .sort(
+      (a, b) => isWarm(b) - isWarm(a) || b.slots - a.slots || (b.facts?.memoryBytes ?? 0) - (a.facts?.memoryBytes ?? 0),
+    );
+  return best === undefined ? {} : { prefer: [best.node] };
+}
+
+const lastJobIn = ({ replica, self }: OutlookDependencies, workspace: string): Job | undefined =>
+  replica
+    .state()
+    .tasks.jobs()
+    .find(
+      ({ spec, submitter, taskCount, where }) =>
+        spec.workspace === workspace && submitter === self && taskCount === 1 && where.size > 0,
+    );
+
+const bytesOf = (entries: readonly SelectedEntry[]): number =>
+  entries.reduce((sum, entry) => sum + (entry.type === 'file' ? entry.bytes : 0), 0);
+
+/** The files that the user lists, or else dependency lists and the files that the set-up command names. */
+async function setupFiles(
+  { store }: WorkspacePlanDependencies,
+  submission: CheckedSubmission,
+  setupDir: string,
+  sent: readonly SelectedEntry[],
+): Promise<readonly SelectedFile[]> {
+  const { cwd, setup = '', setupFiles: listed, project } = submission;
+  const selecting = { ...submission, statReader: store.statReader };
+  const select = async (patterns: readonly string[]): Promise<readonly SelectedEntry[]> =>
+    (await selectInputs(patterns, 'shared', selecting)).entries;
+  if (listed !== undefined) return (await select(listed)).filter((entry) => entry.type === 'file');
+  const named = new Set(setup.split(/[\s;&|<>='"]+/).map((word) => posix.join(setupDir, word)));
+  const unsent =
+    project !== undefined
+      ? []
+      : [
+          ...(await select(
+            (await readdir(cwd)).filter((name) => dependencyList.test(name)).map((name) => join(cwd, name)),
+          )),
+          ...(
+            await findNamedFiles(
+              { argv: ['sh', '-c', setup], outputs: [], tasks: [{ index: 0 }], entries: sent },
+              selecting,
+            )
+          ).shared,
+        ];
+  return [...unsent, ...sent.filter(({ path }) => named.has(path) || dependencyList.test(path))].filter(
+    (entry) => entry.type === 'file',
+  );
+}
+
+/** By content, because switching branches rewrites files without changing them. */
+async function hashOfSetup(command: string, files: readonly SelectedFile[]): Promise<string> {
+  const hash = createHash('sha256').update(command);
+  for (const { path, absolute, stored } of files) {
+    hash.update(`\0${path}\0${stored?.hash ?? ''}`);
+    if (stored === undefined)
+      for await (const chunk of createReadStream(toFsPath(absolute))) hash.update(chunk as Buffer);
+  }
+  return hash.digest('hex');
+}

@@ -1,0 +1,158 @@
+import type { JobId } from '../../../../../shared/domain/ids.ts';
+import type { NodeEvent } from '../../../../core/node/messages.ts';
+import type { MutableJob } from '../../../../core/tasks/mutable-job.ts';
+import type { Clock } from '../../../../ports/clock.ts';
+import type { Logger } from '../../../../ports/logger.ts';
+import { forEachConcurrently, KeyedMutex } from '../../../common/concurrency.ts';
+import { identityOf } from '../../../files/ledger/runs.ts';
+import { recordJob } from './record-job.ts';
+import { RecordedResults, type ResultsPeer } from '../reuse/recorded-results.ts';
+
+/** How long a stop waits for jobs to be recorded. The rest follows after the next start. */
+const stopGraceMs = 3_000;
+const concurrentJobs = 4;
+
+interface JobRecorderOptions extends ResultsPeer {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * Copies this machine's jobs into the ledger: when they have ended, when `newOnly` asks, and before they or the machine leave the
+ * swarm's log. A job's submission record notes how far that has got, so the jobs of earlier releases need no other migration.
+ */
+export class JobRecorder {
+  readonly #options: JobRecorderOptions;
+  readonly #mutex = new KeyedMutex();
+  readonly #stopping = new AbortController();
+  /** A job is gone from the log by the time that its removal is reported. */
+  readonly #jobs = new Map<JobId, MutableJob>();
+  /** The jobs that may have done more than the ledger knows. */
+  readonly #behind = new Set<JobId>();
+  #unsubscribe: (() => void) | null = null;
+
+  constructor(options: JobRecorderOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    this.#unsubscribe = this.#options.replica.onJobEvent((event) => this.#onEvent(event));
+    this.#scan();
+  }
+
+  async stop(): Promise<void> {
+    const { clock, ledger } = this.#options;
+    this.#unsubscribe?.();
+    const cancel = clock.setTimer(stopGraceMs, () => {
+      this.#stopping.abort();
+      void ledger.close();
+    });
+    await forEachConcurrently([...this.#behind], concurrentJobs, (id) => this.#record(id).catch(this.#warn));
+    cancel();
+    this.#stopping.abort();
+    await ledger.close();
+  }
+
+  /** Resolves when the ledger has all that the jobs with this command have done. Throws on disk errors. */
+  async catchUp(command: string): Promise<void> {
+    for (const id of [...this.#behind]) {
+      const job = this.#jobs.get(id);
+      if (job !== undefined && identityOf(job.spec).command === command) await this.#record(id, true);
+    }
+  }
+
+  /** Called when a task of the job may have ended, or its results have been delivered. */
+  changed(id: JobId): void {
+    if (this.#track(id) && this.#isSettled(id)) this.#record(id).catch(this.#warn);
+  }
+
+  /** Records a job that has left the log, and deletes its submission record. */
+  async release(id: JobId): Promise<void> {
+    const job = this.#jobs.get(id);
+    if (job === undefined) return;
+    await this.#record(id).catch(this.#warn);
+    this.#untrack(id);
+    await this.#options.submissions.forget(job.manifest);
+  }
+
+  #onEvent(event: NodeEvent): void {
+    if (event.type === 'state-replaced') this.#scan();
+    if (event.type !== 'applied') return;
+    const jobs = new Set<JobId>();
+    const command = event.request?.command;
+    if (command !== undefined && 'job' in command) jobs.add(command.job);
+    for (const change of event.events)
+      if (change.type === 'attempt-ended') jobs.add(change.key.job);
+      else if (change.type === 'job-submitted') jobs.add(change.job);
+    for (const id of jobs) this.changed(id);
+  }
+
+  #scan(): void {
+    const { replica, ledger, submissions } = this.#options;
+    const { tasks } = replica.state();
+    for (const id of this.#jobs.keys())
+      if (tasks.job(id) === null)
+        void this.#record(id)
+          .catch(this.#warn)
+          .then(() => this.#untrack(id));
+    const jobs = [...tasks.records()].filter((job) => this.#jobs.get(job.id) !== job && this.#track(job.id));
+    const ended: JobId[] = [];
+    const migrate = async ({ id, manifest }: MutableJob): Promise<void> => {
+      const record = await submissions.read(manifest);
+      if (record?.newOnly === undefined && record?.inLedger === undefined) await this.#record(id);
+      else if (this.#isSettled(id)) ended.push(id);
+    };
+    ledger.files.migrated = ledger.files.migrated.then(() =>
+      forEachConcurrently(jobs, concurrentJobs, (job) => migrate(job).catch(this.#warn)),
+    );
+    void ledger.files.migrated.then(() =>
+      forEachConcurrently(ended, concurrentJobs, (id) => this.#record(id).catch(this.#warn)),
+    );
+  }
+
+  #track(id: JobId): boolean {
+    const job = this.#options.replica.state().tasks.record(id);
+    if (job?.submitter !== this.#options.self) return false;
+    this.#jobs.set(id, job);
+    this.#behind.add(id);
+    return true;
+  }
+
+  #untrack(id: JobId): void {
+    if (this.#options.replica.state().tasks.job(id) !== null) return;
+    this.#jobs.delete(id);
+    this.#behind.delete(id);
+  }
+
+  #isSettled(id: JobId): boolean {
+    return this.#jobs.get(id)?.endedAt !== null && (this.#options.delivery.stateOf(id)?.pending ?? 0) === 0;
+  }
+
+  #record(id: JobId, isAsked = false): Promise<void> {
+    const { submissions } = this.#options;
+    const { signal } = this.#stopping;
+    return this.#mutex.run(String(id), async () => {
+      const job = this.#jobs.get(id);
+      const record = job === undefined || signal.aborted ? null : await submissions.read(job.manifest);
+      if (job === undefined || record === null) return;
+      const progressOf = (): string => [job.counts.succeeded, record.delivered.size, job.extraAttempts].join();
+      const progress = progressOf();
+      if (progress !== (record.inLedger ?? '0,0,0')) {
+        // A single command that left no files is of no interest later, unless `newOnly` asks for it while it is in the log.
+        // One that is on record must be kept current, or `newOnly` would compare with an earlier run.
+        const isOneOff =
+          !isAsked && record.isSingle === true && record.newOnly === false && record.delivered.size === 0;
+        if (isOneOff && !(await this.#options.ledger.tasks.knows(identityOf(job.spec).command))) return;
+        const recorded = await RecordedResults.of(this.#options, job);
+        if (recorded !== null) await recordJob(this.#options, recorded, signal);
+        await submissions.recordInLedger(job.manifest, progress);
+      }
+      if (job.endedAt !== null && this.#jobs.get(id) === job && progress === progressOf()) this.#behind.delete(id);
+    });
+  }
+
+  readonly #warn = (error: unknown): void => {
+    if (!this.#stopping.signal.aborted)
+      this.#options.logger.warn('could not record what a job has done', { reason: String(error) });
+  };
+}

@@ -1,0 +1,111 @@
+import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
+import type { JobManifest, StagedEntry } from '../../../../../shared/domain/task.ts';
+import type { Task } from '../../../../core/tasks/job.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import { elementKeys, type DoneTask, type ElementKey, type SharedInputs } from '../../../files/ledger/done-tasks.ts';
+import { ownHashes, smallFilesOf, withOwnHashes } from '../../../files/ledger/own-hashes.ts';
+import { shortHash } from '../../../files/ledger/runs.ts';
+import { taskItemAt } from '../../../files/manifests/long-list.ts';
+import { splitFileOf } from '../../../files/pieces/file-format.ts';
+import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
+import { literalOutputs } from '../reuse/expected-outputs.ts';
+import type { RecordedResults, ResultsPeer } from '../reuse/recorded-results.ts';
+
+/** Writes what a job has done so far to the ledger, and syncs it. Repeating this is harmless. Throws on disk errors. */
+export async function recordJob(peer: ResultsPeer, recorded: RecordedResults, signal: AbortSignal): Promise<void> {
+  const { store, ledger } = peer;
+  const { run, manifest, record, spec } = recorded;
+  const isComparable =
+    manifest !== null &&
+    manifest.stdin === undefined &&
+    spec.handOn !== 'only' &&
+    (record.isProject !== true || record.newOnly === true);
+  const hold = store.hold();
+  try {
+    if (isComparable)
+      hold.keep(
+        smallFilesOf([...manifest.shared, ...manifest.items.flatMap(({ inputs }) => inputs)]).map(({ hash }) => hash),
+      );
+    const describe = isComparable ? await taskDescriber(peer, recorded, manifest) : null;
+    for (const batch of recorded.tasks()) {
+      signal.throwIfAborted();
+      const read = await Promise.all(
+        // Each task is copied, because it may end while its results are read.
+        batch.map(async ({ ...task }) => {
+          const found = await recorded.ofTask(task);
+          const files = typeof found === 'string' ? [] : await withOwnHashes(store, found);
+          return {
+            files,
+            done: await describe?.(task, typeof found === 'string' ? found : files.map(({ entry }) => entry)),
+          };
+        }),
+      );
+      await ledger.files.add(
+        read.flatMap(({ files }) => files),
+        'earlier',
+      );
+      const tasks = read.flatMap(({ done }) => (done ? [done] : []));
+      const hashed = await ownHashes(
+        store,
+        tasks.flatMap(([, { inputs = [] }]) => inputs),
+      );
+      await ledger.tasks.add(
+        run,
+        tasks.map(([element, task]) => [
+          element,
+          { ...task, inputs: task.inputs?.map((file) => hashed.get(file) ?? file) },
+        ]),
+      );
+    }
+    await ledger.tasks.sync(run);
+  } finally {
+    hold.release();
+  }
+}
+
+/** Returns a function that makes the ledger's entry for a task, or null if the task gets none. */
+async function taskDescriber({ store, submissions }: ResultsPeer, recorded: RecordedResults, manifest: JobManifest) {
+  const { job, run, record, spec } = recorded;
+  const keyOf = elementKeys(spec);
+  const shared = sharedInputs(store, manifest);
+  const isDiscarded = !returnsFiles(spec) && (await submissions.readRequest(job.manifest))?.['noOutput'] === true;
+  // Earlier releases did not note whether a job ran with `newOnly`. It is assumed for those with a list.
+  const mayExpire = !(record.newOnly ?? (job.taskCount > 1 || manifest.items[0]?.file !== undefined));
+  return async (task: Task, results: DoneTask['results']): Promise<readonly [ElementKey, DoneTask] | null> => {
+    const { index } = task;
+    const [item, split] = [taskItemAt(manifest, index), splitFileOf(record.splits, index)];
+    // The first piece stands for the whole file, once it holds the joined results.
+    if (
+      item === undefined ||
+      (split !== undefined && (index !== split.first || !record.joined.has(decidingAttemptName(task))))
+    )
+      return null;
+    // A success that the user has had repeated no longer counts.
+    if (task.state !== 'succeeded')
+      return task.attempts.some(({ state }) => state === 'succeeded')
+        ? [keyOf(item), { run, index, mayExpire, results: 'unknown' }]
+        : null;
+    const inputs = split === undefined ? await submissions.parts.inputsOf(job.manifest, index, item) : [];
+    const made = new Set(typeof results === 'string' ? [] : results.map(({ path }) => path));
+    const missing = literalOutputs(spec.outputs, item).filter((name) => !made.has(name));
+    return [
+      keyOf(item),
+      {
+        ...{ run, index, shared, mayExpire },
+        results: isDiscarded ? 'discarded' : results,
+        ...(split && { source: { bytes: split.source.bytes, modifiedMs: split.source.modifiedMs } }),
+        ...(inputs.length > 0 && { inputs }),
+        ...(missing.length > 0 && { missing }),
+      },
+    ];
+  };
+}
+
+function sharedInputs(store: ContentStore, { shared }: JobManifest): SharedInputs | undefined {
+  if (shared.length === 0) return undefined;
+  const read = async (): Promise<readonly StagedEntry[]> => {
+    const hashed = await ownHashes(store, shared);
+    return shared.map((entry) => hashed.get(entry) ?? entry);
+  };
+  return { hash: shortHash(JSON.stringify(shared)), read };
+}

@@ -1,0 +1,45 @@
+import { hashOfArgv, identityOf } from '../../../files/ledger/runs.ts';
+import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
+import type { ResultsPeer } from './recorded-results.ts';
+import { ResultIndex } from './result-index.ts';
+import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+
+/**
+ * Does not send a file that the command names if an earlier run of that command created it and nobody has edited it since. It is the
+ * command's destination, and programs such as ffmpeg refuse to write one that exists.
+ */
+export async function withoutEarlierResults(peer: ResultsPeer, plan: SubmissionPlan): Promise<SubmissionPlan> {
+  if (plan.namedPaths.size === 0) return plan;
+  const named = filesOfPlan({ ...plan, shared: plan.shared.filter(({ path }) => plan.namedPaths.has(path)) });
+  const earlier = await ResultIndex.of(peer, named, ({ command }) => command === identityOf(plan.spec).command);
+  const resultOf = (entry: SelectedEntry) =>
+    entry.type === 'file' && plan.namedPaths.has(entry.path) ? earlier.find(entry) : undefined;
+
+  const withheld = new Set(plan.shared.filter((entry) => resultOf(entry) !== undefined));
+  const items = plan.items.map((item) => {
+    // With `cp {from} {to}`, the result of one row may be the input of another.
+    const namedFiles = item.namedFiles?.filter((file) => {
+      const madeFor = resultOf(file)?.argv;
+      return madeFor === undefined || madeFor !== hashOfArgv(plan.spec, valuesOfItem(item));
+    });
+    return namedFiles === undefined ? item : { ...item, namedFiles };
+  });
+  const repeated = plan.items.flatMap(({ file }) => (file !== null && earlier.find(file) ? file.path : []));
+  const remarks = [
+    ...plan.remarks,
+    ...withheldRemark([...withheld].map(({ path }) => path)),
+    ...repeatedRemark(repeated),
+  ];
+  return withFiles({ ...plan, remarks }, { shared: plan.shared.filter((entry) => !withheld.has(entry)), items });
+}
+
+export const withheldRemark = (names: readonly string[]): readonly string[] =>
+  names.length === 0
+    ? []
+    : [msg('submit.notSentEarlierResult', { names: formatNameList(names), flags: flagsFor('--input', names) })];
+
+const repeatedRemark = (names: readonly string[]): readonly string[] =>
+  names.length === 0 ? [] : [msg('submit.earlierResultsGetTasks', { names: formatNameList(names) })];

@@ -1,0 +1,73 @@
+import { basename, posix } from 'node:path';
+import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { jobId } from '../../../../../shared/domain/ids.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { sortedNaturally } from '../../../files/inputs/natural-order.ts';
+import type { TaskResult } from '../../../files/ledger/runs.ts';
+import type { ResultsPeer } from './recorded-results.ts';
+import { requireFetched, type UpstreamStep } from './upstream-steps.ts';
+
+/**
+ * The results of the gathered steps, under the names that their tasks gave them: step by step, and in natural order within each.
+ * Throws `precondition-failed` unless all of them are there.
+ */
+export async function gatheredFiles(
+  peer: ResultsPeer,
+  upstream: readonly UpstreamStep[],
+): Promise<readonly SelectedFile[]> {
+  const steps: (readonly SelectedFile[])[] = [];
+  for (const step of upstream) if (step.isGathered) steps.push(await filesOf(peer, step));
+  const files = [...new Map(steps.flat().map((file) => [file.absolute, file])).values()];
+  if (files.length > tasksPerJobMax)
+    refuse(msg('submit.tooManyToGather', { max: tasksPerJobMax }), msg('submit.gatherInParts'));
+  // Results with the same name are distinguished by the names that they have in their folder.
+  const byName = Map.groupBy(files, ({ path }) => path);
+  return files.map((file) =>
+    byName.get(file.path)?.length === 1
+      ? file
+      : { ...file, path: posix.join(posix.dirname(file.path), basename(file.absolute)) },
+  );
+}
+
+async function filesOf(peer: ResultsPeer, step: UpstreamStep): Promise<readonly SelectedFile[]> {
+  if (step.job !== undefined) requireSucceeded(peer, step.job);
+  const { files, producers, forgotten } = await step.results();
+  const id = step.job ?? producers[0]?.run.job ?? '';
+  if (forgotten[0] !== undefined)
+    refuse(msg('submit.resultsForgotten', { job: forgotten[0] }), msg('submit.submitStepsAgain'));
+  for (const { isPending, run } of producers) if (isPending) refusePending(peer, run.job);
+  if (files.length === 0) refuse(msg('submit.noFilesReturned', { id }), msg('submit.nameOutputs'));
+  const byName = Map.groupBy(
+    files.map(({ result, file }) => file ?? refuseGone(result)),
+    ({ path }) => path,
+  );
+  return sortedNaturally(byName.keys()).flatMap((name) => byName.get(name) ?? []);
+}
+
+function requireSucceeded(peer: ResultsPeer, id: number): void {
+  const job = peer.replica.state().tasks.job(jobId(id));
+  if (job === null || job.submitter !== peer.self)
+    refuse(msg('submit.resultsElsewhere', { id }), msg('submit.gatherOnSubmitter'));
+  if (job.endedAt === null || (peer.delivery.stateOf(job.id)?.pending ?? 0) > 0) refusePending(peer, id);
+  if (job.state !== 'succeeded')
+    refuse(msg('submit.jobNotSucceeded', { id, state: job.state }), msg('submit.retryFailed', { id }));
+}
+
+function refusePending(peer: ResultsPeer, id: number): never {
+  requireFetched(peer, id);
+  refuse(msg('submit.resultsPending', { id }), msg('submit.waitForResults', { id }));
+}
+
+export function refuseGone({ entry, run }: TaskResult): never {
+  refuse(
+    msg('submit.resultGone', { path: readableName(entry.path), id: run.job }),
+    msg('submit.runAgain', { id: run.job }),
+  );
+}
+
+function refuse(message: string, hint: string): never {
+  throw new FailureError(fail('precondition-failed', message, hint).failure);
+}

@@ -1,0 +1,79 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import {
+  decodeJobDependency,
+  encodeJobDependency,
+  parseAfterOption,
+} from '../../../../../shared/domain/job-dependencies.ts';
+import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
+import { fail, FailureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { jobId, type NodeId } from '../../../../../shared/domain/ids.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { firstLocalJob } from '../../../../core/machine/limits.ts';
+import { findFailedDependency } from '../../../../core/tasks/job-dependencies.ts';
+import type { Replica } from '../../../replica/replica.ts';
+import { isLegacyLog } from '../../legacy-jobs.ts';
+import { identityOf } from '../../../files/ledger/runs.ts';
+import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import { selectWholeJob } from './upstream-steps.ts';
+
+export interface FollowingDependencies {
+  readonly self: NodeId;
+  readonly replica: Replica;
+}
+
+/**
+ * Adds the `--after` dependencies to a plan. Throws a FailureError if one does not exist or has already ended in the
+ * wrong state.
+ */
+export function withJobDependencies(
+  { replica, self }: FollowingDependencies,
+  { after = [] }: Pick<CheckedSubmission, 'after'>,
+  plan: SubmissionPlan,
+): SubmissionPlan {
+  if (after.length === 0) return plan;
+  const state = replica.state();
+  const texts = after.map((argument) => {
+    const { selector, end } = unwrapResult(parseAfterOption(argument));
+    const job = selectWholeJob({ replica, self }, selector);
+    if (job >= firstLocalJob && isLegacyLog(state))
+      throw new FailureError(
+        fail('bad-input', msg('submit.cannotFollowBalancedJob', { job }), msg('submit.waitForJobFirst')).failure,
+      );
+    return encodeJobDependency({ job, end });
+  });
+  const spec: JobSpec = { ...plan.spec, after: [...new Set(texts)] };
+  const missed = findFailedDependency(state.tasks, spec);
+  if (missed !== null)
+    throw new FailureError(
+      fail(
+        'precondition-failed',
+        msg('submit.alreadyFinished', { id: missed.id, state: missed.state }),
+        msg('submit.retryOrFollowEnded', { id: missed.id }),
+      ).failure,
+    );
+  return { ...plan, spec, remarks: [...plan.remarks, ...dependencyRemarks({ replica, self }, spec, plan)] };
+}
+
+function dependencyRemarks(peer: FollowingDependencies, spec: JobSpec, plan: SubmissionPlan): string[] {
+  const { tasks } = peer.replica.state();
+  const awaited = (spec.after ?? [])
+    .flatMap((text) => tasks.job(decodeJobDependency(text)?.job ?? jobId(0)) ?? [])
+    .filter(({ endedAt }) => endedAt === null);
+  if (awaited.length === 0) return [];
+  // An argument may name a result that does not exist yet.
+  const mayReadResults = plan.inputBytes > 0 || (spec.argv.length > 1 && awaited.some((job) => returnsFiles(job.spec)));
+  const twin = tasks
+    .unfinishedJobs()
+    .findLast(
+      (job) =>
+        job.submitter === peer.self &&
+        identityOf(job.spec).command === identityOf(spec).command &&
+        isDeepStrictEqual(job.spec.after, spec.after),
+    );
+  return [
+    ...(mayReadResults ? [msg('submit.useGather')] : []),
+    ...(twin === undefined ? [] : [msg('submit.duplicateFollower', { id: twin.id })]),
+  ];
+}

@@ -1,0 +1,119 @@
+import { join } from 'node:path';
+import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
+import { fallbackOnFailure } from '../../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import type { JobManifest, JobSpec } from '../../../../../shared/domain/task.ts';
+import type { Task } from '../../../../core/tasks/job.ts';
+import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
+import type { MutableJob } from '../../../../core/tasks/mutable-job.ts';
+import type { Run } from '../../../../formats/ledger.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import { toSelectedFile, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import type { Ledger } from '../../../files/ledger/ledger.ts';
+import { otherNamesOf } from '../../../files/ledger/placed-files.ts';
+import {
+  isUnmodifiedResult,
+  placedResults,
+  runOf,
+  targetOf,
+  type PlacedResult,
+  type TaskResult,
+} from '../../../files/ledger/runs.ts';
+import { isSameFile } from '../../../files/manifests/compare-files.ts';
+import { readOutputList } from '../../../files/manifests/manifest-codec.ts';
+import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
+import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
+import type { ResultDelivery } from '../../../files/results/result-delivery.ts';
+import type { SubmissionHistory, SubmissionRecords } from '../../../files/results/submission-records.ts';
+import type { Replica } from '../../../replica/replica.ts';
+
+export interface ResultsPeer {
+  readonly self: NodeId;
+  readonly replica: Replica;
+  readonly manifests: ManifestStore;
+  readonly store: ContentStore;
+  readonly delivery: ResultDelivery;
+  readonly submissions: SubmissionRecords;
+  readonly ledger: Ledger;
+}
+
+/** How many tasks have their results looked up concurrently. */
+const batchSize = 64;
+
+/** The results of one job of this machine, according to its submission record. The job may have just left the log. */
+export class RecordedResults {
+  readonly job: MutableJob;
+  readonly spec: JobSpec;
+  readonly run: Run;
+  readonly record: SubmissionHistory;
+  /** Null once the manifest has left the content store. */
+  readonly manifest: JobManifest | null;
+  readonly #peer: ResultsPeer;
+
+  private constructor(peer: ResultsPeer, job: MutableJob, found: Pick<RecordedResults, 'record' | 'run' | 'manifest'>) {
+    this.#peer = peer;
+    this.job = job;
+    this.spec = job.spec;
+    this.record = found.record;
+    this.run = found.run;
+    this.manifest = found.manifest;
+  }
+
+  /** Loads a job's results; null for a job of another machine. */
+  static async of(peer: ResultsPeer, job: MutableJob): Promise<RecordedResults | null> {
+    const record = job.submitter === peer.self ? await peer.submissions.read(job.manifest) : null;
+    if (record === null) return null;
+    const manifest = await peer.manifests.read(job.manifest);
+    return new RecordedResults(peer, job, { record, run: await runOf(job, record), manifest });
+  }
+
+  /** The tasks that have begun, a few at a time. */
+  *tasks(): Generator<readonly Task[]> {
+    const { id, touched, packed } = this.job;
+    for (const portion of [{ tasks: () => touched.values() }, ...packed.portions(id)]) {
+      const tasks = [...portion.tasks()];
+      for (let at = 0; at < tasks.length; at += batchSize) yield tasks.slice(at, at + batchSize);
+    }
+  }
+
+  /** The results of a task that has ended: `pending` before they are in the folder, `unknown` if their list has left the store. */
+  async ofTask(task: Task): Promise<readonly PlacedResult[] | 'pending' | 'unknown'> {
+    const { store, submissions, delivery } = this.#peer;
+    const { job, record } = this;
+    const [name, failed] = [decidingAttemptName(task), task.state !== 'succeeded'];
+    // The log does not say which tasks of a long job have results, so each of them sends a list.
+    const isExpected = isLongJob(job) ? returnsFiles(job.spec) : (task.outputs?.fileCount ?? 0) > 0;
+    if (!record.delivered.has(name)) return isExpected || delivery.isPending(job.id, name) ? 'pending' : [];
+    const list = (await submissions.listOf(job.manifest, name)) ?? task.outputs?.manifest;
+    const entries = list === undefined ? null : await readOutputList(store, list).catch(fallbackOnFailure(null));
+    if (entries === null) return 'unknown';
+    return placedResults(
+      this,
+      task.index,
+      await delivery.ownFolder({ ...job, record }, { index: task.index, failed }),
+      entries,
+    );
+  }
+}
+
+/**
+ * Finds the current file of a result, under the name that its task gave it; null if it was deleted. An edited result
+ * still counts, but a file that predates the job does not.
+ */
+export async function locateResult({ store, ledger }: ResultsPeer, result: TaskResult): Promise<SelectedFile | null> {
+  const { run, entry } = result;
+  const candidates = [...otherNamesOf(result), entry.path].map((name) => join(run.folder, name));
+  const stats = await store.statReader.stat(candidates).catch(() => []);
+  const files = candidates.flatMap((path, at) =>
+    stats[at]?.type === 'file' ? toSelectedFile(entry.path, path, stats[at]) : [],
+  );
+  const intact = files.find((file) => isUnmodifiedResult(result, file));
+  if (intact !== undefined) return intact;
+  // A job of an earlier swarm may have had the same number.
+  const renamed = await ledger.files.at(
+    files.flatMap(({ absolute }) => (absolute === targetOf(result) ? [] : absolute)),
+  );
+  for (const file of files.filter(({ absolute }) => (renamed.get(absolute)?.[0]?.run ?? run).id === run.id))
+    if (file.changedMs >= run.submittedAt || (await isSameFile(file.absolute, entry, store))) return file;
+  return null;
+}

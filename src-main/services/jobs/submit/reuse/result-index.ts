@@ -1,0 +1,52 @@
+import type { Run } from '../../../../formats/ledger.ts';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { isUnmodifiedResult, type PlacedResult } from '../../../files/ledger/runs.ts';
+import type { ResultsPeer } from './recorded-results.ts';
+
+/** The suffix added to a result's name when that name is already taken. */
+const renameSuffix = / \(from (?:job \d+|task \d+\.\d+)(?:, \d+)?\)(?=(?:\.[^./\\]*)?$)/;
+
+/** `page.txt` for `page (from job 81).txt`. */
+export const withoutRenameSuffix = (path: string): string => path.replace(renameSuffix, '');
+
+const namesOf = ({ absolute }: SelectedFile): string[] => [...new Set([absolute, withoutRenameSuffix(absolute)])];
+
+/** Recognises which of some files were created by certain jobs of this machine. */
+export class ResultIndex {
+  readonly #byPath = new Map<string, readonly PlacedResult[]>();
+
+  static async of(
+    { ledger }: Pick<ResultsPeer, 'ledger'>,
+    files: readonly SelectedFile[],
+    isWanted: (run: Run) => boolean,
+  ): Promise<ResultIndex> {
+    const index = new ResultIndex();
+    const found = await ledger.files.at(files.flatMap(namesOf));
+    for (const file of files) {
+      const results = namesOf(file).flatMap((name) => found.get(name) ?? []);
+      if (results.length > 0)
+        index.#byPath.set(
+          file.absolute,
+          results.filter(({ run }) => isWanted(run)),
+        );
+    }
+    return index;
+  }
+
+  /** Whether a file is an unmodified result of an earlier job. */
+  has(file: SelectedFile): boolean {
+    return this.#byPath.get(file.absolute)?.some((result) => isUnmodifiedResult(result, file)) === true;
+  }
+
+  /** Whether a job that wrote to the file's path was also sent a file of that name. */
+  wasInput(file: SelectedFile): boolean {
+    return this.#byPath.get(file.absolute)?.some(({ wasInput }) => wasInput) === true;
+  }
+
+  /** The newest result that matches a file, unless the file was edited since or jobs only ever updated it in place. */
+  find(file: SelectedFile): PlacedResult | undefined {
+    const results = this.#byPath.get(file.absolute) ?? [];
+    if (results.every(({ wasInput, entry }) => wasInput && entry.path === file.path)) return undefined;
+    return results.find((result) => isUnmodifiedResult(result, file));
+  }
+}

@@ -1,0 +1,210 @@
+import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
+import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
+import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { jobId } from '../../../../../shared/domain/ids.ts';
+import type { StagedEntry } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { isDeleted } from '../../../../core/tasks/job.ts';
+import type { Run } from '../../../../formats/ledger.ts';
+import { filesOf } from '../../../../formats/staged-entries.ts';
+import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { elementKeys, type DoneTask, type ElementKey, type Work } from '../../../files/ledger/done-tasks.ts';
+import {
+  identityOf,
+  isUnmodifiedResult,
+  realFolder,
+  runIdOf,
+  targetOf,
+  type TaskResult,
+} from '../../../files/ledger/runs.ts';
+import { taskItemAt, selectFromLongList } from '../../../files/manifests/long-list.ts';
+import { taskFolderNames } from '../../../files/results/per-task-folders.ts';
+import type { JobRecorder } from '../record/job-recorder.ts';
+import { differences, withFiles } from '../plan/planned-files.ts';
+import { locateResult, type ResultsPeer } from './recorded-results.ts';
+import { ResultIndex } from './result-index.ts';
+import { filesOfItem, valuesOfItem, type PlannedItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+
+/** How many tasks are checked concurrently. */
+const batchSize = 64;
+
+export interface UpToDateDependencies extends ResultsPeer {
+  readonly recorder: Pick<JobRecorder, 'catchUp'>;
+}
+
+export const workOf = async ({ spec, folder }: SubmissionPlan): Promise<Work> => ({
+  command: identityOf(spec).command,
+  folder: await realFolder(folder),
+});
+
+/** Thrown when every task is up to date, so no job is submitted. */
+export class AllUpToDateError extends FailureError {
+  readonly reused: ReusedTasks;
+
+  constructor(count: number, reused: ReusedTasks) {
+    super(
+      fail(
+        'already-exists',
+        count === 1 ? msg('submit.onlyTaskUpToDate') : msg('submit.allUpToDate', { count }),
+        msg('submit.omitNewOnly'),
+      ).failure,
+    );
+    this.reused = reused;
+  }
+}
+
+/**
+ * Leaves out the tasks that are up to date, like make. A task is up to date if the same command last succeeded for its
+ * element, with the same input files, and its results still exist. Throws `AllUpToDateError`
+ * if no task is left.
+ */
+export async function skipUpToDateTasks(peer: UpToDateDependencies, plan: SubmissionPlan): Promise<SubmissionPlan> {
+  if (plan.stdin !== undefined) return plan;
+  const work = await workOf(plan);
+  await peer.recorder.catchUp(work.command);
+  const check = new UpToDateCheck(peer, plan, work);
+  const positions: number[] = [];
+  for (let from = 0; from < plan.taskCount; from += batchSize) {
+    positions.push(
+      ...(await check.outdated(
+        Array.from({ length: Math.min(batchSize, plan.taskCount - from) }, (_, at) => from + at),
+      )),
+    );
+    await setImmediate();
+  }
+  const { reused } = check;
+  const done = plan.taskCount - positions.length;
+  if (done === 0) return plan;
+  if (positions.length === 0) throw new AllUpToDateError(done, reused);
+  const long = plan.long === undefined ? undefined : selectFromLongList(plan.long, positions);
+  const items = positions.flatMap((at) => plan.items[at] ?? []);
+  const names =
+    plan.isPerTask === true && long === undefined ? taskFolderNames(plan.items.map(valuesOfItem)) : undefined;
+  const taskFolders = names && positions.flatMap((at) => names[at] ?? []);
+  return withFiles({ ...plan, long, reused, taskFolders, remarks: [...plan.remarks, skippedRemark(done)] }, { items });
+}
+
+const skippedRemark = (done: number): string =>
+  done === 1 ? msg('submit.oneSkipped') : msg('submit.severalSkipped', { count: done });
+
+/** Compares the tasks of a plan with those in the ledger. */
+class UpToDateCheck {
+  readonly #peer: ResultsPeer;
+  readonly #plan: SubmissionPlan;
+  readonly #work: Work;
+  readonly #reused = new Map<string, { readonly run: Run; readonly tasks: Set<number> }>();
+  readonly #isSharedSame = new Map<string | undefined, Promise<boolean>>();
+
+  constructor(peer: ResultsPeer, plan: SubmissionPlan, work: Work) {
+    this.#peer = peer;
+    this.#plan = plan;
+    this.#work = work;
+  }
+
+  /** The earlier tasks that have been found to be up to date, newest run first. */
+  get reused(): ReusedTasks {
+    return [...this.#reused.values()]
+      .sort((one, other) => other.run.submittedAt - one.run.submittedAt)
+      .map(({ run, tasks }, at) => ({
+        job: run.job,
+        run: run.id,
+        ...(tasks.size < run.taskCount && { tasks: [...tasks] }),
+        ...(at === 0 && { work: this.#work }),
+      }));
+  }
+
+  /** Those of the plan's tasks at these positions that have to run. */
+  async outdated(positions: readonly number[]): Promise<readonly number[]> {
+    const { spec, items, long, shared } = this.#plan;
+    const { tasks } = this.#peer.ledger;
+    const keyOf = elementKeys(spec);
+    const elements = positions.map((at) =>
+      keyOf(items[at] ? valuesOfItem(items[at]) : (taskItemAt({ items: [], long }, at) ?? { index: at })),
+    );
+    const known = await tasks.find(this.#work, elements, long === undefined || shared.length > 0);
+    const valid = await Promise.all(positions.map((position, at) => this.#findValid(known[at] ?? [], items[position])));
+    const lasting: [ElementKey, DoneTask][] = [];
+    for (const [at, element] of elements.entries()) {
+      const task = valid[at];
+      if (task === undefined) continue;
+      const { run, index, mayExpire } = task;
+      this.#reused.set(run.id, { run, tasks: (this.#reused.get(run.id)?.tasks ?? new Set<number>()).add(index) });
+      if (mayExpire) lasting.push([element, { ...task, mayExpire: false }]);
+    }
+    await tasks.add(this.#work, lasting);
+    return positions.filter((_, at) => valid[at] === undefined);
+  }
+
+  async #findValid(newestFirst: readonly DoneTask[], planned: PlannedItem | undefined): Promise<DoneTask | undefined> {
+    for (const task of newestFirst) {
+      if (task.results === 'discarded' && returnsFiles(this.#plan.spec)) continue;
+      if (task.results === 'pending' && !this.#mayStillDeliver(task.run)) continue;
+      if (await this.#isUpToDate(task, planned)) return task;
+      // An older success does not count once a newer one has replaced its results.
+      if (task.run.folder === this.#work.folder) break;
+    }
+    return undefined;
+  }
+
+  #mayStillDeliver(run: Run): boolean {
+    const job = this.#peer.replica.state().tasks.job(jobId(run.job));
+    return job !== null && runIdOf(job.manifest) === run.id && !isDeleted(job);
+  }
+
+  async #isUpToDate(
+    { run, index, shared, inputs = [], source, results }: DoneTask,
+    planned: PlannedItem | undefined,
+  ): Promise<boolean> {
+    if (!this.#isSharedSame.has(shared?.hash))
+      this.#isSharedSame.set(
+        shared?.hash,
+        (shared?.read() ?? Promise.resolve([])).then(
+          (sent) => sent !== null && this.#isSame(this.#plan.shared, sent, run),
+        ),
+      );
+    if ((await this.#isSharedSame.get(shared?.hash)) !== true) return false;
+    if (source !== undefined) {
+      if (source.bytes !== planned?.file?.bytes || source.modifiedMs !== planned.file.modifiedMs) return false;
+    } else if (planned !== undefined && !(await this.#isSame(filesOfItem(planned), inputs, run))) return false;
+    if (typeof results === 'string') return results !== 'unknown';
+    for (const entry of filesOf(results)) if (!(await this.#isStillThere({ run, task: index, entry }))) return false;
+    return true;
+  }
+
+  /**
+   * Whether the inputs are unchanged. Files that the command itself has since created or updated in place do not count
+   * as changes.
+   */
+  async #isSame(selected: readonly SelectedEntry[], sent: readonly StagedEntry[], run: Run): Promise<boolean> {
+    const peer = this.#peer;
+    for await (const { path, now } of differences(selected, sent, peer.store, run.submittedAt)) {
+      const file = now ?? (await this.#fileAt(path));
+      if (file?.type !== 'file') return false;
+      if (!(await ResultIndex.of(peer, [file], ({ command }) => command === this.#work.command)).has(file))
+        return false;
+    }
+    return true;
+  }
+
+  /** False if the result was deleted, or a later job with another command has replaced it with its own result. */
+  async #isStillThere(result: TaskResult): Promise<boolean> {
+    const file = await locateResult(this.#peer, result);
+    if (file === null) return false;
+    if (file.absolute === targetOf(result) && isUnmodifiedResult(result, file)) return true;
+    const occupant = await this.#fileAt(result.entry.path);
+    if (occupant === null) return false;
+    const others = await ResultIndex.of(this.#peer, [occupant], ({ command }) => command !== this.#work.command);
+    // If this task was sent a file of that name, and that one is unchanged, the other job did not just update the result.
+    const own = await ResultIndex.of(this.#peer, [occupant], ({ id }) => id === result.run.id);
+    if (own.wasInput(occupant) && others.has(occupant)) return file.absolute !== occupant.absolute;
+    return (others.find(occupant)?.run.submittedAt ?? -Infinity) < result.run.submittedAt;
+  }
+
+  async #fileAt(name: string): Promise<SelectedFile | null> {
+    const absolute = join(this.#work.folder, name);
+    const [found] = await this.#peer.store.statReader.stat([absolute]).catch(() => []);
+    return found?.type === 'file' ? toSelectedFile(name, absolute, found) : null;
+  }
+}

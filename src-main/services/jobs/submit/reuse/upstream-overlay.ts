@@ -1,0 +1,142 @@
+import { resolve } from 'node:path';
+import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { compileGlobMatcher } from '../../../files/results/glob-matcher.ts';
+import { isSameFile } from '../../../files/manifests/compare-files.ts';
+import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { isSameJob, pathKey, targetOf } from '../../../files/ledger/runs.ts';
+import { hasWildcard } from './expected-outputs.ts';
+import { refuseGone } from './gather-results.ts';
+import type { ResultsPeer } from './recorded-results.ts';
+import { ResultIndex, withoutRenameSuffix } from './result-index.ts';
+import type { Producer as StepProducer, StepResults } from './step-results.ts';
+import type { UpstreamStep } from './upstream-steps.ts';
+
+type StepResult = StepResults['files'][number];
+
+interface Producer extends Omit<StepProducer, 'expected'> {
+  readonly expected: Awaited<ReturnType<StepProducer['expected']>>;
+  /** Tests for the step's wildcard outputs that the submission also uses, verbatim, to select files. */
+  readonly sharedPatterns: readonly ((name: string) => boolean)[];
+}
+
+/** How a submission selected a file: by its path, through a parent folder, or by a glob or a command argument. */
+export type SelectedBy = 'path' | 'folder' | 'match';
+
+/** Overlays the submitter's files with the results that upstream steps produced in this run. */
+export class UpstreamOverlay {
+  readonly #byTarget = new Map<string, StepResult>();
+  readonly #byCurrentPath = new Map<string, StepResult>();
+  readonly #producers: Producer[] = [];
+  #earlierRuns = new ResultIndex();
+
+  /** `globs` are the absolute patterns by which the submission selects the files to be resolved. */
+  static async of(
+    peer: ResultsPeer,
+    upstream: readonly UpstreamStep[],
+    globs: readonly string[],
+    selected: readonly SelectedFile[],
+  ): Promise<UpstreamOverlay> {
+    const overlay = new UpstreamOverlay();
+    for (const step of upstream) {
+      const { files, producers } = await step.results();
+      for (const made of files) await overlay.#add(peer, made);
+      for (const { run, isPending, expected } of producers) {
+        const isShared = (output: string): boolean => globs.includes(resolve(run.folder, output));
+        overlay.#producers.push({
+          run,
+          isPending,
+          expected: await expected(),
+          sharedPatterns: run.outputs.filter(hasWildcard).filter(isShared).map(compileGlobMatcher),
+        });
+      }
+    }
+    const runs = overlay.#producers.map(({ run }) => run);
+    if (runs.length > 0)
+      overlay.#earlierRuns = await ResultIndex.of(peer, selected, (earlier) =>
+        runs.some((run) => isSameJob(earlier, run)),
+      );
+    return overlay;
+  }
+
+  /**
+   * Returns the result of this run that replaces a selected file; `duplicate` for another copy of such a result,
+   * `left-over` for a file that only an earlier run produced, and undefined for a file unrelated to upstream steps.
+   * Throws `precondition-failed` if the task would get an outdated file that cannot be left out.
+   */
+  resolve(file: SelectedFile, selectedBy: SelectedBy): SelectedFile | 'duplicate' | 'left-over' | undefined {
+    const made = this.#byTarget.get(pathKey(file.absolute));
+    const awaited = this.#producers.find((producer) => producer.isPending && this.#mayMake(producer, file));
+    if (awaited !== undefined) refuseEarly(file, awaited.run.job);
+    if (made !== undefined) return { ...(made.file ?? refuseGone(made.result)), path: file.path };
+    if (this.#byTarget.has(pathKey(withoutRenameSuffix(file.absolute))))
+      return selectedBy === 'path' || this.#isSibling(file) ? file : 'duplicate';
+    const job = this.#staleFor(file, selectedBy);
+    if (job === undefined) return undefined;
+    if (selectedBy !== 'path') return 'left-over';
+    throw new FailureError(
+      fail(
+        'precondition-failed',
+        msg('submit.staleUpstreamFile', { job, path: readableName(file.path) }),
+        msg('submit.showJob', { job }),
+      ).failure,
+    );
+  }
+
+  /**
+   * Whether a result was renamed because of a name collision with another task of the same step, so that both are
+   * current.
+   */
+  #isSibling(file: SelectedFile): boolean {
+    const made = this.#byCurrentPath.get(pathKey(file.absolute));
+    const winner = made === undefined ? undefined : this.#byTarget.get(pathKey(targetOf(made.result)));
+    return made !== undefined && winner !== undefined && winner !== made && areSiblings(made, winner);
+  }
+
+  /** The upstream job that was expected to produce the file but did not. */
+  #staleFor(file: SelectedFile, selectedBy: SelectedBy): number | undefined {
+    // A file that a step was given and left unchanged is still part of the run.
+    if (this.#producers.some(({ expected }) => expected.wasSent(file.path))) return undefined;
+    const earlier = this.#earlierRuns.find(file);
+    return this.#producers.findLast(({ run, expected, sharedPatterns }) => {
+      const name = pathWithin(run.folder, file.absolute);
+      if (name === null) return false;
+      if (expected.isNamed(name) || (selectedBy === 'match' && sharedPatterns.some((test) => test(name)))) return true;
+      // A result for an element that this run did not have may be asked for by its path.
+      const isAskedFor = selectedBy === 'path' && earlier?.hasElement === true;
+      return earlier !== undefined && !isAskedFor && isSameJob(earlier.run, run);
+    })?.run.job;
+  }
+
+  #mayMake({ run, expected }: Producer, file: SelectedFile): boolean {
+    const name = pathWithin(run.folder, file.absolute);
+    if (name === null) return false;
+    const earlier = this.#earlierRuns.find(file);
+    return expected.isLikely(name) || (earlier !== undefined && isSameJob(earlier.run, run));
+  }
+
+  async #add({ store }: ResultsPeer, made: StepResult): Promise<void> {
+    const { result, file } = made;
+    const key = pathKey(targetOf(result));
+    const before = this.#byTarget.get(key);
+    if (file !== null) this.#byCurrentPath.set(pathKey(file.absolute), made);
+    if (before?.file && areSiblings(before, made) && pathKey(before.file.absolute) === key) return;
+    // A step that returned its input unchanged wrote no second copy of it.
+    if (file === null && before?.file && (await isSameFile(before.file.absolute, result.entry, store))) return;
+    this.#byTarget.set(key, made);
+  }
+}
+
+const areSiblings = (one: StepResult, other: StepResult): boolean => isSameJob(one.result.run, other.result.run);
+
+function refuseEarly({ path }: SelectedFile, job: number): never {
+  throw new FailureError(
+    fail(
+      'precondition-failed',
+      msg('submit.upstreamMayReplace', { job, path: readableName(path) }),
+      msg('submit.gatherInsteadOfAfter', { job }),
+    ).failure,
+  );
+}

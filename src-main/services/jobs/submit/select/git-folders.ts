@@ -1,0 +1,56 @@
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { toFsPath } from '../../../../os/fs-path.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { gitFoldersOf } from '../../../files/inputs/ignore-rules.ts';
+import { scanTree, toEntries } from '../../../files/workspaces/scan-tree.ts';
+
+/** What belongs to other work trees, or only points to them. */
+const foreign = /^(modules|worktrees|commondir|gitdir|locked)(\/|$)/;
+/** What each linked work tree has for itself, according to gitrepository-layout(5). */
+const perWorkTree =
+  /^([A-Z_]+$|index$|config\.worktree$|logs\/HEAD$|info\/sparse-checkout$|rebase-|sequencer|refs\/(bisect|worktree|rewritten))/;
+
+/**
+ * Returns a self-contained `.git` folder for each of these paths below `root`. In a submodule or a linked work tree, `.git` is only a
+ * file that points elsewhere on this machine. Throws a FailureError.
+ */
+export async function selectGitFolders(
+  root: string,
+  dotGits: readonly string[],
+  store: ContentStore,
+): Promise<readonly SelectedEntry[]> {
+  const list = async (folder: string, skips: readonly RegExp[]): Promise<SelectedEntry[]> => {
+    const override = (path: string): boolean => !skips.some((pattern) => pattern.test(path));
+    const { found } = await scanTree(folder, {
+      statReader: store.statReader,
+      ignore: { exclude: [], git: [] },
+      override,
+    });
+    return toEntries(folder, found);
+  };
+  const selected = new Map<string, SelectedEntry>();
+  for (const dotGit of dotGits) {
+    const { own, common } = gitFoldersOf(dirname(join(root, dotGit)));
+    const entries = [
+      ...(own === common ? [] : await list(common, [foreign, perWorkTree])),
+      ...(await list(own, [foreign])),
+    ];
+    for (const entry of entries) {
+      const path = `${dotGit}/${entry.path}`;
+      const isConfig = entry.type === 'file' && /^config(\.worktree)?$/.test(entry.path);
+      selected.set(path, { ...(isConfig ? await withoutWorkTreePath(entry, store) : entry), path });
+    }
+  }
+  return [...selected.values()];
+}
+
+async function withoutWorkTreePath(config: SelectedFile, store: ContentStore): Promise<SelectedFile> {
+  const original = await readFile(toFsPath(config.absolute), 'latin1');
+  const text = original.replace(/^\s*(worktree\s*=.*|bare\s*=\s*true\s*)$/gim, '');
+  if (text === original) return config;
+  const { hash, bytes } = unwrapResult(await store.putBytes(Buffer.from(text, 'latin1')));
+  return { ...config, bytes, stored: { hash, at: 0, bytes } };
+}

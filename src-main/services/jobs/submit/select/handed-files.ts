@@ -1,0 +1,28 @@
+import { join } from 'node:path';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { Workflow } from '../../../../../shared/contract/workflow.ts';
+import { contentHash } from '../../../../../shared/domain/ids.ts';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+
+/** Presents results that lie on workers as input files that need no reading. */
+export const handedFiles = (files: Workflow['each'] = []): readonly SelectedFile[] =>
+  files.map(({ path, mode, modifiedMs, hash, at, bytes }) => ({
+    ...{ type: 'file', path, mode, bytes, modifiedMs: modifiedMs ?? 0, changedMs: 0, device: 0, inode: 0 },
+    // No file has this path. It only tells different results with the same name apart.
+    absolute: join('/', `${hash}-${at}`, path),
+    stored: { hash: contentHash(hash), at, bytes },
+  }));
+
+/** Whether some of a job's inputs are on workers instead of on the submitter. */
+export const usesHandedFiles = ({ workflow }: Pick<CheckedSubmission, 'workflow'>): boolean =>
+  (workflow?.each ?? workflow?.gathered) !== undefined;
+
+/** Lets a job whose files do not exist yet be checked and previewed. */
+export const withSampleFile = ({ split: _split, ...submission }: CheckedSubmission): CheckedSubmission => ({
+  ...submission,
+  workflow: {
+    jobNames: [],
+    upstream: [],
+    each: [{ path: 'FILE', hash: '0'.repeat(64), at: 0, bytes: 0, mode: 0o644, modifiedMs: null }],
+  },
+});

@@ -1,0 +1,61 @@
+import { extname } from 'node:path';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { toFailure, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
+import type { FileStatReader } from '../../../../ports/file-stats.ts';
+import { selectFiles, type FileSelection } from '../../../files/inputs/file-selection.ts';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { InputPatterns } from '../../../files/inputs/input-patterns.ts';
+import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { inputWarnings } from './input-warnings.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+
+export interface InputOptions extends Pick<CheckedSubmission, 'exclude' | 'gitignore'> {
+  readonly statReader: FileStatReader;
+  /** The submission's working directory, as an absolute path. */
+  readonly cwd: string;
+}
+
+/** Selects the files of `--input` (shared by all tasks) or of `--each-file`. Throws a FailureError. */
+export async function selectInputs(
+  patterns: readonly string[],
+  use: 'shared' | 'each',
+  { statReader, cwd, ...exclusions }: InputOptions,
+): Promise<FileSelection> {
+  if (patterns.length === 0 && use === 'shared') return { entries: [], remarks: [] };
+  const inputs = new InputPatterns(cwd, exclusions);
+  const isShared = use === 'shared';
+  const options = { statReader, cwd, inputs, filesMax: tasksPerJobMax, foldersWhole: isShared, mayBeEmpty: isShared };
+  const { entries, remarks } = unwrapResult(await selectFiles(patterns, options));
+  const excluded = isShared ? [] : [...inputs.excluded].map((path) => pathWithin(cwd, path) ?? path).sort();
+  return {
+    entries,
+    remarks: [
+      ...inputWarnings(entries, { cwd, patterns, literal: inputs.literal }),
+      ...(excluded.length === 0 ? [] : [msg('submit.excludedFiles', { names: formatNameList(excluded) })]),
+      ...remarks,
+    ],
+  };
+}
+
+/** Names the files that the patterns would match but for their extension. */
+export async function skippedFilesRemarks(
+  patterns: readonly string[],
+  selected: readonly SelectedFile[],
+  options: InputOptions,
+): Promise<readonly string[]> {
+  const wider = patterns.flatMap((pattern) => /^(.*\*)\.(\w+|\{[\w,]+\})$/.exec(pattern)?.[1] ?? []);
+  if (wider.length === 0) return [];
+  const taken = new Set(selected.map(({ absolute }) => absolute));
+  const all = await selectInputs(wider, 'each', options).catch(toFailure);
+  if ('code' in all) return [msg('submit.skippedUnknown', { reason: all.message })];
+  const skipped = all.entries.flatMap((entry) =>
+    entry.type === 'file' && !taken.has(entry.absolute) ? entry.path : [],
+  );
+  // One of each kind comes first, so that a hundred sidecar files do not hide a photo.
+  const examples = new Map(skipped.toReversed().map((path) => [extname(path).toLowerCase(), path])).values();
+  return skipped.length === 0
+    ? []
+    : [msg('submit.skippedKinds', { names: formatNameList([...new Set([...examples, ...skipped])]) })];
+}

@@ -1,0 +1,102 @@
+import { join, matchesGlob, posix, resolve } from 'node:path';
+import { formatIecSize } from '../../../../../shared/domain/byte-sizes.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { Exclusions } from '../../../files/inputs/exclusions.ts';
+import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { isSecretName, looksSecret } from '../../../files/inputs/secret-files.ts';
+import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+
+/** Folders that tools manage, and that are rarely meant to be sent whatever their size. */
+const toolFolders = new Set(['.git', '.hg', '.svn', 'node_modules', '.venv', '.tox', '.terraform']);
+/** Folders that are often generated. Like those that git ignores, they are reported only when large. */
+const buildFolders = new Set(['target', 'venv', '.gradle', '.cache', '.next', '__pycache__']);
+const large = { bytes: 1_024 ** 2, files: 200 };
+
+/** The input patterns that the user gave. */
+interface Request {
+  readonly cwd: string;
+  readonly patterns: readonly string[];
+  /** Absolute paths that patterns name literally. */
+  readonly literal: ReadonlySet<string>;
+}
+
+interface FolderSize {
+  bytes: number;
+  files: number;
+}
+
+/** Warns of secrets and of large ignored folders that came with a folder or a glob, and says which flag leaves them out. */
+export function inputWarnings(entries: readonly SelectedEntry[], request: Request): readonly string[] {
+  const { cwd, literal } = request;
+  const files = entries.filter((entry) => entry.type === 'file');
+  const isGitIgnored = gitIgnoredIn(cwd);
+  const isAskedFor = (folder: string): boolean =>
+    literal.has(join(cwd, folder)) ||
+    request.patterns.some((pattern) => pattern.split(/[\\/]/).includes(posix.basename(folder)));
+  const folders = new Map<string, FolderSize>();
+  for (const [path, size] of folderSizes(files)) {
+    if (isInside(folders, path) || isAskedFor(path)) continue;
+    const name = posix.basename(path);
+    const isLarge = size.bytes >= large.bytes || size.files >= large.files;
+    // Inside an ignored folder that was asked for, everything counts as ignored.
+    const isIgnored = (): boolean => isGitIgnored(path, true) && !isGitIgnored(posix.dirname(path), true);
+    if (toolFolders.has(name) || (isLarge && (buildFolders.has(name) || isIgnored()))) folders.set(path, size);
+  }
+  const secrets = files
+    .filter((file) => looksSecret(file) && !isInside(folders, file.path) && !isNamed(file, request))
+    .map(({ path }) => path);
+  const remedy = (paths: readonly string[], areFolders: boolean): string =>
+    paths.every((path) => isGitIgnored(path, areFolders)) ? '--gitignore' : flagsFor('--exclude', paths);
+  const sized = [...folders].map(([path, { bytes }]) => `${path} (${formatIecSize(bytes)})`);
+  return [
+    ...(secrets.length === 0
+      ? []
+      : [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: remedy(secrets, false) })]),
+    ...(sized.length === 0
+      ? []
+      : [
+          msg('submit.sendingIgnoredFolders', {
+            folders: formatNameList(sized),
+            remedy: remedy([...folders.keys()], true),
+          }),
+        ]),
+  ];
+}
+
+/** Whether the user named the file, by its path or by a glob that itself asks for secrets, such as `*.pem`. */
+function isNamed({ path, absolute }: SelectedFile, { cwd, patterns, literal }: Request): boolean {
+  if (literal.has(absolute) || literal.has(join(cwd, path))) return true;
+  return patterns.some((pattern) => isSecretName(pattern) && matchesGlob(join(cwd, path), resolve(cwd, pattern)));
+}
+
+/** The total size of each folder. Every folder comes before those inside it. */
+function folderSizes(files: readonly SelectedFile[]): ReadonlyMap<string, FolderSize> {
+  const sizes = new Map<string, FolderSize>();
+  for (const { path, bytes } of files)
+    for (let end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
+      const folder = path.slice(0, end);
+      const size = sizes.get(folder) ?? { bytes: 0, files: 0 };
+      size.bytes += bytes;
+      size.files += 1;
+      sizes.set(folder, size);
+    }
+  return sizes;
+}
+
+function isInside(folders: ReadonlyMap<string, unknown>, path: string): boolean {
+  const above = posix.dirname(path);
+  return above !== '.' && (folders.has(above) || isInside(folders, above));
+}
+
+function gitIgnoredIn(cwd: string): (path: string, isFolder: boolean) => boolean {
+  let exclusions: Exclusions | undefined;
+  return (path, isFolder) => {
+    try {
+      exclusions ??= new Exclusions(cwd, { gitignore: true });
+      return exclusions.excludedBy(join(cwd, path), isFolder) !== null;
+    } catch {
+      // An unreadable .gitignore must not stop a job that did not ask for it.
+      return false;
+    }
+  };
+}

@@ -1,0 +1,71 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { usageError } from '../../../../../shared/domain/failure.ts';
+import type { IgnorePatterns } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import type { RunTool } from '../../../../ports/local-tool.ts';
+import { asIgnorePattern } from '../../../files/inputs/exclusions.ts';
+import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { parentsOf, scanTree, toEntries, tooManyFiles } from '../../../files/workspaces/scan-tree.ts';
+import { realFolder } from '../../../files/ledger/runs.ts';
+
+/** The repository that contains `cwd`, or else that folder. Throws `bad-input` if that would send a whole home folder. */
+export async function findProjectRoot(cwd: string): Promise<string> {
+  const home = await realFolder(homedir());
+  const holdsHome = (folder: string): boolean =>
+    folder === home || folder === dirname(folder) || pathWithin(folder, home) !== null;
+  if (holdsHome(await realFolder(cwd)))
+    throw usageError(msg('submit.notAProject', { folder: cwd }), msg('submit.changeToProject'));
+  for (let folder = cwd; !holdsHome(await realFolder(folder)); folder = dirname(folder))
+    if (existsSync(join(folder, '.git'))) return folder;
+  return cwd;
+}
+
+/** The files of a project as git sees them, and the ignore patterns that a worker will not find among them. */
+export async function selectProjectFiles(
+  { store, runTool }: { readonly store: ContentStore; readonly runTool: RunTool },
+  { cwd, exclude = [] }: Pick<CheckedSubmission, 'cwd' | 'exclude'>,
+): Promise<{
+  readonly entries: readonly SelectedEntry[];
+  readonly ignore: IgnorePatterns;
+  readonly ignored: readonly string[];
+}> {
+  // Without git or a repository, the ignore files alone decide.
+  const git = async (...args: string[]): Promise<string> => {
+    const result = existsSync(join(cwd, '.git'))
+      ? await runTool(['git', ...args], { cwd, signal: AbortSignal.timeout(60_000) })
+      : null;
+    return result?.ok === true ? result.value : '';
+  };
+  const usual = join(process.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), 'git', 'ignore');
+  const [listed, ...ignoreFiles] = await Promise.all([
+    git('ls-files', '-z', '--recurse-submodules'),
+    git('config', '--path', '--default', usual, 'core.excludesFile'),
+    git('rev-parse', '--git-path', 'info/exclude'),
+  ]);
+  const texts = await Promise.all(
+    ignoreFiles.map((path) => readFile(resolve(cwd, path.trim()), 'utf8').catch(() => '')),
+  );
+  const ignore = {
+    exclude: exclude.map((pattern) => asIgnorePattern(pattern, cwd)),
+    git: texts
+      .join('\n')
+      .split(/\r?\n/)
+      .filter((line) => /^[^#]/.test(line)),
+  };
+  const files = new Set(listed.split('\0'));
+  const folders = parentsOf(files);
+  const { found, ignored } = await scanTree(cwd, {
+    statReader: store.statReader,
+    ignore,
+    override: (path) => (files.has(path) || folders.has(path) ? 'tracked' : undefined),
+  });
+  if (found.size > tasksPerJobMax) throw tooManyFiles();
+  return { entries: await toEntries(cwd, found), ignore, ignored: [...ignored.keys()] };
+}

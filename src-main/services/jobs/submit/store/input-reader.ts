@@ -1,0 +1,256 @@
+import { assert } from '../../../../../shared/assert.ts';
+import { formatIecSize } from '../../../../../shared/domain/byte-sizes.ts';
+import { fail, FailureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import type { ContentHash } from '../../../../../shared/domain/ids.ts';
+import type { StagedFile } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { SignedPart } from '../../../../formats/fields.ts';
+import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
+import type { Clock } from '../../../../ports/clock.ts';
+import type { BlobPin, ContentStore, StagingOptions } from '../../../../ports/content-store.ts';
+import type { Signer } from '../../../../swarm/signature.ts';
+import { pause } from '../../../common/backoff.ts';
+import { forEachConcurrently, KeyedLimiter, KeyedMutex, unlessAborted } from '../../../common/concurrency.ts';
+import { EarliestTimer } from '../../../common/earliest-timer.ts';
+import {
+  findSource,
+  findUnchangedSource,
+  firstAbsent,
+  referenceSource,
+  UnreadableInputError,
+} from '../../../files/inputs/source-files.ts';
+import { signPart, type PartedJob } from '../../../files/manifests/manifest-parts.ts';
+import { filesOfPart } from '../../../files/manifests/part-store.ts';
+import { isSameList, stagedFile } from '../../../../formats/staged-entries.ts';
+import type { Pieces } from '../../../files/pieces/pieces.ts';
+import type { SubmissionRecords } from '../../../files/results/submission-records.ts';
+import type { Replica } from '../../../replica/replica.ts';
+import type { AbsentInputs } from './absent-inputs.ts';
+
+const pollMs = 500;
+/** More reads at once make a hard disk seek, and delay the first task. */
+const concurrentReads = 3;
+/** A piece is cut when there is room for it, for a task that uses it here, and for results. */
+const roomPerPiece = 4;
+
+export interface InputReaderOptions {
+  readonly signer: Signer;
+  readonly replica: Pick<Replica, 'state'>;
+  readonly store: ContentStore;
+  readonly records: SubmissionRecords;
+  readonly pieces: Pick<Pieces, 'extract'>;
+  readonly absent: Pick<AbsentInputs, 'holdJob'>;
+  readonly clock: Clock;
+  readonly takes: (bytes: number) => Promise<boolean>;
+}
+
+/** A task's index, or null for the shared inputs. */
+type PartIndex = number | null;
+
+interface OpenJob extends PartedJob {
+  readonly sources: Promise<JobSources | undefined>;
+  readonly stop: AbortController;
+  /** The copies made so far by path, so that all tasks get the same version of a file. */
+  readonly copies: Map<string, StagedFile>;
+  /** Keeps what was read for a task available until it has started. */
+  readonly pins: Map<PartIndex, { readonly pin: BlobPin; readonly since: number }>;
+  /** Set while `copyAll` runs. */
+  copying: Pick<StagingOptions, 'progress' | 'onUnstableFile'> | null;
+  bytesToCopy: number;
+}
+
+/** Reads the unread inputs of this machine's jobs and signs their parts of the manifest, first for tasks that wait. */
+export class InputReader {
+  readonly #options: InputReaderOptions;
+  readonly #jobs = new Map<ContentHash, OpenJob>();
+  readonly #locks = new KeyedMutex();
+  readonly #reads = new KeyedLimiter(concurrentReads);
+  readonly #awaited = new Set<Promise<unknown>>();
+  readonly #timer: EarliestTimer;
+
+  constructor(options: InputReaderOptions) {
+    this.#options = options;
+    this.#timer = new EarliestTimer(options.clock, () => this.#releaseUnused());
+  }
+
+  stop(): void {
+    this.#timer.stop();
+    for (const job of this.#jobs.values()) this.#close(job);
+  }
+
+  /** Whether the disk has space for `bytes` besides the copies in progress. */
+  hasRoomFor(bytes: number): Promise<boolean> {
+    return this.#options.takes([...this.#jobs.values()].reduce((sum, job) => sum + job.bytesToCopy, bytes));
+  }
+
+  /** Undefined if all of the job's inputs were copied before it was submitted. */
+  async sourcesOf(manifest: ContentHash): Promise<JobSources | undefined> {
+    return (await this.#options.records.readSources(manifest)) ?? undefined;
+  }
+
+  /** Makes inputs ready to be fetched, and returns their part. Throws an UnreadableInputError if the files are to blame. */
+  async read(of: PartedJob, task: PartIndex): Promise<SignedPart | null> {
+    const { store, clock, absent } = this.#options;
+    const job = this.#open(of);
+    const pin = store.hold();
+    const reading = this.#reads.run(job.manifest, () => this.#readPart(job, task, pin));
+    this.#awaited.add(reading);
+    try {
+      const part = await reading;
+      job.stop.signal.throwIfAborted();
+      job.pins.get(task)?.pin.release();
+      job.pins.set(task, { pin, since: clock.now() });
+      return part;
+    } catch (error) {
+      pin.release();
+      if (job.stop.signal.aborted) return null;
+      if (!(error instanceof FailureError)) throw error;
+      const missing = await firstAbsent(await sourcesFor(job, task), store.statReader);
+      if (missing === null)
+        throw error instanceof UnreadableInputError ? error : new UnreadableInputError(error.failure.message, false);
+      throw await absent.holdJob(job, { task, source: missing });
+    } finally {
+      this.#awaited.delete(reading);
+    }
+  }
+
+  /** Resolves once all inputs are copied and recorded, or the job is cancelled. Throws a FailureError. */
+  async copyAll(
+    of: PartedJob,
+    { signal, ...copying }: Pick<StagingOptions, 'progress' | 'onUnstableFile'> & { readonly signal: AbortSignal },
+  ): Promise<void> {
+    const { store } = this.#options;
+    const job = this.#open(of);
+    job.copying = copying;
+    try {
+      const { tasks = [] } = (await job.sources) ?? {};
+      const sizes = tasks.map((files) => files.reduce((sum, { bytes }) => sum + bytes, 0));
+      job.bytesToCopy = [
+        ...new Map(tasks.flat().map(({ path, bytes }) => [path, job.copies.has(path) ? 0 : bytes])).values(),
+      ].reduce((sum, bytes) => sum + bytes, 0);
+      // Large tasks tend to start first.
+      const order = [...sizes.entries()].filter(([, bytes]) => bytes > 0).sort(([, one], [, other]) => other - one);
+      const copy = async ([task, bytes]: [number, number]): Promise<void> => {
+        await Promise.allSettled(this.#awaited);
+        signal.throwIfAborted();
+        const hold = store.hold();
+        const part = await this.#readPart(job, task, hold).finally(() => hold.release());
+        if (part === null || (await store.missing(filesOfPart(part).map(({ hash }) => hash))).size > 0)
+          throw new FailureError(
+            fail('disk-full', msg('submit.copyDoesNotFit', { size: formatIecSize(bytes) })).failure,
+          );
+      };
+      await unlessAborted(forEachConcurrently(order, concurrentReads - 1, copy), signal);
+    } catch (error) {
+      if (this.#options.replica.state().tasks.job(job.id)?.state === 'cancelled') return;
+      throw signal.aborted ? new FailureError(fail('cancelled', msg('disk.readingCancelled')).failure) : error;
+    } finally {
+      job.copying = null;
+      job.bytesToCopy = 0;
+    }
+  }
+
+  #readPart(job: OpenJob, task: PartIndex, hold: BlobPin): Promise<SignedPart | null> {
+    const { store, records, signer } = this.#options;
+    const options = { hold, signal: job.stop.signal };
+    return this.#locks.run(`${job.id}.${task}`, async () => {
+      const sources = await sourcesFor(job, task);
+      if (task === null || sources.length === 0) {
+        for (const source of sources) await referenceSource(source, store, options);
+        return null;
+      }
+      const known = await records.parts.get(job.manifest, task);
+      const earlier = known === null ? [] : filesOfPart(known);
+      const files: StagedFile[] = [];
+      for (const [at, source] of sources.entries())
+        files.push(
+          await this.#locks.run(`${job.id}/${source.absolute}`, () =>
+            this.#readFile(job, source, earlier[at], options),
+          ),
+        );
+      if (isSameList(files, earlier)) return known;
+      const part = signPart(signer, job.manifest, task, files);
+      await records.parts.put(job.manifest, part);
+      return part;
+    });
+  }
+
+  async #readFile(
+    job: OpenJob,
+    source: SourceFile,
+    signed: StagedFile | undefined,
+    options: { readonly hold: BlobPin; readonly signal: AbortSignal },
+  ): Promise<StagedFile> {
+    const { store, takes, pieces, clock } = this.#options;
+    const { piece } = source;
+    const known = signed ?? job.copies.get(source.path);
+    options.signal.throwIfAborted();
+    if (known !== undefined) options.hold.keep([known.hash]);
+    if (known !== undefined && (await store.has(known.hash))) return known;
+    if (piece !== undefined && piece.type !== 'range') {
+      while (job.pins.size > Number(job.pins.has(null)) && !(await takes(roomPerPiece * piece.bytes)))
+        await pause(clock, pollMs, options.signal);
+      const file = await findUnchangedSource(source, store.statReader);
+      const stored = await pieces
+        .extract(file, piece, options)
+        .finally(() => findUnchangedSource(source, store.statReader));
+      return stagedFile(source, stored);
+    }
+    const { copy } = (await job.sources) ?? {};
+    if (known !== undefined || copy === 'never' || (copy === 'if-room' && !(await takes(2 * source.bytes))))
+      return stagedFile(source, await referenceSource({ ...source, hash: known?.hash }, store, options));
+    const file = await findSource(source, store.statReader);
+    const [stored] = unwrapResult(await store.stage([file], { ...options, ...job.copying }));
+    assert(stored !== undefined, 'a staged file has a blob');
+    job.copies.set(source.path, stagedFile(file, stored));
+    job.bytesToCopy = Math.max(0, job.bytesToCopy - source.bytes);
+    return stagedFile(file, stored);
+  }
+
+  #open({ id, submitter, manifest }: PartedJob): OpenJob {
+    const job = this.#jobs.get(manifest) ?? {
+      id,
+      submitter,
+      manifest,
+      sources: this.sourcesOf(manifest),
+      stop: new AbortController(),
+      copies: new Map(),
+      pins: new Map(),
+      copying: null,
+      bytesToCopy: 0,
+    };
+    this.#jobs.set(manifest, job);
+    this.#timer.within(pollMs);
+    return job;
+  }
+
+  #releaseUnused(): void {
+    const { replica, clock } = this.#options;
+    const { tasks } = replica.state();
+    for (const job of this.#jobs.values()) {
+      const logged = tasks.job(job.id);
+      if (job.copying === null ? logged?.endedAt !== null : logged?.state === 'cancelled') this.#close(job);
+      for (const [task, { pin, since }] of job.pins) {
+        const isWaiting =
+          task === null ||
+          tasks.task(job.id, task)?.attempts.some(({ state }) => state === 'assigned' || state === 'fetching') === true;
+        if (isWaiting || clock.now() - since < pollMs) continue;
+        pin.release();
+        job.pins.delete(task);
+      }
+      this.#timer.within(pollMs);
+    }
+  }
+
+  #close({ manifest, stop, pins }: OpenJob): void {
+    stop.abort();
+    for (const { pin } of pins.values()) pin.release();
+    pins.clear();
+    this.#jobs.delete(manifest);
+  }
+}
+
+async function sourcesFor(job: OpenJob, task: PartIndex): Promise<readonly SourceFile[]> {
+  const sources = await job.sources;
+  return (task === null ? sources?.shared : sources?.tasks[task]) ?? [];
+}

@@ -1,0 +1,51 @@
+import { jobId, type ContentHash, type NodeId } from '../../../../../shared/domain/ids.ts';
+import { type JobSpec } from '../../../../../shared/domain/task.ts';
+import { level35, level32 } from '../../../../core/levels/feature-levels.ts';
+import { summarizeSizes } from '../../../../core/tasks/task-sizes.ts';
+import { filesOfItem, type PlannedItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+import { digestOf } from '../../../../core/machine/digest.ts';
+import { parseJobSelector } from '../../../common/name-resolution.ts';
+import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
+import { totalFileBytes, filesOf } from '../../../../formats/staged-entries.ts';
+import type { Replica } from '../../../replica/replica.ts';
+
+/** The inputs of a smaller job transfer too quickly to affect placement. */
+const hintBytesMin = 512 * 1_024;
+
+export interface JobFileSummaryDependencies {
+  readonly self: NodeId;
+  readonly replica: Pick<Replica, 'state'>;
+  readonly manifests: Pick<ManifestStore, 'read'>;
+}
+
+/** The size of a job's inputs, as a hint for the scheduler. A private job only discloses its totals. */
+export async function inputSizeHint(
+  { self, replica, manifests }: JobFileSummaryDependencies,
+  { spec, items }: Pick<SubmissionPlan, 'spec' | 'items'>,
+  hash: ContentHash,
+  gathered: readonly string[] = [],
+): Promise<Pick<JobSpec, 'files'>> {
+  const state = replica.state();
+  if (state.levels.level < level32) return {};
+  const manifest = await manifests.read(hash);
+  if (manifest === null) return {};
+  const { shared, sharedIn } = manifest;
+  const sharedBytes = totalFileBytes(shared);
+  const { ownBytes, sizes } = summarizeSizes(items.map(bytesOfItem));
+  if (sharedBytes + ownBytes * items.length < hintBytesMin) return {};
+  if (spec.private === true) return { files: { id: digestOf(hash), sharedBytes, ownBytes } };
+  const listed = sizes !== undefined && state.levels.level >= level35 ? { sizes } : {};
+  const id = digestOf(sharedIn ?? filesOf(shared).map((file) => [file.hash, file.at]));
+  // A plan may gather from a job that has left the log.
+  const from = gathered.map((selector) =>
+    /^\d+$/.test(selector) ? jobId(Number(selector)) : parseJobSelector(state, self, selector, { orDeleted: true }).job,
+  );
+  return { files: { id, sharedBytes, ownBytes, ...listed, ...(from.length === 0 ? {} : { gathered: from }) } };
+}
+
+/** A piece has the path of the file that it was cut from, and is also the task's standard input if it has one. */
+const bytesOfItem = (item: PlannedItem): number =>
+  Math.max(
+    item.input?.bytes ?? 0,
+    filesOfItem(item).reduce((sum, file) => sum + (file.stored ?? file.piece ?? file).bytes, 0),
+  );

@@ -1,0 +1,149 @@
+import { randomUUID } from 'node:crypto';
+import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
+import type { JobManifest, StagedEntry, StagedFile, TaskItem } from '../../../../../shared/domain/task.ts';
+import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
+import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
+import { packedFileBytesMax, type ContentStore } from '../../../../ports/content-store.ts';
+import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { checkSources, referenceEntries } from '../../../files/inputs/source-files.ts';
+import { storeEntries, waitForEntriesToSettle, type StoreEntriesOptions } from '../../../files/inputs/store-entries.ts';
+import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
+import { stagedFile } from '../../../../formats/staged-entries.ts';
+import { stdinStagingPath } from '../../task-stdin.ts';
+import { outputsOfOthers } from '../reuse/current-inputs.ts';
+import { copyFirst, type InputStorage } from './input-storage.ts';
+import { pathKey } from '../../../files/ledger/runs.ts';
+import { filesOfItem, type PlannedItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+
+interface StorePlanOptions extends Omit<StoreEntriesOptions, 'filesMax'> {
+  readonly submitter: NodeId;
+  readonly storage?: InputStorage;
+  /** Called with the files that are not in the store, if there are any. */
+  readonly onUncopied?: (manifest: ContentHash, sources: Pick<JobSources, 'shared' | 'tasks'>) => Promise<void>;
+}
+
+/**
+ * Reads the files that must be read before the job starts, under a hold, and writes the manifest. The manifest includes a
+ * unique submission id, so that two identical submissions get different hashes and each keeps its own output folder.
+ */
+export async function storePlan(
+  plan: SubmissionPlan,
+  { store, manifests }: { readonly store: ContentStore; readonly manifests: ManifestStore },
+  { submitter, storage = copyFirst, onUncopied, ...options }: StorePlanOptions,
+): Promise<ContentHash> {
+  const unfinished = new Set<string>();
+  const storing = { ...options, filesMax: tasksPerJobMax, onUnstableFile: (path: string) => void unfinished.add(path) };
+  // Standard input is a temporary file that the command line has just finished.
+  const isUsersFile = ({ path }: SelectedEntry): boolean => path !== stdinStagingPath;
+  const settled = (entries: readonly SelectedEntry[]): Promise<readonly SelectedEntry[]> =>
+    waitForEntriesToSettle(
+      entries.filter((entry) => asStored(entry) === null),
+      store.statReader,
+      storing.onUnstableFile,
+      (file) => plan.awaitsWriters && isUsersFile(file),
+    );
+
+  const selected = await settled(plan.shared);
+  const isInPlace = (entry: SelectedEntry): boolean =>
+    isUsersFile(entry) ? storage.isSharedInPlace : storage.isStdinInPlace === true;
+  const referenced = await referenceEntries(selected.filter(isInPlace), store, {
+    ...storing,
+    isSettled: !storage.isSharedInPlace,
+  });
+  const shared = [
+    ...referenced.entries,
+    ...(await storeEntries(
+      selected.filter((entry) => !isInPlace(entry)),
+      store,
+      storing,
+    )),
+    ...plan.shared.flatMap((entry) => asStored(entry) ?? []),
+  ];
+
+  const all = plan.items.flatMap(filesOfItem).filter(({ stored }) => stored === undefined);
+  const own = (await settled([...new Map(all.map((file) => [file.path, file])).values()])).filter(
+    (entry) => entry.type === 'file',
+  );
+  const isReadLater = await laterFiles(plan, storage);
+  const later = new Map(own.filter(isReadLater).map((file) => [file.path, file]));
+  const describe = await checkSources([...later.values()], store.statReader);
+  const ofTasks = new Map(
+    (
+      await storeEntries(
+        own.filter(({ path }) => !later.has(path)),
+        store,
+        storing,
+      )
+    ).map((entry) => [entry.path, entry]),
+  );
+  for (const path of unfinished) options.onUnstableFile?.(path);
+
+  const sentFiles = (item: PlannedItem): readonly SelectedFile[] =>
+    filesOfItem(item.input ? { ...item, file: null } : item);
+  const inputsOf = (item: PlannedItem): readonly StagedEntry[] =>
+    sentFiles(item).flatMap((file) => asStored(file) ?? ofTasks.get(file.path) ?? []);
+  const sourceOf = (file: SelectedFile): SourceFile[] => {
+    const unread = file.piece === undefined ? later.get(file.path) : file;
+    if (unread === undefined || file.stored !== undefined) return [];
+    return [describe(file.piece?.isStdin === true ? { ...unread, path: stdinStagingPath, mode: 0o600 } : unread)];
+  };
+  const tasks = plan.items.map((item) => sentFiles(item).flatMap(sourceOf));
+  const unreadOf = (sources: readonly SourceFile[] = []): Pick<TaskItem, 'unread'> =>
+    sources.length === 0
+      ? {}
+      : { unread: sources.map(({ path, bytes, piece }) => ({ path, bytes: piece?.bytes ?? bytes })) };
+  const hasUncopied = later.size + referenced.sources.length > 0;
+  const manifest: JobManifest = {
+    version: 1,
+    submission: randomUUID(),
+    ...(plan.workspace === undefined
+      ? { shared }
+      : { shared: withVersions(shared, plan.shared), workspace: plan.workspace }),
+    ...(plan.stdin === undefined ? {} : { stdin: plan.stdin }),
+    isFollowed: plan.isFollowed,
+    ...(plan.environment && { environment: plan.environment }),
+    ...(hasUncopied && storage.own !== 'copy-meanwhile' && { inPlace: true }),
+    ...(plan.long === undefined ? {} : { long: plan.long }),
+    // Other members have no need to know where the files are.
+    ...(plan.splits && {
+      splits: plan.splits.map((split) => ({ ...split, source: { ...split.source, absolute: '' } })),
+    }),
+    items: plan.items.map((item, at): TaskItem => ({
+      index: item.index,
+      ...(item.file === null ? {} : { file: item.file.path }),
+      ...(item.line === null ? {} : { line: item.line }),
+      ...(item.named === undefined ? {} : { named: item.named }),
+      ...(item.more === undefined ? {} : { more: item.more }),
+      inputs: [...inputsOf(item), ...[item.input ?? []].flat()],
+      ...unreadOf(tasks[at]),
+    })),
+  };
+  const owner = plan.spec.private === true ? submitter : null;
+  const hash = await manifests.write(manifest, { hold: options.hold, level: options.level, owner });
+  if (hasUncopied) await onUncopied?.(hash, { shared: referenced.sources, tasks });
+  return hash;
+}
+
+/** Returns a test for the tasks' own files that are read after the job has started. */
+async function laterFiles(plan: SubmissionPlan, { own }: InputStorage): Promise<(file: SelectedFile) => boolean> {
+  if (own !== 'copy-meanwhile') return () => own === 'in-place';
+  // Small files are much faster in packs, and a file that another task's result may replace must be copied before that.
+  const outputs = await outputsOfOthers(plan, plan.items);
+  return ({ bytes, absolute }) => bytes > packedFileBytesMax && !outputs.has(pathKey(absolute));
+}
+
+/** A file that changed more recently than this may change again without new timestamps. */
+const timestampResolutionMs = 2_500;
+
+function withVersions(staged: readonly StagedEntry[], selected: readonly SelectedEntry[]): readonly StagedEntry[] {
+  const settledBy = Date.now() - timestampResolutionMs;
+  return staged.map((entry, at) => {
+    const file = selected[at];
+    const isSettled =
+      file?.type === 'file' && file.path === entry.path && file.stored === undefined && file.changedMs < settledBy;
+    return isSettled ? { ...entry, version: `${file.inode}/${Math.floor(file.changedMs)}` } : entry;
+  });
+}
+
+const asStored = (entry: SelectedEntry): StagedFile | null =>
+  entry.type === 'file' && entry.stored !== undefined ? stagedFile(entry, entry.stored) : null;

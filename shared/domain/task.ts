@@ -76,9 +76,6 @@ export const handOnModes = ['only', 'also'] as const;
 /** How long a program with `--state` gets to save before a planned move. Copying what it saved may take as long again. */
 export const saveStateMs = 30_000;
 
-/** Whether a task can continue on another machine without losing much work. */
-export const isMovable = ({ state, keepRunning }: JobSpec): boolean => state !== undefined || keepRunning === true;
-
 /** A job's specification as stored in the log. Large data is in the manifest, referenced by hash. */
 export interface JobSpec extends Readonly<SpecFields> {
   readonly name: string;

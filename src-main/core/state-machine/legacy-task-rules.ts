@@ -5,6 +5,7 @@
 import { msg } from '../../../shared/language/msg.ts';
 import { level34, level32, firstJobLogLevel, upcomingLevel } from '../levels/feature-levels.ts';
 import type { LevelTable } from '../levels/level-table.ts';
+import { traitsOf } from '../tasks/job-kinds.ts';
 import { judgeLoss, lostAttemptsMax, type AttemptVerdict } from '../tasks/retry-policy.ts';
 import { taskRules, type TaskRules } from '../tasks/task-rules.ts';
 import { quickTasksPerSlot } from '../tasks/worker-choosers.ts';
@@ -18,7 +19,9 @@ const rulesOf32: TaskRules = {
   judgeSessionEnd({ id, how }, spec, task, attempt) {
     if (attempt.session !== id) return { type: 'unaffected' };
     const isCrash = how !== 'closed';
-    const verdict = spec.once === true ? judgeLoss(true) : judgeLostCount(attempt.number, task.lost + Number(isCrash));
+    const verdict = traitsOf(spec).mayRepeat
+      ? judgeLostCount(attempt.number, task.lost + Number(isCrash))
+      : judgeLoss(true);
     return { type: 'lost', isCrash, ...verdict };
   },
 };

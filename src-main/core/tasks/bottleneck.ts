@@ -3,7 +3,8 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { CostModel, rateFreshMs } from './cost-model.ts';
-import { isExclusive, liveCount, whyNoRace } from './job.ts';
+import { traitsOf } from './job-kinds.ts';
+import { liveCount } from './job.ts';
 import { describeMemoryLimits, describeMemoryWait } from './memory/describe-memory.ts';
 import type { MutableJob } from './mutable-job.ts';
 import { whyIneligible, type PlacementView, type Worker } from './placement.ts';
@@ -28,8 +29,7 @@ export interface Bottleneck {
 export function findBottleneck(view: PlacementView, job: MutableJob, isOwnWifi: () => boolean): Bottleneck {
   const { spec, counts, endedAt, submittedAt } = job;
   const now = view.timeFor(job) ?? submittedAt;
-  if ((endedAt ?? now) - submittedAt < noticeableMs || spec.keepRunning === true || spec.eachMachine === true)
-    return {};
+  if ((endedAt ?? now) - submittedAt < noticeableMs || traitsOf(spec).isService || spec.eachMachine === true) return {};
   // The measurements describe the present, not the time of an old job.
   if (endedAt === null ? liveCount(counts) === 0 : job.state !== 'succeeded' || now - endedAt > rateFreshMs) return {};
   const wait = describeMemoryWait(view, job);
@@ -40,7 +40,7 @@ export function findBottleneck(view: PlacementView, job: MutableJob, isOwnWifi: 
   const link = describeFullLink(view, model, workers, isOwnWifi);
   if (straggler === null) return { bottleneck: link ?? describeSlots(job, workers, endedAt ?? now) };
   const { slow, fast, gainMs } = straggler;
-  const mayRace = spec.race !== true && job.attended !== true && whyNoRace(spec) === null;
+  const mayRace = spec.race !== true && job.attended !== true && traitsOf(spec).whyNoRace === null;
   const hint =
     endedAt === null
       ? msg('placement.raceWouldHelp', { slow, fast })
@@ -56,7 +56,7 @@ function describeSlots(job: MutableJob, workers: readonly Worker[], end: number)
   if (taskCount === 1 || workers.length === 0) return undefined;
   const slotsOf = (some: readonly Worker[]): number =>
     some.reduce((sum, { slots }) => sum + Math.floor(slots / spec.slots), 0);
-  if (isExclusive(spec) && (spec.atOnce ?? 1) < Math.min(taskCount, slotsOf(workers)))
+  if (traitsOf(spec).isExclusive && (spec.atOnce ?? 1) < Math.min(taskCount, slotsOf(workers)))
     return msg('placement.limitedByOption', { option: spec.lock === null ? '--at-once' : '--lock' });
   const limits = describeMemoryLimits(job, workers);
   if (limits !== null) return msg('placement.limitedByMemory', { limits });

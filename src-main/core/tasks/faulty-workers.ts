@@ -1,6 +1,7 @@
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { traitsOf } from './job-kinds.ts';
 import { isOpen, type Job, type Task, type WorkerResultCounts, type WorkerStanding } from './job.ts';
 import { isFaultyByLegacyRule } from './legacy-faulty-workers.ts';
 import type { MutableJob } from './mutable-job.ts';
@@ -51,7 +52,7 @@ export function failureOf(spec: JobSpec, { attempts }: Task): Attempt | null {
 export function mayRepeat(spec: JobSpec, task: Task): boolean {
   const outcome = failureOf(spec, task)?.outcome;
   if (!outcome || spec.eachMachine === true) return false;
-  return spec.once !== true || (outcome.type === 'broken' && outcome.inSetup === true);
+  return traitsOf(spec).mayRepeat || (outcome.type === 'broken' && outcome.inSetup === true);
 }
 
 export function countResult(job: MutableJob, node: NodeId, hasSucceeded: boolean, at: WallTime): void {

@@ -1,4 +1,3 @@
-import type { JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Assignment } from './commands.ts';
 import { CostModel } from './cost-model.ts';
@@ -6,7 +5,8 @@ import { FairShareQueue } from './fairness/fair-share-queue.ts';
 import { lockWaitOf } from './fairness/lock-wait.ts';
 import { priorityValueOf } from './fairness/shares.ts';
 import { Forecast } from './forecast.ts';
-import { isBelowConcurrencyLimit, liveCount, startsInOrder, type Job } from './job.ts';
+import { traitsOf } from './job-kinds.ts';
+import { isBelowConcurrencyLimit, liveCount, type Job } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
 import {
   assignmentTo,
@@ -30,16 +30,8 @@ import {
   type WorkerAllocation,
 } from './worker-choosers.ts';
 
-/** Smaller inputs arrive in about the time that an assignment takes. */
-const prefetchBytesMin = 128 * 1_024;
 /** A download starts this long before it has to, because the running task may end early. */
 const leadMs = 10_000;
-
-/** `--once` tasks are not assigned ahead, because all that a lost machine held would fail. */
-export const mayPrefetch = (spec: JobSpec): boolean =>
-  (spec.files?.ownBytes ?? 0) >= prefetchBytesMin &&
-  !startsInOrder(spec) &&
-  ![spec.once, spec.keepRunning, spec.eachMachine].includes(true);
 
 /** Whether the worker's next free slot belongs to another job, so that no task of this one should queue for it. */
 export function mustYield(view: PlacementView, job: Job, worker: Worker, waiting: readonly MutableJob[]): boolean {
@@ -48,7 +40,7 @@ export function mustYield(view: PlacementView, job: Job, worker: Worker, waiting
     const lead = priorityValueOf(other) - priorityValueOf(job);
     const isNoWider = fitsCapacity(resourcesPerTask(job.spec), noResources, resourcesPerTask(other.spec));
     const takesTurns =
-      isNoWider && mayPrefetch(other.spec) && (liveCount(other.counts) > 0 || !shares.precedes(other, job));
+      isNoWider && traitsOf(other.spec).mayPrefetch && (liveCount(other.counts) > 0 || !shares.precedes(other, job));
     if (other.id === job.id || lead < 0 || (lead === 0 && takesTurns)) return false;
     const mayStart =
       isBelowConcurrencyLimit(other) &&
@@ -68,7 +60,7 @@ export function planPrefetch(
   waiting: readonly MutableJob[],
   reserved: readonly Reservation[],
 ): readonly Assignment[] {
-  const jobs = waiting.filter(({ spec }) => mayPrefetch(spec));
+  const jobs = waiting.filter(({ spec }) => traitsOf(spec).mayPrefetch);
   if (jobs.length === 0) return [];
   const allocations = createAllocations(
     view.workers,

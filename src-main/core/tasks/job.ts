@@ -3,6 +3,7 @@ import type { Attempt, JobPriority, JobSpec, TaskState } from '../../../shared/d
 import { taskStates } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { JobOverrides, AttemptKey, InputCopy, OutputSummary } from './commands.ts';
+import { traitsOf } from './job-kinds.ts';
 import type { TaskResources } from './task-resources.ts';
 import { attemptsKeptMax } from '../machine/limits.ts';
 
@@ -47,31 +48,9 @@ export interface Job {
   readonly copies: ReadonlyMap<NodeId, InputCopy>;
 }
 
-/** Whether the job limits how many of its processes run at a time. Only such processes are killed when contact is lost. */
-export const isExclusive = ({ lock, atOnce }: JobSpec): boolean => lock !== null || atOnce !== undefined;
-
-/** Whether users can tell in which order the job's tasks start, so that they start by index. */
-export const startsInOrder = (spec: JobSpec): boolean => isExclusive(spec) || spec.stopAfter !== undefined;
-
-/** The option that forbids running one of the job's tasks twice at the same time; null if there is none. */
-export function whyNoRace(spec: JobSpec): string | null {
-  const options = {
-    '--once': spec.once === true,
-    '--lock': spec.lock !== null,
-    '--at-once': spec.atOnce !== undefined,
-    '--state': spec.state !== undefined,
-    '--keep-running': spec.keepRunning === true,
-    '--port': spec.port !== undefined,
-    '--each-machine': spec.eachMachine === true,
-    '--tty': spec.interactive !== undefined,
-    '--each-message': spec.messages !== undefined,
-  };
-  return Object.entries(options).find(([, isSet]) => isSet)?.[0] ?? null;
-}
-
 /** Whether the job's stragglers get a second attempt. The output of `run` is shown as it comes, so it has only one. */
 export const isRacing = ({ spec, attended }: Pick<Job, 'spec' | 'attended'>): boolean =>
-  spec.race === true && attended !== true && whyNoRace(spec) === null;
+  spec.race === true && attended !== true && traitsOf(spec).whyNoRace === null;
 
 /** A race has two attempts, and each machine enters it once. */
 export const mayStartRace = (job: Job, { state, attempts }: Task, node: NodeId): boolean =>
@@ -82,20 +61,11 @@ export const mayStartRace = (job: Job, { state, attempts }: Task, node: NodeId):
   attempts.every((attempt) => attempt.node !== node || attempt.outcome?.type === 'returned');
 
 /**
- * Whether the job's attempts end with their sessions in the consensus log. A balanced job has one assigner, which
- * enforces the limit itself.
- */
-export const isLeased = (spec: JobSpec): boolean => isExclusive(spec) && spec.assign !== 'balanced';
-
-/** Whether only the consensus log can hold the job. */
-export const needsConsensus = (spec: JobSpec): boolean => isLeased(spec) || spec.messages !== undefined;
-
-/**
  * Whether the job's tasks start only while the submitter is reachable. `owner` is the owner of its job log, which has a
  * writer in each partition: there, a limit on task starts holds only if a single machine starts them.
  */
 export const needsSubmitter = ({ spec, attended }: Job, { owner }: { readonly owner: NodeId | null }): boolean =>
-  attended === true || (owner !== null && (spec.once === true || isExclusive(spec)));
+  attended === true || (owner !== null && (!traitsOf(spec).mayRepeat || traitsOf(spec).isExclusive));
 
 export const priorityOf = ({ spec, arranged }: Pick<Job, 'spec' | 'arranged'>): JobPriority | undefined =>
   arranged === undefined ? spec.priority : (arranged.priority ?? undefined);

@@ -3,6 +3,7 @@ import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { nextRound } from './attempts.ts';
+import { traitsOf } from './job-kinds.ts';
 import type { Job, MutableTask, WorkerResultCounts } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
 import { touchedTasksByIndex, moveTask } from './job-record.ts';
@@ -57,7 +58,7 @@ export function recordLegacyResult(job: MutableJob, { node, state, at, rules }: 
 
 function requeueFailedOn(job: MutableJob, node: NodeId, at: WallTime, rules: TaskRules): void {
   // Message jobs are skipped because the messages of failed tasks are already back in their queue.
-  if (job.spec.messages !== undefined || job.spec.once === true) return;
+  if (job.spec.messages !== undefined || !traitsOf(job.spec).mayRepeat) return;
   for (const task of touchedTasksByIndex(job))
     if (failedStates.has(task.state) && failedOnlyOn(task, node)) {
       Object.assign(task, { failures: 0 }, nextRound(task, rules));

@@ -6,6 +6,7 @@ import type { JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Assignment } from './commands.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
+import { traitsOf } from './job-kinds.ts';
 import type { Job, Task } from './job.ts';
 import { neededBytesOf } from './memory/peak-history.ts';
 import type { MutableJob } from './mutable-job.ts';
@@ -277,11 +278,13 @@ export const backlogOf = (view: PlacementView, job: MutableJob, jobs: readonly J
 
 /** Whether the job's next task is placed by the cost model. Under any policy, that is so for a task that has moved. */
 export function usesEstimates(view: PlacementView, job: MutableJob): boolean {
-  const { assign, eachMachine, policy, keepRunning } = job.spec;
+  const { assign, eachMachine, policy } = job.spec;
   if (eachMachine === true) return false;
   if (policy === 'fastest' && assign !== 'decentralized') return true;
   const next = view.candidates(job).next();
-  return keepRunning !== true && next.done !== true && next.value.attempts.at(-1)?.outcome?.type === 'returned';
+  return (
+    !traitsOf(job.spec).isService && next.done !== true && next.value.attempts.at(-1)?.outcome?.type === 'returned'
+  );
 }
 
 function planFor(
@@ -294,7 +297,7 @@ function planFor(
   const hasFree = allocations.some((allocation) => freeSlots(allocation) > 0);
   const model = hasFree && usesEstimates(view, job) ? new CostModel(view, job) : null;
   const forecast =
-    model === null || job.spec.keepRunning === true || allocations.every(({ worker }) => isNegligible(model, worker))
+    model === null || traitsOf(job.spec).isService || allocations.every(({ worker }) => isNegligible(model, worker))
       ? null
       : new Forecast(view, model, allocations, backlogOf(view, job, waiting));
   const chooser = chooserFor(job, allocations, { model, forecast });

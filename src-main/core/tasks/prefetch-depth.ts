@@ -1,6 +1,7 @@
 import type { JobId, NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { pieceBytes } from '../machine/limits.ts';
 import { failedMin, tallyOf } from './faulty-workers.ts';
+import { traitsOf } from './job-kinds.ts';
 import type { Job, Task } from './job.ts';
 import { shortTasksPerSlot, tinyTasksPerSlot, quickTasksPerSlot, type Worker } from './worker-choosers.ts';
 
@@ -21,12 +22,12 @@ const recentWindowMs = 500;
 
 /** Returns the prefetch depth after a task took `tookMs`. A quick task ends before its worker reports it as running. */
 function perSlotAfter({ spec }: Job, tookMs: number, wasSeenRunning: boolean, perSlot: number): number {
-  if (tookMs > shortTaskMs || spec.keepRunning === true) return 1;
+  if (tookMs > shortTaskMs || traitsOf(spec).isService) return 1;
   // With large inputs, a deeper queue only takes more disk space and transfer buffers.
   if (wasSeenRunning || (spec.files?.ownBytes ?? 0) > pieceBytes) return shortTasksPerSlot;
   // Run-once tasks are not prefetched deeply, because all that a lost machine held would fail.
   const thresholdMs = perSlot === tinyTasksPerSlot ? queuedTinyTaskMs : tinyTaskMs;
-  return tookMs > thresholdMs || spec.once === true ? quickTasksPerSlot : tinyTasksPerSlot;
+  return tookMs > thresholdMs || !traitsOf(spec).mayRepeat ? quickTasksPerSlot : tinyTasksPerSlot;
 }
 
 /** A decaying count of the tasks that recently ended on one machine. */

@@ -1,7 +1,8 @@
 import type { WallTime } from '../../../shared/domain/ids.ts';
-import { isMovable, type JobSpec } from '../../../shared/domain/task.ts';
+import type { JobSpec } from '../../../shared/domain/task.ts';
+import { traitsOf } from './job-kinds.ts';
 import { requeuedTasks } from './job-record.ts';
-import { isExclusive, isOpen, type Task } from './job.ts';
+import { isOpen, type Task } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
 import { lostAttemptsMax } from './retry-policy.ts';
 
@@ -21,7 +22,7 @@ const exclusiveLeaseMs = 65_000;
 
 /** Whether an exclusive process may still be running on an unreachable machine, so that no other may start. */
 export const awaitsLeaseEnd = (job: MutableJob, now: WallTime): boolean =>
-  isExclusive(job.spec) &&
+  traitsOf(job.spec).isExclusive &&
   [...requeuedTasks(job)].some(({ attempts }) =>
     attempts.filter(isOpen).some(({ silentSince = now }) => now - silentSince < exclusiveLeaseMs),
   );
@@ -37,18 +38,19 @@ export function restartDelayMs(
   now: WallTime,
   { graceMs, assumeStarted }: { readonly graceMs: number; readonly assumeStarted: boolean },
 ): number {
+  const { mayRepeat, mayMove, isService } = traitsOf(spec);
   // The absolute value keeps a clock that is far behind the writer's from holding a task back for long.
   const left = (since: number, delayMs: number): number => Math.min(delayMs, delayMsMax) - Math.abs(now - since);
   const delays = task.attempts.filter(isOpen).map(({ startedAt, silentSince = now }) => {
-    if (spec.once === true) return Infinity;
+    if (!mayRepeat) return Infinity;
     // Little work is lost by moving these, so they do not wait longer the longer they have run.
-    if (isMovable(spec)) return left(silentSince, spec.keepRunning === true ? graceMs / 15 : graceMs / 2);
+    if (mayMove) return left(silentSince, isService ? graceMs / 15 : graceMs / 2);
     if (startedAt === null) return left(silentSince, assumeStarted ? graceMs : Math.min(unstartedMs, graceMs));
     return left(silentSince, graceMs + 4 * Math.max(0, silentSince - startedAt - detectionMs));
   });
   const { endedAt = null, state, outcome } = task.attempts.at(-1) ?? {};
-  if (endedAt !== null && state === 'failed' && spec.keepRunning === true) delays.push(left(endedAt, backOffMs(task)));
-  if (endedAt !== null && !isMovable(spec) && state === 'lost' && task.lost >= lostAttemptsMax)
+  if (endedAt !== null && state === 'failed' && isService) delays.push(left(endedAt, backOffMs(task)));
+  if (endedAt !== null && !mayMove && state === 'lost' && task.lost >= lostAttemptsMax)
     delays.push(left(endedAt, graceMs * 2 ** (task.lost - lostAttemptsMax)));
   if (endedAt !== null && outcome?.type === 'broken' && task.broken > promptRestarts)
     delays.push(left(endedAt, Math.min(2 * graceMs, 500 * 2 ** (task.broken - promptRestarts))));

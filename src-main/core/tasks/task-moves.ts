@@ -2,7 +2,8 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { stageOf } from './attempts.ts';
 import { CostModel } from './cost-model.ts';
 import { gainMinMs, Horizon } from './forecast.ts';
-import { mayPrefetch, mustYield } from './input-prefetch.ts';
+import { mustYield } from './input-prefetch.ts';
+import { traitsOf } from './job-kinds.ts';
 import type { LiveAttempt } from './job.ts';
 import { isPreferredWorker } from './job-requirements.ts';
 import { neededBytesOf } from './memory/peak-history.ts';
@@ -69,6 +70,6 @@ export function planMoves(view: PlacementView, job: MutableJob, starting?: LiveA
 /** Whether a worker should hand back the tasks that it prefetched for this job, because their turn has passed. */
 export function hasLostTurn(view: PlacementView, job: MutableJob, node: NodeId): boolean {
   const worker = view.workers.find((each) => each.node === node);
-  if (worker === undefined || !mayPrefetch(job.spec)) return false;
+  if (worker === undefined || !traitsOf(job.spec).mayPrefetch) return false;
   return job.arranged?.held === true || worker.slots === 0 || mustYield(view, job, worker, schedulableJobs(view));
 }

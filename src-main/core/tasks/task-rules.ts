@@ -1,6 +1,7 @@
 import { ownerOf, type SessionId } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec } from '../../../shared/domain/task.ts';
-import { isLeased, type Task } from './job.ts';
+import { traitsOf } from './job-kinds.ts';
+import type { Task } from './job.ts';
 import { judgeLoss, type AttemptVerdict } from './retry-policy.ts';
 import { adaptiveTasksPerSlotMax } from './worker-choosers.ts';
 
@@ -53,7 +54,7 @@ export const taskRules: TaskRules = {
   mayReport: (attempt, session) => attempt.session === session || attempt.node === ownerOf(session),
   // After an expiry, ordinary processes may still be running.
   judgeSessionEnd: ({ id, how }, spec, _task, attempt) =>
-    !isLeased(spec) && (how === 'expired' || attempt.session !== id)
+    !traitsOf(spec).isLeased && (how === 'expired' || attempt.session !== id)
       ? { type: 'unknown' }
-      : { type: 'lost', isCrash: how === 'replaced', ...judgeLoss(spec.once === true) },
+      : { type: 'lost', isCrash: how === 'replaced', ...judgeLoss(!traitsOf(spec).mayRepeat) },
 };

@@ -26,6 +26,7 @@ import type {
   TaskCommand,
 } from './commands.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
+import { traitsOf } from './job-kinds.ts';
 import {
   liveCount,
   findAttemptByKey,
@@ -263,7 +264,8 @@ export class TaskTable {
     if (lock !== null && this.#live.attemptsUnder(lock) > 0) return null;
     const known = job.touched.get(assignment.index);
     if (number !== (known?.attemptCount ?? 0) + 1) return null;
-    if (known?.attempts.some((other) => isOpen(other) && (job.spec.once === true || other.node === node))) return null;
+    if (known?.attempts.some((other) => isOpen(other) && (!traitsOf(job.spec).mayRepeat || other.node === node)))
+      return null;
     const task = touchTask(job, assignment.index);
     const attempt: Attempt = {
       number,
@@ -308,15 +310,15 @@ export class TaskTable {
     const { job, task, attempt } = found;
     const { outcome } = result;
     const { failures, broken } = task;
-    const { retries, eachMachine: isBound = false, once: isOnce = false } = job.spec;
+    const { retries, eachMachine: isBound = false } = job.spec;
     const verdict = judgeAttempt(outcome, {
       failures,
       broken,
       retries,
       movesPastMissingExecutable: rules.movesPastMissingExecutable,
       isBound,
-      isOnce,
-      keepsRunning: job.spec.keepRunning,
+      isOnce: !traitsOf(job.spec).mayRepeat,
+      keepsRunning: traitsOf(job.spec).isService,
       hasRival: isRacing(job) && task.attempts.some((other) => other !== attempt && stageOf(other) >= 0),
     });
     makeDeciding(task, patchAttempt(task, attempt, { state: verdict.attempt, endedAt: at, outcome }));

@@ -4,6 +4,7 @@ import type { JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
+import { traitsOf } from './job-kinds.ts';
 import { mayBeLongJob } from './long-jobs.ts';
 
 const retriesMax = 100;
@@ -46,7 +47,7 @@ export function validateJobSubmission({
     ).failure;
   }
   if (spec.memoryBytes === 0) return fail('bad-input', msg('stored.zeroMemory'), msg('stored.giveMemory')).failure;
-  if (spec.once === true && spec.retries > 0)
+  if (!traitsOf(spec).mayRepeat && spec.retries > 0)
     return fail('bad-input', msg('stored.onceWithRetries'), msg('stored.omitOne')).failure;
   if (spec.atOnce === 0) return fail('bad-input', msg('stored.zeroAtOnce'), msg('stored.givePositiveNumber')).failure;
   if (spec.eachMachine === true && spec.among?.length !== taskCount)

@@ -5,7 +5,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { firstLocalJob } from '../../core/machine/limits.ts';
 import type { Command, CommandOf, CommandResult } from '../../core/state-machine/command.ts';
 import { describeUnmetDependencies } from '../../core/tasks/job-dependencies.ts';
-import { needsConsensus } from '../../core/tasks/job.ts';
+import { traitsOf } from '../../core/tasks/job-kinds.ts';
 import type { Measurements } from '../../core/tasks/measurements.ts';
 import { validateJobSubmission } from '../../core/tasks/validate-job.ts';
 import { noTimeoutMs, type ProposeOptions } from '../replica/replica.ts';
@@ -87,9 +87,9 @@ export class JobManager {
     if (isLegacyLog(consensus.state) && isLegacyLog(own.state)) return submitLegacy(job, legacy);
     const [number] = await Promise.all([this.#reserveNumber(spec, options), own.prepare()]);
     if (!number.ok) return number;
-    // The consensus log lets --once tasks start while the submitter is offline, which its job log cannot allow.
-    const prefersConsensus = spec.once === true && spec.assign !== 'balanced' && job.attended !== true;
-    const isAgreed = needsConsensus(spec) || (prefersConsensus && number.value !== undefined);
+    const { log } = traitsOf(spec);
+    const prefersConsensus = log === 'consensus-if-possible' && job.attended !== true;
+    const isAgreed = log === 'consensus' || (prefersConsensus && number.value !== undefined);
     const store = isAgreed || own.writer === null || isLegacyLog(own.state) ? consensus : own;
     if (store === consensus && (spec.assign === 'balanced' || number.value === undefined))
       return own.failure === null ? submitLegacy(job, legacy) : { ok: false, failure: own.failure };
@@ -114,7 +114,7 @@ export class JobManager {
 
   async #reserveNumber(spec: JobSpec, options: ProposeOptions): Promise<Result<JobId | undefined>> {
     const { consensus, hasMajority } = this.#options;
-    const isRequired = needsConsensus(spec);
+    const isRequired = traitsOf(spec).log === 'consensus';
     if (!isRequired && !hasMajority()) return ok(undefined);
     let above = 0;
     for (const { state } of this.stores.all)

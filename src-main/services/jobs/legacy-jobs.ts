@@ -8,7 +8,7 @@ import { level34 } from '../../core/levels/feature-levels.ts';
 import type { Command, CommandResult, CommandOf } from '../../core/state-machine/command.ts';
 import { taskRulesOf } from '../../core/state-machine/legacy-task-rules.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
-import { needsConsensus } from '../../core/tasks/job.ts';
+import { traitsOf } from '../../core/tasks/job-kinds.ts';
 import type { AttemptWork } from '../common/attempt-work.ts';
 import type { JobLogManager } from './log/job-log-manager.ts';
 import type { JobStore } from './log/job-store.ts';
@@ -25,7 +25,7 @@ export function legacyOutcome(outcome: AttemptOutcome): AttemptOutcome | null {
 }
 
 /** Handing a task back counts as an attempt that could not start, and that must not be what fails the task. */
-export const mayHandBackLegacy = ({ spec, key }: AttemptWork): boolean => spec.once !== true && key.attempt <= 3;
+export const mayHandBackLegacy = ({ spec, key }: AttemptWork): boolean => traitsOf(spec).mayRepeat && key.attempt <= 3;
 
 /** The submitter accepts results that were kept while it was away only for these jobs. */
 export const continuesLegacy = ({ assign }: JobSpec): boolean => assign === 'decentralized';
@@ -41,11 +41,8 @@ export async function submitLegacy(
   { attended: _attended, ...job }: CommandOf<'job-submitted'>,
   { consensus, logs, propose }: LegacyLogs,
 ): Promise<Result<CommandResult>> {
-  const { assign, once, after } = job.spec;
-  if (
-    assign === 'balanced' ||
-    (assign !== undefined && !needsConsensus(job.spec) && once !== true && after === undefined)
-  ) {
+  const { assign, after } = job.spec;
+  if (assign === 'balanced' || (assign !== undefined && traitsOf(job.spec).log === 'job-log' && after === undefined)) {
     const log = assign === 'balanced' ? await logs.legacy() : logs.own;
     await log.prepare();
     return propose(log, job);

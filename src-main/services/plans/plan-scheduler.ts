@@ -14,6 +14,7 @@ import { wallTime, type ContentHash, type JobId, type NodeId, type WallTime } fr
 import type { MissedRunPolicy } from '../../../shared/domain/plan.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { traitsOf } from '../../core/tasks/job-kinds.ts';
 import type { StoredPlan, Batch } from '../../formats/job-records.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -531,10 +532,10 @@ export class PlanScheduler {
   async #findSubmittedJob({ manifest, submission }: StoredPlan): Promise<JobId | null> {
     if (manifest === null) return null;
     const { replica, self } = this.#options;
-    const { assign, lock, atOnce, once, each } = submission;
-    const isOrdinary = (lock ?? atOnce) === undefined && once !== true && each.type !== 'messages';
+    const { assign, lock = null, atOnce, once, each } = submission;
+    const { log } = traitsOf({ lock, atOnce, once, messages: each.type === 'messages' ? each : undefined });
     // This machine's own job log is always up to date. Only the consensus log may hold entries not yet known here.
-    if (assign !== 'balanced' && (!isOrdinary || isLegacyLog(replica.state())))
+    if (assign !== 'balanced' && (log !== 'job-log' || isLegacyLog(replica.state())))
       unwrapResult(await replica.readIndex(this.#stopping.signal));
     const jobs = replica.state().tasks.jobs();
     return jobs.find((job) => job.submitter === self && job.manifest === manifest)?.id ?? null;

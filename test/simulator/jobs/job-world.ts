@@ -4,7 +4,7 @@ import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { Random } from '../../../src-main/core/machine/random.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import { isExclusive } from '../../../src-main/core/tasks/job.ts';
+import { traitsOf } from '../../../src-main/core/tasks/job-kinds.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
 import { isLegacyLog } from '../../../src-main/services/jobs/legacy-jobs.ts';
 import { jobDigest } from '../../../src-main/services/jobs/log/job-digests.ts';
@@ -162,7 +162,7 @@ export class JobWorld {
     const { job, index } = run.key;
     run.end = 'killed';
     const isOver = finalTaskStates.has(machine.task(job, index)?.state ?? 'waiting');
-    if (!isOver && !isExclusive(run.spec) && !isLegacyLog(this.consensus))
+    if (!isOver && !traitsOf(run.spec).isExclusive && !isLegacyLog(this.consensus))
       this.violate(`${job}.${index} was killed on ${run.node}, but has not ended`);
   }
 

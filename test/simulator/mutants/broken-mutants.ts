@@ -44,7 +44,7 @@ export const brokenMutants: readonly Mutant[] = [
     ...inFile('faulty-workers'),
     name: 'blame-repeats-once',
     fault: '--once tasks are repeated',
-    original: 'spec.once !== true ||',
+    original: 'traitsOf(spec).mayRepeat ||',
     mutated: 'true ||',
   },
   {

@@ -37,7 +37,7 @@ export const memoryMutants: readonly Mutant[] = [
     name: 'memory-requeue-fails-task',
     fault: 'a task that is stopped for memory fails',
     file: 'src-main/services/jobs/run/memory-governor.ts',
-    original: 'const fails = isPinned(work.spec) ||',
+    original: 'const fails = !traitsOf(work.spec).mayPreempt ||',
     mutated: 'const fails = true ||',
   },
 ];

@@ -1,5 +1,5 @@
+import { traitsOf } from '../job-kinds.ts';
 import type { Job } from '../job.ts';
-import { isResident } from '../memory/job-peak.ts';
 import { addResources, fitsCapacity, noResources, subtractResources, type TaskResources } from '../task-resources.ts';
 import { allocatableTo, resourcesOn, type Reservation, type WorkerAllocation } from '../worker-choosers.ts';
 import type { LockWait } from './lock-wait.ts';
@@ -132,7 +132,7 @@ export class Backfill {
 
   /** How long a task of the job may well hold its room. A job of unknown length is tried with one task. */
   #longestMs(job: Job, { worker }: WorkerAllocation): number {
-    if (isResident(job.spec)) return Infinity;
+    if (traitsOf(job.spec).isResident) return Infinity;
     if (isPoolWorker(job.spec)) return unknownTaskMs;
     const expected = this.#work.tasks.expected(job);
     if (expected.isCertain) return (expected.msOn(worker.node) ?? expected.typicalMs) * expected.longTaskFactor;
@@ -166,7 +166,7 @@ export class Backfill {
 
 /** Whether waiting for a task of `other` gains `job` nothing: it never ends, or its room goes to its own successor. */
 export const outlasts = (other: Job, job: Job): boolean =>
-  isResident(other.spec) ||
+  traitsOf(other.spec).isResident ||
   other.id === job.id ||
   (priorityValueOf(other) > priorityValueOf(job) &&
     ((other.counts.waiting > 0 && other.arranged?.held !== true) || isPoolWorker(other.spec)));

@@ -1,6 +1,6 @@
 import type { JobId } from '../../../../shared/domain/ids.ts';
+import { traitsOf } from '../job-kinds.ts';
 import type { Job } from '../job.ts';
-import { isResident } from '../memory/job-peak.ts';
 import type { MutableJob } from '../mutable-job.ts';
 import {
   eligibleFor,
@@ -57,7 +57,7 @@ export function planGivingWay(view: PlacementView, pool: ReadonlySet<JobId>, are
     const lockWait = count === 0 ? lockWaitOf(view, rival) : null;
     if (!mayStartTask(view, rival, count) && (lockWait === null || own.some(lockWait.exempts))) return false;
     const stays = (other: Job): boolean =>
-      areIdle && isOwn(other) ? isResident(other.spec) : placed.has(other) || outlasts(other, rival);
+      areIdle && isOwn(other) ? traitsOf(other.spec).isResident : placed.has(other) || outlasts(other, rival);
     const machines = machinesForNext(view, rival, eligibleFor(view, rival, allocations), count);
     const opening = backfill.findOpening(rival, machines, stays);
     if (opening === null || opening.inMs > soonMs) return false;

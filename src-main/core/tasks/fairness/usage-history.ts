@@ -1,6 +1,6 @@
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import { traitsOf } from '../job-kinds.ts';
 import type { Job } from '../job.ts';
-import { isResident } from '../memory/job-peak.ts';
 import { addResources, noResources, scaleResources, type TaskResources } from '../task-resources.ts';
 
 /** From 15 s to three days. A short memory forgets most of a long task, and a long one makes short tasks take long turns. */
@@ -70,7 +70,8 @@ export class UsageHistory {
       addResources(before.averageOn(node, submitter, ms), scaleResources(takes, weightOf(period, ms))),
     );
     account.machines.set(node, { at: now, averages });
-    if (!isResident(spec) && period.ms >= taskMsOf(account, now)) account.longestTask = { at: now, ms: period.ms };
+    if (!traitsOf(spec).isResident && period.ms >= taskMsOf(account, now))
+      account.longestTask = { at: now, ms: period.ms };
     this.#accounts.set(submitter, account);
   }
 

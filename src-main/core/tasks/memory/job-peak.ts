@@ -1,4 +1,5 @@
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { traitsOf } from '../job-kinds.ts';
 import { firstEstimate, peaksCounted, peaksForExceptions, usualPeak, type PastPeak } from './peak-history.ts';
 
 const mebibyte = 1_024 ** 2;
@@ -14,14 +15,6 @@ const growthMs = 60_000;
 const pauseMs = { least: 450, most: 20_000 };
 /** Tasks that cannot be requeued get a margin, and the doubt about them only halves in this time. */
 const caution = { margin: 1.2, halfLifeMs: 10_000 };
-
-/** Whether a task must not be stopped and started again. The client of a repeatable pipe, a Python pool, attaches again. */
-export const isPinned = ({ once, interactive, repeatable }: JobSpec): boolean =>
-  interactive === 'pipe' ? repeatable !== true : once === true || interactive === 'terminal';
-
-/** Whether a task may run for so long that no other should wait for its memory. */
-export const isResident = ({ keepRunning, interactive }: JobSpec): boolean =>
-  keepRunning === true || interactive === 'terminal';
 
 /** Estimates the peak memory of one job's tasks on one machine. */
 export class JobPeak {
@@ -50,7 +43,7 @@ export class JobPeak {
 
   /** The peak without any allowance for growth. */
   get likelyBytes(): number {
-    const least = this.isUnknown ? leastBytes[isPinned(this.spec) ? 'pinned' : 'ordinary'] : 0;
+    const least = this.isUnknown ? leastBytes[traitsOf(this.spec).mayPreempt ? 'ordinary' : 'pinned'] : 0;
     return Math.max(this.#seenBytes, this.#firstEstimate(), least);
   }
 
@@ -62,7 +55,7 @@ export class JobPeak {
     const possible = Math.max(likely, assumed, this.#seenBytes + this.#growthBytes());
     const doubt =
       this.#successes > 0 || this.#hasEndedCall ? 0 : unknownBytes / 2 ** (this.#pausedMs() / caution.halfLifeMs);
-    const cautious = isPinned(this.spec) ? Math.max(caution.margin * likely, doubt) : 0;
+    const cautious = traitsOf(this.spec).mayPreempt ? 0 : Math.max(caution.margin * likely, doubt);
     return Math.min(Math.max(possible, cautious), this.spec.memoryBytes ?? Infinity);
   }
 

@@ -1,5 +1,6 @@
 import type { MachineMemory } from '../../../../shared/domain/machine-memory.ts';
-import { isPinned, isResident, type JobPeak } from './job-peak.ts';
+import { traitsOf } from '../job-kinds.ts';
+import type { JobPeak } from './job-peak.ts';
 import { commandKeyOf, lightTaskBytes } from './peak-history.ts';
 
 const mebibyte = 1_024 ** 2;
@@ -127,7 +128,9 @@ export class MemoryBudget {
 
   /** Most programs are small, so an unknown one is tried although the memory is promised to others, one at a time. */
   mayProbe({ job, neededBytes }: MemoryClaim): boolean {
-    const mustFit = isPinned(job.spec) ? job.spec.interactive !== 'terminal' : job.spec.assumedBytes !== undefined;
+    const mustFit = traitsOf(job.spec).mayPreempt
+      ? job.spec.assumedBytes !== undefined
+      : job.spec.interactive !== 'terminal';
     if (!job.isUnknown || neededBytes > 0 || mustFit || this.isShort) return false;
     return ![...this.#running].some(([other, { isProbe }]) => other.job === job || (isProbe && other.job.isGrowing));
   }
@@ -177,7 +180,7 @@ export class MemoryBudget {
 
   #stoppable(): readonly (readonly [MemoryClaim, Started])[] {
     return [...this.#running]
-      .filter(([claim, { isLeaving }]) => !isLeaving && !isPinned(claim.job.spec) && this.#counts(claim))
+      .filter(([claim, { isLeaving }]) => !isLeaving && traitsOf(claim.job.spec).mayPreempt && this.#counts(claim))
       .reverse()
       .sort(([one], [other]) => Number(other.isSuspended()) - Number(one.isSuspended()));
   }
@@ -219,7 +222,7 @@ export class MemoryBudget {
 
 /** Such a task counts like one of the owner's programs. */
 const isStaying = ({ job, isSuspended }: MemoryClaim): boolean =>
-  isResident(job.spec) || (isPinned(job.spec) && isSuspended());
+  traitsOf(job.spec).isResident || (!traitsOf(job.spec).mayPreempt && isSuspended());
 
 const isAboveEstimate = ({ job, bytes, neededBytes }: MemoryClaim): boolean =>
   bytes > Math.max(job.likelyBytes, neededBytes, lightTaskBytes);

@@ -1,5 +1,6 @@
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { tallyOf } from '../faulty-workers.ts';
+import { traitsOf } from '../job-kinds.ts';
 import type { Job } from '../job.ts';
 import type { Measurements } from '../measurements.ts';
 import { whyIneligible } from '../placement.ts';
@@ -8,7 +9,6 @@ import { memoryForTasks } from '../task-resources.ts';
 import type { TaskTable } from '../task-table.ts';
 import type { Worker, WorkerMemory } from '../worker-choosers.ts';
 import { isGpuFree } from './gpu-memory.ts';
-import { isResident } from './job-peak.ts';
 import { firstEstimate, lightTaskBytes, neededBytesOf } from './peak-history.ts';
 
 /** The share of a machine's memory that its other programs may be expected to leave at some time. */
@@ -58,7 +58,7 @@ class SwarmMemory {
         this.#measured.memoryOf(worker.node)?.gpus?.filter((gpu) => isGpuFree(gpu, needs)).length ?? Infinity,
       heldBy: ({ key, state, takes }) => {
         const job = takes.slots === 0 ? null : this.#tasks.job(key.job);
-        const isOutsideBudget = job === null || (state === 'running' && isResident(job.spec));
+        const isOutsideBudget = job === null || (state === 'running' && traitsOf(job.spec).isResident);
         return isOutsideBudget ? 0 : Math.min(budgetBytes, this.#peakOn(worker, job));
       },
       takenBytes: () =>

@@ -8,6 +8,7 @@ import {
   findFailedDependency,
   describeFailedDependency,
 } from '../../../core/tasks/job-dependencies.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { requeuedTasks, waitingTasks } from '../../../core/tasks/job-record.ts';
 import { hasStarted, isOpen, type Job } from '../../../core/tasks/job.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
@@ -79,7 +80,7 @@ export class JobReconciler {
     if (allowed[0] !== undefined && allowed.every((node) => this.#isGone(node))) return cancelFor(allowed[0], null);
     for (const { index, attempts } of spec.eachMachine === true
       ? waitingTasks(job)
-      : spec.once === true
+      : !traitsOf(spec).mayRepeat
         ? requeuedTasks(job)
         : []) {
       const awaited = spec.eachMachine === true ? allowed[index] : attempts.find(isOpen)?.node;

@@ -3,7 +3,8 @@ import { tasksPerCommandMax } from '../../../core/machine/limits.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import type { Command } from '../../../core/state-machine/command.ts';
 import type { Assignment } from '../../../core/tasks/commands.ts';
-import { mayPrefetch, planPrefetch } from '../../../core/tasks/input-prefetch.ts';
+import { planPrefetch } from '../../../core/tasks/input-prefetch.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { planRaces } from '../../../core/tasks/races.ts';
 import { isRacing, liveCount, type Job } from '../../../core/tasks/job.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
@@ -101,7 +102,7 @@ export class Scheduler {
     this.#isShared =
       own.length > 0 && (own.length < jobs.length || new Set(jobs.map(({ spec }) => strategyOf(spec))).size > 1);
     if (own.length === 0) return;
-    if (own.some(({ spec, counts }) => liveCount(counts) > 0 && (spec.race === true || mayPrefetch(spec))))
+    if (own.some(({ spec, counts }) => liveCount(counts) > 0 && (spec.race === true || traitsOf(spec).mayPrefetch)))
       this.#timer.within(busyTickMs);
     const planned = this.#planWithOthers(jobs, own);
     const byJob = Map.groupBy(planned, ({ job }) => job);

@@ -7,20 +7,14 @@ import { placementViewOf, workerOf, type PlacementHints } from '../../../core/st
 import { AbsentWorkers } from '../../../core/tasks/absent-workers.ts';
 import type { InputCopy } from '../../../core/tasks/commands.ts';
 import { UsageHistory } from '../../../core/tasks/fairness/usage-history.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import {
   requeuedTasks,
   waitingTasks,
   waitingTasksFromEnd,
   waitingTasksLargeFirst,
 } from '../../../core/tasks/job-record.ts';
-import {
-  findAttemptByKey,
-  isOpen,
-  needsSubmitter,
-  startsInOrder,
-  type Job,
-  type Task,
-} from '../../../core/tasks/job.ts';
+import { findAttemptByKey, isOpen, needsSubmitter, type Job, type Task } from '../../../core/tasks/job.ts';
 import { withMemory } from '../../../core/tasks/memory/worker-memory.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
 import type { Measurements } from '../../../core/tasks/measurements.ts';
@@ -191,7 +185,7 @@ export class SchedulingView {
     if (store === null) return 0;
     const silent = task.attempts.filter(isOpen).map(({ node }) => node);
     if (silent.some((node) => this.#isPresent(store, node))) return Infinity;
-    if (silent.length > 0 && silent.every(isRemoved) && job.spec.once !== true) return 0;
+    if (silent.length > 0 && silent.every(isRemoved) && traitsOf(job.spec).mayRepeat) return 0;
     return restartDelayMs(job.spec, task, clock.wall(), {
       // A machine without a network waits longer, because the silence is probably on its own side.
       graceMs: sessionTtlMs * (isOnline() ? 1.5 : 9),
@@ -213,12 +207,12 @@ export class SchedulingView {
     const isSplit = this.#options.stores.of(job.id)?.owner !== null && !this.isSubmitterPresent(job);
     const inOrder = isSplit ? waitingTasksFromEnd : this.#mayReorder(job) ? waitingTasksLargeFirst : waitingTasks;
     for (const task of inOrder(job, this.startableTasks(job)))
-      if ((job.spec.keepRunning === true || !task.attempts.some(isOpen)) && this.delayMs(job, task) === 0) yield task;
+      if ((traitsOf(job.spec).isService || !task.attempts.some(isOpen)) && this.delayMs(job, task) === 0) yield task;
   }
 
   /** With one slot, another order would gain nothing. */
   #mayReorder(job: Job): boolean {
-    if (sizesOf(job).large.size === 0 || startsInOrder(job.spec)) return false;
+    if (sizesOf(job).large.size === 0 || traitsOf(job.spec).startsInOrder) return false;
     const eligible = this.workers(job).filter((worker) => whyIneligible(job, worker) === null);
     return eligible.reduce((sum, { slots }) => sum + Math.floor(slots / job.spec.slots), 0) > 1;
   }

@@ -1,9 +1,10 @@
 import type { JobId, NodeId, SessionId } from '../../../../shared/domain/ids.ts';
-import { isMovable, type Attempt, type AttemptOutcome } from '../../../../shared/domain/task.ts';
+import type { Attempt, AttemptOutcome } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { stageOf } from '../../../core/tasks/attempts.ts';
 import type { AttemptKey, AttemptProgress } from '../../../core/tasks/commands.ts';
-import { findAttemptByKey, isExclusive, isLeased, isOpen } from '../../../core/tasks/job.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
+import { findAttemptByKey, isOpen } from '../../../core/tasks/job.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
@@ -105,7 +106,7 @@ export class AttemptSupervisor {
   /** Stops the attempts that can continue elsewhere, giving them time to save. */
   moveTasks(why: string): readonly AttemptWork[] {
     const movable = [...this.#running.values()].filter(
-      ({ work, state }) => isMovable(work.spec) && state !== 'uploading',
+      ({ work, state }) => traitsOf(work.spec).mayMove && state !== 'uploading',
     );
     for (const { stop } of movable) stop.abort(new PlannedMove(why));
     return movable.map(({ work }) => work);
@@ -160,7 +161,7 @@ export class AttemptSupervisor {
     const work = { key, session: attempt.session, submitter, spec, taskCount, manifest, signature, round: task.round };
     if (stores.of(job.id) !== store) return decline({ type: 'rejected', reason: msg('run.jobNumberReused') });
     // An attempt that was unreachable no longer counts towards `atOnce`, so another may have taken its place.
-    if (lacksLease(store, work) || (isExclusive(spec) && attempt.state === 'unknown'))
+    if (lacksLease(store, work) || (traitsOf(spec).isExclusive && attempt.state === 'unknown'))
       return decline({ type: 'returned', reason: leaseLost });
     if (mayBeInterrupted(store, work)) return decline({ type: 'returned', reason: callerAway });
     const isRival = (other: Attempt): boolean =>
@@ -180,14 +181,14 @@ export class AttemptSupervisor {
     const { key, spec } = work;
     const reports = this.#reporterFor(store);
     this.#running.set(attemptId(key), running);
-    if (spec.keepRunning === true) this.#keptRunning.add(running);
+    if (traitsOf(spec).isService) this.#keptRunning.add(running);
     const { clock } = this.#options;
     const since: Partial<Record<AttemptProgress['state'], number>> = {};
     const end = await this.#options.run({
       work,
       stop,
       isLegacy: isLegacyLog(store.state),
-      isLeased: isLeased(spec),
+      isLeased: traitsOf(spec).isLeased,
       progressed: (state) => {
         running.state = state;
         since[state] ??= clock.now();
@@ -235,11 +236,11 @@ export class AttemptSupervisor {
 const attemptId = ({ job, index, token }: AttemptKey): string => `${job}.${index}#${token}`;
 
 const lacksLease = (store: JobStore, { spec, session }: AttemptWork): boolean =>
-  isExclusive(spec) && !store.holdsLease(session);
+  traitsOf(spec).isExclusive && !store.holdsLease(session);
 
 /** Two attempts of a kept-running task meet when a lost machine returns. Neither would ever finish, so the older stops. */
 function isSurplusReplica({ state }: JobStore, { key, spec }: AttemptWork): boolean {
-  const task = spec.keepRunning === true ? state.tasks.task(key.job, key.index) : null;
+  const task = traitsOf(spec).isService ? state.tasks.task(key.job, key.index) : null;
   const own = findAttemptByKey(task, key)?.number ?? Infinity;
   return task?.attempts.some((other) => other.state === 'running' && other.number > own) === true;
 }
@@ -253,7 +254,7 @@ const mayBeInterrupted = ({ state, owner, writer }: JobStore, { key }: AttemptWo
  * stopped.
  */
 function refineOutcome(outcome: AttemptOutcome, { state, stop, work }: RunningAttempt): AttemptOutcome {
-  const isOnce = work.spec.once === true;
+  const isOnce = !traitsOf(work.spec).mayRepeat;
   if (outcome.type !== 'broken' || (isOnce && state !== 'fetching')) return outcome;
   if (
     (stop.signal.reason instanceof PlannedMove && outcome.retryable) ||

@@ -1,5 +1,6 @@
-import { isMovable, type JobSpec } from '../../../../shared/domain/task.ts';
+import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { SharedResourceLimits } from '../../../ports/process-runner.ts';
 import type { SandboxPolicy } from './sandbox-policy.ts';
@@ -12,10 +13,6 @@ interface PolicySource {
   readonly policy: () => { readonly limits: SharedResourceLimits };
 }
 
-/** Whether a task may never end by itself, or takes new instructions while it runs. */
-const isOpenEnded = (spec: JobSpec): boolean =>
-  spec.keepRunning === true || spec.interactive !== undefined || spec.port !== undefined;
-
 /**
  * Calls `stop` once the owner's rules no longer allow a process as it was started. An ordinary task may finish, since it would
  * lose its work. Returns a function that ends the watch.
@@ -26,10 +23,11 @@ export function enforcePolicy(
   refusal: () => string | null,
   stop: (why: string) => void,
 ): () => void {
-  if (!isOpenEnded(spec) && !isMovable(spec)) return () => undefined;
+  const { isOpenEnded, mayMove } = traitsOf(spec);
+  if (!isOpenEnded && !mayMove) return () => undefined;
   const allowances = (): readonly number[] => {
     // A smaller share of the machine is not worth ending someone's terminal for.
-    const { cores = Infinity, memoryBytes = Infinity } = isMovable(spec) ? policy().limits : {};
+    const { cores = Infinity, memoryBytes = Infinity } = mayMove ? policy().limits : {};
     return [-confinement.strictness, cores, memoryBytes];
   };
   const granted = allowances();

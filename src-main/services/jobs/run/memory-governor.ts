@@ -4,10 +4,10 @@ import type { MachineMemory } from '../../../../shared/domain/machine-memory.ts'
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { upcomingLevel } from '../../../core/levels/feature-levels.ts';
-import { mayPrefetch } from '../../../core/tasks/input-prefetch.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { JobFit, type TaskClaim } from '../../../core/tasks/memory/job-fit.ts';
-import { isPinned, isResident, JobPeak } from '../../../core/tasks/memory/job-peak.ts';
+import { JobPeak } from '../../../core/tasks/memory/job-peak.ts';
 import { MemoryBudget } from '../../../core/tasks/memory/memory-budget.ts';
 import { commandKeyOf, lightTaskBytes, neededBytesOf } from '../../../core/tasks/memory/peak-history.ts';
 import { whyIneligible } from '../../../core/tasks/placement.ts';
@@ -271,7 +271,7 @@ export class MemoryGovernor {
       others: formatIecSize(Math.max(0, totalBytes - peakBytes - this.#budget.machine.availableBytes)),
     };
     this.#report();
-    const fails = isPinned(work.spec) || (isHopeless && this.#isPlaceFor(claim, neededBytes));
+    const fails = !traitsOf(work.spec).mayPreempt || (isHopeless && this.#isPlaceFor(claim, neededBytes));
     const reason = fails ? msg('run.outOfMemory', figures) : msg('run.requeuedForMemory', { used: figures.used });
     claim.verdict = fails
       ? {
@@ -279,13 +279,13 @@ export class MemoryGovernor {
           reason,
           // An older scheduler has not looked for the largest machine, but moves on to another after each failure.
           retryable:
-            !isPinned(work.spec) &&
+            traitsOf(work.spec).mayPreempt &&
             !this.#isUnderstood(work) &&
             work.key.attempt < 2 * this.#options.view.workers().length,
-          ...(!isPinned(work.spec) && this.#isUnderstood(work) && { fitsNowhere: true }),
+          ...(traitsOf(work.spec).mayPreempt && this.#isUnderstood(work) && { fitsNowhere: true }),
         }
       : { type: 'returned', reason, ...(this.#isUnderstood(work) && { neededBytes }) };
-    if (!isPinned(work.spec)) claim.stop.abort(new PlannedMove(reason, { isUrgent: true }));
+    if (traitsOf(work.spec).mayPreempt) claim.stop.abort(new PlannedMove(reason, { isUrgent: true }));
   }
 
   #tick(): void {
@@ -295,7 +295,9 @@ export class MemoryGovernor {
     for (const [id, local] of this.#jobs)
       if (!present.has(local) && (tasks.job(id)?.endedAt !== null || clock.now() - local.lastAt > forgetMs))
         this.#jobs.delete(id);
-    const unfinished = tasks.unfinishedJobs().filter(({ counts, spec }) => counts.waiting > 0 || !isResident(spec));
+    const unfinished = tasks
+      .unfinishedJobs()
+      .filter(({ counts, spec }) => counts.waiting > 0 || !traitsOf(spec).isResident);
     if (unfinished.length + this.#waiting.size === 0) return;
     const memory = this.#asScheduled();
     const isHeavy = (job: Job): boolean => (this.#reportedPeak(job.id) ?? 0) + (memory?.peakOf(job) ?? 0) > 0;
@@ -345,10 +347,13 @@ export class MemoryGovernor {
       const job = tasks.job(work.key.job);
       return job === null ? 0 : Math.min(1, memory.peakOf(job) / memory.budgetBytes);
     };
-    let taken = [...this.#running].reduce((sum, claim) => sum + (isResident(claim.work.spec) ? 0 : shareOf(claim)), 0);
+    let taken = [...this.#running].reduce(
+      (sum, claim) => sum + (traitsOf(claim.work.spec).isResident ? 0 : shareOf(claim)),
+      0,
+    );
     for (const claim of [...this.#waiting]) {
       const { work, stop, since, neededBytes } = claim;
-      const isSurplus = shareOf(claim) > 0 && taken + shareOf(claim) > (mayPrefetch(work.spec) ? 2 : 1);
+      const isSurplus = shareOf(claim) > 0 && taken + shareOf(claim) > (traitsOf(work.spec).mayPrefetch ? 2 : 1);
       const mayGo = clock.now() - since >= settleMs && this.#isUnderstood(work);
       if (mayGo && (isSurplus || !this.#isPlaceFor(claim, neededBytes))) {
         claim.verdict = { type: 'returned', reason: msg('run.noMemoryYet') };

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { saveStateMs, type JobManifest, type TaskItem } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { BlobPin } from '../../../ports/content-store.ts';
 import type { ProcessExit, ProcessRequest } from '../../../ports/process-runner.ts';
 import { succeeds } from '../../common/succeeds.ts';
@@ -116,7 +117,7 @@ export async function runProcess(
   await recordDroppedOutput(context.folder, exit.dropped, context.logger);
   for (const cause of causes) cause.removeEventListener('abort', kill);
   await saving;
-  const isDone = spec.keepRunning !== true && exit.type === 'exited' && exit.exitCode === 0;
+  const isDone = !traitsOf(spec).isService && exit.type === 'exited' && exit.exitCode === 0;
   const mayContinue = stop.aborted ? maySave() : !isDone;
   if (mayContinue && (await checkpoints?.finish(exit, AbortSignal.timeout(saveStateMs))) === true)
     return { outcome: { type: 'returned', reason: msg('run.tryingPreviousCheckpoint') }, outputs: null };

@@ -2,6 +2,7 @@ import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import { pause } from '../../common/backoff.ts';
@@ -111,7 +112,7 @@ export class TaskDiskSpace {
   #worthAwaiting(): readonly Reservation[] {
     return [...this.#reservations.values()].filter(
       ({ spec, isLarge }) =>
-        spec.keepRunning !== true && (isLarge === true || (this.#resultBytes.get(spec) ?? 0) >= uncheckedBytes),
+        !traitsOf(spec).isService && (isLarge === true || (this.#resultBytes.get(spec) ?? 0) >= uncheckedBytes),
     );
   }
 

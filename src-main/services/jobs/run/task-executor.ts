@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { specOn } from '../../../../shared/domain/environment.ts';
 import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
 import { isPoolWorker } from '../../../core/tasks/fairness/shares.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { MemoryMeter } from '../../../ports/memory-meter.ts';
 import type { Environments } from '../../environments/environments.ts';
 import {
@@ -16,9 +17,8 @@ import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId, SwarmId } from '../../../../shared/domain/ids.ts';
 import type { AcceptPolicy, Role } from '../../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
-import { isMovable, type AttemptOutcome, type JobSpec, type StagedFile } from '../../../../shared/domain/task.ts';
+import type { AttemptOutcome, JobSpec, StagedFile } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { mayPrefetch } from '../../../core/tasks/input-prefetch.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { attemptOwner } from '../../../core/tasks/job.ts';
 import { sharedCapacity, machineCapacity, resourcesPerTask } from '../../../core/tasks/task-resources.ts';
@@ -244,7 +244,7 @@ export class TaskExecutor {
       if (outcome.type === 'exited' && outcome.exitCode === 0)
         this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
       if (failure !== undefined && isDiskFailure(failure)) fault(failure.message);
-      else if (failure !== undefined && !isLegacy && work.spec.once !== true && this.#isSubmitterAway(work))
+      else if (failure !== undefined && !isLegacy && traitsOf(work.spec).mayRepeat && this.#isSubmitterAway(work))
         return endWith({ type: 'returned', reason: msg('run.filesUnreachable') });
       return { ...end, outcome: memory.outcome(outcome) };
     } catch (error) {
@@ -276,7 +276,9 @@ export class TaskExecutor {
   #queuedShortTasks(): number {
     const { slots } = this.#options.policy();
     const queued = Math.max(this.#capacity.waiting, this.#supervisor.count - slots);
-    return queued <= 2 * slots && this.#supervisor.running.some(({ work }) => mayPrefetch(work.spec)) ? 0 : queued;
+    return queued <= 2 * slots && this.#supervisor.running.some(({ work }) => traitsOf(work.spec).mayPrefetch)
+      ? 0
+      : queued;
   }
 
   /** Whether tasks of the job are waiting for a machine. */
@@ -362,7 +364,7 @@ export class TaskExecutor {
         const onWritten = isPoolWorker(work.spec) ? memory.callEnded : undefined;
         const endFollowing = progress.follow({ key: work.key, folder, argv, isPrivate, onWritten });
         if (isOwn) return endFollowing;
-        const leave = (why: string): void => stop.abort(isMovable(work.spec) ? new PlannedMove(why) : why);
+        const leave = (why: string): void => stop.abort(traitsOf(work.spec).mayMove ? new PlannedMove(why) : why);
         const untrack = this.#suspender.track(work, program, leave);
         // A paused machine has no slots, but lets its tasks go on.
         const refusal = () => this.#rejectionReason(work, undefined, { ...this.#options.policy(), slots: 1 });

@@ -1,5 +1,6 @@
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
 import type { Instant } from '../../../core/machine/time.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { resourcesPerTask, type TaskResources } from '../../../core/tasks/task-resources.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { RunningProcess } from '../../../ports/process-runner.ts';
@@ -70,8 +71,7 @@ export class TaskSuspender {
     const isUnavailable = reason !== null;
     for (const task of this.#tasks) {
       if (isUnavailable === (task.heldAt !== null)) continue;
-      // A suspended server would leave its callers hanging.
-      if (reason !== null && task.work.spec.keepRunning === true) {
+      if (reason !== null && !traitsOf(task.work.spec).maySuspend) {
         task.leave(unavailableMessage(reason, clock.wall()));
         continue;
       }

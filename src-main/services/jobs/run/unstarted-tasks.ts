@@ -2,7 +2,7 @@ import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
-import { mayPrefetch } from '../../../core/tasks/input-prefetch.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { hasLostTurn, planMoves } from '../../../core/tasks/task-moves.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
@@ -58,7 +58,7 @@ export class UnstartedTasks {
 
   /** Called when the attempt has its inputs and a slot. Aborts it if it should move after all; afterwards it never does. */
   beforeStart(attempt: Attempt): void {
-    if (mayPrefetch(attempt.work.spec) && this.#mayMove(attempt))
+    if (traitsOf(attempt.work.spec).mayPrefetch && this.#mayMove(attempt))
       this.#review(attempt.work.key.job, [attempt], attempt);
     this.delete(attempt);
   }

@@ -4,7 +4,8 @@ import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { quorumOf, findVoter } from '../../../core/paxos/voters.ts';
 import { jobDependenciesOf } from '../../../core/tasks/job-dependencies.ts';
-import { isExclusive, type Job } from '../../../core/tasks/job.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
+import type { Job } from '../../../core/tasks/job.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import { inputReplicaCandidates } from '../input-copies.ts';
@@ -42,9 +43,9 @@ export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new 
   }
   const runsHere = state.tasks.openOn(peer.self).some(({ key }) => key.job === job.id);
   const hasAllStarted = job.counts.waiting + job.counts.assigned + job.counts.fetching === 0;
-  if (hasAllStarted && !runsHere && (isAgreed || !isExclusive(job.spec))) return done();
+  if (hasAllStarted && !runsHere && (isAgreed || !traitsOf(job.spec).isExclusive)) return done();
   if (view.needsSubmitter(job)) return needed(msg('status.onlySubmitterAssigns'));
-  if (runsHere && (job.spec.once === true || job.spec.eachMachine === true))
+  if (runsHere && (!traitsOf(job.spec).mayRepeat || job.spec.eachMachine === true))
     return needed(msg('status.runsUnmovableTask'));
   return copyStatus(peer, job, job.taskCount);
 }

@@ -1,18 +1,13 @@
 import type { AttemptView, Job as JobView, JobDetail, Task as TaskView } from '../../../../shared/contract/tasks.ts';
 import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
-import {
-  isMovable,
-  type Attempt,
-  type AttemptOutcome,
-  type JobManifest,
-  type TaskState,
-} from '../../../../shared/domain/task.ts';
+import type { Attempt, AttemptOutcome, JobManifest, TaskState } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { lockBlockerIn } from '../../../core/state-machine/state.ts';
 import { describeAwaitedBlame } from '../../../core/tasks/describe-blame.ts';
 import { findAwaitedFasterWorker, waitsForMemory } from '../../../core/tasks/explain-placement.ts';
 import { describeReservation } from '../../../core/tasks/fairness/describe-reservation.ts';
 import { describeUnmetDependencies } from '../../../core/tasks/job-dependencies.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import {
   narrowJobToTask,
   liveCount,
@@ -338,7 +333,7 @@ function attemptView(peer: JobViewDependencies, job: Job, attempt: Attempt): Att
     startedAt: attempt.startedAt,
     endedAt: attempt.endedAt,
     ...(attempt.outcome?.type === 'returned' && { moved: true }),
-    ...(neededBytesOf({ attempts: [attempt] }) > 0 && !isMovable(job.spec) && { requeued: true }),
+    ...(neededBytesOf({ attempts: [attempt] }) > 0 && !traitsOf(job.spec).mayMove && { requeued: true }),
     ...(attempt.outcome?.type === 'broken' && attempt.outcome.fitsNowhere === true && { fitsNowhere: true }),
     outcome: formatAttemptOutcome(attempt.outcome),
     exitCode: exitCodeOf(attempt.outcome),

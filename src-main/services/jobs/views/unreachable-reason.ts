@@ -2,6 +2,7 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { waitingTasks } from '../../../core/tasks/job-record.ts';
 import { narrowJobToTask, isOpen, type Job, type Task } from '../../../core/tasks/job.ts';
 import { whyIneligible } from '../../../core/tasks/placement.ts';
@@ -98,7 +99,7 @@ function silentWorker(peer: AbsenceDependencies, job: Job, task: Task, node: Nod
     task.index < view.startableTasks(job) &&
     view.workers(job).some((worker) => whyIneligible(narrowJobToTask(job, task.index), worker) === null);
   if (!mayMove || catchUp.holds(job)) return { reason: silence, hint: msg('status.turnOn', { name }) };
-  if (job.spec.once === true)
+  if (!traitsOf(job.spec).mayRepeat)
     return {
       reason: silence,
       hint: msg('status.turnOnOrRestart', { name, id }),

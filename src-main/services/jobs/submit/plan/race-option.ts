@@ -1,12 +1,12 @@
 import { msg } from '../../../../../shared/language/msg.ts';
 import { level35 } from '../../../../core/levels/feature-levels.ts';
-import { whyNoRace } from '../../../../core/tasks/job.ts';
+import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
 /** Turns `--race` off, with a remark, where it cannot apply. Refusing would break recipes, which have it by default. */
 export function withRaceIfPossible(plan: SubmissionPlan, level: number): SubmissionPlan {
   const { race, ...spec } = plan.spec;
-  const option = whyNoRace(spec);
+  const option = traitsOf(plan.spec).whyNoRace;
   if (race !== true || (option === null && level >= level35)) return plan;
   const remark = option === null ? msg('placement.raceNeedsUpdate') : msg('placement.raceOff', { option });
   return { ...plan, spec, remarks: [...plan.remarks, remark] };

@@ -1,4 +1,5 @@
 import type * as z from 'zod/mini';
+import type { BackoffRange } from '../../shared/domain/backoff.ts';
 import { fail, type Failure } from '../../shared/domain/failure.ts';
 import { parseJson } from '../../shared/domain/json.ts';
 import type { Role } from '../../shared/domain/member.ts';
@@ -37,10 +38,7 @@ export const encodeMessage = <Value>(type: MessageType<Value>, value: Value): Bu
 export const decodeMessage = <Value>({ schema, bytesMax }: MessageType<Value>, bytes: Uint8Array): Value | undefined =>
   bytes.length > bytesMax ? undefined : schema.safeParse(parseJson(new TextDecoder().decode(bytes))).data;
 
-/** The waits between tries double from `firstMs` to `longestMs`. */
-export interface Backoff {
-  readonly firstMs: number;
-  readonly longestMs: number;
+export interface Backoff extends BackoffRange {
   readonly triesMax: number;
 }
 

@@ -1,4 +1,5 @@
 import { failureOf } from '../../shared/contract/client.ts';
+import { backoffMs } from '../../shared/domain/backoff.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 
 export interface Provenance {
@@ -16,8 +17,7 @@ export interface Frame<View> {
 /** Opens the streaming call, which ends when the signal aborts. */
 export type OpenFrames<View> = (signal: AbortSignal) => Promise<AsyncIterable<Frame<View>>>;
 
-const firstRetryMs = 500;
-const retryMsMax = 15_000;
+const resubscribe = { firstMs: 500, longestMs: 15_000 };
 /** A frame that renders faster than this needs no pause after it. */
 const quickMs = 8;
 const idleFactor = 2;
@@ -96,7 +96,7 @@ export class LiveView<View> {
         this.failure = failureOf(error);
         this.#failures += 1;
       }
-      if (!signal.aborted) await this.#wait(this.#retryMs(), signal);
+      if (!signal.aborted) await this.#wait(backoffMs(resubscribe, this.#failures + 1), signal);
     }
   }
 
@@ -137,10 +137,6 @@ export class LiveView<View> {
     this.provenance = frame.provenance;
     this.receivedAtMs = performance.now();
     this.failure = null;
-  }
-
-  #retryMs(): number {
-    return Math.min(retryMsMax, firstRetryMs * 2 ** Math.min(this.#failures, 6));
   }
 }
 

@@ -1,11 +1,11 @@
 import type { SkeinClient } from '../../shared/contract/client.ts';
+import { backoffMs } from '../../shared/domain/backoff.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import type { Connect, WindowConnection, Upload } from '../api/connect.ts';
 import { waitFor } from './live-view.svelte.ts';
 import { t } from '../../shared/language/i18n.ts';
 
-const firstRetryMs = 500;
-const retryMsMax = 20_000;
+const reconnect = { firstMs: 500, longestMs: 20_000 };
 
 /**
  * The connection to the node process. When it is lost it reconnects with exponential backoff, and exposes its state to
@@ -84,7 +84,7 @@ export class ReconnectingClient {
   }
 
   async #waitForRetry(tries: number): Promise<void> {
-    const waitMs = Math.min(retryMsMax, firstRetryMs * 2 ** Math.min(tries, 6));
+    const waitMs = backoffMs(reconnect, tries + 1);
     this.retryAtMs = performance.now() + waitMs;
     this.#retryNow = new AbortController();
     await waitFor(waitMs, this.#retryNow.signal);

@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { OnReadOpts, Socket } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -19,9 +20,8 @@ const keyBytes = 32;
 const keyLifeMs = 10_000;
 const keysMax = 1_024;
 const connectMs = 3_000;
-/** The initial backoff before TLS is tried again with a peer; it doubles after each failure. */
-const tlsBackoffMs = 5_000;
-const tlsBackoffMsMax = 600_000;
+/** The backoff before TLS is tried again with a peer. */
+const tlsRetry = { firstMs: 5_000, longestMs: 600_000 };
 /** The limit on bytes buffered while no read is pending: enough for the responses to a few pipelined requests. */
 const bufferedBytesMax = 256 * 1_024;
 /** The size of the one buffer that Node reuses for all reads of a socket. */
@@ -63,7 +63,7 @@ export class Libp2pBulkConnections implements BulkConnections {
   readonly #options: Libp2pBulkConnectionsOptions;
   readonly #handlers = new Map<string, (connection: BulkConnection) => Promise<void>>();
   readonly #issuedKeys = new Map<string, IssuedKey>();
-  readonly #tlsBackoff = new Map<NodeId, { readonly waitMs: number; readonly until: number }>();
+  readonly #tlsBackoff = new Map<NodeId, { readonly failures: number; readonly until: number }>();
   readonly #claimed = new WeakMap<TLSSocket, IssuedKey>();
   readonly #open = new Map<TLSSocket, NodeId>();
   /** Per peer, aborts the resumable connections that run through a relay. */
@@ -127,8 +127,8 @@ export class Libp2pBulkConnections implements BulkConnections {
           reason: String(error),
         });
         // Back off gradually: at first, a peer that has just gone offline looks the same as one behind a firewall.
-        const waitMs = Math.min(tlsBackoffMsMax, 2 * (before?.waitMs ?? tlsBackoffMs / 2));
-        this.#tlsBackoff.set(to, { waitMs, until: Date.now() + waitMs });
+        const failures = (before?.failures ?? 0) + 1;
+        this.#tlsBackoff.set(to, { failures, until: Date.now() + backoffMs(tlsRetry, failures) });
       }
     }
     return this.#openOverStream(to, service, signal);

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import type { ProcessGuard, ProcessTreeRef } from '../../ports/process-runner.ts';
 import { processStartTime, killMarked } from './process-tree.ts';
 import type { GuardedTree } from './spawn-messages.ts';
@@ -6,8 +7,7 @@ import { TrackedTree } from './tracked-tree.ts';
 import { isJobRunning, killJob, killTree } from '../../windows/job-object.ts';
 
 const pollMs = 50;
-const killRetryMs = 5;
-const killRetryMsMax = 1_000;
+const killRetry = { firstMs: 5, longestMs: 1_000 };
 
 /**
  * Tracks process trees that others started under this node's lease. The spawn helper receives the list and kills them
@@ -92,16 +92,16 @@ export async function terminateTree(tree: GuardedTree, graceMs: number): Promise
   for (const untilMs = performance.now() + graceMs; performance.now() < untilMs; await pause(pollMs)) {
     if (isGone()) return;
   }
-  for (let waitMs = killRetryMs; !isGone(); waitMs = Math.min(2 * waitMs, killRetryMsMax)) {
+  for (let tries = 1; !isGone(); tries++) {
     tracked.signal('SIGKILL');
-    await pause(waitMs);
+    await pause(backoffMs(killRetry, tries));
   }
 }
 
 async function terminateOnWindows(tree: GuardedTree): Promise<void> {
   if (!hasNoGroup(tree)) killTree(tree);
-  for (let waitMs = killRetryMs; isJobRunning(tree.mark); waitMs = Math.min(2 * waitMs, killRetryMsMax)) {
+  for (let tries = 1; isJobRunning(tree.mark); tries++) {
     killJob(tree.mark);
-    await pause(waitMs);
+    await pause(backoffMs(killRetry, tries));
   }
 }

@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -31,14 +32,13 @@ interface CandidateState {
   done: number;
   failed: number;
   backoffUntil: number;
-  backoffMs: number;
+  failuresInRow: number;
   /** Current weight in the `weighted` policy's round robin. */
   credit: number;
 }
 
-/** Initial backoff of a failed candidate. It doubles with each failure until the candidate succeeds. */
-const backoffMinMs = 1_000;
-const backoffMaxMs = 30_000;
+/** The backoff of a failed candidate. It doubles with each failure until the candidate succeeds. */
+const candidateRetry = { firstMs: 1_000, longestMs: 30_000 };
 const trackedCandidatesMax = 4_096;
 
 /**
@@ -81,13 +81,13 @@ export class Balancer {
     if (succeeded === null) return;
     if (succeeded) {
       state.done += 1;
-      state.backoffMs = 0;
+      state.failuresInRow = 0;
       state.backoffUntil = 0;
       return;
     }
     state.failed += 1;
-    state.backoffMs = Math.min(backoffMaxMs, Math.max(backoffMinMs, 2 * state.backoffMs));
-    state.backoffUntil = nowMs + state.backoffMs;
+    state.failuresInRow += 1;
+    state.backoffUntil = nowMs + backoffMs(candidateRetry, state.failuresInRow);
   }
 
   stats(id: string, nowMs: number): BalancerStats {
@@ -156,7 +156,7 @@ const newCandidateState = (): CandidateState => ({
   done: 0,
   failed: 0,
   backoffUntil: 0,
-  backoffMs: 0,
+  failuresInRow: 0,
   credit: 0,
 });
 

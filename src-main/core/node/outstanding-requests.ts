@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -87,7 +88,8 @@ export class OutstandingRequests {
       const fresh = waiting.sentTo !== coordinator || waiting.sentAt === null;
       // Nobody waits for a session renewal, so its result only arrives with a heartbeat.
       const answerMs = waiting.request.command.type === 'session-renewed' && !waiting.isRefused ? renewalMs : 0;
-      const timeoutMs = answerMs + this.#retryMs * Math.min(backoffMax, 2 ** (waiting.sends - 1));
+      const timeoutMs =
+        answerMs + backoffMs({ firstMs: this.#retryMs, longestMs: backoffMax * this.#retryMs }, waiting.sends);
       if (!fresh && now - (waiting.sentAt ?? now) < timeoutMs) continue;
       waiting.sends = fresh ? 1 : waiting.sends + 1;
       waiting.sentAt = now;

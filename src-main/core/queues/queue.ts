@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import { fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, NodeId, QueueName, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
@@ -21,15 +22,12 @@ export interface QueueLogPosition {
 
 /** Number of completed messages whose keys are retained for de-duplication. */
 const doneKeysMax = 1_000;
-const firstBackoffMs = 1_000;
-const backoffMaxMs = 300_000;
+const redelivery = { firstMs: 1_000, longestMs: 300_000 };
 
 /** Number of consecutive message ids whose serialised text is cached as one block for snapshots. */
 export const messagesPerBlock = 256;
 const blockOf = (id: number): number => Math.floor(id / messagesPerBlock);
 
-/** The retry delay after a failure, which doubles with each try. */
-const backoffMs = (tries: number): number => Math.min(backoffMaxMs, firstBackoffMs * 2 ** Math.min(20, tries - 1));
 const delayKey = (since: Slot, delayMs: number): string => `${since}/${delayMs}`;
 const consumerKey = ({ session, owner }: QueueConsumer): string => `${session} ${owner}`;
 const isSameConsumer = (left: QueueConsumer, right: QueueConsumer): boolean => consumerKey(left) === consumerKey(right);
@@ -168,7 +166,7 @@ export class Queue {
     } else if (outcome.type === 'back') {
       this.#move({ ...message, tries: message.tries - 1 }, { type: 'ready' });
     } else {
-      this.#fail(message, outcome.reason, backoffMs(message.tries), moment);
+      this.#fail(message, outcome.reason, backoffMs(redelivery, message.tries), moment);
     }
     return true;
   }
@@ -301,7 +299,7 @@ export class Queue {
   #lose(message: QueueMessage, loss: SessionLoss, moment: QueueLogPosition): void {
     const { tries, reason } = message;
     if (loss === 'closed') return this.#move({ ...message, tries: tries - 1 }, { type: 'ready' });
-    const delayMs = loss === 'legacy' ? 0 : backoffMs(tries);
+    const delayMs = loss === 'legacy' ? 0 : backoffMs(redelivery, tries);
     if (loss === 'expired' && (tries === 1 || reason !== machineLostReason))
       this.#move({ ...message, reason: machineLostReason }, { type: 'resting', since: moment.slot, delayMs });
     else this.#fail(message, machineLostReason, delayMs, moment);

@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import type { WallTime } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import { traitsOf } from './job-kinds.ts';
@@ -49,21 +50,21 @@ export function restartDelayMs(
     return left(silentSince, graceMs + 4 * Math.max(0, silentSince - startedAt - detectionMs));
   });
   const { endedAt = null, state, outcome } = task.attempts.at(-1) ?? {};
-  if (endedAt !== null && state === 'failed' && isService) delays.push(left(endedAt, backOffMs(task)));
+  if (endedAt !== null && state === 'failed' && isService) delays.push(left(endedAt, serviceDelayMs(task)));
   if (endedAt !== null && !mayMove && state === 'lost' && task.lost >= lostAttemptsMax)
-    delays.push(left(endedAt, graceMs * 2 ** (task.lost - lostAttemptsMax)));
+    delays.push(left(endedAt, backoffMs({ firstMs: graceMs, longestMs: delayMsMax }, task.lost - lostAttemptsMax + 1)));
   if (endedAt !== null && outcome?.type === 'broken' && task.broken > promptRestarts)
-    delays.push(left(endedAt, Math.min(2 * graceMs, 500 * 2 ** (task.broken - promptRestarts))));
+    delays.push(left(endedAt, backoffMs({ firstMs: 1_000, longestMs: 2 * graceMs }, task.broken - promptRestarts)));
   if (endedAt !== null && outcome?.type === 'returned' && task.attemptCount > promptRestarts)
     delays.push(left(endedAt, graceMs / 15));
   return Math.max(0, ...delays);
 }
 
-/** Doubles from a second to a minute while a kept-running program keeps ending soon after its start. */
-function backOffMs({ attempts }: Task): number {
+/** Doubles up to a minute while a kept-running program keeps ending soon after its start. */
+function serviceDelayMs({ attempts }: Task): number {
   const steadyMs = 60_000;
   const lastSteady = attempts.findLastIndex(
     ({ assignedAt, endedAt }) => (endedAt ?? Infinity) - assignedAt >= steadyMs,
   );
-  return Math.min(steadyMs, 500 * 2 ** (attempts.length - 1 - lastSteady));
+  return backoffMs({ firstMs: 500, longestMs: steadyMs }, attempts.length - lastSteady);
 }

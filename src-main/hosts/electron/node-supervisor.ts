@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { t } from '../../../shared/language/i18n.ts';
 import { connectToNode, type NodeConnection } from '../cli/node-connection.ts';
@@ -12,7 +13,7 @@ import type { BundledCli } from './bundled-cli.ts';
 
 /** How often to poll for a node that someone else starts. */
 const pollMs = 1_000;
-const firstBackoffMs = 500;
+const restartBackoff = { firstMs: 500, longestMs: 8_000 };
 const crashesMax = 6;
 /** A node that ran this long resets the count of crashes. */
 const stableMs = 60_000;
@@ -138,7 +139,7 @@ export class NodeSupervisor {
     }
     this.#shouldStart = true;
     this.#setState({ kind: 'restarting' });
-    await sleep(firstBackoffMs * 2 ** (this.#crashes - 1));
+    await sleep(backoffMs(restartBackoff, this.#crashes));
   }
 
   #fail(failure: Failure): null {

@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import type { Backoff } from '../../formats/request-type.ts';
 import type { Clock } from '../../ports/clock.ts';
 
@@ -27,13 +28,11 @@ export async function withBackoff<Value>(
   signal: AbortSignal,
   attempt: (tryNumber: number) => Promise<Value | null>,
 ): Promise<Value | null> {
-  let waitMs = options.firstMs;
   for (let tryNumber = 1; tryNumber <= options.triesMax; tryNumber++) {
     if (signal.aborted) return null;
     const value = await attempt(tryNumber);
     if (value !== null) return value;
-    if (tryNumber === options.triesMax || !(await pause(clock, waitMs, signal))) return null;
-    waitMs = Math.min(2 * waitMs, options.longestMs);
+    if (tryNumber === options.triesMax || !(await pause(clock, backoffMs(options, tryNumber), signal))) return null;
   }
   return null;
 }

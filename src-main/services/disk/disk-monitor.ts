@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -14,9 +15,8 @@ const ampleBytes = 4 * 1_024 ** 3;
 const ampleCacheMs = 200;
 /** Delay before the space reserve is first built, so that a short-lived process never builds one. */
 const firstReserveDelayMs = 10_000;
-/** Backoff between attempts to restart after a disk failure; doubles up to `retryMsMax`. */
-const retryMs = 250;
-const retryMsMax = 300_000;
+/** Backoff between attempts to restart after a disk failure. */
+const restartRetry = { firstMs: 250, longestMs: 300_000 };
 /** The free space that a machine without a reserve needs to continue. */
 const neededBytesMin = 1_024 * 1_024;
 
@@ -60,7 +60,7 @@ export class DiskMonitor {
   #haltedAt: number | null = null;
   #freeBytes = 0;
   #measuredAt = Number.NEGATIVE_INFINITY;
-  #retryMs = retryMs;
+  #failures = 1;
   #cleanFailedAt = Number.NEGATIVE_INFINITY;
   #cancel: (() => void) | null = null;
   #stopped = false;
@@ -182,9 +182,9 @@ export class DiskMonitor {
     this.#haltedAt = this.#options.clock.wall();
     this.#failure = failure;
     this.#suspect = failure.code === 'disk-full' || onlyCopy ? null : failure;
-    this.#retryMs = retryMs;
+    this.#failures = 1;
     this.#setState(failure.code === 'disk-full' ? 'full' : 'failed');
-    this.#schedulePoll(retryMs);
+    this.#schedulePoll(restartRetry.firstMs);
   }
 
   /** Records that the machine restarted as a new voter, from an outdated copy of its log. */
@@ -214,10 +214,10 @@ export class DiskMonitor {
     return this.#freeBytes >= this.#neededBytes;
   }
 
-  /** Returns whether space was freed. After finding nothing to delete, does not try again for `backoffMs`. */
-  async #clean(backoffMs: number): Promise<boolean> {
+  /** Returns whether space was freed. After finding nothing to delete, does not try again for `pauseMs`. */
+  async #clean(pauseMs: number): Promise<boolean> {
     const { clock, clean } = this.#options;
-    if (clock.now() < this.#cleanFailedAt + backoffMs) return false;
+    if (clock.now() < this.#cleanFailedAt + pauseMs) return false;
     const freed = await this.#runCleanup(() => clean(this.#neededBytes - this.#freeBytes));
     if (!freed) this.#cleanFailedAt = clock.now();
     return freed;
@@ -261,8 +261,7 @@ export class DiskMonitor {
         return pollMs;
       case 'failed':
         if (await this.#restart('ready')) return pollMs;
-        this.#retryMs = Math.min(2 * this.#retryMs, retryMsMax);
-        return this.#retryMs;
+        return backoffMs(restartRetry, ++this.#failures);
     }
   }
 

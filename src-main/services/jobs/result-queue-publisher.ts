@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../shared/domain/backoff.ts';
 import { toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import {
   contentHash,
@@ -24,8 +25,7 @@ import { currentWording } from '../../../shared/language/stored-text.ts';
 
 /** How often to check for results that are still being delivered to their folder. */
 const pollMs = 250;
-const firstRetryMs = 1_000;
-const retryMsMax = 60_000;
+const publishRetry = { firstMs: 1_000, longestMs: 60_000 };
 const putTimeoutMs = 30_000;
 /** The most tasks published in one pass over a job; `tasksPerEntry` is the most in one log entry. */
 const tasksPerPass = 1_024;
@@ -134,21 +134,20 @@ export class ResultQueuePublisher {
     const { clock, logger } = this.#options;
     const { signal } = this.#stopping;
     this.#isWorking = true;
-    let retryMs = firstRetryMs;
+    let failures = 0;
     while (this.#due.size > 0 && !signal.aborted) {
       const jobs = [...this.#due];
       this.#due.clear();
       try {
         const left: boolean[] = [];
         for (const [id, due] of jobs) left.push(await this.#publish(id, due));
-        retryMs = firstRetryMs;
+        failures = 0;
         if (left.includes(true)) await pause(clock, pollMs, signal);
       } catch (error) {
         // Tasks that were already published are skipped on the retry.
         for (const [id] of jobs) this.#markDue(id, 'all');
         logger.warn('results could not be put into their queue', { reason: toFailure(error).message });
-        await pause(clock, retryMs, signal);
-        retryMs = Math.min(2 * retryMs, retryMsMax);
+        await pause(clock, backoffMs(publishRetry, ++failures), signal);
       }
     }
     this.#isWorking = false;

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Command } from 'commander';
+import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { MailMessage } from '../../../../shared/contract/mail.ts';
@@ -18,9 +19,8 @@ import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { formatTimeAgo, formatCountOf } from '../format.ts';
 
 const inputBytesMax = 256 * 1_024;
-/** The initial delay before retrying a message on which the command failed. */
-const retryMs = 1_000;
-const retryMsMax = 60_000;
+/** The backoff before retrying a message on which the command failed. */
+const handlerRetry = { firstMs: 1_000, longestMs: 60_000 };
 
 const sendHelp = `
 Exit code 0 means that the message is stored on the other machine. Exit code 8
@@ -140,7 +140,7 @@ interface ReaderState {
   readonly box: string;
   readonly isFollowing: boolean;
   readonly output: ConfirmedOutput;
-  backoffMs: number;
+  failures: number;
   hasWaited: boolean;
   /** The id of the last handled message. That message is redelivered if a restart interrupted its confirmation. */
   handled: number | null;
@@ -149,13 +149,12 @@ interface ReaderState {
 function read(context: CliContext, { follow }: { readonly follow?: boolean }, box: string): Promise<number> {
   return withConfirmedOutput(context, async (output) => {
     const isFollowing = follow === true;
-    const state: ReaderState = { box, isFollowing, output, backoffMs: retryMs, hasWaited: false, handled: null };
+    const state: ReaderState = { box, isFollowing, output, failures: 0, hasWaited: false, handled: null };
     if (!isFollowing) return readMessages(context, (await context.node()).client, state, output.signal);
     return acrossRestarts(context, output.signal, async (client, signal) => {
       while ((await readMessages(context, client, state, signal)) === exitCodes.error) {
         // Read the message again after the delay, since it may have been removed meanwhile.
-        await pause(state.backoffMs, undefined, { signal });
-        state.backoffMs = Math.min(2 * state.backoffMs, retryMsMax);
+        await pause(backoffMs(handlerRetry, ++state.failures), undefined, { signal });
       }
       return undefined;
     });
@@ -190,7 +189,7 @@ async function readMessages(
       state.handled = next.id;
     }
     await client.mail.confirm({ id: next.id });
-    state.backoffMs = retryMs;
+    state.failures = 0;
   }
   return undefined;
 }

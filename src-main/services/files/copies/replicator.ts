@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import { fail, FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -76,7 +77,7 @@ export class Replicator {
   readonly #seenAt = new Map<NodeId, number>();
   /** The lists that were recently fetched, each with its job, so that an interrupted copy can be offered again. */
   readonly #fetchedLists = new Set<string>();
-  #retries = new WeakMap<Copy, { readonly at: number; readonly delayMs: number }>();
+  #retries = new WeakMap<Copy, { readonly at: number; readonly failures: number }>();
   #unsubscribes: (() => void)[] = [];
   #isRepairing = false;
 
@@ -281,9 +282,8 @@ export class Replicator {
   }
 
   #postponeRepair(copy: Copy): void {
-    const delayMs = this.#retries.get(copy)?.delayMs ?? repairRetry.firstMs;
-    const at = this.#options.clock.now() + delayMs;
-    this.#retries.set(copy, { at, delayMs: Math.min(2 * delayMs, repairRetry.longestMs) });
+    const failures = (this.#retries.get(copy)?.failures ?? 0) + 1;
+    this.#retries.set(copy, { at: this.#options.clock.now() + backoffMs(repairRetry, failures), failures });
   }
 
   async #sweep(): Promise<void> {

@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { acceptsJobWaiter, isJobFirst, lockBlockerOf } from '../../../core/locks/job-waiters.ts';
 import type { Lock } from '../../../core/locks/records.ts';
@@ -17,8 +18,8 @@ import {
 
 /** How long a lock is kept for an assigned task. Doubles whenever that was too short, so that slow inputs get through. */
 const startWaitMs = 15_000;
-/** The longest that a job stays out of the queue after a missed turn. */
-const backoffMaxMs = 60_000;
+/** How long a job stays out of the queue after a missed turn. */
+const rejoin = { firstMs: assignmentWaitMs, longestMs: 60_000 };
 const resendMs = 1_000;
 
 interface JobTimers {
@@ -27,7 +28,7 @@ interface JobTimers {
   /** Since when the job has lacked capacity while no writer had the lock. */
   fullSince: number | null;
   missedAt: number | null;
-  backoffMs: number;
+  missedTurns: number;
   startWaitMs: number;
   proposed: { readonly queued: boolean; readonly at: number } | null;
 }
@@ -77,7 +78,7 @@ export class LockQueuePlanner {
       turnSince: null,
       fullSince: null,
       missedAt: null,
-      backoffMs: 0,
+      missedTurns: 0,
       startWaitMs,
       proposed: null,
     };
@@ -114,11 +115,12 @@ function workersForNextTask(view: PlacementView, job: MutableJob): readonly Work
 
 function mayJoin({ job, lock, hasCapacity }: Candidate, timers: JobTimers, now: number): boolean {
   if (liveCount(job.counts) > 0) {
-    timers.backoffMs = 0;
+    timers.missedTurns = 0;
     timers.missedAt = null;
     return false;
   }
-  if (timers.missedAt !== null && now - timers.missedAt < (hasCapacity ? timers.backoffMs : backoffMaxMs)) return false;
+  const awayMs = hasCapacity ? backoffMs(rejoin, timers.missedTurns) : rejoin.longestMs;
+  if (timers.missedAt !== null && now - timers.missedAt < awayMs) return false;
   timers.missedAt = null;
   return acceptsJobWaiter(lock);
 }
@@ -136,6 +138,6 @@ function mayStay({ job, lock, hasCapacity }: Candidate, timers: JobTimers, now: 
   if (!isJobFirst(lock, job.id) || waitedMs < (isAssigned ? timers.startWaitMs : assignmentWaitMs)) return true;
   if (isAssigned) timers.startWaitMs *= 2;
   timers.missedAt = now;
-  timers.backoffMs = Math.min(backoffMaxMs, Math.max(assignmentWaitMs, 2 * timers.backoffMs));
+  timers.missedTurns += 1;
   return false;
 }

@@ -1,8 +1,8 @@
+import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import type { Clock } from '../../../ports/clock.ts';
 
-const firstPauseMs = 2_000;
-const pauseMsMax = 30_000;
+const faultPause = { firstMs: 2_000, longestMs: 30_000 };
 /** A fault that has not recurred for this long is no longer shown. */
 const shownMs = 10 * 60_000;
 
@@ -11,7 +11,7 @@ export class LocalFaultBreaker {
   readonly #clock: Clock;
   readonly #changed: () => void;
   #last: { readonly message: string; readonly at: Instant } | null = null;
-  #pauseMs = firstPauseMs;
+  #pauses = 0;
   #cancelPause: (() => void) | null = null;
 
   constructor(clock: Clock, changed: () => void) {
@@ -31,16 +31,15 @@ export class LocalFaultBreaker {
   record(message: string): void {
     this.#last = { message, at: this.#clock.now() };
     if (this.isPaused) return;
-    this.#cancelPause = this.#clock.setTimer(this.#pauseMs, () => {
+    this.#cancelPause = this.#clock.setTimer(backoffMs(faultPause, ++this.#pauses), () => {
       this.#cancelPause = null;
       this.#changed();
     });
-    this.#pauseMs = Math.min(2 * this.#pauseMs, pauseMsMax);
     this.#changed();
   }
 
   clear(): void {
-    if (!this.isPaused) [this.#last, this.#pauseMs] = [null, firstPauseMs];
+    if (!this.isPaused) [this.#last, this.#pauses] = [null, 0];
   }
 
   stop(): void {

@@ -34,9 +34,14 @@ interface JobTraits {
 }
 
 /** A specification, or the options of a submission that has none yet. */
-type JobOptions = Partial<Omit<JobSpec, 'lock' | 'messages'>> & {
+type JobOptions = Pick<
+  JobSpec,
+  'once' | 'keepRunning' | 'atOnce' | 'state' | 'port' | 'eachMachine' | 'interactive' | 'repeatable' | 'files'
+> & {
   readonly lock: string | null;
-  readonly messages?: object | undefined;
+  readonly assign?: JobSpec['assign'] | 'coordinator';
+  readonly messages?: unknown;
+  readonly stopAfter?: unknown;
 };
 
 /** Smaller inputs arrive in about the time that an assignment takes. */

@@ -532,8 +532,8 @@ export class PlanScheduler {
   async #findSubmittedJob({ manifest, submission }: StoredPlan): Promise<JobId | null> {
     if (manifest === null) return null;
     const { replica, self } = this.#options;
-    const { assign, lock = null, atOnce, once, each } = submission;
-    const { log } = traitsOf({ lock, atOnce, once, messages: each.type === 'messages' ? each : undefined });
+    const { assign, lock = null, each } = submission;
+    const { log } = traitsOf({ ...submission, lock, messages: each.type === 'messages' ? each : undefined });
     // This machine's own job log is always up to date. Only the consensus log may hold entries not yet known here.
     if (assign !== 'balanced' && (log !== 'job-log' || isLegacyLog(replica.state())))
       unwrapResult(await replica.readIndex(this.#stopping.signal));

@@ -26,6 +26,8 @@ const pieceFields = {
   /** An estimate, except for text. */
   bytes: z.int(),
   isStdin: z.optional(z.boolean()),
+  /** The hash of the whole file when it was cut. Earlier releases did not record it. */
+  fileHash: z.optional(hashField),
 };
 
 /** Where a piece is in its file, so that it can be cut when its task needs it. */
@@ -59,6 +61,17 @@ export const sourceFileSchema = z.object({
   changedMs: z.number(),
   /** Tells a deleted file, whose folder is still the same, from one whose disk is gone. */
   folderInode: z.number(),
+  /** Folders, by how many levels they are above the file's own. Earlier releases did not record them. */
+  above: z.optional(
+    z.object({
+      /** The innermost folder that contains all the files that were selected together. */
+      library: z.int(),
+      libraryInode: z.number(),
+      /** The innermost folder that the user named. */
+      named: z.int(),
+      mount: z.int(),
+    }),
+  ),
   piece: z.optional(plannedPieceSchema),
   /** Set if the file has been hashed already. */
   hash: z.optional(hashField),

@@ -162,9 +162,9 @@ export interface ContentStore {
   /** The disk space that `stage` would use: none for files that are already stored or can be cloned. Pins the former. */
   stagingBytes(files: readonly FileToStore[], hold: BlobPin): Promise<number>;
   /**
-   * Hashes a file without copying it. While the file is unchanged, `pieced`, `read`, `unpack` and `place` take the blob
+   * Hashes a file without copying it. While its content is unchanged, `pieced`, `read`, `unpack` and `place` take the blob
    * from there, until the node stops or some minutes after its last pin. It does not count as stored. Fails with
-   * `precondition-failed` if the file does not match its stat fields from start to end.
+   * `precondition-failed` if its size is another, or its content changes while it is read.
    */
   reference(file: FileToReference, options: StagingOptions): Promise<Result<StoredFile>>;
   /** Whether the blob can be taken from a referenced file now. */

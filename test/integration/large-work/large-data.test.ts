@@ -40,6 +40,22 @@ describe('inputs that are read after their job has started', { timeout: 120_000 
     expect(await sh('cat out/*')).toBe(await sh('cksum in/*'));
   });
 
+  it('fail only the tasks of a deleted subfolder', async () => {
+    const { sh } = await folder({ 'in/a/1': '1', 'in/b/2': '2', 'in/c/3': '3' });
+    await beforeAnyTask(() => sh(`skein submit --no-copy --each-file 'in/*/*' -- cksum {}; rm -r in/b`));
+    expect(await sh('skein wait last || echo $?')).toBe('10');
+    expect((await tasksOf('last')).map(({ state }) => state)).toEqual(['succeeded', 'failed', 'succeeded']);
+  });
+
+  it('are still split after their metadata has changed', async () => {
+    const { sh } = await folder({ 'in/a.txt': '1\n2\n3\n4\n' });
+    await beforeAnyTask(() =>
+      sh(`skein submit --no-copy --split 2lines ${each} -- cat {}; chmod 600 in/*; touch in/*`),
+    );
+    await sh('skein wait last; cmp in/a.txt out/a.txt');
+    expect(await tasksOf('last')).toHaveLength(2);
+  });
+
   it('make the job wait while their folder is missing, also across a restart', async () => {
     const { sh } = await folder();
     const waiting = () =>

@@ -46,7 +46,7 @@ export class FileReferences {
   ): Promise<Result<StoredFile>> {
     try {
       const known = this.#byFile.get(keyOf(file))?.blob;
-      const isKnown = known !== undefined && hasSameStat(known.file, file);
+      const isKnown = known !== undefined && hasSameStat(known.file, file) && !known.hasDiffered;
       if (!isKnown && !isSettled) await untilChangesShow(file);
       const blob = isKnown ? known : await ReferencedFile.of(file, { workers: this.#workers, signal, progress });
       hold.keep([blob.hash]);
@@ -76,7 +76,9 @@ export class FileReferences {
 
   async getIntact(hash: ContentHash): Promise<ReferencedFile | null> {
     const blob = this.get(hash);
-    return (await blob?.isIntact()) === true ? blob : null;
+    // Other programs change the metadata of a user's files, and every read is then verified.
+    const isUsable = this.#byHash.get(hash)?.isOwn === true ? blob?.isIntact() : blob?.mayBeIntact();
+    return (await isUsable) === true ? blob : null;
   }
 
   /** Returns a blob of one piece; null if it is longer than `bytesMax` or cannot be read. */

@@ -22,12 +22,16 @@ export const stampOfStats = ({ dev, ino, size, mtimeMs, ctimeMs }: Stats): FileS
   changedMs: ctimeMs,
 });
 
-/** A blob whose bytes are in a file that others may change. Bytes count only if the file was unchanged after they were read. */
+/**
+ * A blob whose bytes are in a file that others may change. Bytes count if the file's stat fields were unchanged after they
+ * were read, or else if they have the right digest.
+ */
 export class ReferencedFile implements PiecedBlob {
   readonly file: FileToReference;
   readonly bytes: number;
   readonly digests: Uint8Array;
   readonly hash: ContentHash;
+  #hasDiffered = false;
 
   constructor(file: FileToReference, digests: Uint8Array) {
     this.file = file;
@@ -39,45 +43,72 @@ export class ReferencedFile implements PiecedBlob {
 
   /** Hashes a file. Rejects with system errors, or with a FailureError if the file changes. */
   static async of(file: FileToReference, options: Parameters<typeof digestPieces>[3]): Promise<ReferencedFile> {
-    const digests = await whileUnchanged(file, (from) => digestPieces(from, null, lengthOf(file), options));
-    if (digests === null) throw changedError(file);
+    const digest = () => readFrom(file, (from) => digestPieces(from, null, lengthOf(file), options));
+    const { value: digests, isUntouched } = await digest();
+    // If two passes agree, the content did not change between them.
+    if (digests === null || !(isUntouched || areEqual((await digest()).value, digests))) throw changedError(file);
     return new ReferencedFile(file, digests);
+  }
+
+  /** Whether a read has found other content. */
+  get hasDiffered(): boolean {
+    return this.#hasDiffered;
   }
 
   has(index: number): boolean {
     return index < pieceCount(this.bytes);
   }
 
-  read(index: number, into: Uint8Array): Promise<boolean> {
-    return whileUnchanged(this.file, (from) => readWhole(from, into, index * pieceBytes)).catch(() => false);
+  async read(index: number, into: Uint8Array): Promise<boolean> {
+    const read = await readFrom(this.file, (from) => readWhole(from, into, index * pieceBytes)).catch(() => null);
+    if (read?.value !== true) return false;
+    if (read.isUntouched || this.bytes === 0) return true;
+    const digest = createHash('sha256').update(into).digest();
+    return this.#verify(digest, this.digests.subarray(index * digest.length, (index + 1) * digest.length));
   }
 
-  isIntact(): Promise<boolean> {
-    return this.read(0, new Uint8Array(0));
+  /** Whether not even the file's metadata has changed. */
+  async isIntact(): Promise<boolean> {
+    return (await this.#probe())?.isUntouched === true;
+  }
+
+  /** Whether the file is there and is not known to have other content. */
+  async mayBeIntact(): Promise<boolean> {
+    return !this.#hasDiffered && (await this.#probe()) !== null;
   }
 
   /** Clones or copies the bytes to a new file. Rejects like `of`. */
   async copyTo(path: string, workers: FileWorkerPool): Promise<void> {
     const { file } = this;
     try {
-      await whileUnchanged(file, async (from) => {
-        if (file.range === undefined && hasReliableCtime(file.absolute))
-          return copyFile(
-            toFsPath(file.absolute),
-            toFsPath(path),
-            constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL,
-          );
-        // A network share may report a change late, so the copy is verified.
-        await using to = await open(toFsPath(path), 'wx', 0o600);
-        const digests = await digestPieces(from, to, this.bytes, { workers });
-        if (digests === null || Buffer.compare(digests, this.digests) !== 0) throw changedError(file);
-      });
+      // A network share may report a change late, so its copy is always verified.
+      if (file.range === undefined && hasReliableCtime(file.absolute) && (await this.isIntact())) {
+        await copyFile(toFsPath(file.absolute), toFsPath(path), constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
+        if (await this.isIntact()) return;
+        await removeFile(toFsPath(path));
+      }
+      await using to = await open(toFsPath(path), 'wx', 0o600);
+      const copied = await readFrom(file, (from) => digestPieces(from, to, this.bytes, { workers }));
+      if (!this.#verify(copied.value, this.digests)) throw changedError(file);
     } catch (error) {
       await removeFile(toFsPath(path));
-      throw (await this.isIntact()) ? error : changedError(file);
+      throw (await this.mayBeIntact()) ? error : changedError(file);
     }
   }
+
+  #probe(): Promise<{ readonly isUntouched: boolean } | null> {
+    return readFrom(this.file, () => Promise.resolve()).catch(() => null);
+  }
+
+  #verify(found: Uint8Array | null, expected: Uint8Array): boolean {
+    const isSame = areEqual(found, expected);
+    this.#hasDiffered ||= !isSame;
+    return isSame;
+  }
 }
+
+const areEqual = (one: Uint8Array | null, other: Uint8Array): boolean =>
+  one !== null && Buffer.compare(one, other) === 0;
 
 const lengthOf = ({ bytes, range }: FileToReference): number =>
   range === undefined ? bytes : range.headerBytes + range.end - range.start;
@@ -85,13 +116,15 @@ const lengthOf = ({ bytes, range }: FileToReference): number =>
 const changedError = ({ absolute }: FileToReference): FailureError =>
   new FailureError(fail('precondition-failed', msg('disk.changedWhileRead', { path: readableName(absolute) })).failure);
 
-async function whileUnchanged<Value>(
+/** Also returns whether the stat fields were those of `file` throughout. Rejects if the size is another. */
+async function readFrom<Value>(
   file: FileToReference,
   work: (from: PositionalReader) => Promise<Value>,
-): Promise<Value> {
+): Promise<{ readonly value: Value; readonly isUntouched: boolean }> {
   // Opening would block if the file had been replaced by a named pipe.
   await using handle = await open(toFsPath(file.absolute), constants.O_RDONLY | constants.O_NONBLOCK);
-  if (!hasSameStat(file, stampOfStats(await handle.stat()))) throw changedError(file);
+  const before = await handle.stat();
+  if (!before.isFile() || before.size !== file.bytes) throw changedError(file);
   const { headerBytes = 0, start = 0 } = file.range ?? {};
   const value = await work({
     read: (into, offset, length, at) =>
@@ -99,6 +132,6 @@ async function whileUnchanged<Value>(
         ? handle.read(into, offset, Math.min(length, headerBytes - at), at)
         : handle.read(into, offset, length, start + at - headerBytes),
   });
-  if (!hasSameStat(file, stampOfStats(await stat(toFsPath(file.absolute))))) throw changedError(file);
-  return value;
+  const after = await stat(toFsPath(file.absolute));
+  return { value, isUntouched: [before, after].every((stats) => hasSameStat(file, stampOfStats(stats))) };
 }

@@ -14,6 +14,7 @@ import { forEachConcurrently } from '../../common/concurrency.ts';
 import { readFailure } from '../../common/file-failure.ts';
 import { stagedFile } from '../../../formats/staged-entries.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from './folder-walk.ts';
+import { describeFolders, isAway, statOrMissing } from './source-folders.ts';
 
 /** A source file cannot be read. If that is temporary, as with an unplugged disk, whatever needs the file waits. */
 export class UnreadableInputError extends FailureError {
@@ -25,7 +26,7 @@ export class UnreadableInputError extends FailureError {
   }
 }
 
-export const changedSourceError = ({ absolute }: Pick<SourceFile, 'absolute'>): UnreadableInputError =>
+const changedSourceError = ({ absolute }: Pick<SourceFile, 'absolute'>): UnreadableInputError =>
   new UnreadableInputError(msg('files.sourceChanged', { path: readableName(absolute) }), false);
 
 const checksAtOnce = 64;
@@ -34,12 +35,13 @@ const checksAtOnce = 64;
 export async function checkSources(
   files: readonly SelectedFile[],
   statReader: FileStatReader,
+  isNamed: (folder: string) => boolean = () => true,
 ): Promise<(file: SelectedFile) => SourceFile> {
   const paths = [...new Set(files.map(({ absolute }) => absolute))];
   const folders = [...new Set(paths.map((path) => dirname(path)))];
   try {
     await forEachConcurrently(paths, checksAtOnce, (path) => access(toFsPath(path), constants.R_OK));
-    const inodes = new Map((await statReader.stat(folders)).map((found, at) => [folders[at], found?.inode]));
+    const described = await describeFolders(folders, isNamed, statReader);
     return ({ path, absolute, mode, bytes, modifiedMs, changedMs, piece }) => ({
       path,
       absolute,
@@ -48,7 +50,8 @@ export async function checkSources(
       modifiedMs,
       changedMs,
       piece,
-      folderInode: inodes.get(dirname(absolute)) ?? 0,
+      folderInode: 0,
+      ...described.get(dirname(absolute)),
     });
   } catch (error) {
     throw new FailureError(readFailure('', error), { cause: error });
@@ -56,26 +59,35 @@ export async function checkSources(
 }
 
 /** The file as it is now. Throws an UnreadableInputError if it is missing. */
-export async function findSource(
-  { path, absolute, folderInode }: SourceFile,
-  statReader: FileStatReader,
-): Promise<SelectedFile> {
-  const [file, folder] = await statReader.stat([absolute, dirname(absolute)]).catch(() => []);
+export async function findSource(source: SourceFile, statReader: FileStatReader): Promise<SelectedFile> {
+  const { path, absolute } = source;
+  const find = async () => statOrMissing(absolute, statReader).catch(() => undefined);
+  const file = await find();
   if (file?.type === 'file') return toSelectedFile(path, absolute, file);
   const name = { path: readableName(absolute) };
-  throw folder?.inode === folderInode
-    ? new UnreadableInputError(msg('files.sourceDeleted', name), false)
-    : new UnreadableInputError(msg('files.sourceAway', name), true);
+  // The folder may have come back between the two checks.
+  throw file === undefined || (await isAway(source, statReader).catch(() => true)) || (await find())?.type === 'file'
+    ? new UnreadableInputError(msg('files.sourceAway', name), true)
+    : new UnreadableInputError(msg('files.sourceDeleted', name), false);
 }
 
 /**
- * Like `findSource`, but also throws if the file has changed. Device and inode may differ once a disk is plugged in again.
- * The ctime counts only for pieces, where no hash proves that all are from one version.
+ * Like `findSource`, but also throws if the content has changed. Where a hash exists, it decides: the caller compares
+ * `source.hash`. Otherwise the mtime does, and for pieces also the ctime, so that all are from one version.
  */
-export async function findUnchangedSource(source: SourceFile, statReader: FileStatReader): Promise<SelectedFile> {
-  const file = await findSource(source, statReader);
-  const isSame = file.bytes === source.bytes && file.modifiedMs === source.modifiedMs;
-  if (!isSame || (source.piece !== undefined && file.changedMs !== source.changedMs)) throw changedSourceError(source);
+export async function findUnchangedSource(
+  source: SourceFile,
+  store: ContentStore,
+  options: StagingOptions,
+): Promise<SelectedFile> {
+  const { piece, hash, bytes } = source;
+  const file = await findSource(source, store.statReader);
+  if (file.bytes !== bytes) throw changedSourceError(source);
+  const isWhole = piece === undefined || (piece.type === 'range' && piece.end - piece.start === bytes);
+  const hasSameTimes = file.modifiedMs === source.modifiedMs && (isWhole || file.changedMs === source.changedMs);
+  if (hasSameTimes || hash !== undefined) return file;
+  if (piece?.fileHash === undefined) throw changedSourceError(source);
+  await referenceSource({ ...source, piece: undefined, hash: piece.fileHash }, store, options);
   return file;
 }
 
@@ -85,13 +97,13 @@ export async function referenceSource(
   store: ContentStore,
   options: StagingOptions,
 ): Promise<StoredFile> {
-  const file = await findUnchangedSource(source, store.statReader);
+  const file = await findUnchangedSource(source, store, options);
   const referenced = await store.reference(
     { ...file, range: source.piece?.type === 'range' ? source.piece : undefined },
     options,
   );
-  // The file's state explains a failure better than the error of a read.
-  if (!referenced.ok) await findUnchangedSource(source, store.statReader);
+  // The file may have changed before it was read. Its state also explains a failure better than the error of a read.
+  if (!referenced.ok || source.hash === undefined) await findUnchangedSource(source, store, options);
   const stored = unwrapResult(referenced);
   if (source.hash !== undefined && stored.hash !== source.hash) throw changedSourceError(source);
   return stored;

@@ -97,6 +97,12 @@ export class ManifestParts {
     if (manifest.inPlace === true) await this.#askSubmitter(job, null, options);
   }
 
+  /** Asks the submitter again for a task's inputs that it has not copied. Throws an UnreadableInputError. */
+  async checkSources(job: PartedJob, manifest: JobManifest, task: number, options: PartFetchOptions): Promise<void> {
+    await this.prepareShared(job, manifest, options);
+    if (taskItemAt(manifest, task)?.unread !== undefined) await this.#askSubmitter(job, task, options);
+  }
+
   async #askSubmitter(
     job: PartedJob,
     task: number | null,

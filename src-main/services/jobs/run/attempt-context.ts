@@ -71,6 +71,8 @@ export interface AttemptContext {
   /** The task's own inputs, which the submitter may have to read first. */
   fetchInputList(manifest: JobManifest, signal: AbortSignal): Promise<readonly StagedEntry[]>;
   prepareShared(manifest: JobManifest, signal: AbortSignal): Promise<void>;
+  /** Throws an UnreadableInputError if the submitter can no longer read an input that it has not copied. */
+  checkSources(manifest: JobManifest, signal: AbortSignal): Promise<void>;
   fetchFiles(work: AttemptWork, files: readonly StagedEntry[], signal: AbortSignal): Promise<void>;
   /** Creates the work folder and stages the inputs in it. */
   prepareFolder(inputs: TaskInputs): Promise<void>;

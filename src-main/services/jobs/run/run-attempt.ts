@@ -42,6 +42,11 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
     const item = taskItemAt(manifest, work.key.index);
     if (item === undefined) return broken(msg('run.noSuchElement', { index: work.key.index }), false);
     const own = item.unread === undefined ? item.inputs : await context.fetchInputList(manifest, signal);
+    // If a file that is read in place has changed or gone meanwhile, the submitter says so, and this machine is not to blame.
+    const blameSource = async (error: unknown): Promise<never> => {
+      if (!signal.aborted) await context.checkSources(manifest, signal);
+      throw error;
+    };
     const sent = [...manifest.shared, ...own];
     const invalidReason = findUnsupportedPath(sent);
     if (invalidReason !== null) return broken(msg('run.cannotCreateFiles', { reason: invalidReason }), true);
@@ -60,7 +65,7 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
     // A workspace fetches only the files that it lacks.
     const hasOwnFolder = workspace?.runsInPlace !== true;
     const movable = hasOwnFolder
-      ? await fetchInputs(work, { manifest, own, pin }, context, signal)
+      ? await fetchInputs(work, { manifest, own, pin }, context, signal).catch(blameSource)
       : new Set<ContentHash>();
     const files = await adaptInputsToPlatform(
       { submitter: work.submitter, shared: manifest.shared, own, movable },
@@ -69,14 +74,14 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
     const inputs = [...files.shared, ...files.own];
     // A work folder that can be reused from an ended task only becomes free together with its slot.
     const reusesFolder = isWorthReusing(manifest.shared);
-    if (hasOwnFolder && !reusesFolder) await prepareFolder(work, files, context);
+    if (hasOwnFolder && !reusesFolder) await prepareFolder(work, files, context).catch(blameSource);
     let startedAt = 0;
     const exit = await context.withCapacity(work, signal, async (variables) => {
       const program = (lock: TaskLock | null): Promise<ProcessExit | AttemptEnd> => {
         startedAt = Date.now();
         return runProcess(work, { manifest, item, lock, variables, hold, files, workspace }, context, signal);
       };
-      if (hasOwnFolder && reusesFolder) await prepareFolder(work, files, context);
+      if (hasOwnFolder && reusesFolder) await prepareFolder(work, files, context).catch(blameSource);
       await context.diskSpace.start(work, signal);
       return work.spec.lock === null ? program(null) : context.underLock(work, work.spec.lock, signal, program);
     });

@@ -409,6 +409,8 @@ export class TaskExecutor {
         progressed('fetching');
         return this.#options.parts.inputsOf(job, manifest, work.key.index, this.#fetchOptions(attempt, signal));
       },
+      checkSources: (manifest, signal) =>
+        this.#options.parts.checkSources(job, manifest, work.key.index, this.#fetchOptions(attempt, signal)),
       prepareShared: (manifest, signal) =>
         this.#options.parts.prepareShared(job, manifest, this.#fetchOptions(attempt, signal)),
       diskSpace: this.#diskSpace,

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { chmodSync, writeFileSync } from 'node:fs';
 import { link, readdir, readFile, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -21,7 +21,7 @@ describe('a referenced file', () => {
     expect(unwrapResult(await store.stage([file], { hold: store.hold() }))).toEqual([blob]);
   });
 
-  it('yields nothing once it has changed, even with its old size and time', async () => {
+  it('yields no changed bytes, even with its old size and time', async () => {
     const { root, store, select } = await temporaryStore();
     const { absolute } = await select('in', bytes);
     await utimes(absolute, 1, 1);
@@ -31,17 +31,29 @@ describe('a referenced file', () => {
     expect(await pieced?.read(1, new Uint8Array(1_000))).toBe(true);
     await writeFile(absolute, 'new', { flag: 'r+' });
     await utimes(absolute, 1, 1);
-    expect(await pieced?.read(1, new Uint8Array(1_000))).toBe(false);
+    expect(await pieced?.read(0, new Uint8Array(pieceBytes))).toBe(false);
+    expect(await store.pieced(blob.hash)).toBeNull();
     expect(await store.unpack([stagedFile({ ...file, path: 'out' }, blob)], root)).toMatchObject({
       failure: { code: 'precondition-failed' },
     });
     expect(await readdir(root)).not.toContain('out');
   });
 
+  it('is hashed, served and copied although its metadata keeps changing', async () => {
+    const { root, store, select } = await temporaryStore();
+    const file = await select('in', bytes);
+    const progress = () => chmodSync(file.absolute, 0o640);
+    const blob = unwrapResult(await store.reference(file, { hold: store.hold(), progress }));
+    await utimes(file.absolute, 1, 1);
+    expect(await (await store.pieced(blob.hash))?.read(1, new Uint8Array(1_000))).toBe(true);
+    unwrapResult(await store.unpack([stagedFile({ ...file, path: 'out' }, blob)], root));
+    expect(bytes.equals(await readFile(join(root, 'out')))).toBe(true);
+  });
+
   it('is refused if it changes while it is hashed', async () => {
     const { store, select } = await temporaryStore();
     const file = await select('in', bytes);
-    const progress = () => writeFileSync(file.absolute, 'new', { flag: 'r+' });
+    const progress = () => writeFileSync(file.absolute, randomBytes(16), { flag: 'r+' });
     expect(await store.reference(file, { hold: store.hold(), progress })).toMatchObject({
       failure: { code: 'precondition-failed' },
     });

@@ -6,10 +6,12 @@ import { parsePieceSize } from '../../../../../shared/domain/piece-size.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
 import type { SplitFile, PlannedPiece } from '../../../../formats/job-inputs.ts';
+import { stillBeingWrittenWarning } from '../../../../os/wait-for-writers.ts';
 import type { BlobPin, ContentStore, StoredFile } from '../../../../ports/content-store.ts';
 import { expandPlaceholders, placeholdersIn } from '../../../common/placeholders.ts';
 import { uncut } from '../../../files/pieces/file-format.ts';
 import { isVideo } from '../../../files/pieces/media-probe.ts';
+import { cutOneVersion } from '../../../files/pieces/one-version.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
 import { tokenizeCommand } from '../parse/command-tokenizer.ts';
 import { refuseTogether } from '../parse/refuse-together.ts';
@@ -74,11 +76,11 @@ export async function withPieces(
     const values = valuesOfItem(item);
     const results = plan.spec.outputs.map((output) => expandPlaceholders(output, values));
     const command = words.map(({ text }) => expandPlaceholders(text, values));
-    const cutting = cutter.cut(
-      file,
-      { size, results, command, isInPlace, hasHeader: !noHeader.test(split) },
-      { ...operation, remark },
-    );
+    const request = { size, results, command, isInPlace, hasHeader: !noHeader.test(split) };
+    const cutting = cutOneVersion(file, () => cutter.cut(file, request, { ...operation, remark }), store, {
+      ...operation,
+      onUnstableFile: (path) => remark(stillBeingWrittenWarning(path)),
+    });
     const { pieces, whyWhole, ...details } = await cutting.catch((error: unknown) => {
       if (!isAuto || operation.signal.aborted) throw error;
       return uncut(toFailure(error).message);

@@ -50,8 +50,8 @@ type PartIndex = number | null;
 interface OpenJob extends PartedJob {
   readonly sources: Promise<JobSources | undefined>;
   readonly stop: AbortController;
-  /** The copies made so far by path, so that all tasks get the same version of a file. */
-  readonly copies: Map<string, StagedFile>;
+  /** The files read so far by path, so that all tasks get the same version of a file. */
+  readonly versions: Map<string, StagedFile>;
   /** Keeps what was read for a task available until it has started. */
   readonly pins: Map<PartIndex, { readonly pin: BlobPin; readonly since: number }>;
   /** Set while `copyAll` runs. */
@@ -126,7 +126,7 @@ export class InputReader {
       const { tasks = [] } = (await job.sources) ?? {};
       const sizes = tasks.map((files) => files.reduce((sum, { bytes }) => sum + bytes, 0));
       job.bytesToCopy = [
-        ...new Map(tasks.flat().map(({ path, bytes }) => [path, job.copies.has(path) ? 0 : bytes])).values(),
+        ...new Map(tasks.flat().map(({ path, bytes }) => [path, job.versions.has(path) ? 0 : bytes])).values(),
       ].reduce((sum, bytes) => sum + bytes, 0);
       // Large tasks tend to start first.
       const order = [...sizes.entries()].filter(([, bytes]) => bytes > 0).sort(([, one], [, other]) => other - one);
@@ -183,26 +183,29 @@ export class InputReader {
   ): Promise<StagedFile> {
     const { store, takes, pieces, clock } = this.#options;
     const { piece } = source;
-    const known = signed ?? job.copies.get(source.path);
+    const known = signed ?? (piece === undefined ? job.versions.get(source.path) : undefined);
     options.signal.throwIfAborted();
     if (known !== undefined) options.hold.keep([known.hash]);
     if (known !== undefined && (await store.has(known.hash))) return known;
     if (piece !== undefined && piece.type !== 'range') {
       while (job.pins.size > Number(job.pins.has(null)) && !(await takes(roomPerPiece * piece.bytes)))
         await pause(clock, pollMs, options.signal);
-      const file = await findUnchangedSource(source, store.statReader);
+      const file = await findUnchangedSource(source, store, options);
       const stored = await pieces
         .extract(file, piece, options)
-        .finally(() => findUnchangedSource(source, store.statReader));
+        .finally(() => findUnchangedSource(source, store, options));
       return stagedFile(source, stored);
     }
     const { copy } = (await job.sources) ?? {};
-    if (known !== undefined || copy === 'never' || (copy === 'if-room' && !(await takes(2 * source.bytes))))
-      return stagedFile(source, await referenceSource({ ...source, hash: known?.hash }, store, options));
+    if (known !== undefined || copy === 'never' || (copy === 'if-room' && !(await takes(2 * source.bytes)))) {
+      const referenced = stagedFile(source, await referenceSource({ ...source, hash: known?.hash }, store, options));
+      if (copy === 'never' && piece === undefined) job.versions.set(source.path, referenced);
+      return referenced;
+    }
     const file = await findSource(source, store.statReader);
     const [stored] = unwrapResult(await store.stage([file], { ...options, ...job.copying }));
     assert(stored !== undefined, 'a staged file has a blob');
-    job.copies.set(source.path, stagedFile(file, stored));
+    job.versions.set(source.path, stagedFile(file, stored));
     job.bytesToCopy = Math.max(0, job.bytesToCopy - source.bytes);
     return stagedFile(file, stored);
   }
@@ -214,7 +217,7 @@ export class InputReader {
       manifest,
       sources: this.sourcesOf(manifest),
       stop: new AbortController(),
-      copies: new Map(),
+      versions: new Map(),
       pins: new Map(),
       copying: null,
       bytesToCopy: 0,

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { dirname } from 'node:path';
 import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry, StagedFile, TaskItem } from '../../../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
@@ -12,12 +13,14 @@ import { stagedFile } from '../../../../formats/staged-entries.ts';
 import { stdinStagingPath } from '../../task-stdin.ts';
 import { outputsOfOthers } from '../reuse/current-inputs.ts';
 import { copyFirst, type InputStorage } from './input-storage.ts';
-import { pathKey } from '../../../files/ledger/runs.ts';
+import { pathKey, realFolder } from '../../../files/ledger/runs.ts';
 import { filesOfItem, type PlannedItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 
 interface StorePlanOptions extends Omit<StoreEntriesOptions, 'filesMax'> {
   readonly submitter: NodeId;
   readonly storage?: InputStorage;
+  /** The absolute patterns that selected the tasks' own files. */
+  readonly patterns?: readonly string[];
   /** Called with the files that are not in the store, if there are any. */
   readonly onUncopied?: (manifest: ContentHash, sources: Pick<JobSources, 'shared' | 'tasks'>) => Promise<void>;
 }
@@ -29,7 +32,7 @@ interface StorePlanOptions extends Omit<StoreEntriesOptions, 'filesMax'> {
 export async function storePlan(
   plan: SubmissionPlan,
   { store, manifests }: { readonly store: ContentStore; readonly manifests: ManifestStore },
-  { submitter, storage = copyFirst, onUncopied, ...options }: StorePlanOptions,
+  { submitter, storage = copyFirst, patterns = [], onUncopied, ...options }: StorePlanOptions,
 ): Promise<ContentHash> {
   const unfinished = new Set<string>();
   const storing = { ...options, filesMax: tasksPerJobMax, onUnstableFile: (path: string) => void unfinished.add(path) };
@@ -66,7 +69,8 @@ export async function storePlan(
   );
   const isReadLater = await laterFiles(plan, storage);
   const later = new Map(own.filter(isReadLater).map((file) => [file.path, file]));
-  const describe = await checkSources([...later.values()], store.statReader);
+  const named = await namedFolders(later.size === 0 ? [] : patterns);
+  const describe = await checkSources([...later.values()], store.statReader, (folder) => named.has(pathKey(folder)));
   const ofTasks = new Map(
     (
       await storeEntries(
@@ -122,6 +126,12 @@ export async function storePlan(
   const hash = await manifests.write(manifest, { hold: options.hold, level: options.level, owner });
   if (hasUncopied) await onUncopied?.(hash, { shared: referenced.sources, tasks });
   return hash;
+}
+
+/** The folders in which patterns start to search. A list of plain paths names none. */
+async function namedFolders(patterns: readonly string[]): Promise<ReadonlySet<string>> {
+  const starts = patterns.flatMap((pattern) => /^.*?[*?[{]/s.exec(pattern)?.[0] ?? []);
+  return new Set((await Promise.all(starts.map((start) => realFolder(dirname(start))))).map(pathKey));
 }
 
 /** Returns a test for the tasks' own files that are read after the job has started. */

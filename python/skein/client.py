@@ -65,7 +65,8 @@ class Skein:
 
     def ask(self, procedure: str, **given: Any) -> Any:
         """Calls a procedure, such as `kv/get`, and returns its result."""
-        with _whole(), self._begin(procedure, given) as answer:
+        naming = self._naming_job(given) if procedure in ("tasks/submit", "tasks/submitPrivate") else contextlib.nullcontext()
+        with naming, _whole(), self._begin(procedure, given) as answer:
             return json.load(answer)
 
     def watch(self, procedure: str, **given: Any) -> Iterator[Any]:
@@ -192,6 +193,29 @@ class Skein:
                 raise SkeinError("not-found", f"Task {task} has ended.")
             http.client.parse_headers(pipe)
             yield cast(BinaryIO, pipe)
+
+    @contextlib.contextmanager
+    def _naming_job(self, submission: dict[str, Any]) -> Iterator[None]:
+        """Gives the submission a ticket. If the node then dies, the error names the job that may exist."""
+        with contextlib.ExitStack() as stack:
+            frames: Iterator[Any] = iter(())
+            ticket = submission.setdefault("ticket", os.urandom(16).hex())
+            try:
+                with _whole():
+                    frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket})))
+                    next(frames, None)
+            except SkeinError as error:
+                # Older nodes lack this procedure.
+                if error.code in ("not-running", "unknown-outcome"):
+                    raise
+            try:
+                yield
+            except SkeinError as error:
+                with contextlib.suppress(ConnectionError, http.client.HTTPException):
+                    for frame in frames if error.code == "unknown-outcome" else ():
+                        hint = f"Job {frame['job']} may exist and keep running. Check it before you submit it again."
+                        raise SkeinError(error.code, "The node did not confirm the job.", hint) from error
+                raise
 
     def _begin(self, procedure: str, given: Any) -> Any:
         return self._open(f"/api/v1/{procedure}", json.dumps(given).encode(), {"content-type": "application/json"})

@@ -218,7 +218,7 @@ export const submissionSchema = z.object({
   repeatable: z.optional(z.boolean()),
   /** The saved job that this was made from, and the values of its fields, so that the window can open it again. */
   recipe: z.optional(z.object({ name: text(200), title: text(4_096), values: z.record(z.string(), z.string()) })),
-  /** A caller-chosen id for querying the progress of this submission with `reading`. */
+  /** A caller-chosen id for following this submission with `reading` and `watchSubmission`. */
   ticket: z.optional(text(100)),
 });
 export type Submission = z.input<typeof submissionSchema>;
@@ -570,6 +570,13 @@ export const tasks = {
       }),
     )
     .output(z.object({})),
+  /**
+   * Subscribe to this before `submit`, to know which job may exist if the node dies. The first frame is null and confirms the
+   * subscription. The second has the job's number, and is sent before the job is stored.
+   */
+  watchSubmission: procedure
+    .input(z.object({ ticket: text(100) }))
+    .output(eventIterator(z.object({ job: z.nullable(z.number()) }))),
   /** Returns how much of a submission's input has been read; null before reading starts and after it ends. */
   reading: procedure.input(z.object({ ticket: text(100) })).output(z.object({ transfer: z.nullable(transferSchema) })),
   /** Every task that `submit` would make, with its command and files. Of more than 100,000 tasks only the first are listed. */

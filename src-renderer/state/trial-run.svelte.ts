@@ -1,4 +1,5 @@
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
+import { submitJob } from '../../shared/contract/submit-job.ts';
 import type { JobDetail, Submission } from '../../shared/contract/tasks.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { finalTaskStates } from '../../shared/domain/task.ts';
@@ -41,7 +42,8 @@ export class TrialRun {
     this.job = { id: null };
     this.#submissionJson = JSON.stringify(toTrialSubmission(submission));
     try {
-      const { job } = await client.tasks.submit(
+      const { job } = await submitJob(
+        client.tasks,
         { ...toTrialSubmission(submission), name, mayReadInPlace: true },
         { signal },
       );

@@ -5,7 +5,7 @@ import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import { isDelivering, isOver } from './job-outcome.ts';
 import { ProgressLine, formatTransferProgress } from './progress-line.ts';
-import { submitWithProgress } from './submit-job.ts';
+import { errorWhileFollowing, submitWithProgress } from './submit-job.ts';
 import { feedInput, stdinUnsupportedMessage } from './standard-input.ts';
 import { hintAtUnsentFiles } from './unsent-files-hint.ts';
 import { formatJobWait, WaitNotice } from './wait-notice.ts';
@@ -106,7 +106,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
     context.note(`The node stopped. Job ${id} may still run: skein wait ${id}`);
     return exitCodes.runBroken;
   } catch (error) {
-    if (!detach.signal.aborted) throw error;
+    if (!detach.signal.aborted) throw errorWhileFollowing(context, job, error);
     if (readerGoneCancel !== null) return exitCodes.runUnread;
     await terminal;
     context.note(

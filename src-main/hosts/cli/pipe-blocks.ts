@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
+import { submitJob, type Submitted } from '../../../shared/contract/submit-job.ts';
 import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
 import type { PieceSize } from '../../../shared/domain/piece-size.ts';
 import {
@@ -17,7 +18,6 @@ import { printFailure } from './failure-output.ts';
 import { outcomeExitCode } from './job-outcome.ts';
 import { printTaskOutput } from './job-tasks.ts';
 import { forwardableStdin } from './standard-input.ts';
-import type { Submitted } from './submit-job.ts';
 import { waitForJob } from './wait-for-job.ts';
 import { cutRecords } from '../../os/cut-records.ts';
 import { removeFile } from '../../os/single-files.ts';
@@ -103,6 +103,7 @@ class Pipe {
   /** What the first result started with, which may be a header. */
   #firstStart = '';
   #lineEnd = '';
+  #printedError: unknown;
 
   constructor(context: CliContext, submission: Submission, hasHeader: boolean) {
     this.#context = context;
@@ -137,19 +138,29 @@ class Pipe {
     if (this.stopped.aborted) return;
     const failure = this.#context.failureOf(error);
     printFailure(this.#context.world, failure, false);
+    this.#printedError = error;
     this.stop(exitCodeOf(failure));
   }
 
   async cancelUnfinished(): Promise<void> {
+    const context = this.#context;
     const cancel = async ({ job }: Submitted): Promise<void> => {
-      const { client } = await this.#context.node();
+      const cancelled = context
+        .node()
+        .then(({ client }) => client.tasks.cancel({ selector: String(job), reason: 'its pipe was closed' }))
+        .catch((error: unknown) => {
+          if (context.failureOf(error).code === 'not-running')
+            context.note(`Job ${job} may still run: skein cancel ${job}`);
+        });
       // A result that arrived later would create the temporary folder again.
-      await Promise.allSettled([
-        client.tasks.cancel({ selector: String(job), reason: 'its pipe was closed' }),
-        waitForJob(this.#context, String(job), cancelTimeoutMs),
-      ]);
+      await Promise.allSettled([cancelled, waitForJob(context, String(job), cancelTimeoutMs)]);
     };
-    await Promise.allSettled([...this.#unfinished].map((submitted) => submitted.then(cancel)));
+    // Only the first failure has been printed, but each may name a job.
+    const report = (error: unknown): void => {
+      const failure = context.failureOf(error);
+      if (error !== this.#printedError && failure.code === 'not-running') printFailure(context.world, failure, false);
+    };
+    await Promise.allSettled([...this.#unfinished].map((submitted) => submitted.then(cancel, report)));
   }
 
   async #submit(path: string): Promise<Submitted> {
@@ -160,13 +171,14 @@ class Pipe {
       stdoutTo: `${basename(path)}.out`,
       outputFolder: dirname(path),
     } as const;
-    return client.tasks.submit({
+    const block = {
       ...this.#submission,
       ...files,
       ...(this.#leftOut.size > 0 && { notOn: [notOn, ...this.#leftOut].flat() }),
       isPiece: true,
       name: `${name.slice(0, 100)} (${basename(path)})`,
-    });
+    };
+    return submitJob(client.tasks, block, { toFailure: (error) => this.#context.failureOf(error) });
   }
 
   async #write(job: string, block: string): Promise<void> {

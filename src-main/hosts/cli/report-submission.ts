@@ -8,7 +8,7 @@ import { formatCountOf } from './format.ts';
 import { isOver, outcomeExitCode } from './job-outcome.ts';
 import { jobTable } from './job-table.ts';
 import { listTasks, printTaskOutput } from './job-tasks.ts';
-import { reportHandover, type Submitted } from './submit-job.ts';
+import { errorWhileFollowing, reportHandover, type Submitted } from './submit-job.ts';
 import { reportJobOutcome, waitForJob } from './wait-for-job.ts';
 import { usage } from './cli-context.ts';
 
@@ -36,12 +36,15 @@ export async function reportSubmission(
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (waitsForJob(flags)) {
     context.note(`Job ${job}: ${size}`);
-    return followJob(context, String(job), flags);
+    return followJob(context, String(job), flags).catch((error: unknown) => {
+      throw errorWhileFollowing(context, job, error);
+    });
   }
   if (context.outJson('Submission', { id: job, taskCount, inputBytes, warnings })) return exitCodes.done;
   context.out(String(job));
   context.note(`${size} Next: skein wait ${job}, skein show ${job}`);
-  await reportHandover(context, job);
+  // The job is accepted, so a failure here must not make a script submit it again.
+  await reportHandover(context, job).catch((error: unknown) => context.note(context.failureOf(error).message));
   return exitCodes.done;
 }
 

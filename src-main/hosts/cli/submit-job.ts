@@ -1,6 +1,8 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
+import { namingJob, submitJob, type Submitted } from '../../../shared/contract/submit-job.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { FailureError } from '../../../shared/domain/failure.ts';
 import type { CliContext } from './cli-context.ts';
 import { ProgressLine, formatTransferProgress } from './progress-line.ts';
 import { WaitNotice, warnIfNoMajority } from './wait-notice.ts';
@@ -8,13 +10,17 @@ import { WaitNotice, warnIfNoMajority } from './wait-notice.ts';
 /** How often to poll the node's progress in reading the input files. */
 const progressPollMs = 500;
 
-export type Submitted = Awaited<ReturnType<SkeinClient['tasks']['submit']>>;
+export type { Submitted };
+
+/** The error to report for a command that follows a job: if the node has stopped, it names the job. */
+export function errorWhileFollowing(context: CliContext, job: number, error: unknown): unknown {
+  const failure = context.failureOf(error);
+  return failure.code === 'not-running' ? new FailureError(namingJob(failure, job), { cause: error }) : error;
+}
 
 /** Submits a job and meanwhile shows how much of its programs has been downloaded, and of its input read. */
 export async function submitWithProgress(context: CliContext, submission: Submission): Promise<Submitted> {
   const { client } = await context.node();
-  const { submit, submitPrivate } = client.tasks;
-  const send = submission.private === true ? submitPrivate : submit;
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
   const { lock, atOnce, each } = submission;
@@ -36,7 +42,7 @@ export async function submitWithProgress(context: CliContext, submission: Submis
   };
   const timer = setInterval(() => void pollProgress(), progressPollMs);
   try {
-    return await send({ ...submission, ticket });
+    return await submitJob(client.tasks, { ...submission, ticket }, { toFailure: (error) => context.failureOf(error) });
   } finally {
     isOver = true;
     clearInterval(timer);

@@ -1,4 +1,5 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
+import { namingPlan } from '../../../shared/contract/submit-job.ts';
 import { planRunLabels, describePlanTrigger } from '../../../shared/domain/plan.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
@@ -26,11 +27,14 @@ export async function submitWorkflow(
     });
   const { client } = await context.node();
   const steps = [first, ...others].map(({ after, ...step }) => ({ ...step, after: [...after] }));
-  const { plans, warnings, going } = await client.plans.follow({ name, steps, overlap: flags.overlap === true });
+  const named = namingPlan(name || first.name || first.submission.argv.join(' '), (error) => context.failureOf(error));
+  const { plans, warnings, going } = await client.plans
+    .follow({ name, steps, overlap: flags.overlap === true })
+    .catch(named);
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (going)
     context.note('These steps are already in progress and were not started again. To start them anyway: --overlap');
-  if (flags.wait === true) return waitForSteps(context, plans, warnings);
+  if (flags.wait === true) return waitForSteps(context, plans, warnings).catch(named);
   if (context.outJson('Plans', { plans, warnings, going })) return exitCodes.done;
   context.out(plans.map(({ id }) => id).join(' '));
   for (const plan of plans) context.note(`${nameOf(plan)}: ${describePlanTrigger(plan.when)}`);

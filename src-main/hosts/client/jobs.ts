@@ -1,6 +1,8 @@
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { assert } from '../../../shared/assert.ts';
+import { submitJob } from '../../../shared/contract/submit-job.ts';
+import { FailureError, toFailure } from '../../../shared/domain/failure.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { isDelivering, isOver, selectedState } from '../cli/job-outcome.ts';
 import type { Cancellable, Contract, Failure, Job, Task } from './contract.ts';
@@ -16,6 +18,9 @@ const partBytesMax = 1_048_576;
 const outputRetryMs = 500;
 const outputTimeoutMs = 30_000;
 
+const failureOf = (error: unknown): Failure =>
+  error instanceof SkeinError ? { code: error.code, message: error.message } : toFailure(error);
+
 export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' | 'job'> => ({
   async submit(command, { files, lines, cwd = '.', outputFolder, signal, ...more } = {}) {
     const each =
@@ -24,8 +29,9 @@ export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' 
         : lines !== undefined
           ? { each: { type: 'lines' as const, lines: [...lines] } }
           : {};
-    const send = more.private === true ? api.tasks.submitPrivate : api.tasks.submit;
-    const { job, warnings = [] } = await send(
+    await link.open(signal);
+    const { job, warnings = [] } = await submitJob(
+      api.tasks,
       {
         ...more,
         ...each,
@@ -33,8 +39,10 @@ export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' 
         argv: [...command],
         cwd: resolve(cwd),
       },
-      { signal },
-    );
+      { signal, toFailure: failureOf },
+    ).catch((error: unknown) => {
+      throw error instanceof FailureError ? new SkeinError(error.failure, { cause: error.cause }) : error;
+    });
     return jobOf(api, link, job, warnings);
   },
   job: (id) => jobOf(api, link, id, []),

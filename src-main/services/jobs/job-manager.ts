@@ -35,6 +35,13 @@ export interface JobManagerOptions extends JobLogManagerOptions {
   readonly refusal: () => Failure | null;
 }
 
+interface JobSubmitOptions extends ProposeOptions {
+  /** Awaited before the job is proposed. Not called if the log chooses the number. */
+  readonly onNumber?: (job: JobId) => Promise<void>;
+  /** Whether the job stays if `signal` aborts while it is proposed. */
+  readonly outlivesCaller?: boolean;
+}
+
 /** Stores jobs and gets their tasks assigned. */
 export class JobManager {
   readonly stores: JobStores;
@@ -75,7 +82,10 @@ export class JobManager {
   }
 
   /** Numbers a job and appends it to the log that it belongs in. */
-  async submit(job: CommandOf<'job-submitted'>, options: ProposeOptions = {}): Promise<Result<CommandResult>> {
+  async submit(
+    job: CommandOf<'job-submitted'>,
+    { onNumber, outlivesCaller, ...options }: JobSubmitOptions = {},
+  ): Promise<Result<CommandResult>> {
     const { consensus, refusal } = this.#options;
     const { own } = this.logs;
     const { spec } = job;
@@ -97,7 +107,25 @@ export class JobManager {
       job: (id: JobId) => (this.stores.of(id) === store ? null : (this.stores.of(id)?.state.tasks.job(id) ?? null)),
     };
     const blocked = describeUnmetDependencies(elsewhere, spec) !== null || undefined;
-    return propose(store, { ...job, number: number.value ?? this.#localNumber(), blocked });
+    const id = number.value ?? this.#localNumber();
+    const hasLeft = (): boolean => options.signal?.aborted === true;
+    if (id !== undefined) await onNumber?.(id);
+    if (hasLeft()) return fail('cancelled', msg('log.cancelledBeforeSending'));
+    const answer = await propose(store, { ...job, number: id, blocked });
+    if (hasLeft() && id !== undefined && job.attended !== true && outlivesCaller !== true)
+      this.#cancelOnArrival(store, id);
+    return answer;
+  }
+
+  /** A proposal cannot be withdrawn, and its caller would never learn of the job. */
+  #cancelOnArrival(store: JobStore, id: JobId): void {
+    const check = (): void => {
+      if (store.state.tasks.job(id) === null) return;
+      unsubscribe();
+      void store.propose(cancelAbandonedCommand(id), { timeoutMs: noTimeoutMs });
+    };
+    const unsubscribe = this.stores.onEvent(check);
+    check();
   }
 
   /**

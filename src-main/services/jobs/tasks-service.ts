@@ -18,6 +18,7 @@ import { readInterleavedOutput } from './output/interleaved-output.ts';
 import { previewQueueMessages } from './submit/select/claimed-messages.ts';
 import { findAttempt } from './output/bulk-output.ts';
 import { lastErrors } from './output/last-errors.ts';
+import { SubmissionWatchers } from './submit/submission-watchers.ts';
 import { checkpointNotices } from './views/checkpoint-notices.ts';
 import { explain, type ExplainDependencies } from './views/explain-job.ts';
 import { checkFirstOnly } from './submit/plan/first-task-only.ts';
@@ -78,6 +79,7 @@ export function createTasksService(
   clock: Clock,
 ): SkeinServices['tasks'] {
   const readings = new InputReadProgress(clock);
+  const watchers = new SubmissionWatchers();
   const frame = <View>(peer: TasksDependencies, view: View): Frame<View> => ({
     sequence: changes.sequence,
     provenance: jobsProvenance(peer),
@@ -138,7 +140,9 @@ export function createTasksService(
   };
   const submit: SkeinServices['tasks']['submit'] = async (input, { signal }) => {
     const peer = requirePeer(holder);
-    const answer = await submitJob(peer, input, { signal, readings }).catch((error: unknown) => {
+    const numbered = watchers.announce.bind(watchers, input.ticket);
+    const answer = await submitJob(peer, input, { signal, readings, numbered }).catch((error: unknown) => {
+      void numbered(null);
       if (error instanceof AllUpToDateError) peer.plans.recordUpToDate(error);
       throw error;
     });
@@ -148,6 +152,7 @@ export function createTasksService(
   return {
     submit: submit,
     submitPrivate: (input, call) => submit({ ...input, private: true }, call),
+    watchSubmission: ({ ticket }, { signal }) => watchers.watch(ticket, signal),
     findProject: async ({ cwd }) => ({ root: await findProjectRoot(cwd) }),
     inputWanted: ({ job }, call) => stdinRequests(requirePeer(holder), jobId(job), call.signal),
     feed: async ({ job, offset, base64, ended }) => {

@@ -1,3 +1,4 @@
+import { submitJob } from '../../../shared/contract/submit-job.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { t } from '../../../shared/language/i18n.ts';
 import { systemName } from '../../format/names.ts';
@@ -18,7 +19,7 @@ export async function runSampleJob({ client, router, notices }: App): Promise<vo
   const [{ view }, { home }] = await Promise.all([client.peers.list(), client.files.places()]);
   const workers = view.peers.filter(({ available, self }) => available === true || self);
   for (const [system, peers] of Map.groupBy(workers, ({ os }) => (systemName(os) === 'Windows' ? 'windows' : 'posix')))
-    await client.tasks.submit({
+    await submitJob(client.tasks, {
       name: t('machines.sampleJobName'),
       argv: greetings[system],
       cwd: home,

@@ -10,6 +10,7 @@
   import Repeat from '@lucide/svelte/icons/repeat';
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import SearchX from '@lucide/svelte/icons/search-x';
+  import { submitJob } from '../../../shared/contract/submit-job.ts';
   import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import FailureCard from '../../components/FailureCard.svelte';
@@ -155,7 +156,7 @@
 
   async function submit(submission: Submission): Promise<void> {
     awaitingUpload = null;
-    const submitted = await app.client.tasks.submit({ ...submission, skipOwnResults: true, mayReadInPlace: true });
+    const submitted = await submitJob(app.client.tasks, { ...submission, skipOwnResults: true, mayReadInPlace: true });
     app.router.go('tasks', String(submitted.job));
   }
 

@@ -1,4 +1,5 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
+import { namingPlan, submitJob } from '../../../shared/contract/submit-job.ts';
 import { fileDefaults } from '../../../shared/domain/job-fields.ts';
 import { isWorkflow, type JobSchedule } from '../../../shared/domain/plan.ts';
 import { formatBytes } from '../../format/bytes.ts';
@@ -30,14 +31,14 @@ export async function submitJobs(
     await addPlan({ client, notices }, submission, later);
     router.go('tasks');
   } else if (isWorkflow(steps)) {
-    const { going, warnings } = await client.plans.follow({ name, steps });
+    const { going, warnings } = await client.plans.follow({ name, steps }).catch(namingPlan(name || first.name));
     notices.good(
       going ? t('newJob.stepsAlreadyRunning') : t('newJob.stepsSubmitted'),
       warnings.map(translated).join(' '),
     );
     router.go('tasks');
   } else {
-    const { job, taskCount, inputBytes, warnings = [] } = await client.tasks.submit(submission);
+    const { job, taskCount, inputBytes, warnings = [] } = await submitJob(client.tasks, submission);
     notices.good(
       t('newJob.submitted', { job, tasks: taskCount }),
       [
@@ -56,7 +57,9 @@ export async function addPlan(
   later: JobSchedule,
 ): Promise<void> {
   const when = { ...later.when, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone };
-  const { plan, warnings } = await client.plans.add({ ...later, submission: { ...submission, ...defaults }, when });
+  const { plan, warnings } = await client.plans
+    .add({ ...later, submission: { ...submission, ...defaults }, when })
+    .catch(namingPlan(submission.name || submission.argv.join(' ')));
   const next =
     plan.nextAt === null ? t('newJob.itIsPlanned') : t('newJob.nextRunAt', { time: formatMoment(plan.nextAt) });
   notices.good(

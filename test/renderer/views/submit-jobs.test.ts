@@ -20,7 +20,13 @@ async function recordCalls(wanted: JobsToSubmit) {
     };
   const app = {
     client: {
-      tasks: { submit: noted('submit', { job: 81, taskCount: 2, inputBytes: 0 }) },
+      tasks: {
+        watchSubmission: async () =>
+          (async function* () {
+            yield { job: null };
+          })(),
+        submit: noted('submit', { job: 81, taskCount: 2, inputBytes: 0 }),
+      },
       plans: {
         add: noted('plan', { plan: { nextAt: null }, warnings: [] }),
         follow: noted('follow', { going: false, warnings: [] }),
@@ -36,13 +42,13 @@ async function recordCalls(wanted: JobsToSubmit) {
 test('a job from the window sends the files that it names and returns those that it creates', async () => {
   const { argv, cwd } = submission;
   const [call] = await recordCalls({ name: '', steps: [{ name: '', submission: { argv, cwd } }] });
-  expect(call).toEqual(['submit', submission]);
+  expect(call).toEqual(['submit', { ...submission, ticket: expect.any(String) as string }]);
 });
 
 test('a job runs now, at the time given in its file, or after other jobs', async () => {
   const one = { name: '', steps: [{ name: '', submission }] };
   expect(await recordCalls(one)).toEqual([
-    ['submit', submission],
+    ['submit', { ...submission, ticket: expect.any(String) as string }],
     ['go', 'tasks', '81', {}],
   ]);
 

@@ -351,6 +351,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       reading: notStubbed('tasks.reading'),
       preview: notStubbed('tasks.preview'),
       dryRun: notStubbed('tasks.dryRun'),
+      watchSubmission: (_input, call) => stayOpen([{ job: null }], call),
       inputWanted: (_input, call) => stayOpen([], call),
       feed: async () => ({}),
       list: async () => framed({ jobs: [job] }),

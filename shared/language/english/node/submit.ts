@@ -163,6 +163,9 @@ export const submit = {
   'submit.notCopied':
     'Skein reads the input files where they are. Leave them unchanged and connected until the job has ended.',
   'submit.notReadToEnd': 'its submission was interrupted or failed',
+  'submit.jobMayExist': 'Job {job} may exist and keep running. Check it before you submit it again.',
+  'submit.planMayExist':
+    '“{name}” may have been planned and will then run. Check the plans before you submit it again.',
   'submit.startedJobCancelled': 'Job {job} had already started, and was cancelled.',
   'submit.skippedUnknown': 'Could not check whether files of other kinds were skipped: {reason}',
   'submit.unknownDynamicRange':

@@ -182,6 +182,10 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.notCopied':
     'Skein liest die Eingabedateien dort, wo sie liegen. Lass sie bis zum Ende des Auftrags unverändert und angeschlossen.',
   'submit.notReadToEnd': 'das Einreichen wurde unterbrochen oder schlug fehl',
+  'submit.jobMayExist':
+    'Auftrag {job} besteht vielleicht und läuft weiter. Sieh nach, bevor du ihn noch einmal einreichst.',
+  'submit.planMayExist':
+    '„{name}“ wurde vielleicht geplant und läuft dann. Sieh in den Plänen nach, bevor du es noch einmal einreichst.',
   'submit.startedJobCancelled': 'Auftrag {job} hatte schon begonnen und wurde abgebrochen.',
   'submit.skippedUnknown': 'Ob Dateien anderer Art übersprungen wurden, ließ sich nicht prüfen: {reason}',
   'submit.unknownDynamicRange':

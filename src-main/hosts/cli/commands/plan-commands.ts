@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { Plan, PlanRun } from '../../../../shared/contract/plans.ts';
+import { namingPlan } from '../../../../shared/contract/submit-job.ts';
 import type { Submission } from '../../../../shared/contract/tasks.ts';
 import { planFlags, planRunLabels, describePlanTrigger, type JobSchedule } from '../../../../shared/domain/plan.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
@@ -68,12 +69,15 @@ export async function scheduleJob(
   if (failure !== null) throw new FailureError(failure);
   const timeZone = localTimeZone(context.world.env);
   const { client } = await context.node();
-  const { plan, warnings, existing } = await client.plans.add({
-    submission,
-    when: { ...when, timeZone },
-    missed,
-    overlap,
-  });
+  const named = namingPlan(submission.name || submission.argv.join(' '), (error) => context.failureOf(error));
+  const { plan, warnings, existing } = await client.plans
+    .add({
+      submission,
+      when: { ...when, timeZone },
+      missed,
+      overlap,
+    })
+    .catch(named);
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (hasInlineList(submission)) context.note('The list is saved as it is now; files are read again for each run.');
   if (context.outJson('Plan', { ...plan, warnings, existing })) return exitCodes.done;

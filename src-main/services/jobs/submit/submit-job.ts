@@ -1,3 +1,5 @@
+import { resolve } from 'node:path';
+import { namingJob } from '../../../../shared/contract/submit-job.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import { assumedPeakBytes } from '../../../../shared/domain/known-programs.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
@@ -103,6 +105,8 @@ export interface SubmitOptions extends ProposeOptions {
   readonly mount?: string | undefined;
   readonly signal: AbortSignal;
   readonly readings: InputReadProgress;
+  /** Called with the job's number before it is proposed, or afterwards if the log chooses the number. */
+  readonly numbered?: (job: JobId) => Promise<void>;
   /**
    * Called once the submission is stored. The job is not proposed until the returned promise resolves. Such a caller finds
    * its job again after a restart, so `signal` does not cancel a job that has started. `tasks` finds the job's results after it has left the log.
@@ -156,7 +160,7 @@ async function submit(
   peer: SubmitDependencies,
   { stdin, ticket, mayReadInPlace = false, ...input }: CheckedSubmission,
   messages: ClaimedMessages | null,
-  { signal, timeoutMs, readings, recorded, mount, hold }: SubmitOptions & { readonly hold: BlobPin },
+  { signal, timeoutMs, readings, recorded, numbered, mount, hold }: SubmitOptions & { readonly hold: BlobPin },
 ): ReturnType<SkeinServices['tasks']['submit']> {
   requireSubmitter(peer);
   const hasInput = stdin !== undefined && peer.replica.state().levels.level >= level32;
@@ -195,6 +199,7 @@ async function submit(
     ...reading,
     hold,
     storage,
+    patterns: input.each.type === 'files' ? input.each.globs.map((glob) => resolve(input.cwd, glob)) : [],
     mount,
     onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy }),
   });
@@ -210,14 +215,21 @@ async function submit(
   await recorded?.(manifest, await tasksOfRun(plan, manifest));
   const signature = signJob(peer.signer, peer.membership.swarm, job);
   const attended = plan.isFollowed || undefined;
+  let number: JobId | undefined;
+  const onNumber = async (id: JobId): Promise<void> => {
+    number = id;
+    await numbered?.(id);
+  };
   const proposed = await peer.jobs.submit(
     { type: 'job-submitted', ...job, signature, attended },
-    { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) },
+    { signal, onNumber, outlivesCaller: recorded !== undefined, ...(timeoutMs === undefined ? {} : { timeoutMs }) },
   );
   // Release the job's files: on a full disk they would block whatever frees space.
   if (!proposed.ok && !indeterminateFailures.has(proposed.failure.code)) await peer.submissions.forget(manifest);
+  else if (!proposed.ok && number !== undefined) throw new FailureError(namingJob(proposed.failure, number));
   const answer = unwrapResult(proposed);
   if (answer.type !== 'job-accepted') throw new FailureError(fail('internal', msg('submit.noJobNumber')).failure);
+  if (number === undefined) await numbered?.(answer.job);
   const { taskCount, inputBytes } = plan;
   const remarks = isInPlace
     ? [input.noCopy === true ? msg('submit.notCopied') : msg('files.readInPlace', { size: formatIecSize(inputBytes) })]
@@ -267,7 +279,9 @@ async function cancelUncopied({ replica }: SubmitDependencies, job: JobId, cause
     reason: msg('submit.notReadToEnd'),
   });
   return new FailureError(
-    { ...toFailure(cause), ...(cancelled.ok && { hint: msg('submit.startedJobCancelled', { job }) }) },
+    cancelled.ok
+      ? { ...toFailure(cause), hint: msg('submit.startedJobCancelled', { job }) }
+      : namingJob(toFailure(cause), job),
     { cause },
   );
 }

@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import { failureOf } from '../../../shared/contract/client.ts';
+import { submitJob } from '../../../shared/contract/submit-job.ts';
+import { FailureError } from '../../../shared/domain/failure.ts';
+import { jobId } from '../../../shared/domain/ids.ts';
+import { SubmissionWatchers } from '../../../src-main/services/jobs/submit/submission-watchers.ts';
+
+type Procedures = Parameters<typeof submitJob>[0];
+const submission = { argv: ['true'], cwd: '/' };
+const lost = new Error('the connection to the node closed');
+const refused = new FailureError({ code: 'limit-reached', message: 'too many jobs' });
+
+it.each([
+  ['the node dies before the job has a number', false, lost, false],
+  ['the node dies right afterwards', true, lost, true],
+  ['the log refuses the job', true, refused, false],
+])('a failed submission names only a job that may exist: %s', async (_, isNumbered, error, isNamed) => {
+  const watchers = new SubmissionWatchers();
+  const submit: Procedures['submit'] = async ({ ticket }) => {
+    if (isNumbered) await watchers.announce(ticket, jobId(81));
+    throw error;
+  };
+  const tasks: Procedures = {
+    submit,
+    submitPrivate: submit,
+    watchSubmission: async ({ ticket }, { signal }) => watchers.watch(ticket, signal),
+  };
+  const { code, hint } = await submitJob(tasks, submission).then(() => expect.unreachable(), failureOf);
+  expect([code, String(hint).includes('Job 81')]).toEqual([failureOf(error).code, isNamed]);
+});
+
+it('a node that cannot announce numbers still takes jobs', async () => {
+  const submit = async () => ({ job: 81, taskCount: 1, inputBytes: 0 });
+  const watchSubmission = () => Promise.reject(new FailureError({ code: 'not-found', message: 'no such procedure' }));
+  expect(await submitJob({ submit, submitPrivate: submit, watchSubmission }, submission)).toMatchObject({ job: 81 });
+});

@@ -36,6 +36,7 @@ const modules = {
   'core-topics': ['^src-main/core/topics/', [...domain, '^src-main/core/machine/']],
   'core-queues': ['^src-main/core/queues/', [...domain, '^src-main/core/machine/']],
   'core-balancer': ['^src-main/core/balancer/', [...domain, '^src-main/core/machine/']],
+  'core-delivery': ['^src-main/core/delivery/', [...domain, '^src-main/core/machine/']],
   'core-levels': ['^src-main/core/levels/', [...domain, '^src-main/core/machine/']],
   'core-inventory': ['^src-main/core/inventory/', [...domain, '^src-main/core/machine/']],
   'core-tasks': ['^src-main/core/tasks/', [...domain, '^src-main/core/machine/']],

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobId, NodeId } from '../../shared/domain/ids.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { readOutput, readTail } from '../adapters/disk/output-reader.ts';
 import { loadMeter } from '../adapters/system/load-meter.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -143,6 +144,7 @@ export function createFileParts(
       classifyRetainedBlobs(await findRetentionReasons({ ...common, tasks: () => replica.state().tasks }, attempt)),
     changed: () => changes.changed(),
     delivered: (job) => recorder.changed(job),
+    dropped: (job, count) => stack.activity.record('refused', msg('results.dropped', { job, count })),
     forgotten: (job) => recorder.release(job).then(() => tails.forget(job)),
   });
   const recorder: JobRecorder = new JobRecorder({ ...common, submissions, delivery, ledger });

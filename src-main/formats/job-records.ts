@@ -51,6 +51,8 @@ export const submissionRecordSchema = z.object({
   expectSmaller: optionalFlag,
   source: ifValid(jobSourceSchema),
   splits: z.optional(validElements(splitFileSchema)),
+  /** The part of the folder's path that has existed. If it is missing, it is waited for and not created. */
+  existing: ifValid(z.string()),
   /** The mount point of the disk that the folder is on. Results wait while that disk is unplugged. */
   mount: ifValid(z.string()),
 });

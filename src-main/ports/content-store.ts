@@ -65,6 +65,8 @@ export interface StoredFile extends StoredBlob {
 export type FileFingerprints = ReadonlyMap<string, bigint>;
 
 export interface PlacingOptions {
+  /** Whether a missing folder is an error instead of being created. */
+  readonly needsFolder?: boolean | undefined;
   /** Permission bits. */
   readonly mode: number;
   readonly modifiedMs: number | null;
@@ -76,7 +78,7 @@ export interface PlacingOptions {
 }
 
 /** A small file within a possibly shared blob, and the path to copy it to. */
-export interface PlacedPart {
+export interface PlacedPart extends Pick<PlacingOptions, 'needsFolder'> {
   readonly at: number;
   readonly bytes: number;
   readonly to: string;

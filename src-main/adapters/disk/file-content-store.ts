@@ -311,14 +311,18 @@ class FileContentStore implements ContentStore {
     }
   }
 
-  async place(file: StoredFile, path: string, { mode, modifiedMs, kept }: PlacingOptions): Promise<Result<null>> {
+  async place(
+    file: StoredFile,
+    path: string,
+    { mode, modifiedMs, kept, needsFolder }: PlacingOptions,
+  ): Promise<Result<null>> {
     const { hash, at, bytes } = file;
-    if (bytes <= pieceBytes) return this.placeTogether(hash, [{ at, bytes, to: path, mode, modifiedMs }]);
+    if (bytes <= pieceBytes) return this.placeTogether(hash, [{ at, bytes, to: path, mode, modifiedMs, needsFolder }]);
     const stored = (await this.pathOf(hash)) ?? this.#exports.pathOf(hash) ?? this.#references.get(hash);
     if (stored === null) return absent(hash);
     const temporary = this.#temporaryBeside(path);
     try {
-      await mkdir(toFsPath(dirname(path)), { recursive: true });
+      if (needsFolder !== true) await mkdir(toFsPath(dirname(path)), { recursive: true });
       // A crash may have left a temporary file that is hard-linked to the store.
       await removeFile(toFsPath(temporary));
       if (typeof stored !== 'string') await this.#references.takeOut(stored, temporary);

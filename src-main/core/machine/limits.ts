@@ -73,6 +73,8 @@ export const tasksPerJobMax = 100_000;
 /** Tasks in a job whose items are only lines or numbers (`core/tasks/long-jobs.ts`). */
 export const tasksPerLongJobMax = 1_000_000;
 export const jobsMax = 1_000;
+/** Finished jobs that stay in a full log because their results are undelivered. */
+export const sparedJobsMax = jobsMax / 2;
 /** Jobs submitted without a majority are numbered from here on. The consensus log counts from 1 and stays below it. */
 export const firstLocalJob = 1_000_000_000;
 

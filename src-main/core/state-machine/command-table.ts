@@ -303,6 +303,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
         job.spec.assign === 'balanced' ? balancedJobInLog : null,
         isLongJob(job) ? longJobs : null,
         (job.number ?? job.attended ?? job.blocked) === undefined ? null : resilientJobs,
+        job.undelivered === undefined ? null : { ...resilientJobs, level: upcomingLevel },
         job.lacking === undefined ? null : missingExecutables,
         job.signature === undefined ? null : signedJobs,
         requiredLevelIn(jobSpecFields, job.spec),

@@ -10,7 +10,13 @@ import { judgeLoss, lostAttemptsMax, type AttemptVerdict } from '../tasks/retry-
 import { taskRules, type TaskRules } from '../tasks/task-rules.ts';
 import { quickTasksPerSlot } from '../tasks/worker-choosers.ts';
 
-const rulesOf34: TaskRules = { ...taskRules, queuesForLocks: false, evictsByEnd: false, holdsSuspectWorkers: false };
+const rulesOf34: TaskRules = {
+  ...taskRules,
+  queuesForLocks: false,
+  evictsByEnd: false,
+  sparesUndelivered: false,
+  holdsSuspectWorkers: false,
+};
 const rulesOf32: TaskRules = {
   ...rulesOf34,
   recordsOrder: false,

@@ -81,6 +81,8 @@ export type TaskCommand =
       readonly number?: JobId | undefined;
       readonly attended?: boolean | undefined;
       readonly blocked?: boolean | undefined;
+      /** The submitter's jobs that this one must not evict; see `sparedJobs`. Supported from feature level 36 on. */
+      readonly undelivered?: readonly JobId[] | undefined;
     }
   /** Reserves a job number. `above` is the highest that the proposer knows: a forced recovery may have lost reservations. */
   | { readonly type: 'job-numbered'; readonly above: number }

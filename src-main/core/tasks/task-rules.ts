@@ -31,6 +31,8 @@ export interface TaskRules {
   readonly expectsReturn: boolean;
   /** Whether a full log drops the job that ended first, not the one that began first, which may have ended a moment ago. */
   readonly evictsByEnd: boolean;
+  /** Whether a full log keeps jobs whose results may be undelivered. */
+  readonly sparesUndelivered: boolean;
   mayReport(attempt: Attempt, session: SessionId): boolean;
   judgeSessionEnd(
     ended: { id: SessionId; how: SessionEnd },
@@ -50,6 +52,7 @@ export const taskRules: TaskRules = {
   recordsOrder: true,
   expectsReturn: true,
   evictsByEnd: true,
+  sparesUndelivered: true,
   // The machine may have opened another session since the assignment.
   mayReport: (attempt, session) => attempt.session === session || attempt.node === ownerOf(session),
   // After an expiry, ordinary processes may still be running.

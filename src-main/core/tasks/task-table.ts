@@ -46,6 +46,7 @@ import { describeAttempt, LiveAttempts } from './live-attempts.ts';
 import { isLongJob } from './long-jobs.ts';
 import type { TaskPortion } from './packed-tasks.ts';
 import { judgeAttempt } from './retry-policy.ts';
+import { retainedTasksOf, sparedJobs } from './spared-jobs.ts';
 import type { TaskRules, SessionEnd } from './task-rules.ts';
 import { RunTimes, type EstimatedJob, type ExpectedRunTime } from './run-times.ts';
 import type { TaskResources } from './task-resources.ts';
@@ -57,8 +58,6 @@ type Submission = Extract<TaskCommand, { type: 'job-submitted' }>;
 
 /** Touched tasks retained across all jobs. The oldest finished jobs are evicted when more arrive. */
 export const touchedTasksMax = 300_000;
-/** Packed tasks that count as one touched task. */
-const packedPerTouched = 16;
 
 /** An ended attempt and its final state. */
 export interface EndedAttempt {
@@ -229,8 +228,10 @@ export class TaskTable {
     if (number !== undefined && (number < 1 || number >= this.#nextJob || this.#jobs.has(number)))
       return fail('precondition-failed', msg('stored.jobNumberTaken', { number }), msg('stored.submitAgain'));
     const removed: JobId[] = [];
+    let spared: ReadonlySet<MutableJob> | undefined;
     while (this.#jobs.size >= jobsMax || this.#retainedTaskCount() > touchedTasksMax) {
-      const oldest = this.#oldestFinished(rules);
+      spared ??= sparedJobs(rules.sparesUndelivered ? [...this.records()] : [], command, touchedTasksMax / 2);
+      const oldest = this.#oldestFinished(rules, spared) ?? this.#oldestFinished(rules);
       if (oldest === null) break;
       this.#jobs.delete(oldest.id);
       this.#runTimes.forget(oldest.id);
@@ -522,7 +523,7 @@ export class TaskTable {
 
   #retainedTaskCount(): number {
     let count = 0;
-    for (const { touched, packed } of this.#jobs.values()) count += touched.size + packed.count / packedPerTouched;
+    for (const job of this.#jobs.values()) count += retainedTasksOf(job);
     return count;
   }
 
@@ -548,10 +549,10 @@ export class TaskTable {
     return ended;
   }
 
-  #oldestFinished({ evictsByEnd }: TaskRules): MutableJob | null {
+  #oldestFinished({ evictsByEnd }: TaskRules, spared?: ReadonlySet<MutableJob>): MutableJob | null {
     let oldest: MutableJob | null = null;
     for (const job of this.#jobs.values()) {
-      if (job.endedAt === null) continue;
+      if (job.endedAt === null || spared?.has(job) === true) continue;
       if (!evictsByEnd) return job;
       if (job.endedAt < (oldest?.endedAt ?? Infinity)) oldest = job;
     }

@@ -3,15 +3,15 @@ import { isDeferred, returnsFiles } from '../../../shared/domain/created-files.t
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import { parseAttemptName } from '../../core/delivery/attempt-map.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import { decidingNumber, isOpen, type Job, isDeleted } from '../../core/tasks/job.ts';
 import { isLongJob } from '../../core/tasks/long-jobs.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore, RetainedBlobs } from '../../ports/content-store.ts';
-import { mayHaveResults } from '../files/results/result-delivery.ts';
 import { failedMsMax } from '../common/retention-periods.ts';
 import { readManifest, readOutputList } from '../files/manifests/manifest-codec.ts';
-import { parseAttemptName } from '../files/results/attempt-names.ts';
+import { mayHaveResults } from '../files/results/attempt-names.ts';
 import type {
   RecordedAttempt,
   ResultList,

@@ -2,8 +2,9 @@ import { fail, ok, type Failure, type Result } from '../../../shared/domain/fail
 import { jobId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { firstLocalJob } from '../../core/machine/limits.ts';
+import { firstLocalJob, sparedJobsMax } from '../../core/machine/limits.ts';
 import type { Command, CommandOf, CommandResult } from '../../core/state-machine/command.ts';
+import { taskRulesOf } from '../../core/state-machine/legacy-task-rules.ts';
 import { describeUnmetDependencies } from '../../core/tasks/job-dependencies.ts';
 import { traitsOf } from '../../core/tasks/job-kinds.ts';
 import type { Measurements } from '../../core/tasks/measurements.ts';
@@ -83,7 +84,7 @@ export class JobManager {
 
   /** Numbers a job and appends it to the log that it belongs in. */
   async submit(
-    job: CommandOf<'job-submitted'>,
+    { undelivered = [], ...job }: CommandOf<'job-submitted'>,
     { onNumber, outlivesCaller, ...options }: JobSubmitOptions = {},
   ): Promise<Result<CommandResult>> {
     const { consensus, refusal } = this.#options;
@@ -111,7 +112,9 @@ export class JobManager {
     const hasLeft = (): boolean => options.signal?.aborted === true;
     if (id !== undefined) await onNumber?.(id);
     if (hasLeft()) return fail('cancelled', msg('log.cancelledBeforeSending'));
-    const answer = await propose(store, { ...job, number: id, blocked });
+    const spared = undelivered.filter((each) => this.stores.of(each) === store).slice(0, sparedJobsMax);
+    const maySpare = spared.length > 0 && taskRulesOf(store.state).sparesUndelivered;
+    const answer = await propose(store, { ...job, number: id, blocked, ...(maySpare && { undelivered: spared }) });
     if (hasLeft() && id !== undefined && job.attended !== true && outlivesCaller !== true)
       this.#cancelOnArrival(store, id);
     return answer;

@@ -13,8 +13,7 @@ export function refuseIfUndelivered({
   readonly delivery: ResultDelivery;
 }): void {
   const blocked = listedJobs(replica.state()).find(
-    ({ id }) =>
-      delivery.undelivered(id) > 0 && (delivery.stateOf(id)?.error !== '' || delivery.absentDiskOf(id) !== undefined),
+    ({ id }) => delivery.undelivered(id) > 0 && (delivery.stateOf(id)?.error !== '' || delivery.reasonOf(id) !== null),
   );
   if (blocked === undefined) return;
   const message = msg('status.resultsUndelivered', { id: blocked.id });

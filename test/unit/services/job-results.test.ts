@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -76,7 +76,6 @@ describe('results', () => {
       logger: silentLogger,
       changed: () => undefined,
       keptBesides: nothingRetained,
-      inHandMax: 4,
       forgotten: async () => undefined,
       ...other,
     });
@@ -186,8 +185,35 @@ describe('results', () => {
 
   it('are not written to the mount point of an unplugged disk', async () => {
     const job = await deliver([[await file('a.txt', 'a')]], { mount: folder, delivered: 0 });
-    await until(() => delivery.absentDiskOf(job) === folder);
+    await until(() => String(delivery.reasonOf(job)?.reason).includes(`the disk at ${folder} is missing`));
     expect(await readdir(folder)).toEqual([]);
+  });
+
+  it('wait for a renamed folder and hold their job, also across a restart', async () => {
+    await rename(folder, `${folder}.away`);
+    const job = await deliver([[await file('sub/a.txt', 'a')]], { existing: folder, taskCount: 100_001, delivered: 0 });
+    const isHeld = (): boolean => replica.state().tasks.job(job)?.arranged?.held === true;
+    await until(isHeld);
+    await delivery.stop();
+    const clock = new ManualClock();
+    restart({ clock });
+    expect(delivery.stateOf(job)?.pending).toBe(1);
+    await until(() => String(delivery.reasonOf(job)?.reason).includes(`the folder ${folder} is missing`));
+    expect([existsSync(folder), isHeld()]).toEqual([false, true]);
+    await rename(`${folder}.away`, folder);
+    await clock.advance(1_000);
+    await until(() => !isHeld());
+    expect(await readResult('sub/a.txt')).toBe('a');
+  });
+
+  it('do not bring back a folder that is renamed while they are written, and stay owed', async () => {
+    const [inner, place] = [join(folder, 'new', 'inner'), store.place.bind(store)];
+    vi.spyOn(store, 'place').mockImplementationOnce((...args) =>
+      rename(inner, `${inner}.away`).then(() => place(...args)),
+    );
+    const job = await deliver([[await file('a.txt', 'a')]], { folder: inner, existing: folder, delivered: 0 });
+    await until(() => delivery.reasonOf(job) !== null);
+    expect([existsSync(inner), delivery.owedJobs()]).toEqual([false, [job]]);
   });
 
   it('that wait for disk space are reported on their job', async () => {
@@ -280,19 +306,19 @@ describe('results', () => {
   it('that could not be placed are delivered after a restart, even if too many to try at once', async () => {
     const blocked = join(root, 'blocked');
     await writeFile(blocked, 'in the way');
-    const entries = await Promise.all(Array.from({ length: 12 }, (_, at) => file(`${at}.txt`, 'x')));
+    const entries = await Promise.all(Array.from({ length: 70 }, (_, at) => file(`${at}.txt`, 'x')));
     const long = { taskCount: 100_001, listsResults: true, folder: blocked, delivered: 0 };
     const job = await deliver(
       entries.map((entry) => [entry]),
       long,
     );
-    expect(delivery.stateOf(job)).toMatchObject({ delivered: 0, pending: 12 });
+    expect(delivery.stateOf(job)).toMatchObject({ delivered: 0, pending: 70 });
     expect(delivery.stateOf(job)?.error).toContain('a file with that name is in the way');
     await delivery.stop();
     await rm(blocked);
     restart();
-    await until(() => delivery.stateOf(job)?.pending === 0 && delivery.stateOf(job)?.delivered === 12);
-    expect(await readdir(blocked)).toHaveLength(12);
+    await until(() => delivery.stateOf(job)?.pending === 0 && delivery.stateOf(job)?.delivered === 70);
+    expect(await readdir(blocked)).toHaveLength(70);
     expect(delivery.stateOf(job)?.error).toBe('');
   });
 
@@ -306,7 +332,7 @@ describe('results', () => {
     );
     await delivery.stop();
     await rm(blocked);
-    restart({ inHandMax: entries.length });
+    restart();
     await until(() => existsSync(blocked));
     await delivery.stop();
     const placed = await readdir(blocked);
@@ -314,7 +340,7 @@ describe('results', () => {
     expect(placed).toHaveLength(delivery.stateOf(job)?.delivered ?? -1);
     expect(placed.length).toBeLessThan(entries.length);
 
-    restart({ inHandMax: entries.length });
+    restart();
     await until(() => delivery.stateOf(job)?.delivered === entries.length);
     expect(await readdir(blocked)).toHaveLength(entries.length);
   });

@@ -6,6 +6,7 @@ import { nodeId, sessionId, type ContentHash, type JobId, type NodeId } from '..
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { AttemptOutcome } from '../../../shared/domain/task.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { attemptName } from '../../../src-main/core/delivery/attempt-map.ts';
 import type { OutputSummary } from '../../../src-main/core/tasks/commands.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { expireSoon, smallBytesMax } from '../../../src-main/services/common/retention-periods.ts';
@@ -14,7 +15,6 @@ import { classifyRetainedBlobs, findRetentionReasons } from '../../../src-main/s
 import { Retention } from '../../../src-main/services/disk/retention.ts';
 import { stagedFile } from '../../../src-main/formats/staged-entries.ts';
 import { CopyStore } from '../../../src-main/services/files/copies/copy-store.ts';
-import { attemptName } from '../../../src-main/services/files/results/attempt-names.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 import { swarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
 import { jobsMax } from '../../../src-main/core/machine/limits.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { contentHash } from '../../../shared/domain/ids.ts';
-import { attemptName, AttemptNumberMap } from '../../../src-main/services/files/results/attempt-names.ts';
+import { attemptName, AttemptNumberMap } from '../../../src-main/core/delivery/attempt-map.ts';
 import { stagedFile } from '../../../src-main/formats/staged-entries.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 
@@ -39,7 +39,10 @@ it('a record lists the outputs of each attempt, despite concurrent writes and af
     expect(await each.listOf(manifest, '4#2')).toEqual([entry('4#2 ä\n\u2028.txt')]);
     expect(await each.listOf(manifest, '5#3')).toBe(listed);
     expect(await each.listOf(manifest, '5#1')).toBeNull();
-    expect([each.isWaiting(manifest, '4#2'), each.isWaiting(manifest, '102#1')]).toEqual([false, true]);
+    expect([
+      (await each.read(manifest))?.waiting.has('4#2'),
+      (await each.read(manifest))?.waiting.has('102#1'),
+    ]).toEqual([false, true]);
   }
 });
 

@@ -45,6 +45,11 @@ export const results = {
   'results.noFileManager': 'No file manager can show these results on this machine.',
   'results.deletedOnWorker': 'Deleted by the command, but kept here: {names}',
   'results.outputNotMade': 'The command made nothing that matches {pattern}.',
+  'results.folderAway': 'results cannot be written, because the folder {path} is missing',
+  'results.restoreFolder': 'Put the folder back or create it again, and Skein continues by itself.',
+  'results.diskFull': 'results cannot be written to {path}, because the disk is full',
+  'results.backlog': 'earlier results have yet to be written to {path}',
+  'results.dropped': 'Job {job} has left the list of jobs. Tasks whose results were never delivered: {count}',
   'results.diskAway': 'results cannot be written, because the disk at {path} is missing',
   'results.submissionForgotten':
     'This machine has lost its record of the job, and these results have not arrived since. If they are not in their folder, run: skein retry {job}',

@@ -48,6 +48,11 @@ export const results: Record<keyof typeof english, string> = {
   'results.noFileManager': 'Kein Dateimanager kann diese Ergebnisse auf diesem Rechner zeigen.',
   'results.deletedOnWorker': 'Vom Befehl gelöscht, hier aber behalten: {names}',
   'results.outputNotMade': 'Der Befehl hat nichts erzeugt, was zu {pattern} passt.',
+  'results.folderAway': 'die Ergebnisse lassen sich nicht schreiben, weil der Ordner {path} fehlt',
+  'results.restoreFolder': 'Stell den Ordner wieder her oder leg ihn neu an, dann macht Skein von selbst weiter.',
+  'results.diskFull': 'die Ergebnisse lassen sich nicht nach {path} schreiben, weil die Platte voll ist',
+  'results.backlog': 'frühere Ergebnisse müssen erst noch nach {path} geschrieben werden',
+  'results.dropped': 'Auftrag {job} steht nicht mehr in der Liste. Aufgaben, deren Ergebnisse nie ankamen: {count}',
   'results.diskAway': 'die Ergebnisse lassen sich nicht schreiben, weil das Laufwerk unter {path} fehlt',
   'results.submissionForgotten':
     'Dieser Rechner hat seinen Eintrag zum Auftrag verloren, und diese Ergebnisse sind seitdem nicht angekommen. Fehlen sie in ihrem Ordner, starte den Auftrag neu.',

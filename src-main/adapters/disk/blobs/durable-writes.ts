@@ -38,8 +38,8 @@ export function commitBlob({ from, content, to, digests }: CommitBlobRequest): n
 export function extractFiles({ source, hash, files, flush }: ExtractFilesRequest): boolean {
   const content = readFileSync(source);
   if (createHash('sha256').update(content).digest('hex') !== hash) return false;
-  for (const { at, bytes, to, temporary, mode, modifiedMs } of files) {
-    mkdirSync(toFsPath(dirname(to)), { recursive: true });
+  for (const { at, bytes, to, temporary, mode, modifiedMs, needsFolder } of files) {
+    if (needsFolder !== true) mkdirSync(toFsPath(dirname(to)), { recursive: true });
     const file = createFresh(toFsPath(temporary));
     try {
       writeFileSync(file, content.subarray(at, at + bytes));

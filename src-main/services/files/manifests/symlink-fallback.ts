@@ -62,9 +62,10 @@ const isIn = (path: string, folder: string): boolean => folder === '.' || path.s
 export async function withLinkFallback(
   entries: readonly StagedEntry[],
   folder: string,
+  { needsFolder = false } = {},
 ): Promise<{ readonly entries: readonly StagedEntry[]; readonly remarks: readonly string[] }> {
   const links = entries.filter((entry) => entry.type === 'link');
-  if (links.length === 0 || (await canCreateLinks(folder))) return { entries, remarks: [] };
+  if (links.length === 0 || (await canCreateLinks(folder, needsFolder))) return { entries, remarks: [] };
   // Links go last, so that the entry limit only ever drops copies.
   const ordered = [...entries.filter((entry) => entry.type !== 'link'), ...links];
   const copied = copyLinkTargets(ordered, entries.length + tasksPerJobMax);
@@ -82,10 +83,10 @@ export async function withLinkFallback(
  * Windows allows symlinks only in Developer Mode or for administrators, and FAT never does. Other errors are left to
  * the code that writes the files.
  */
-async function canCreateLinks(folder: string): Promise<boolean> {
+async function canCreateLinks(folder: string, needsFolder: boolean): Promise<boolean> {
   const probe = toFsPath(join(folder, `.skein-${randomUUID()}`));
   try {
-    await mkdir(toFsPath(folder), { recursive: true });
+    if (!needsFolder) await mkdir(toFsPath(folder), { recursive: true });
     await symlink('target', probe, 'file');
     // Wine reports success and creates nothing.
     await lstat(probe);

@@ -111,10 +111,14 @@ export class Pieces {
 
   /** Writes results to the folder `outside` the home in which they will be joined, unless they are there already. */
   async spill(results: readonly StagedEntry[], outside: string): Promise<void> {
+    // Not recursive: the results folder above it may just have been renamed.
+    await mkdir(toFsPath(outside)).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'EEXIST') throw error;
+    });
     for (const file of filesOf(results)) {
       const path = join(outside, partName(file));
       if (!(await succeeds(access(toFsPath(path)))))
-        unwrapResult(await this.#options.store.place(file, path, { mode: 0o600, modifiedMs: null }));
+        unwrapResult(await this.#options.store.place(file, path, { mode: 0o600, modifiedMs: null, needsFolder: true }));
     }
   }
 

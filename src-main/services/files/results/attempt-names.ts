@@ -1,10 +1,8 @@
-import { tasksPerLongJobMax } from '../../../core/machine/limits.ts';
+import type { JobId } from '../../../../shared/domain/ids.ts';
+import { attemptName, parseAttemptName } from '../../../core/delivery/attempt-map.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { findAttemptByKey, decidingNumber, type Task } from '../../../core/tasks/job.ts';
 import type { TaskTableView } from '../../../core/tasks/task-table.ts';
-
-/** Identifies an attempt within its job. */
-export const attemptName = (index: number, attempt: number): string => `${index}#${attempt}`;
 
 /** The name of the attempt whose result counts. */
 export const decidingAttemptName = (task: Task): string => attemptName(task.index, decidingNumber(task));
@@ -16,76 +14,13 @@ export const decidingAttemptName = (task: Task): string => attemptName(task.inde
 export const storedAttemptNumber = (tasks: Pick<TaskTableView, 'task'>, key: AttemptKey): number =>
   findAttemptByKey(tasks.task(key.job, key.index), key)?.number ?? key.attempt;
 
-export function parseAttemptName(name: string): { readonly index: number; readonly number: number } {
-  const [index, number] = name.split('#').map(Number);
-  return { index: index ?? NaN, number: number ?? NaN };
-}
+/** The final states in which a task may have results. */
+export const deliveredStates = ['succeeded', 'failed', 'timed-out'] as const;
+export const mayHaveResults = ({ state }: Task): boolean => deliveredStates.some((each) => each === state);
 
-/**
- * A compact map from `attemptName` to a number. A job may have a million tasks, nearly all with a single attempt, so
- * first attempts take only eight bytes each.
- */
-export class AttemptNumberMap {
-  /** Values of first attempts, by task index; 0 means absent. */
-  #first = new Float64Array(0);
-  /** Values of all other attempts, by task index, in insertion order. */
-  readonly #laterAttempts = new Map<number, Map<string, number>>();
-  #size = 0;
-
-  get size(): number {
-    return this.#size;
-  }
-
-  get(name: string): number | undefined {
-    const { index, number } = parseAttemptName(name);
-    const value = number === 1 ? this.#first[index] : this.#laterAttempts.get(index)?.get(name);
-    return value === 0 ? undefined : value;
-  }
-
-  has(name: string): boolean {
-    return this.get(name) !== undefined;
-  }
-
-  /**
-   * `value` must be positive. Names with an impossible task index are ignored, because they may come from a damaged
-   * file.
-   */
-  set(name: string, value = 1): void {
-    const { index, number } = parseAttemptName(name);
-    if (!(index >= 0 && index < tasksPerLongJobMax)) return;
-    if (!this.has(name)) this.#size += 1;
-    this.#grow(index);
-    if (number === 1) this.#first[index] = value;
-    else this.#laterAttempts.set(index, (this.#laterAttempts.get(index) ?? new Map<string, number>()).set(name, value));
-  }
-
-  delete(name: string): void {
-    const { index, number } = parseAttemptName(name);
-    if (!this.has(name)) return;
-    this.#size -= 1;
-    if (number === 1) this.#first[index] = 0;
-    else this.#laterAttempts.get(index)?.delete(name);
-  }
-
-  ofTask(index: number): readonly string[] {
-    const first = attemptName(index, 1);
-    return [...(this.has(first) ? [first] : []), ...(this.#laterAttempts.get(index)?.keys() ?? [])];
-  }
-
-  /** Yields the names in task order, omitting the first `skip`. */
-  *names(skip = 0): Generator<string, undefined> {
-    if (this.#size === 0) return;
-    let passed = 0;
-    for (let index = 0; index < this.#first.length; index++) {
-      if (this.#first[index] !== 0 && passed++ >= skip) yield attemptName(index, 1);
-      for (const name of this.#laterAttempts.get(index)?.keys() ?? []) if (passed++ >= skip) yield name;
-    }
-  }
-
-  #grow(index: number): void {
-    if (index < this.#first.length) return;
-    const longer = new Float64Array(Math.min(tasksPerLongJobMax, 2 * index + 1));
-    longer.set(this.#first);
-    this.#first = longer;
-  }
+/** Returns the task if the named attempt is its deciding attempt, has ended and may have results. */
+export function taskEndedBy(tasks: Pick<TaskTableView, 'task'>, job: JobId, name: string): Task | null {
+  const { index, number } = parseAttemptName(name);
+  const task = tasks.task(job, index);
+  return task !== null && decidingNumber(task) === number && mayHaveResults(task) ? task : null;
 }

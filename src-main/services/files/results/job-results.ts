@@ -7,12 +7,12 @@ import { FailureError, fail, fallbackOnFailure } from '../../../../shared/domain
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { parseAttemptName } from '../../../core/delivery/attempt-map.ts';
 import { decidingNumber, type Job } from '../../../core/tasks/job.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { readFailure } from '../../common/file-failure.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { parseAttemptName } from './attempt-names.ts';
 import type { ResultDelivery } from './result-delivery.ts';
 import { realPath } from '../inputs/folder-walk.ts';
 import { sanitizePath } from '../manifests/portable-paths.ts';

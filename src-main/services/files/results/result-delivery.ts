@@ -1,57 +1,39 @@
-import { deferredMs, isDeferred, returnsFiles } from '../../../../shared/domain/created-files.ts';
-import { FailureError, fail } from '../../../../shared/domain/failure.ts';
-import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import type { JobSource } from '../../../../shared/contract/tasks.ts';
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
-import { msg } from '../../../../shared/language/msg.ts';
+import { JobDelivery } from '../../../core/delivery/job-delivery.ts';
+import type { DeliveryEffect, DeliveryInput } from '../../../core/delivery/messages.ts';
+import { pendingStates, unplacedStates, type ResultState } from '../../../core/delivery/result-states.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { NodeEvent } from '../../../core/node/messages.ts';
+import type { CommandOf } from '../../../core/state-machine/command.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
-import { decidingNumber, type Job, type Task, isDeleted } from '../../../core/tasks/job.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
+import { isDeleted, priorityOf, type Job, type Task } from '../../../core/tasks/job.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import type { RetainedBlobs } from '../../../ports/content-store.ts';
 import { pause } from '../../common/backoff.ts';
-import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
-import { expireSoon, retainedResultMsMax } from '../../common/retention-periods.ts';
-import { parseAttemptName, AttemptNumberMap, decidingAttemptName } from './attempt-names.ts';
-import { readOutputList } from '../manifests/manifest-codec.ts';
-import { ResultPlacer, type ResultPlacerOptions, type ResultsJob } from './result-placer.ts';
-import { formatPlacementError, isMountPoint } from './results-folder-errors.ts';
-import { filesOf } from '../../../formats/staged-entries.ts';
-import { remarksMax, type RecordedAttempt, type ResultList } from './submission-records.ts';
-import { runsWindows } from '../manifests/windows-modes.ts';
-import { PieceResults, type PieceResultsOptions } from './piece-results.ts';
-import type { JobSource } from '../../../../shared/contract/tasks.ts';
-import {
-  hasRecord,
-  isForgotten,
-  summarizeDeferred,
-  type JobDelivery,
-  type ResultDeliveryState,
-} from './job-delivery.ts';
+import { retainedResultMsMax } from '../../common/retention-periods.ts';
+import { decidingAttemptName, deliveredStates, mayHaveResults, taskEndedBy } from './attempt-names.ts';
+import { DeliveryIo, type DeliveryIoOptions } from './delivery-io.ts';
+import { describeDelivery, describeFolderWait, expiryOfDeferred, type ResultDeliveryState } from './delivery-view.ts';
+import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
+import type { ResultPlacer } from './result-placer.ts';
 
-const concurrentPlacementsMax = 4;
-/**
- * The most attempts of one job whose results are being placed or awaiting a retry, for example while their folder is
- * not writable. Each takes a kilobyte of memory, so further ones are only counted.
- */
-const defaultInFlightMax = 100_000;
 /** Larger jobs are compared with the log only once they have ended. */
 const catchUpTasksMax = 10_000;
-const firstRetryMs = 1_000;
-const longestRetryMs = 60_000;
 /** Interval between checks whether results held by other machines can still arrive. */
 const sweepMs = 15_000;
 /** How long shutdown waits for results that are being written. Interrupted ones are placed again after the next start. */
 const shutdownGraceMs = 3_000;
 
-export interface ResultDeliveryOptions extends PieceResultsOptions, ResultPlacerOptions {
+type Input = DeliveryInput<DeliveryProblem>;
+
+export interface ResultDeliveryOptions extends DeliveryIoOptions {
   readonly self: NodeId;
   readonly clock: Clock;
-  /** Returns the blobs that the store must retain, not counting this attempt's results. */
-  readonly keptBesides: (attempt: RecordedAttempt) => Promise<RetainedBlobs>;
-  readonly inHandMax?: number;
   readonly isRemoved?: (node: NodeId) => boolean;
   /** Whether a reachable machine keeps results of the job, such as those of a worker that has left. */
   readonly areOnTheWay?: (job: JobId) => Promise<boolean>;
@@ -61,37 +43,16 @@ export interface ResultDeliveryOptions extends PieceResultsOptions, ResultPlacer
   readonly delivered?: (job: JobId) => void;
   /** Called when a job is removed from the log, so that its record and output text can be deleted. */
   readonly forgotten: (job: JobId) => Promise<void>;
+  /** Called when a job has left the log although the results of so many tasks were not delivered. */
+  readonly dropped?: (job: JobId, tasks: number) => void;
 }
 
-interface EndedAttempt {
-  readonly index: number;
-  /** See `attemptName`. */
-  readonly name: string;
-  readonly failed: boolean;
-  /** Hash of the attempt's result list, if the log has one. */
-  readonly list: ContentHash | null;
-}
-
-/** The final states in which a task may have results. */
-const deliveredStates = ['succeeded', 'failed', 'timed-out'] as const;
-export const mayHaveResults = ({ state }: Task): boolean => deliveredStates.some((each) => each === state);
-
-const forgottenResults = (job: JobId): FailureError =>
-  new FailureError(fail('not-found', msg('results.submissionForgotten', { job })).failure);
-
-/**
- * Writes the outputs of this machine's own jobs to their results folder, exactly as stored, once the task's end is in
- * the log. After a restart it places everything that is not recorded as placed. A failed task's outputs go to a folder
- * marked as failed.
- */
+/** Runs a `JobDelivery` for each of this machine's jobs: turns the log's events into its inputs, and starts its effects. */
 export class ResultDelivery {
   readonly #options: ResultDeliveryOptions;
-  readonly #jobs = new Map<JobId, Promise<JobDelivery>>();
-  readonly #states = new Map<JobId, JobDelivery>();
-  readonly #gate = new ConcurrencyLimiter(concurrentPlacementsMax);
-  readonly #placer: ResultPlacer;
-  readonly #pieces: PieceResults;
-  readonly #inFlightMax: number;
+  readonly #jobs = new Map<JobId, OwnJob>();
+  readonly #io: DeliveryIo;
+  readonly #timers = new Set<() => void>();
   readonly #stopping = new AbortController();
   readonly #running = new Set<Promise<void>>();
   /** Jobs that a snapshot left as they were need not be scanned again. */
@@ -102,9 +63,7 @@ export class ResultDelivery {
   constructor(options: ResultDeliveryOptions) {
     this.#options = options;
     this.#sweep = new EarliestTimer(options.clock, () => void this.#rerunLost());
-    this.#inFlightMax = options.inHandMax ?? defaultInFlightMax;
-    this.#pieces = new PieceResults(options, (task) => this.#startDelivery(task));
-    this.#placer = new ResultPlacer(options);
+    this.#io = new DeliveryIo(options, this.#stopping.signal, (task) => this.#ended(task));
   }
 
   start(): void {
@@ -116,6 +75,7 @@ export class ResultDelivery {
   async stop(): Promise<void> {
     this.#stopping.abort();
     this.#sweep.stop();
+    for (const cancel of this.#timers) cancel();
     this.#unsubscribe?.();
     const gracePeriod = new AbortController();
     const { clock, logger } = this.#options;
@@ -125,64 +85,41 @@ export class ResultDelivery {
   }
 
   /** Returns null for other machines' jobs, and for jobs that return no files or have created none so far. */
-  stateOf(job: JobId): ResultDeliveryState | null {
-    const state = this.#states.get(job);
-    if (state === undefined) return null;
-    this.#catchUp(state);
-    const { spec, record, pending, deferred } = state;
-    const delivered = record?.delivered.size ?? 0;
-    const error = state.error === '' ? state.waits : state.error;
-    if (spec.createdFiles === true && delivered + pending.size + deferred.size === 0 && error === '') return null;
-    return {
-      delivered,
-      pending: pending.size,
-      folder: record?.folder ?? '',
-      error,
-      remarks: (record?.remarks ?? []).slice(0, remarksMax),
-      ...(deferred.size === 0 ? {} : { deferred: summarizeDeferred([...deferred.values()]) }),
-    };
+  stateOf(id: JobId): ResultDeliveryState | null {
+    const job = this.#jobs.get(id);
+    if (job === undefined) return null;
+    this.#catchUp(job);
+    return describeDelivery(job, [...this.#tasksIn(id, 'deferred')]);
   }
 
-  /**
-   * The consensus log's state changes at once, but its events wait for the journal. In between, a task must not appear to have
-   * ended with nothing left to deliver.
-   */
-  #catchUp(delivery: JobDelivery): void {
-    const { id, record, pending } = delivery;
-    if (record === null || pending.size > 0 || record.received.size === record.delivered.size) return;
-    const job = this.#options.replica.state().tasks.job(id);
-    if (job === null || (job.endedAt === null && (job.taskCount > catchUpTasksMax || record.splits !== undefined)))
-      return;
-    const progress = [record.received.size, ...deliveredStates.map((state) => job.counts[state])].join();
-    if (delivery.caughtUpTo === progress) return;
-    delivery.caughtUpTo = progress;
-    for (const name of record.received.names()) {
-      const task = record.delivered.has(name) ? null : this.#taskEndedBy(id, name);
-      if (task !== null) this.#startDelivery(task);
-    }
+  /** Why a job or its results wait for their folder; null if they do not. */
+  reasonOf(id: JobId): DeliveryProblem | null {
+    const [job, logged] = [this.#jobs.get(id), this.#tasks.job(id)];
+    return job === undefined || logged === null ? null : describeFolderWait(job, logged);
+  }
+
+  /** The finished jobs that must stay in the log, because their results can still be delivered or fetched. */
+  owedJobs(): readonly JobId[] {
+    const now = this.#options.clock.wall();
+    const isOwed = ({ id, machine: { pending, results } }: OwnJob): boolean =>
+      pending > results.count('lost') ||
+      (results.count('deferred') > 0 &&
+        [...this.#tasksIn(id, 'deferred')].some((task) => expiryOfDeferred(task) > now));
+    return [...this.#jobs.values()]
+      .filter((job) => isOwed(job) && this.#tasks.job(job.id)?.endedAt !== null)
+      .map(({ id }) => id);
   }
 
   /** Called when a worker has agreed to send its deferred results of a job. Returns the number of tasks they belong to. */
-  expect(job: JobId, worker: NodeId): number {
-    const delivery = this.#states.get(job);
-    if (delivery === undefined) return 0;
-    const names = [...delivery.deferred].flatMap(([name, result]) => (result.worker === worker ? name : []));
-    for (const name of names) {
-      delivery.deferred.delete(name);
-      this.#markAwaited(delivery, name);
-    }
+  expect(id: JobId, worker: NodeId): number {
+    const tasks = [...this.#tasksIn(id, 'deferred')].filter(({ attempts }) => attempts.at(-1)?.node === worker);
+    for (const task of tasks) this.#step(this.#jobs.get(id), { type: 'requested', name: decidingAttemptName(task) });
     this.#options.changed();
-    return names.length;
-  }
-
-  /** The mount point of the unplugged disk that a job's results wait for, if any. */
-  absentDiskOf(job: JobId): string | undefined {
-    const delivery = this.#states.get(job);
-    return delivery?.remounted === undefined ? undefined : delivery.record?.mount;
+    return tasks.length;
   }
 
   sourceOf(job: JobId): JobSource | undefined {
-    return this.#states.get(job)?.record?.source;
+    return this.#jobs.get(job)?.record?.source;
   }
 
   /** The number of tasks whose results are not in their folder yet. */
@@ -192,18 +129,17 @@ export class ResultDelivery {
   }
 
   /** Gives up the undelivered results of a deleted job. */
-  async discard(job: JobId): Promise<void> {
-    const delivery = await this.#jobs.get(job);
-    if (delivery === undefined) return;
-    for (const attempts of [delivery.pending, delivery.elsewhere])
-      for (const name of [...attempts.names()]) attempts.delete(name);
-    delivery.deferred.clear();
-    if (hasRecord(delivery)) await this.#pieces.discard(delivery);
+  async discard(id: JobId): Promise<void> {
+    const job = this.#jobs.get(id);
+    if (job === undefined) return;
+    this.#step(job, { type: 'job-deleted' });
+    await this.#io.findRecord(job);
+    if (hasRecord(job)) await this.#io.pieces.discard(job);
   }
 
   /** Whether an attempt's results are still to be written to their folder. */
   isPending(job: JobId, name: string): boolean {
-    return this.#states.get(job)?.pending.has(name) === true;
+    return this.#jobs.get(job)?.machine.results.is(name, ...pendingStates) === true;
   }
 
   /**
@@ -211,12 +147,12 @@ export class ResultDelivery {
    * job's folder.
    */
   ownFolder(...wanted: Parameters<ResultPlacer['ownFolder']>): Promise<string | null> {
-    return this.#placer.ownFolder(...wanted);
+    return this.#io.placer.ownFolder(...wanted);
   }
 
   /** Sets the reason why a job's results cannot be accepted yet; an empty string clears it. */
   waits(job: JobId, reason: string): void {
-    const state = this.#states.get(job);
+    const state = this.#jobs.get(job);
     if (state === undefined || state.waits === reason) return;
     state.waits = reason;
     this.#options.changed();
@@ -224,24 +160,182 @@ export class ResultDelivery {
 
   /** Called when an attempt's results have arrived, possibly long after it ended. */
   received({ job, index }: AttemptKey): void {
-    const task = this.#options.replica.state().tasks.task(job, index);
-    if (task !== null) this.#startDelivery(task);
+    const task = this.#tasks.task(job, index);
+    if (task !== null) this.#ended(task);
   }
 
   /** The indices of the tasks whose results this machine has no record of, and can only get by running them again. */
-  forgottenTasks(job: JobId): readonly number[] {
-    const delivery = this.#states.get(job);
-    if (delivery === undefined) return [];
-    return [...delivery.pending.names()].flatMap((name) =>
-      isForgotten(delivery, name) ? (this.#taskEndedBy(job, name)?.index ?? []) : [],
+  forgottenTasks(id: JobId): readonly number[] {
+    const job = this.#jobs.get(id);
+    if (job === undefined) return [];
+    return [...this.#tasksIn(id, 'queued', 'placing', 'unwritable', 'awaited')].flatMap((task) =>
+      isForgotten(job, decidingAttemptName(task)) ? task.index : [],
     );
   }
 
   /** Finished tasks whose results are still on other machines. */
-  *awaited(job: JobId): Generator<Task, undefined> {
-    for (const name of this.#states.get(job)?.elsewhere.names() ?? []) {
-      const task = this.#taskEndedBy(job, name);
+  awaited(id: JobId): Generator<Task, undefined> {
+    return this.#tasksIn(id, 'awaited', 'lost');
+  }
+
+  get #tasks() {
+    return this.#options.replica.state().tasks;
+  }
+
+  *#tasksIn(id: JobId, ...states: readonly ResultState[]): Generator<Task, undefined> {
+    for (const name of this.#jobs.get(id)?.machine.results.names(...states) ?? []) {
+      const task = taskEndedBy(this.#tasks, id, name);
       if (task !== null) yield task;
+    }
+  }
+
+  #step(job: OwnJob | undefined, input: Input): void {
+    if (job === undefined) return;
+    const logged = this.#tasks.job(job.id);
+    const effects = job.machine.step(input, {
+      isHeld: logged?.arranged?.held === true,
+      hasWaitingTasks: (logged?.counts.waiting ?? 0) > 0,
+      hasEnded: logged?.endedAt !== null,
+    });
+    if (this.#stopping.signal.aborted) return;
+    for (const effect of effects) this.#track(job.id, this.#perform(job, effect));
+    if (job.machine.results.count('awaited') > 0) this.#sweep.within(sweepMs);
+  }
+
+  async #perform(job: OwnJob, effect: DeliveryEffect): Promise<void> {
+    const { changed, delivered, dropped, takes, clock, logger } = this.#options;
+    switch (effect.type) {
+      case 'locate': {
+        const location = await this.#io.locate(job, effect.name);
+        this.#step(job, { type: 'located', name: effect.name, location });
+        return location.at === 'home' ? undefined : changed();
+      }
+      case 'place': {
+        const outcome = await this.#io.place(job, effect.name);
+        // What a shutdown has interrupted must still count as pending.
+        if (this.#stopping.signal.aborted && outcome.type !== 'placed') return;
+        this.#step(job, { type: 'placement-ended', name: effect.name, outcome });
+        if (outcome.type === 'placed') delivered?.(job.id);
+        return changed();
+      }
+      case 'check-folder':
+        return this.#step(job, { type: 'folder-checked', hasRecovered: await this.#io.hasFolderRecovered(job) });
+      case 'check-home':
+        return this.#step(job, { type: 'home-checked', isShort: !(await takes(effect.bytes).catch(() => false)) });
+      case 'hold':
+      case 'release':
+      case 'disown-hold': {
+        const ok = await this.#io.changeHold(job, effect.type);
+        this.#step(job, { type: 'hold-changed', ok, ownsHold: job.record?.ownsHold === true });
+        return changed();
+      }
+      case 'report-dropped':
+        logger.warn('a job left the log with undelivered results', { job: job.id, tasks: effect.results });
+        return dropped?.(job.id, effect.results);
+      case 'set-timer': {
+        const cancel = clock.setTimer(effect.afterMs, () => {
+          this.#timers.delete(cancel);
+          this.#step(job, { type: 'timer', timer: effect.timer });
+        });
+        this.#timers.add(cancel);
+      }
+    }
+  }
+
+  #track(job: JobId, work: Promise<void>): void {
+    const running: Promise<void> = work
+      .catch((error: unknown) =>
+        this.#options.logger.error('unexpected error while delivering results', { job, reason: String(error) }),
+      )
+      .then(() => void this.#running.delete(running));
+    this.#running.add(running);
+  }
+
+  #onEvent(event: NodeEvent): void {
+    if (event.type === 'state-replaced') this.#scan();
+    if (event.type !== 'applied') return;
+    const { self } = this.#options;
+    const command = event.request?.command;
+    if (command?.type === 'tasks-retried') this.#dropReopened(this.#jobs.get(command.job));
+    if (command?.type === 'job-arranged') this.#arranged(command);
+    for (const change of event.events) {
+      if (change.type === 'attempt-ended' && change.submitter === self) {
+        this.waits(change.key.job, '');
+        this.received(change.key);
+      }
+      if (change.type === 'job-submitted' && change.submitter === self) this.#open(change.job);
+      if (change.type === 'job-removed') this.#track(change.job, this.#forget(change.job));
+    }
+  }
+
+  #arranged({ job: id, by, held, priority }: CommandOf<'job-arranged'>): void {
+    const job = this.#jobs.get(id);
+    if (job === undefined) return;
+    const isUsersHold = held && by !== 'Skein' && priority === (job.priority ?? null);
+    job.priority = priority ?? undefined;
+    this.#step(job, { type: isUsersHold ? 'held-by-user' : 'job-changed' });
+  }
+
+  #ended(task: Task): void {
+    const job = mayHaveResults(task) ? this.#open(task.job) : undefined;
+    if (job === undefined) return;
+    const name = decidingAttemptName(task);
+    const hasCreatedNothing = task.state === 'succeeded' && job.spec.createdFiles === true;
+    if (!isExpected(job, task) && (hasCreatedNothing || job.record?.received.has(name) === false)) return;
+    if (job.record?.delivered.has(name) !== true) this.#step(job, { type: 'ended', name });
+  }
+
+  #dropReopened(job: OwnJob | undefined): void {
+    if (job === undefined) return;
+    for (const name of [...job.machine.results.names(...unplacedStates)])
+      if (taskEndedBy(this.#tasks, job.id, name) === null) this.#step(job, { type: 'reopened', name });
+    this.#step(job, { type: 'job-changed' });
+  }
+
+  /** Picks up tasks that ended while this machine was offline, or before it stopped. */
+  #scan(): void {
+    for (const logged of this.#tasks.jobs()) {
+      if (logged.submitter !== this.#options.self || this.#scanned.has(logged)) continue;
+      this.#scanned.add(logged);
+      const job = this.#open(logged.id);
+      if (job === undefined) continue;
+      this.#dropReopened(job);
+      if (isLongJob(job)) this.#scanLong(job, logged);
+      else
+        for (const state of deliveredStates)
+          for (const task of this.#tasks.tasksPage(job.id, 0, job.taskCount, state).tasks) this.#ended(task);
+    }
+  }
+
+  /** A long job's tasks are unpacked, block by block, only if the record may lack some of their results. */
+  #scanLong(job: OwnJob, { id, counts, extraAttempts }: Job): void {
+    if (job.record === null) return;
+    const { received, waiting } = job.record;
+    if (received.size < counts.succeeded + counts.failed + counts['timed-out'] + extraAttempts)
+      for (const portion of this.#tasks.begunTasks(id))
+        for (const task of portion.tasks())
+          if (task.state === 'succeeded' && !received.has(decidingAttemptName(task)))
+            this.#step(job, { type: 'located', name: decidingAttemptName(task), location: { at: 'worker' } });
+    for (const name of waiting.names())
+      if (taskEndedBy(this.#tasks, id, name) !== null)
+        this.#step(job, { type: 'located', name, location: { at: 'home', bytes: 0 } });
+  }
+
+  /**
+   * The consensus log's state changes at once, but its events wait for the journal. In between, a task must not appear to have
+   * ended with nothing left to deliver.
+   */
+  #catchUp(job: OwnJob): void {
+    const { id, record, machine } = job;
+    if (record === null || record.waiting.size === 0 || machine.pending > 0) return;
+    const logged = this.#tasks.job(id);
+    if (logged === null || (logged.endedAt === null && job.taskCount > catchUpTasksMax)) return;
+    const progress = [record.received.size, ...deliveredStates.map((state) => logged.counts[state])].join();
+    if (job.caughtUpTo === progress) return;
+    job.caughtUpTo = progress;
+    for (const name of record.waiting.names()) {
+      const task = machine.results.is(name, undefined) ? taskEndedBy(this.#tasks, id, name) : null;
+      if (task !== null) this.#ended(task);
     }
   }
 
@@ -253,319 +347,49 @@ export class ResultDelivery {
     const { replica, clock, isRemoved, areOnTheWay, changed } = this.#options;
     const isLost = ({ node, endedAt }: Attempt): boolean =>
       isRemoved?.(node) === true || clock.wall() - (endedAt ?? 0) > retainedResultMsMax;
-    for (const delivery of this.#states.values()) {
-      if (delivery.elsewhere.size === 0) continue;
+    for (const [id, job] of this.#jobs) {
+      if (job.machine.results.count('awaited') === 0) continue;
       this.#sweep.within(sweepMs);
-      const { id: job } = delivery;
-      const lost = (): number[] =>
-        [...this.awaited(job)].flatMap(({ index, attempts }) => (attempts.slice(-1).some(isLost) ? index : []));
-      const indices = lost().length === 0 || (await areOnTheWay?.(job)) === true ? [] : lost();
-      if (indices.length === 0) continue;
-      const { once, messages } = replica.state().tasks.job(job)?.spec ?? {};
-      if (once === true || messages !== undefined) delivery.error = msg('results.lostWithMachine');
-      else void replica.propose({ type: 'tasks-retried', job, indices: indices.slice(0, tasksPerJobMax), by: 'Skein' });
+      const findLost = (): Task[] =>
+        [...this.#tasksIn(id, 'awaited')].filter(({ attempts }) => attempts.slice(-1).some(isLost));
+      const lost = findLost().length === 0 || (await areOnTheWay?.(id)) === true ? [] : findLost();
+      if (lost.length === 0) continue;
+      const indices = lost.slice(0, tasksPerJobMax).map(({ index }) => index);
+      if (!traitsOf(job.spec).mayRepeat || job.spec.messages !== undefined)
+        for (const task of lost) this.#step(job, { type: 'lost', name: decidingAttemptName(task) });
+      else void replica.propose({ type: 'tasks-retried', job: id, indices, by: 'Skein' });
       changed();
     }
   }
 
-  /** Stops expecting the results of tasks that were reopened. */
-  #dropOutdated(job: JobId): void {
-    const delivery = this.#states.get(job);
-    const forgotten = [...(delivery?.inHand ?? [])].filter((name) => delivery?.record?.received.has(name) !== true);
-    if (delivery !== undefined && forgotten.length > 0) delivery.error = '';
-    for (const name of [...forgotten, ...(delivery?.elsewhere.names() ?? []), ...(delivery?.deferred.keys() ?? [])]) {
-      if (this.#taskEndedBy(job, name) !== null) continue;
-      delivery?.deferred.delete(name);
-      delivery?.elsewhere.delete(name);
-      delivery?.pending.delete(name);
-    }
-  }
-
-  #onEvent(event: NodeEvent): void {
-    if (event.type === 'state-replaced') this.#scan();
-    if (event.type !== 'applied') return;
-    const { replica, self } = this.#options;
-    if (event.request?.command.type === 'tasks-retried') this.#dropOutdated(event.request.command.job);
-    for (const change of event.events) {
-      if (change.type === 'attempt-ended' && change.submitter === self) {
-        this.waits(change.key.job, '');
-        const task = replica.state().tasks.task(change.key.job, change.key.index);
-        if (task !== null) this.#startDelivery(task);
-      }
-      if (change.type === 'job-submitted' && change.submitter === self) void this.#openJob(change.job);
-      if (change.type === 'job-removed') {
-        this.#forget(change.job).catch((error: unknown) =>
-          this.#options.logger.warn('could not delete the files of a removed job', {
-            job: change.job,
-            reason: String(error),
-          }),
-        );
-      }
-    }
-  }
-
-  /** Picks up tasks that ended while this machine was offline, or before it stopped. */
-  #scan(): void {
-    const { replica, self } = this.#options;
-    for (const job of replica.state().tasks.jobs()) {
-      if (job.submitter !== self || !returnsFiles(job.spec) || this.#scanned.has(job)) continue;
-      this.#scanned.add(job);
-      this.#dropOutdated(job.id);
-      const opening = this.#openJob(job.id);
-      if (isDeleted(job)) continue;
-      if (isLongJob(job)) void opening?.then((delivery) => this.#resume(delivery, job));
-      else
-        for (const state of deliveredStates)
-          for (const task of replica.state().tasks.tasksPage(job.id, 0, job.taskCount, state).tasks)
-            this.#startDelivery(task);
-    }
-  }
-
-  /**
-   * Resumes delivery for a long job. Its tasks are unpacked, block by block, only if the record may lack some of their
-   * results.
-   */
-  #resume(delivery: JobDelivery, { id, counts, extraAttempts }: Job): void {
-    const { received, delivered } = delivery.record ?? {};
-    if (received === undefined) return;
-    if (received.size < counts.succeeded + counts.failed + counts['timed-out'] + extraAttempts)
-      for (const portion of this.#options.replica.state().tasks.begunTasks(id))
-        for (const task of portion.tasks())
-          if (task.state === 'succeeded' && !received.has(decidingAttemptName(task)))
-            this.#markAwaited(delivery, decidingAttemptName(task));
-    if (received.size === delivered?.size) return;
-    for (const name of received.names())
-      if (delivered?.has(name) === false && this.#taskEndedBy(delivery.id, name) !== null) delivery.pending.set(name);
-    this.#drainBacklog(delivery);
-  }
-
-  /** Starts the attempts that were skipped because too many were in flight. */
-  #drainBacklog(delivery: JobDelivery): void {
-    let capacity = this.#inFlightMax - delivery.inHand.size;
-    delivery.hasMore = false;
-    for (const name of delivery.pending.names()) {
-      if (delivery.inHand.has(name) || delivery.elsewhere.has(name)) continue;
-      if (capacity-- <= 0) {
-        delivery.hasMore = true;
-        return;
-      }
-      const task = this.#taskEndedBy(delivery.id, name);
-      if (task === null) delivery.pending.delete(name);
-      else this.#startDelivery(task);
-    }
-  }
-
-  /** Returns the task if the named attempt is its deciding attempt, has ended and may have results. */
-  #taskEndedBy(job: JobId, name: string): Task | null {
-    const { index, number } = parseAttemptName(name);
-    const task = this.#options.replica.state().tasks.task(job, index);
-    return task !== null && decidingNumber(task) === number && mayHaveResults(task) ? task : null;
-  }
-
-  #startDelivery(task: Task): void {
-    if (!mayHaveResults(task)) return;
-    const delivering = this.#deliver(task.job, decidingAttemptName(task), task).catch((error: unknown) => {
-      this.#options.logger.error('unexpected error while delivering results', {
-        job: task.job,
-        index: task.index,
-        reason: String(error),
-      });
-    });
-    this.#running.add(delivering);
-    void delivering.then(() => this.#running.delete(delivering));
-  }
-
-  async #deliver(jobId: JobId, name: string, task: Task): Promise<void> {
-    const { replica, records } = this.#options;
-    const job = replica.state().tasks.job(jobId);
-    const opening = this.#openJob(jobId);
-    if (job === null || opening === null || isDeleted(job)) return;
-    // Mark it pending before the first `await`, so that anyone waiting for the job also waits for its results.
-    const list = task.outputs?.manifest ?? null;
-    const isExpected = list !== null || (isLongJob(job) && task.state === 'succeeded');
-    if (!isExpected && task.state === 'succeeded' && job.spec.createdFiles === true) return;
-    if (isExpected || records.isWaiting(job.manifest, name)) this.#states.get(jobId)?.pending.set(name);
-    const delivery = await opening;
-    await this.#findRecord(delivery);
-    const { pending, inHand, record } = delivery;
-    const isReceived = (): boolean => record?.received.has(name) === true;
-    const isHere =
-      isReceived() ||
-      (isExpected && (record === null || record.isRecovered === true)) ||
-      (await this.#isInStore(list)) ||
-      isReceived();
-    const isAwaited = delivery.elsewhere.has(name);
-    delivery.elsewhere.delete(name);
-    delivery.deferred.delete(name);
-    if ((!isExpected && !isHere) || record?.delivered.has(name) === true) return pending.delete(name);
-    if (!isHere && !isAwaited && isDeferred(job.spec, task.outputs)) return this.#defer(delivery, name, task);
-    if (!isHere) return this.#markAwaited(delivery, name);
-    pending.set(name);
-    if (inHand.has(name)) return;
-    if (inHand.size >= this.#inFlightMax) {
-      delivery.hasMore = true;
-      return;
-    }
-    inHand.add(name);
-    await this.#placeWithRetry(delivery, { index: task.index, name, failed: task.state !== 'succeeded', list });
-    inHand.delete(name);
-    if (delivery.hasMore && inHand.size < this.#inFlightMax / 2 && this.#isWanted(delivery))
-      this.#drainBacklog(delivery);
-  }
-
-  /** Retries until the results are in their folder or are no longer wanted. */
-  async #placeWithRetry(delivery: JobDelivery, task: EndedAttempt): Promise<void> {
-    const { records, store, changed, clock, logger } = this.#options;
-    const { id, manifest } = delivery;
-    let waitMs = firstRetryMs;
-    while (this.#isWanted(delivery)) {
-      try {
-        await this.#findRecord(delivery);
-        if (!delivery.pending.has(task.name)) return;
-        if (!(await this.#whenMounted(delivery))) return;
-        if (!hasRecord(delivery) || isForgotten(delivery, task.name)) throw forgottenResults(id);
-        if (!(await this.#pieces.isReady(delivery, task, this.#stopping.signal))) {
-          delivery.pending.delete(task.name);
-          return changed();
-        }
-        const list = (await records.listOf(manifest, task.name)) ?? task.list;
-        if (list === null) throw forgottenResults(id);
-        const contents = await this.#gate.run(async () =>
-          this.#stopping.signal.aborted ? null : this.#place(delivery, { ...task, list }),
-        );
-        if (contents === null) return;
-        await records.recordDelivered(manifest, task.name);
-        store.placed(contents);
-        if (!task.failed) await this.#pieces.discard(delivery, task.index);
-        await expireSoon(store, contents);
-        delivery.pending.delete(task.name);
-        delivery.error = '';
-        this.#options.delivered?.(id);
-        changed();
-        return;
-      } catch (error) {
-        delivery.error = error instanceof FailureError ? error.failure.message : formatPlacementError(error);
-        logger.warn('outputs could not be placed', { job: id, index: task.index, reason: delivery.error });
-        changed();
-      }
-      await pause(clock, waitMs, this.#stopping.signal);
-      waitMs = Math.min(2 * waitMs, longestRetryMs);
-    }
-  }
-
-  /**
-   * Waits while the folder's disk is unplugged. Results would otherwise land in the bare mount point, and be hidden when the
-   * disk returns. Returns false if they are no longer wanted.
-   */
-  async #whenMounted(delivery: JobDelivery): Promise<boolean> {
-    const mount = delivery.record?.mount;
-    if (mount === undefined || (await isMountPoint(mount))) return true;
-    const wait = async (): Promise<void> => {
-      do await pause(this.#options.clock, firstRetryMs, this.#stopping.signal);
-      while (this.#isWanted(delivery) && !(await isMountPoint(mount)));
-      delete delivery.remounted;
-    };
-    delivery.remounted ??= wait();
-    this.#options.changed();
-    await delivery.remounted;
-    return this.#isWanted(delivery);
-  }
-
-  /** A lost record is replaced when results arrive. */
-  async #findRecord(delivery: JobDelivery): Promise<void> {
-    delivery.record ??= await this.#options.records.read(delivery.manifest).catch(() => null);
-  }
-
-  #isWanted({ id }: JobDelivery): boolean {
-    return !this.#stopping.signal.aborted && this.#states.has(id);
-  }
-
-  #markAwaited({ pending, elsewhere }: JobDelivery, name: string): void {
-    pending.set(name);
-    elsewhere.set(name);
-    this.#sweep.within(sweepMs);
-  }
-
-  #defer({ pending, deferred }: JobDelivery, name: string, { attempts, outputs }: Task): void {
-    const attempt = attempts.at(-1);
-    pending.delete(name);
-    if (attempt !== undefined)
-      deferred.set(name, {
-        worker: attempt.node,
-        files: outputs?.fileCount ?? 0,
-        bytes: outputs?.bytes ?? 0,
-        expiresAt: (attempt.endedAt ?? 0) + deferredMs,
-      });
-    this.#options.changed();
-  }
-
-  /** Results may be in the store without a record, because early versions wrote none. */
-  async #isInStore(list: ContentHash | null): Promise<boolean> {
-    const { store } = this.#options;
-    if (list === null || !(await store.has(list))) return false;
-    return (await store.missing(filesOf(await readOutputList(store, list)).map(({ hash }) => hash))).size === 0;
-  }
-
-  async #place(
-    delivery: JobDelivery & ResultsJob,
-    { list, ...task }: Pick<EndedAttempt, 'index' | 'name' | 'failed'> & { readonly list: ResultList },
-  ): Promise<readonly ContentHash[]> {
-    const { manifest } = delivery;
-    const { contents, remarks } = await this.#placer.place(delivery, {
-      ...task,
-      list,
-      isFromWindows: this.#ranOnWindows(delivery.id, task),
-      kept: () => this.#options.keptBesides({ manifest, name: task.name }),
-    });
-    await this.#options.records.recordRemarks(manifest, remarks);
-    return contents;
-  }
-
-  #ranOnWindows(job: JobId, { index, name }: Pick<EndedAttempt, 'index' | 'name'>): boolean {
-    const state = this.#options.replica.state();
-    const attempt = state.tasks
-      .task(job, index)
-      ?.attempts.find(({ number }) => number === parseAttemptName(name).number);
-    return attempt !== undefined && runsWindows(state, attempt.node);
-  }
-
-  #openJob(jobId: JobId): Promise<JobDelivery> | null {
-    const known = this.#jobs.get(jobId);
-    const job = this.#options.replica.state().tasks.job(jobId);
-    if (known !== undefined) return known;
-    if (job === null || !returnsFiles(job.spec)) return null;
-    const delivery: JobDelivery = {
-      id: jobId,
-      taskCount: job.taskCount,
-      manifest: job.manifest,
-      spec: job.spec,
-      submittedAt: job.submittedAt,
+  #open(id: JobId): OwnJob | undefined {
+    const logged = this.#jobs.has(id) ? null : this.#tasks.job(id);
+    if (logged === null || !returnsFiles(logged.spec)) return this.#jobs.get(id);
+    const { taskCount, manifest, spec, submittedAt } = logged;
+    const job: OwnJob = {
+      ...{ id, taskCount, manifest, spec, submittedAt },
+      machine: new JobDelivery(),
       record: null,
-      pending: new AttemptNumberMap(),
-      elsewhere: new AttemptNumberMap(),
-      deferred: new Map(),
-      inHand: new Set(),
-      hasMore: false,
-      error: '',
       waits: '',
+      priority: priorityOf(logged),
     };
-    this.#states.set(jobId, delivery);
-    const { records } = this.#options;
-    const opening = (async () => {
-      const known = await records.read(job.manifest).catch(() => null);
-      delivery.record = known;
+    this.#jobs.set(id, job);
+    if (isDeleted(logged)) this.#step(job, { type: 'job-deleted' });
+    else if (isLongJob(job)) this.#step(job, { type: 'opening' });
+    const opening = this.#io.findRecord(job).then(() => {
+      if (isLongJob(job)) this.#scanLong(job, this.#tasks.job(id) ?? logged);
+      this.#step(job, { type: 'opened', ownsHold: job.record?.ownsHold === true });
       this.#options.changed();
-      return delivery;
-    })();
-    this.#jobs.set(jobId, opening);
-    return opening;
+    });
+    this.#track(id, opening);
+    return job;
   }
 
-  async #forget(job: JobId): Promise<void> {
-    const state = this.#states.get(job);
-    this.#jobs.delete(job);
-    this.#states.delete(job);
-    await this.#options.forgotten(job);
-    if (state !== undefined && hasRecord(state)) await this.#pieces.discard(state);
+  async #forget(id: JobId): Promise<void> {
+    const job = this.#jobs.get(id);
+    this.#step(job, { type: 'job-evicted' });
+    this.#jobs.delete(id);
+    await this.#options.forgotten(id);
+    if (job !== undefined && hasRecord(job)) await this.#io.pieces.discard(job);
   }
 }

@@ -111,11 +111,11 @@ export class ResultFolder {
     this.#source = source;
   }
 
-  /** Writes `results` into the folder, or into its subfolder `own`. Throws a FailureError or a file system error. */
+  /** Writes `results` into the existing folder, or into its subfolder `own`. Throws a FailureError or a file system error. */
   async place(results: readonly StagedEntry[], own: string | null): Promise<void> {
-    const { entries, remarks } = await withLinkFallback(results, this.#root);
+    const { entries, remarks } = await withLinkFallback(results, this.#root, { needsFolder: true });
     this.remarks.push(...remarks);
-    this.#folders.set('.', (await realPath(this.#root)) ?? (await this.#makeRoot()));
+    this.#folders.set('.', (await realPath(this.#root)) ?? this.#root);
     if (this.#source.isUnnamed && entries.length > 0) this.#home = await realPath(homedir());
     if (own !== null) {
       const inner = await this.#ensureFolder(own);
@@ -161,11 +161,6 @@ export class ResultFolder {
     }
   }
 
-  async #makeRoot(): Promise<string> {
-    await mkdir(toFsPath(this.#root), { recursive: true, mode: 0o777 & ~this.#source.umask });
-    return (await realPath(this.#root)) ?? this.#root;
-  }
-
   /** Writes the files with free destinations first, in one batch; the others depend on what is already there. */
   async #placeFiles(destinations: readonly PlannedFile[]): Promise<void> {
     const { store } = this.#source;
@@ -196,8 +191,11 @@ export class ResultFolder {
     if (first === undefined) return;
     unwrapResult(
       second === undefined
-        ? await store.place(first, first.to, { ...first, kept })
-        : await store.placeTogether(first.hash, files),
+        ? await store.place(first, first.to, { ...first, kept, needsFolder: true })
+        : await store.placeTogether(
+            first.hash,
+            files.map((file) => ({ ...file, needsFolder: true })),
+          ),
     );
   }
 

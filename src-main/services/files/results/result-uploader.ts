@@ -4,6 +4,7 @@ import { isDeferred } from '../../../../shared/domain/created-files.ts';
 import { FailureError, fail, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash, type JobId, type NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { attemptName } from '../../../core/delivery/attempt-map.ts';
 import type { OutputSummary } from '../../../core/tasks/commands.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
 import { concurrentResultUploadsMax } from '../../../formats/job-requests.ts';
@@ -30,7 +31,7 @@ import {
 } from '../../../formats/staged-entries.ts';
 import type { Exchange } from '../../common/exchange.ts';
 import { malformed } from '../../common/exchange.ts';
-import { attemptName, storedAttemptNumber } from './attempt-names.ts';
+import { storedAttemptNumber } from './attempt-names.ts';
 import type { SubmissionRecords } from './submission-records.ts';
 
 /** Outputs up to this size are sent inline with the offer: requesting them costs more than sending them needlessly. */

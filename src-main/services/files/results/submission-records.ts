@@ -3,6 +3,7 @@ import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts'
 import { parseJson } from '../../../../shared/domain/json.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { AttemptNumberMap } from '../../../core/delivery/attempt-map.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { JobSources } from '../../../formats/job-inputs.ts';
 import { submissionRecordSchema, type SubmissionRecord } from '../../../formats/job-records.ts';
@@ -12,7 +13,6 @@ import { listKeys, StoredRecord, type RecordType } from '../../../store/record.t
 import { KeyedMutex } from '../../common/concurrency.ts';
 import { absentInputSchema, type AbsentInput } from '../inputs/source-files.ts';
 import { PartStore } from '../manifests/part-store.ts';
-import { AttemptNumberMap } from './attempt-names.ts';
 import { parseStagedEntries, serializeEntries, isHash, outputFilesMax } from '../../../formats/staged-entries.ts';
 import { splitFileOf } from '../pieces/file-format.ts';
 import { downloadsFolder } from './downloads-folder.ts';
@@ -28,7 +28,7 @@ export interface SubmissionHistory extends SubmissionRecord {
   /** Attempts whose outputs have been written to their folder. */
   readonly delivered: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
   /** Attempts that are received and not delivered. */
-  readonly waiting: Pick<AttemptNumberMap, 'names' | 'size'>;
+  readonly waiting: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
   /** The result lists that are stored as blobs. */
   readonly listBlobs: readonly ContentHash[];
   /** Attempts for which a message was sent to the `resultsTo` queue. */
@@ -37,6 +37,8 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly joined: ReadonlySet<string>;
   /** The attempts whose results wait to be joined in the results folder instead of the store. */
   readonly spilled: ReadonlySet<string>;
+  /** Whether Skein holds the job because its results cannot be placed. */
+  readonly ownsHold?: boolean;
   /** The missing input for which Skein holds the job. */
   readonly absent?: AbsentInput | undefined;
   /** Sentences for the user about where outputs were placed. */
@@ -72,6 +74,8 @@ interface LiveHistory extends SubmissionRecord {
   readonly spilled: Set<string>;
   absent?: AbsentInput | undefined;
   readonly remarks: string[];
+  existing?: string | undefined;
+  ownsHold?: boolean;
   ended: boolean;
   inLedger?: string;
 }
@@ -148,14 +152,6 @@ export class SubmissionRecords {
     return this.#historyOf(manifest);
   }
 
-  /**
-   * Whether an attempt's outputs have arrived but are not recorded as delivered. Only considers records that are
-   * already loaded.
-   */
-  isWaiting(manifest: ContentHash, name: string): boolean {
-    return this.#histories.get(manifest)?.waiting.has(name) === true;
-  }
-
   /** Returns an attempt's result list; null if it is not recorded or is damaged. Throws on file system errors. */
   async listOf(manifest: ContentHash, name: string): Promise<ResultList | null> {
     const at = (await this.#historyOf(manifest))?.received.get(name);
@@ -206,6 +202,15 @@ export class SubmissionRecords {
 
   recordAbsent(manifest: ContentHash, absent: AbsentInput | null): Promise<void> {
     return this.#record(manifest, absentPrefix + JSON.stringify(absent), true);
+  }
+
+  recordHold(manifest: ContentHash, isOwned: boolean): Promise<void> {
+    return this.#record(manifest, isOwned ? 'held' : 'released', true);
+  }
+
+  /** Not synced: it precedes every `delivered` line, so the results that a crash forgets with it are placed again. */
+  recordFolderCreated(manifest: ContentHash): Promise<void> {
+    return this.#record(manifest, 'folder-created', false);
   }
 
   /** Not synced: losing this event in a crash only repeats the copy. */
@@ -349,6 +354,8 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
   if (event.startsWith(absentPrefix))
     history.absent = absentInputSchema.safeParse(parseJson(event.slice(absentPrefix.length))).data;
   if (event.startsWith(ledgerPrefix)) history.inLedger = event.slice(ledgerPrefix.length);
+  if (event === 'held' || event === 'released') history.ownsHold = event === 'held';
+  if (event === 'folder-created') history.existing = history.folder;
   if (event === 'ended' || event === 'open') history.ended = event === 'ended';
 }
 

@@ -30,6 +30,7 @@ import type { Signer } from '../../../swarm/signature.ts';
 import { levelViewOf } from '../../common/feature-level-view.ts';
 import { resolveMember } from '../../common/name-resolution.ts';
 import type { PlaceholderValues } from '../../common/placeholders.ts';
+import { existingPartOf } from '../../files/results/destination.ts';
 import { mountPointOf } from '../../files/results/results-folder-errors.ts';
 import type { BlobExchange } from '../../files/transfer/blob-exchange.ts';
 import type { JobUploads } from '../../files/inputs/job-uploads.ts';
@@ -221,7 +222,7 @@ async function submit(
     await numbered?.(id);
   };
   const proposed = await peer.jobs.submit(
-    { type: 'job-submitted', ...job, signature, attended },
+    { type: 'job-submitted', ...job, signature, attended, undelivered: peer.delivery.owedJobs() },
     { signal, onNumber, outlivesCaller: recorded !== undefined, ...(timeoutMs === undefined ? {} : { timeoutMs }) },
   );
   // Release the job's files: on a full disk they would block whatever frees space.
@@ -384,6 +385,7 @@ async function storeSubmission(
   options: Omit<Parameters<typeof storePlan>[2], 'level' | 'submitter'> & Pick<SubmitOptions, 'mount'>,
 ): Promise<ContentHash> {
   const { level } = peer.replica.state().levels;
+  const existing = await existingPartOf(plan.folder);
   const manifest = await storePlan(plan, peer, { ...options, level, submitter: peer.self });
   const { sharedIn } = (await peer.manifests.read(manifest)) ?? {};
   const { folder, overwrite, resultsTo } = plan;
@@ -403,6 +405,7 @@ async function storeSubmission(
       splits: plan.splits,
       source: jobSourceOf(plan, asked, peer.jobUploads),
       expectSmaller: asked.expectSmaller,
+      existing,
       mount: options.mount ?? (await mountPointOf(folder)),
       ...(asked.project && { isProject: true }),
       listsResults: isLongJob(plan),

@@ -1,4 +1,3 @@
-import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -31,9 +30,9 @@ const nameOf = ({ membership }: AbsenceDependencies, node: NodeId): string => no
 
 /** Why a job, or one of its tasks, waits for an unreachable machine or disk; null if it does not. */
 export function unreachableReason(peer: AbsenceDependencies, job: Job, task: Task | null = null): WaitReason | null {
-  const disk = task === null ? peer.delivery.absentDiskOf(job.id) : undefined;
-  if (disk !== undefined)
-    return { reason: msg('results.diskAway', { path: readableName(disk) }), hint: msg('files.reconnectDisk') };
+  const folder =
+    task === null || task.state === 'waiting' || job.taskCount === 1 ? peer.delivery.reasonOf(job.id) : null;
+  if (folder !== null) return folder;
   if (job.endedAt !== null) return missingResults(peer, job);
   return (
     missingWriter(peer, job) ??

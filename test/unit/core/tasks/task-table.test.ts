@@ -220,4 +220,21 @@ describe('tasks in the log', () => {
     log.do({ type: 'job-submitted', submitter, spec, manifest, taskCount: 1, signature: 'ab'.repeat(64) });
     expect([1, 2].filter((id) => log.state.tasks.job(jobId(id)) === null)).toEqual([dropped]);
   });
+
+  it.each([
+    ['a', [1], 2],
+    ['a', [], 1],
+    ['b', [], 2],
+  ])('keep results that may be undelivered: a submission by %s that names %j drops job %i', (by, named, dropped) => {
+    const { log, key } = oneLive({ outputs: ['out'] });
+    for (let count = 1; count < jobsMax; count++) log.submit(1);
+    log.state.levels.initialize(upcomingLevel);
+    const { spec, manifest } = log.job(1);
+    const result = { ...key, outcome: exit(0), outputs: { manifest, fileCount: 1, bytes: 1 } };
+    log.do({ type: 'attempts-finished', session: run('a'), results: [result] });
+    for (const second of log.assignAll()) log.finish('a', second);
+    const job = { submitter: machine(by), spec, manifest, taskCount: 1, signature: 'ab'.repeat(64) };
+    log.do({ type: 'job-submitted', ...job, undelivered: named.map(jobId) });
+    expect([1, 2].filter((id) => log.state.tasks.job(jobId(id)) === null)).toEqual([dropped]);
+  });
 });

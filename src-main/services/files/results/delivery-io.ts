@@ -1,0 +1,173 @@
+import { isDeferred } from '../../../../shared/domain/created-files.ts';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import type { PlacementOutcome, ResultLocation } from '../../../core/delivery/messages.ts';
+import { priorityOf, type Task } from '../../../core/tasks/job.ts';
+import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
+import type { RetainedBlobs } from '../../../ports/content-store.ts';
+import { ConcurrencyLimiter } from '../../common/concurrency.ts';
+import { expireSoon } from '../../common/retention-periods.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import { readOutputList } from '../manifests/manifest-codec.ts';
+import { runsWindows } from '../manifests/windows-modes.ts';
+import { taskEndedBy } from './attempt-names.ts';
+import { absenceOf, createFolder, freeBytesAt } from './destination.ts';
+import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
+import { PieceResults, type PieceResultsOptions } from './piece-results.ts';
+import { ResultPlacer, type ResultPlacerOptions, type ResultsJob } from './result-placer.ts';
+import { formatPlacementError } from './results-folder-errors.ts';
+import type { RecordedAttempt } from './submission-records.ts';
+
+const concurrentPlacementsMax = 4;
+/** Less than this is noise from other programs, and no reason to try a full disk again early. */
+const freedBytesMin = 1_024 ** 2;
+const fullDiskCodes: ReadonlySet<unknown> = new Set(['disk-full', 'ENOSPC', 'EDQUOT']);
+
+type Outcome = PlacementOutcome<DeliveryProblem>;
+
+export interface DeliveryIoOptions extends PieceResultsOptions, ResultPlacerOptions {
+  /** Returns the blobs that the store must retain, not counting this attempt's results. */
+  readonly keptBesides: (attempt: RecordedAttempt) => Promise<RetainedBlobs>;
+}
+
+/** Carries out the effects of `JobDelivery` on the disks and in the log. Errors become outcomes. */
+export class DeliveryIo {
+  readonly placer: ResultPlacer;
+  readonly pieces: PieceResults;
+  readonly #options: DeliveryIoOptions;
+  readonly #stopping: AbortSignal;
+  readonly #gate = new ConcurrencyLimiter(concurrentPlacementsMax);
+  readonly #freeWhenFull = new WeakMap<OwnJob, number>();
+
+  constructor(options: DeliveryIoOptions, stopping: AbortSignal, onJoined: (task: Task) => void) {
+    this.#options = options;
+    this.#stopping = stopping;
+    this.pieces = new PieceResults(options, onJoined);
+    this.placer = new ResultPlacer(options);
+  }
+
+  /** A lost record is replaced when results arrive. */
+  async findRecord(job: OwnJob): Promise<void> {
+    job.record ??= await this.#options.records.read(job.manifest).catch(() => null);
+  }
+
+  async locate(job: OwnJob, name: string): Promise<ResultLocation> {
+    await this.findRecord(job);
+    if (job.record?.delivered.has(name) === true) return { at: 'folder' };
+    const isReceived = (): boolean => job.record?.received.has(name) === true;
+    const isStored =
+      isReceived() || (await this.#isInStore(this.#task(job, name)?.outputs?.manifest).catch(() => false));
+    const task = this.#task(job, name);
+    if (task === null) return { at: 'nowhere' };
+    // Pieces leave the home by themselves when it is short of space.
+    if (isStored || isReceived())
+      return { at: 'home', bytes: job.record?.splits === undefined ? (task.outputs?.bytes ?? 0) : 0 };
+    if (!isExpected(job, task)) return { at: 'nowhere' };
+    if (isForgotten(job, name)) return { at: 'home', bytes: 0 };
+    return { at: isDeferred(job.spec, task.outputs) ? 'worker-until-fetched' : 'worker' };
+  }
+
+  async place(job: OwnJob, name: string): Promise<Outcome> {
+    await this.findRecord(job);
+    const task = this.#task(job, name);
+    if (task === null) return { type: 'obsolete' };
+    if (!hasRecord(job) || isForgotten(job, name)) return forgotten(job.id);
+    return this.#place(job, task, name).catch((error: unknown) => this.#describeFailure(job, name, error));
+  }
+
+  async hasFolderRecovered(job: OwnJob): Promise<boolean> {
+    if (job.record === null || (await absenceOf(job.record)) !== null) return false;
+    if (job.machine.results.count('no-folder') > 0) return true;
+    return (await freeBytesAt(job.record.folder)) >= (this.#freeWhenFull.get(job) ?? Infinity) + freedBytesMin;
+  }
+
+  async changeHold(job: OwnJob, change: 'hold' | 'release' | 'disown-hold'): Promise<boolean> {
+    const { records, replica } = this.#options;
+    const held = change === 'hold';
+    if (held && job.record?.ownsHold !== true && !(await succeeds(records.recordHold(job.manifest, true))))
+      return false;
+    const logged = replica.state().tasks.job(job.id);
+    if (logged !== null && change !== 'disown-hold') {
+      const priority = priorityOf(logged) ?? null;
+      if (!(await replica.propose({ type: 'job-arranged', job: job.id, by: 'Skein', held, priority })).ok) return false;
+    }
+    return held || succeeds(records.recordHold(job.manifest, false));
+  }
+
+  async #place(job: OwnJob & ResultsJob, task: Task, name: string): Promise<Outcome> {
+    const { records, store, replica, keptBesides } = this.#options;
+    const { manifest } = job;
+    const attempt = { index: task.index, name, failed: task.state !== 'succeeded' };
+    if (job.record.splits !== undefined) await this.#prepareFolder(job);
+    if (!(await this.pieces.isReady(job, attempt, this.#stopping))) return { type: 'joining' };
+    const list = (await records.listOf(manifest, name)) ?? task.outputs?.manifest;
+    if (list === undefined) return forgotten(job.id);
+    const worker = task.attempts.at(-1)?.node;
+    const isFromWindows = worker !== undefined && runsWindows(replica.state(), worker);
+    const placed = await this.#gate.run(async () => {
+      if (this.#stopping.aborted || !job.machine.results.is(name, 'placing')) return null;
+      await this.#prepareFolder(job);
+      return this.placer.place(job, { ...attempt, list, isFromWindows, kept: () => keptBesides({ manifest, name }) });
+    });
+    if (placed === null) return { type: 'obsolete' };
+    await records.recordRemarks(manifest, placed.remarks);
+    await records.recordDelivered(manifest, name);
+    store.placed(placed.contents);
+    if (!attempt.failed) await this.pieces.discard(job, task.index);
+    await succeeds(expireSoon(store, placed.contents));
+    return { type: 'placed' };
+  }
+
+  async #prepareFolder({ manifest, record }: ResultsJob): Promise<void> {
+    const absence = await absenceOf(record);
+    if (absence !== null) throw new FolderAbsentError(absence);
+    if (record.existing === record.folder) return;
+    await createFolder(record);
+    await this.#options.records.recordFolderCreated(manifest);
+  }
+
+  async #describeFailure(job: OwnJob & ResultsJob, name: string, error: unknown): Promise<Outcome> {
+    const { records, store, logger } = this.#options;
+    const bytes = await records
+      .listOf(job.manifest, name)
+      .then(async (list) => totalFileBytes(await readOutputList(store, list ?? [])))
+      .catch(() => 0);
+    // A folder that vanishes in the middle of a write causes all kinds of errors.
+    const absence = error instanceof FolderAbsentError ? error.problem : await absenceOf(job.record);
+    if (absence !== null) return { type: 'no-folder', reason: absence, bytes };
+    const failure = error instanceof FailureError ? error.failure : null;
+    const reason = failure?.message ?? formatPlacementError(error);
+    const type = fullDiskCodes.has((failure ?? (error as NodeJS.ErrnoException)).code) ? 'no-space' : 'unwritable';
+    if (job.machine.reasonFor(type) === undefined)
+      logger.warn('outputs could not be placed', { job: job.id, attempt: name, reason });
+    if (type === 'no-space') this.#freeWhenFull.set(job, await freeBytesAt(job.record.folder));
+    return { type, reason: { reason, hint: '' }, bytes };
+  }
+
+  #task({ id }: OwnJob, name: string): Task | null {
+    return taskEndedBy(this.#options.replica.state().tasks, id, name);
+  }
+
+  /** Results may be in the store without a record, because early versions wrote none. */
+  async #isInStore(list: ContentHash | undefined): Promise<boolean> {
+    const { store } = this.#options;
+    if (list === undefined || !(await store.has(list))) return false;
+    return (await store.missing(filesOf(await readOutputList(store, list)).map(({ hash }) => hash))).size === 0;
+  }
+}
+
+class FolderAbsentError extends Error {
+  readonly problem: DeliveryProblem;
+
+  constructor(problem: DeliveryProblem) {
+    super();
+    this.problem = problem;
+  }
+}
+
+const forgotten = (job: JobId): Outcome => ({
+  type: 'unwritable',
+  reason: { reason: msg('results.submissionForgotten', { job }), hint: '' },
+  bytes: 0,
+});

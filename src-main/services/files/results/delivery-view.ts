@@ -1,0 +1,66 @@
+/** What users are told about the delivery of a job's results. */
+import { deferredMs } from '../../../../shared/domain/created-files.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import type { Job, Task } from '../../../core/tasks/job.ts';
+import type { DeliveryProblem, OwnJob } from './own-job.ts';
+import { remarksMax } from './submission-records.ts';
+
+export interface ResultDeliveryState {
+  readonly delivered: number;
+  readonly pending: number;
+  readonly folder: string;
+  readonly error: string;
+  /** Sentences for the user about where results were placed. */
+  readonly remarks: string[];
+  /** Large results that wait on their workers until they are fetched. */
+  readonly deferred?: {
+    readonly tasks: number;
+    readonly files: number;
+    readonly bytes: number;
+    readonly workers: readonly NodeId[];
+    readonly expiresAt: number;
+  };
+}
+
+export const expiryOfDeferred = ({ attempts }: Task): number => (attempts.at(-1)?.endedAt ?? 0) + deferredMs;
+
+const summarizeDeferred = (tasks: readonly Task[]): NonNullable<ResultDeliveryState['deferred']> => ({
+  tasks: tasks.length,
+  files: tasks.reduce((sum, { outputs }) => sum + (outputs?.fileCount ?? 0), 0),
+  bytes: tasks.reduce((sum, { outputs }) => sum + (outputs?.bytes ?? 0), 0),
+  workers: [...new Set(tasks.flatMap(({ attempts }) => attempts.at(-1)?.node ?? []))],
+  expiresAt: tasks.reduce((first, task) => Math.min(first, expiryOfDeferred(task)), Infinity),
+});
+
+export function describeDelivery(
+  { spec, record, machine, waits }: OwnJob,
+  deferred: readonly Task[],
+): ResultDeliveryState | null {
+  const { pending } = machine;
+  const delivered = record?.delivered.size ?? 0;
+  const error =
+    (machine.reasonFor('no-space') ?? machine.reasonFor('unwritable'))?.reason ??
+    (machine.results.count('lost') > 0 ? msg('results.lostWithMachine') : waits);
+  if (spec.createdFiles === true && delivered + pending + deferred.length === 0 && error === '') return null;
+  return {
+    delivered,
+    pending,
+    folder: record?.folder ?? '',
+    error,
+    remarks: (record?.remarks ?? []).slice(0, remarksMax),
+    ...(deferred.length === 0 ? {} : { deferred: summarizeDeferred(deferred) }),
+  };
+}
+
+/** Why the job or its results wait for their folder; null if they do not. */
+export function describeFolderWait({ machine, record }: OwnJob, { arranged, counts }: Job): DeliveryProblem | null {
+  const absence = machine.reasonFor('no-folder');
+  if (absence !== undefined) return absence;
+  const path = (): string => readableName(record?.folder ?? '');
+  if (machine.reasonFor('no-space') !== undefined)
+    return { reason: msg('results.diskFull', { path: path() }), hint: msg('files.freeSpace') };
+  if (!machine.ownsHold || arranged?.held !== true || counts.waiting === 0) return null;
+  return { reason: msg('results.backlog', { path: path() }), hint: machine.reasonFor('unwritable')?.reason ?? '' };
+}

@@ -1,0 +1,52 @@
+/** The folder that a job's results go to, which Skein creates at most once. */
+import { mkdir, stat, statfs } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { isMountPoint } from './results-folder-errors.ts';
+import type { SubmissionHistory } from './submission-records.ts';
+
+const ownUmask = process.umask();
+
+const isMissing = (path: string): Promise<boolean> =>
+  stat(toFsPath(path)).then(
+    () => false,
+    ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
+  );
+
+/** The folder itself if it exists, or else its nearest ancestor that does. */
+export async function existingPartOf(folder: string): Promise<string> {
+  return folder !== dirname(folder) && (await isMissing(folder)) ? existingPartOf(dirname(folder)) : folder;
+}
+
+/** Records of older releases only show by a delivered result that the folder has existed. */
+const knownPartOf = ({ existing, folder, delivered, splits }: SubmissionHistory): string | undefined =>
+  existing ?? (delivered.size > 0 && splits === undefined ? folder : undefined);
+
+/** Why the folder has to be waited for; null if it is there or may be created. */
+export async function absenceOf(record: SubmissionHistory) {
+  const [{ mount }, known] = [record, knownPartOf(record)];
+  // Results would land in the bare mount point, and be hidden when the disk returns.
+  if (mount !== undefined && !(await isMountPoint(mount)))
+    return { reason: msg('results.diskAway', { path: readableName(mount) }), hint: msg('files.reconnectDisk') };
+  if (known === undefined || !(await isMissing(known))) return null;
+  return { reason: msg('results.folderAway', { path: readableName(known) }), hint: msg('results.restoreFolder') };
+}
+
+/** Creates those levels of the folder that have never existed. Throws on file system errors. */
+export async function createFolder(record: SubmissionHistory, path = record.folder): Promise<void> {
+  if (path === knownPartOf(record) || path === dirname(path)) return;
+  const isThere = async (): Promise<boolean> => (await stat(toFsPath(path)).catch(() => null))?.isDirectory() === true;
+  if (await isThere()) return;
+  await createFolder(record, dirname(path));
+  await mkdir(toFsPath(path), 0o777 & ~(record.umask ?? ownUmask)).catch(async (error: unknown) => {
+    if (!(await isThere())) throw error;
+  });
+}
+
+export const freeBytesAt = async (folder: string): Promise<number> =>
+  statfs(toFsPath(await existingPartOf(folder))).then(
+    ({ bavail, bsize }) => bavail * bsize,
+    () => 0,
+  );

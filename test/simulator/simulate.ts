@@ -37,6 +37,7 @@ const usage = `simulate: whole swarms in virtual time, with faults, under checke
   --fairness         wide tasks and competing submitters in --seeds N random households
   --load             heavy jobs of several people in --seeds N random households, under the scheduler's invariants
   --lock-jobs        jobs and clients that compete for a lock: who is served when
+  --delivery         results on their way to a folder that fills up, vanishes and returns, with restarts
   --merges           diverged copies of a job log, merged in every order
   --speedup          a first job in --seeds N random households, against the submitter alone and the lower bound
   --mutants          deliberate faults, and which checker catches each; --mutant NAME for one
@@ -72,6 +73,7 @@ function parse() {
         fairness: { type: 'boolean', default: false },
         load: { type: 'boolean', default: false },
         'lock-jobs': { type: 'boolean', default: false },
+        delivery: { type: 'boolean', default: false },
         merges: { type: 'boolean', default: false },
         speedup: { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
@@ -193,6 +195,9 @@ if (values.help) {
 } else if (values['lock-jobs']) {
   const { runLockJobs } = await import('./lock-jobs.ts');
   if (!runLockJobs(firstSeed, values.seed === undefined ? wholeNumber('seeds', 500) : 1)) process.exitCode = 1;
+} else if (values.delivery) {
+  const { runDelivery } = await import('./delivery.ts');
+  if (!runDelivery(firstSeed, values.seed === undefined ? wholeNumber('seeds', 1_000) : 1)) process.exitCode = 1;
 } else if (values.merges) {
   const { runMerges } = await import('./jobs/merges.ts');
   if (!runMerges(firstSeed, values.seed === undefined ? wholeNumber('seeds', 1_000) : 1)) process.exitCode = 1;

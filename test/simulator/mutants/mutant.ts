@@ -10,7 +10,7 @@ export interface Mutant {
   /** Further replacements, needed where the same rule is enforced in two places. */
   readonly also?: readonly { readonly file: string; readonly original: string; readonly mutated: string }[];
   /** The simulation that shows the bug, if not that of the consensus log. */
-  readonly simulation?: 'broken' | 'fairness' | 'jobs' | 'load' | 'lock-jobs' | 'merges';
+  readonly simulation?: 'broken' | 'delivery' | 'fairness' | 'jobs' | 'load' | 'lock-jobs' | 'merges';
   /** The bug shows only in a forced recovery. */
   readonly drill?: boolean;
   /** The bug shows only with memory corruption. */

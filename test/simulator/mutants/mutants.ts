@@ -1,4 +1,5 @@
 import { brokenMutants } from './broken-mutants.ts';
+import { deliveryMutants } from './delivery-mutants.ts';
 import { fairnessMutants } from './fairness-mutants.ts';
 import { leaseMutants } from './lease-mutants.ts';
 import { lockJobMutants } from './lock-job-mutants.ts';
@@ -17,6 +18,7 @@ export const mutants: readonly Mutant[] = [
   ...jobLogMutants,
   ...lockJobMutants,
   ...memoryMutants,
+  ...deliveryMutants,
   ...fairnessMutants,
   ...brokenMutants,
   ...versionMutants,

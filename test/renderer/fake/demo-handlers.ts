@@ -334,6 +334,7 @@ export function demoHandlers(
     }),
     'tasks.timeline': () => demoTimeline(now(), nodes),
     'tasks.swarmTimeline': (input) => demoSwarmTimeline(variant, now(), Number(field(input, 'minutes'))),
+    'tasks.watchSubmission': live(() => ({ job: null })),
     'tasks.submit': () => ({ job: 215, taskCount: 482, inputBytes: 3_912_004_113 }),
     'tasks.cancel': () => ({ cancelled: 250 }),
     'tasks.arrange': (input) => detail(input).job,

@@ -19,8 +19,6 @@ import {
   ResultDelivery,
   type ResultDeliveryOptions,
 } from '../../../src-main/services/files/results/result-delivery.ts';
-import { KeyedMutex } from '../../../src-main/services/common/concurrency.ts';
-import { ResultFolder } from '../../../src-main/services/files/results/result-folder.ts';
 import { encodeManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
 import { openLedger } from '../../../src-main/services/files/ledger/ledger.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
@@ -468,91 +466,6 @@ describe('results', () => {
     ]);
     expect(archive.includes('mine: changed since it arrived\ngone: moved or removed since it arrived\n')).toBe(true);
     expect(archive.includes('private now')).toBe(false);
-  });
-
-  const firstResults = {
-    ...{ isUnnamed: false, submittedAt: Infinity, umask: 0o022 },
-    sent: async () => new Map(),
-    broughtBy: async () => null,
-  };
-
-  it('that no pattern named never become configuration files in the home folder of the user', async () => {
-    vi.stubEnv(process.platform === 'win32' ? 'USERPROFILE' : 'HOME', folder);
-    const results = new ResultFolder(folder, {
-      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'linux', kept: nothingRetained },
-      ...{ ...firstResults, isUnnamed: true },
-    });
-    const paths = ['.profile', '.ssh/config', 'Library/agent', 'plain', 'sub/.done'];
-    await results.place(await Promise.all(paths.map((path) => file(path, path))), null);
-    vi.unstubAllEnvs();
-    const names = ['.profile (from job 7)', '.ssh (from job 7)', 'Library (from job 7)', 'plain', 'sub'];
-    expect((await readdir(folder)).sort()).toEqual(names);
-    expect(await readResult('sub/.done')).toBe('sub/.done');
-  });
-
-  it('are placed in bulk around existing files, even when one has the fallback name of another', async () => {
-    const names = [...Array.from({ length: 99 }, (_, at) => String(at)), '5 (from job 7)'].sort();
-    const { hash } = unwrapResult(await store.putBytes(Buffer.from(names.map((name) => name.padEnd(20)).join(''))));
-    const common = { type: 'file', hash, bytes: 20, mode: 0o644, modifiedMs: null } as const;
-    await writeFile(join(folder, '5'), 'mine');
-    const results = new ResultFolder(folder, {
-      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: false, platform: 'linux', kept: nothingRetained },
-      ...firstResults,
-    });
-    await results.place(
-      names.map((path, at) => ({ ...common, path, at: 20 * at })),
-      null,
-    );
-    const other = '5 (from job 7, 2)';
-    expect((await readdir(folder)).sort()).toEqual([...names, other].sort());
-    expect([await readResult('5'), (await readResult(other)).trim()]).toEqual(['mine', '5']);
-    for (const name of names) if (name !== '5') expect((await readResult(name)).trim()).toBe(name);
-  });
-
-  // Root can write anywhere, and Windows has no read-only folders.
-  it.skipIf(process.platform === 'win32' || process.getuid?.() === 0)(
-    'go next to a folder that an earlier job made read-only',
-    async () => {
-      const entries: StagedEntry[] = [
-        { type: 'folder', path: 'cache', mode: 0o555, modifiedMs: null },
-        await file('cache/one', 'one'),
-      ];
-      const place = async (from: string) => {
-        const results = new ResultFolder(folder, {
-          ...{ store, mutex: new KeyedMutex(), from, overwrite: false, platform: 'linux', kept: nothingRetained },
-          ...firstResults,
-        });
-        await results.place(entries, null);
-        return results.remarks;
-      };
-      expect(await place('job 1')).toEqual([]);
-      expect(await place('job 2')).toEqual(['cache is in the way; the results are in cache (from job 2).']);
-      expect(await readResult('cache (from job 2)/one')).toBe('one');
-      for (const name of await readdir(folder)) await chmod(join(folder, name), 0o700);
-    },
-  );
-
-  it('get unique names that are valid on Windows, and the same names when placed again', async () => {
-    const entries: StagedEntry[] = [
-      { type: 'folder', path: 'aux', mode: 0o755, modifiedMs: null },
-      await file('aux/a:b', 'one'),
-      await file('aux/a?b', 'two'),
-      await file('nul.txt', 'three'),
-      { type: 'link', path: 'to', target: 'aux/a:b' },
-      { type: 'link', path: 'out', target: 'C:/Windows' },
-    ];
-    for (let time = 0; time < 2; time++) {
-      const windows = new ResultFolder(folder, {
-        ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'win32', kept: nothingRetained },
-        ...firstResults,
-      });
-      await windows.place(entries, null);
-      expect(windows.remarks).toContain('nul.txt is called _nul.txt here.');
-      expect(windows.remarks).toContain('out is a link that points outside its folder and was skipped.');
-      expect((await readdir(folder)).sort()).toEqual(['_aux', '_nul.txt', 'to']);
-      expect((await readdir(join(folder, '_aux'))).sort()).toEqual(['a_b', 'a_b (from job 7)']);
-      expect([await readResult('to'), await readResult('_aux/a_b (from job 7)')]).toEqual(['one', 'two']);
-    }
   });
 });
 

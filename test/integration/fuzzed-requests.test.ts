@@ -61,25 +61,38 @@ afterAll(async () => {
   channel.close();
 });
 
-/** Sends one message, and waits a moment for the end of the response. */
-async function send(service: string, message: Buffer): Promise<void> {
+/** Sends one message. The node must end its response or refuse the request; keep-alives are not enough. */
+async function send({ service, keepsAlive }: RequestType<unknown, unknown>, message: Buffer): Promise<void> {
+  // After a minute of silence the transport ends a stream, which would look like a refusal. Handlers with keep-alives
+  // queue up for blobs that nobody has, and give up on each after 20 s.
+  const answerWithinMs = keepsAlive ? 180_000 : 50_000;
   const stream = await attic.network.streams.open(deskId, service);
   const exchange = async (): Promise<unknown> => {
     await stream.write(frame(message));
     await stream.closeWrite();
     return buffer(stream.chunks);
   };
-  await Promise.race([exchange().catch(() => undefined), sleep(300)]);
+  const outcome = await Promise.race([
+    exchange().catch(() => 'refused'),
+    sleep(answerWithinMs, 'hangs', { ref: false }),
+  ]);
   stream.abort('done');
+  expect.soft(outcome, `the handler of “${service}” for ${message.toString('utf8', 0, 500)}`).not.toBe('hangs');
 }
 
-it('a node survives fuzzed requests of every type from a member, with no exception in a handler', async () => {
-  for (const { service, request } of Object.values<RequestType<unknown, unknown>>(requests)) {
-    const samples = fc.sample(fuzzedMessages(request, [deskId, attic.identity.id]), 40);
-    for (let at = 0; at < samples.length; at += 8)
-      await Promise.all(samples.slice(at, at + 8).map((message) => send(service, message)));
+it('a node answers or refuses fuzzed requests of every type from a member, with no exception in a handler', async () => {
+  const batches: Promise<unknown>[] = [];
+  for (const type of Object.values<RequestType<unknown, unknown>>(requests)) {
+    const samples = fc.sample(fuzzedMessages(type.request, [deskId, attic.identity.id]), 40);
+    for (let at = 0; at < samples.length; at += 8) {
+      const batch = Promise.all(samples.slice(at, at + 8).map((message) => send(type, message)));
+      batches.push(batch);
+      // Some handlers wait for seconds before they give up, so the next batch does not wait for them.
+      await Promise.race([batch, sleep(300)]);
+    }
   }
+  await Promise.all(batches);
   await runJob();
   const log = await readFile(join(desk.home, 'stderr.log'), 'utf8');
   expect(log.split('\n').filter((line) => /could not answer a request|"level":(50|60|"error")/.test(line))).toEqual([]);
-}, 120_000);
+}, 300_000);

@@ -1,4 +1,5 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
+import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 
 /** The timeouts only end a test that hangs. Speed is measured by the benchmarks. */
@@ -10,27 +11,30 @@ const limits = {
 };
 const slow = { ...limits, testTimeout: 180_000, hookTimeout: 180_000 };
 
-/** Unit tests that take many seconds. `npm test` runs them, `npm run test:quick` does not. */
+/** Unit tests that take more than about five seconds. `npm run test:slow` runs them. */
 const heavy = [
   'test/simulator/**/*.test.ts',
-  'test/unit/services/{changed-outputs,blob-exchange,shell-quoting}.test.ts',
-  'test/unit/adapters/libp2p/optimised-noise.test.ts',
+  'test/properties/{cut-records,membership,state-machine,work-folder-reuse}.test.ts',
+  'test/unit/adapters/**/{crash-states,departures,optimised-noise,outside-files,pieces}.test.ts',
+  'test/unit/cli/{autostart-service,daemon}.test.ts',
+  'test/unit/scripts/package-desktop.test.ts',
+  'test/unit/core/tasks/long-jobs.test.ts',
+  'test/unit/services/**/{blob-exchange,changed-outputs,job-log-storage,manifest-parts,planned-pieces}.test.ts',
+  'test/unit/services/**/{glob-matcher,input-copies,ledger,retention}.test.ts',
+  'test/unit/services/**/{replicator,sending,shell-quoting,skip-up-to-date,staging,task-executor}.test.ts',
 ];
 
-/** Integration tests that need large swarms, long timeouts or external tools. `npm run test:slow` runs them. */
-const slowIntegration = [
-  'docs/*',
-  'large-work/*',
-  'differential/*',
-  ...['balanced-jobs', 'decentralized-jobs', 'divergence', 'examples', 'kinds-of-jobs', 'many-machines'],
-  ...['memory-and-cores', 'million-task-results', 'mixed-versions', 'owner-approval', 'quorum-recovery'],
-  ...['removed-member', 'restored-backup', 'unreachable-machines', 'uptime-evidence', 'wake-on-lan'],
-].map((name) => `test/integration/${name}.test.ts`);
+/** The test with real nodes that `npm test` runs. */
+const smoke = ['test/e2e/cluster/three-nodes.test.ts'];
 
+// By default vitest leaves one core idle, which is half of a small machine.
+const maxWorkers = Math.min(availableParallelism(), 8);
 // Without isolation, small files do not spend most of their time loading the same modules again.
-const unit = { ...limits, isolate: false };
+const unit = { ...limits, maxWorkers, isolate: false };
 // Real sockets, disks and processes, which mostly wait.
 const integration = { ...limits, testTimeout: 120_000, maxWorkers: 3, sequence: { groupOrder: 1 } };
+// Nodes and windows wait for each other most of the time.
+const endToEnd = { ...slow, maxWorkers: 2, sequence: { groupOrder: 2 } };
 
 export default defineConfig({
   test: {
@@ -43,28 +47,19 @@ export default defineConfig({
           exclude: heavy,
         },
       },
-      { test: { name: 'heavy', ...unit, include: heavy } },
-      {
-        test: {
-          name: 'integration',
-          ...integration,
-          include: ['test/integration/**/*.test.ts'],
-          exclude: slowIntegration,
-        },
-      },
-      { test: { name: 'slow-integration', ...integration, include: slowIntegration } },
+      { test: { name: 'heavy', ...unit, ...slow, include: heavy } },
+      { test: { name: 'integration', ...integration, include: ['test/integration/**/*.test.ts'] } },
       {
         plugins: [svelte({ configFile: 'src-renderer/svelte.config.js' })],
-        test: { name: 'renderer', ...limits, include: ['test/renderer/**/*.test.ts'] },
+        test: { name: 'renderer', ...limits, maxWorkers, include: ['test/renderer/**/*.test.ts'] },
       },
+      { test: { name: 'smoke', ...endToEnd, include: smoke } },
       {
-        // Nodes and windows wait for each other most of the time.
         test: {
           name: 'e2e',
+          ...endToEnd,
           include: ['test/e2e/{cluster,electron,windowed-real}/**/*.test.ts'],
-          ...slow,
-          maxWorkers: 2,
-          sequence: { groupOrder: 2 },
+          exclude: smoke,
         },
       },
       {

@@ -1,4 +1,5 @@
 /** `npm run test:e2e`: end-to-end tests of node processes and the UI. */
-import { reportTestRun, runEndToEnd } from './test-suites.ts';
+import { browserEnvironment, minuteMs, projects, reportTestRun, runVitest } from './test-suites.ts';
 
-reportTestRun(await runEndToEnd(20 * 60_000, process.argv.slice(2)));
+const options = { timeoutMs: 30 * minuteMs, args: process.argv.slice(2), environment: await browserEnvironment() };
+reportTestRun(await runVitest([...projects.smoke, ...projects.endToEnd], options));

@@ -1,12 +1,23 @@
-/** `npm run test:slow`: the tests with real processes and browsers that `npm test` leaves out, and a slice of each long run. */
+/** `npm run test:slow`: the unit, integration and browser tests that `npm test` leaves out, and a slice of each long run. */
 import { provideExamplePrograms } from './example-tools.ts';
-import { minuteMs, reportTestRun, runEndToEnd, runLongRuns, runVitest, sumTestCounts } from './test-suites.ts';
+import {
+  browserEnvironment,
+  minuteMs,
+  projects,
+  reportTestRun,
+  runLongRuns,
+  runVitest,
+  sumTestCounts,
+} from './test-suites.ts';
 
 provideExamplePrograms({ blender: false });
+const environment = await browserEnvironment();
 reportTestRun(
   sumTestCounts([
-    await runVitest(['slow-integration'], { timeoutMs: 30 * minuteMs }),
-    await runEndToEnd(30 * minuteMs),
-    await runLongRuns(5 * minuteMs),
+    // One after the other, so that the timeouts of real nodes are not used up waiting for a processor.
+    await runVitest(projects.heavy, { timeoutMs: 20 * minuteMs }),
+    await runVitest(projects.integration, { timeoutMs: 45 * minuteMs }),
+    await runVitest(projects.endToEnd, { timeoutMs: 30 * minuteMs, environment }),
+    await runLongRuns(10 * minuteMs),
   ]),
 );

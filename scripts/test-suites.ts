@@ -1,13 +1,15 @@
 /** The suites that make up the full test run. Each returns how many tests passed, failed and were skipped. */
-import { existsSync, rmSync } from 'node:fs';
-import { mkdir, readFile, rm, mkdtemp } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildNodeBundle } from './build-desktop.ts';
+import { buildRenderer } from './build-renderer.ts';
 import { findChromium } from './chromium.ts';
+import { maySkip } from './expected-skips.ts';
 import { whyNoLan } from './lan/network.ts';
 import { runNode, runNodeTool } from './run-tool.ts';
 import { modelToolsMissing } from './spin.ts';
+import { buildForTests } from './test-build.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -16,9 +18,14 @@ process.env['NODE_COMPILE_CACHE'] ??= join(root, '.cache', 'compiled');
 
 export const minuteMs = 60_000;
 
-/** Names of projects in `vitest.config.ts`. */
-export const unitProjects = ['node', 'heavy', 'renderer'];
-export const integrationProjects = ['integration', 'slow-integration'];
+/** The projects of `vitest.config.ts`. `npm test` runs `unit` and `smoke`, and `npm run test:slow` the others. */
+export const projects = {
+  unit: ['node', 'renderer'],
+  smoke: ['smoke'],
+  heavy: ['heavy'],
+  integration: ['integration'],
+  endToEnd: ['e2e', 'pages'],
+};
 
 export interface TestCounts {
   readonly passed: number;
@@ -83,26 +90,17 @@ export function reportTestRun(counts: TestCounts): void {
   process.exitCode = proved ? 0 : 1;
 }
 
-/** Builds the node that the tests of this run start. */
-async function buildTestNode(): Promise<void> {
-  if (process.env['SKEIN_TEST_NODE'] !== undefined) return;
-  await mkdir(join(root, '.cache'), { recursive: true });
-  const folder = await mkdtemp(join(root, '.cache', 'test-node-'));
-  process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-  process.env['SKEIN_TEST_NODE'] = await buildNodeBundle(folder);
-}
-
 /** Runs vitest over the named projects of `vitest.config.ts`. */
-export async function runVitest(projects: readonly string[], options: VitestOptions): Promise<TestCounts> {
-  const report = join(root, '.cache', `vitest-${projects.join('-')}.json`);
-  if (projects.some((project) => !unitProjects.includes(project))) await buildTestNode();
+export async function runVitest(names: readonly string[], options: VitestOptions): Promise<TestCounts> {
+  const report = join(root, '.cache', `vitest-${names.join('-')}.json`);
+  if (names.some((name) => ![...projects.unit, ...projects.heavy].includes(name))) await buildForTests();
   await rm(report, { force: true });
   const result = await runNodeTool(
     'vitest',
     [
       'run',
       '--passWithNoTests',
-      ...projects.flatMap((project) => ['--project', project]),
+      ...names.flatMap((project) => ['--project', project]),
       '--reporter=default',
       '--reporter=json',
       `--outputFile.json=${report}`,
@@ -113,7 +111,7 @@ export async function runVitest(projects: readonly string[], options: VitestOpti
   const counts = await readVitestReport(report);
   // An error outside any test, or a killed run, leaves a report without failures or no report at all.
   if (result.exitCode !== 0 && counts.failed === 0)
-    return { ...counts, failed: 1, failures: [`${projects.join(', ')}: outside of any test, see above`] };
+    return { ...counts, failed: 1, failures: [`${names.join(', ')}: outside of any test, see above`] };
   return counts;
 }
 
@@ -129,11 +127,23 @@ export async function readVitestReport(file: string): Promise<TestCounts> {
       .filter(({ status }) => status === 'failed')
       .map(({ fullName, failureMessages }) => failureLine(name, fullName, failureMessages[0])),
   );
+  // In a file that failed, a failed hook skips the tests after it.
+  const unexpectedSkips = report.testResults
+    .filter(({ status }) => status !== 'failed')
+    .flatMap(({ name, assertionResults }) =>
+      assertionResults
+        .filter(({ status, fullName }) => status !== 'passed' && !maySkip(`${name}: ${fullName}`))
+        .map(({ fullName }) => failureLine(name, fullName, 'was skipped, and is not in scripts/expected-skips.ts')),
+    );
   return {
     passed: report.numPassedTests,
-    failed: report.numFailedTests + broken.length,
-    skipped: report.numPendingTests + report.numTodoTests,
-    failures: [...failures, ...broken.map(({ name, message }) => failureLine(name, 'the file itself', message))],
+    failed: report.numFailedTests + broken.length + unexpectedSkips.length,
+    skipped: report.numPendingTests + report.numTodoTests - unexpectedSkips.length,
+    failures: [
+      ...failures,
+      ...unexpectedSkips,
+      ...broken.map(({ name, message }) => failureLine(name, 'the file itself', message)),
+    ],
   };
 }
 
@@ -182,14 +192,17 @@ export async function runLongRuns(timeoutMs: number): Promise<TestCounts> {
     { title: '4 kills', args: [join('scripts', 'test-crash.ts'), '--kills', '4', '--seed', '4'] },
     { title: '4 faults in lock holders', args: [join('scripts', 'test-guard.ts'), '--rounds', '4', '--seed', '4'] },
     { title: '20 s of faults', args: [join('scripts', 'test-chaos.ts'), '--minutes', '0.33', '--seed', '5'] },
-    { title: 'installations', args: [join('scripts', 'test-install.ts')] },
     { title: '4 benchmark rows', args: [join('scripts', 'bench.ts'), 'coordination', '--no-rivals', ...bench] },
-    ...(whyNoLan() === null
-      ? [{ title: 'a household', args: [join('scripts', 'bench.ts'), 'household', '--quick'] }]
-      : []),
   ];
+  const run = (slice: ScriptRun): Promise<TestCounts> => runScript('long runs', slice, timeoutMs);
+  // npm uses one core and waits for the registry, so the installations run beside the others.
+  const installations = run({ title: 'installations', args: [join('scripts', 'test-install.ts')] });
   const results: TestCounts[] = [];
-  for (const slice of slices) results.push(await runScript('long runs', slice, timeoutMs));
+  for (const slice of slices) results.push(await run(slice));
+  results.push(await installations);
+  // This one looks for idle slots, so it runs alone.
+  if (whyNoLan() === null)
+    results.push(await run({ title: 'a household', args: [join('scripts', 'bench.ts'), 'household', '--quick'] }));
   return sumTestCounts(results);
 }
 
@@ -198,12 +211,13 @@ export async function runModels(timeoutMs: number): Promise<TestCounts> {
   process.stdout.write('\nmodels: the quick ones\n');
   const minutes = String(timeoutMs / 60_000);
   const result = await runNode([join('scripts', 'models.ts'), '--quick', '--minutes', minutes], { inherit: true });
-  if (result.exitCode === modelToolsMissing) return { passed: 0, failed: 0, skipped: 1 };
+  if (result.exitCode === modelToolsMissing && maySkip('models')) return { passed: 0, failed: 0, skipped: 1 };
   return oneTest('models: the quick ones', result.exitCode === 0);
 }
 
-/** Runs the end-to-end tests with three real node processes, and the UI tests if there is a Chromium. */
-export function runEndToEnd(timeoutMs: number, args: readonly string[] = []): Promise<TestCounts> {
+/** Provides what browser tests need. The window is built here, because test files that run side by side would each build it. */
+export async function browserEnvironment(): Promise<Record<string, string>> {
   const chromium = findChromium();
-  return runVitest(['e2e', 'pages'], { timeoutMs, args, environment: { SKEIN_CHROMIUM: chromium ?? '' } });
+  if (chromium !== null) await buildRenderer();
+  return { SKEIN_CHROMIUM: chromium ?? '' };
 }

@@ -1,26 +1,29 @@
-/** `npm test`: the unit tests, the main integration tests and a few simulator seeds. `npm test -- NAME` runs matching files of any tier. */
+/** `npm test`: the fast unit tests, three real nodes and a few simulator seeds. `npm test -- NAME` runs matching files of any tier. */
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
 import {
-  integrationProjects,
+  browserEnvironment,
   minuteMs,
+  projects,
   reportTestRun,
-  runEndToEnd,
   runSimulator,
   runVitest,
   sumTestCounts,
-  unitProjects,
 } from './test-suites.ts';
 
 const args = process.argv.slice(2);
 
-if (args.some((arg) => arg.includes('e2e'))) reportTestRun(await runEndToEnd(12 * minuteMs, args));
-else if (args.length > 0)
-  reportTestRun(await runVitest([...unitProjects, ...integrationProjects], { timeoutMs: 20 * minuteMs, args }));
-else
-  reportTestRun(
-    sumTestCounts([
-      // One after the other, so that the timeouts of integration tests are not used up waiting for a processor.
-      await runVitest(unitProjects, { timeoutMs: 15 * minuteMs }),
-      await runVitest(['integration'], { timeoutMs: 20 * minuteMs }),
-      await runSimulator(['--seeds', '5'], 5 * minuteMs),
-    ]),
-  );
+if (args.length > 0) {
+  const browserTests = globSync('test/e2e/{electron,windowed-*}/*.test.ts', { cwd: join(import.meta.dirname, '..') });
+  const needsBrowser = browserTests.some((file) => args.some((arg) => file.includes(arg)));
+  const environment = needsBrowser ? await browserEnvironment() : {};
+  reportTestRun(await runVitest(Object.values(projects).flat(), { timeoutMs: 30 * minuteMs, args, environment }));
+} else {
+  const unit = await runVitest(projects.unit, { timeoutMs: 15 * minuteMs });
+  // The simulator uses one core, and the nodes mostly wait.
+  const swarms = await Promise.all([
+    runVitest(projects.smoke, { timeoutMs: 10 * minuteMs }),
+    runSimulator(['--seeds', '5'], 5 * minuteMs),
+  ]);
+  reportTestRun(sumTestCounts([unit, ...swarms]));
+}

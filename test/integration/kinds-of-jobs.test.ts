@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
-import { findSystemTool, installPackages, mayInstallPackages } from '../../scripts/system-tools.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../scripts/swarm/node-process.ts';
 
@@ -14,9 +13,7 @@ const waitMs = 30_000;
  * be skipped.
  */
 const hasNamespaces = (): boolean =>
-  process.platform === 'linux' &&
-  (findSystemTool('bwrap') !== null || (mayInstallPackages() && installPackages(['bubblewrap'], 120_000))) &&
-  spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', 'true']).status === 0;
+  process.platform === 'linux' && spawnSync('bwrap', ['--unshare-all', '--ro-bind', '/', '/', 'true']).status === 0;
 let swarm: LocalSwarm;
 let toolbox: string;
 

@@ -16,7 +16,11 @@ let swarm: LocalSwarm;
 let ends: (() => unknown)[] = [];
 
 beforeAll(async () => {
-  swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada', 'ben', 'cleo'] });
+  swarm = await LocalSwarm.found({
+    name: 'workshop',
+    machines: ['ada', 'ben', 'cleo'],
+    flags: ['--session-ttl-ms', '10000'],
+  });
 }, 90_000);
 afterEach(async () => {
   for (const end of ends) await end();

@@ -70,11 +70,14 @@ describe('three node processes on loopback', () => {
     await verify(folder);
   }, 60_000);
 
-  it('finish a job although the coordinator is killed in the middle of it', async () => {
+  it('finish a job and keep a lock although the coordinator is killed', async () => {
     const folder = await sampleFolder('crash');
     const first = await overviewOf(of(0));
     const victim = nodes.find((node) => node.name === first.coordinator?.node.name) ?? of(0);
     const submitter = nodes.find((node) => node !== victim) ?? of(1);
+    const holder = submitter.connection.client.locks;
+    const rival = (nodes.find((node) => node !== victim && node !== submitter) ?? of(2)).connection.client.locks;
+    const { names, token } = await holder.acquire({ name: 'printer' });
     const { job: id } = await submitter.connection.client.tasks.submit({
       argv: ['sh', '-c', 'sleep 0.3; gzip -k "$0"', '{file}'],
       cwd: folder,
@@ -93,6 +96,9 @@ describe('three node processes on loopback', () => {
     await verify(folder);
     const after = await overviewOf(submitter);
     expect(after.coordinator?.node.name).not.toBe(victim.name);
+    expect(await rival.acquire({ name: 'printer' }).catch(failureOf)).toMatchObject({ code: 'precondition-failed' });
+    await holder.release({ names, token });
+    expect((await rival.acquire({ name: 'printer', waitMs: 30_000 })).token).toBeGreaterThan(token);
     const restarted = await processes.start(victim.name, ['--session-ttl-ms', '6000']);
     nodes = nodes.map((node) => (node === victim ? restarted : node));
     await eventually(

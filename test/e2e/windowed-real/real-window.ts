@@ -117,7 +117,10 @@ export class RealWindow {
 }
 
 async function accessibilityViolations(page: Page): Promise<string[]> {
+  // Legacy mode opens no second page, and suffices without cross-origin frames.
   const { violations } = await new AxeBuilder({ page })
+    .setLegacyMode()
+    .options({ resultTypes: ['violations'] })
     .withTags(['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa'])
     .analyze();
   return violations.map(

@@ -7,6 +7,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
+const launcher = process.env['SKEIN_TEST_LAUNCHER'] ?? join(root, 'scripts', 'skein.cjs');
 
 /** What scripts can call: `on MACHINE COMMAND…` and `eventually COMMAND…`. */
 const prelude = `set -eo pipefail
@@ -30,7 +31,7 @@ export class UserShell {
   static async create(): Promise<UserShell> {
     const home = await mkdtemp(join(tmpdir(), 'skein-user-'));
     await mkdir(join(home, 'bin'));
-    await symlink(join(root, 'scripts', 'skein.cjs'), join(home, 'bin', 'skein'));
+    await symlink(launcher, join(home, 'bin', 'skein'));
     return new UserShell(home);
   }
 

@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { household } from './household.ts';
 import { freePorts } from '../../../scripts/bench/rivals/server-process.ts';
 
-const { folder, machine, workerOf, tasksOf } = household(['ada', 'bob', 'cy', 'di']);
+const { folder, machine, workerOf, tasksOf } = household(['ada', 'bob', 'cy', 'di'], {
+  flags: ['--session-ttl-ms', '10000'],
+});
 
 /** Counts to the number in the file `limit`, and sums as it goes. It writes its checkpoint slowly and in place. */
 const counter = `import fs from 'node:fs';

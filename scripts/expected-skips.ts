@@ -1,0 +1,19 @@
+/** The tests that CI may skip. For all others, `test-tools.ts` provides what they need. */
+
+/** Each matches `FILE: FULL NAME OF THE TEST`. */
+const expectedSkips = [
+  // Electron's binary is in no package registry. Where it is installed, the tests of its download cannot run.
+  /\/electron(-download)?\.test\.ts: /,
+  // Blender and PowerShell are too large to install for each run.
+  /\/(doc-commands|recipes)\.test\.ts: .*\bblender\b/,
+  /\/shell-quoting\.test\.ts: a value in a script for PowerShell /,
+  // CI runs as root, which can write to any folder.
+  /: .*go next to a folder that an earlier job made read-only$/,
+  // These depend on the kernel's configuration.
+  /\/services\.test\.ts: reaches a server on ::1/,
+  /\/process-runner\.test\.ts: .*gets a low autogroup priority$/,
+];
+
+/** `.ci/run` sets `SKEIN_TEST_STRICT`. Without it, any test may be skipped. */
+export const maySkip = (test: string): boolean =>
+  process.env['SKEIN_TEST_STRICT'] !== '1' || expectedSkips.some((pattern) => pattern.test(test));

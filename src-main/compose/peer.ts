@@ -18,6 +18,7 @@ import type { TaskExecutor } from '../services/jobs/run/task-executor.ts';
 import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
 import { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
 import { ledgerTasksOf } from '../services/jobs/submit/reuse/upstream-steps.ts';
+import { cancelUnannounced } from '../services/jobs/submit/unannounced-jobs.ts';
 import { LoadQueries } from '../services/load/load-queries.ts';
 import { nodeRef } from '../services/common/name-resolution.ts';
 import { HintExchange } from '../services/swarm/peer-hints.ts';
@@ -405,6 +406,9 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   ])
     part.start();
 
+  cancelUnannounced(peer).catch((error: unknown) =>
+    machine.logger.warn('could not cancel an interrupted submission', { reason: String(error) }),
+  );
   plans.start();
   await hooks.open();
   return { peer };

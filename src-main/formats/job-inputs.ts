@@ -83,5 +83,7 @@ export const jobSourcesSchema = z.object({
   shared: z.array(sourceFileSchema),
   tasks: z.array(z.array(sourceFileSchema)),
   copy: z.enum(['always', 'if-room', 'never']),
+  /** Set while they are copied for a client that does not know the job's number yet. */
+  isUnannounced: z.optional(z.boolean()),
 });
 export type JobSources = z.infer<typeof jobSourcesSchema>;

@@ -140,9 +140,9 @@ export function createTasksService(
   };
   const submit: SkeinServices['tasks']['submit'] = async (input, { signal }) => {
     const peer = requirePeer(holder);
-    const numbered = watchers.announce.bind(watchers, input.ticket);
+    const numbered = watchers.announcerFor(input.ticket);
     const answer = await submitJob(peer, input, { signal, readings, numbered }).catch((error: unknown) => {
-      void numbered(null);
+      void numbered?.(null);
       if (error instanceof AllUpToDateError) peer.plans.recordUpToDate(error);
       throw error;
     });

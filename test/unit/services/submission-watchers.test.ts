@@ -17,7 +17,7 @@ it.each([
 ])('a failed submission names only a job that may exist: %s', async (_, isNumbered, error, isNamed) => {
   const watchers = new SubmissionWatchers();
   const submit: Procedures['submit'] = async ({ ticket }) => {
-    if (isNumbered) await watchers.announce(ticket, jobId(81));
+    if (isNumbered) await watchers.announcerFor(ticket)?.(jobId(81));
     throw error;
   };
   const tasks: Procedures = {

@@ -11,7 +11,7 @@ export class SubmissionWatchers {
     const sent = Promise.withResolvers<void>();
     const send = (job: JobId | null): Promise<void> => {
       resolve(job);
-      return sent.promise;
+      return sent.promise.then(() => nextTurn());
     };
     this.#byTicket.set(ticket, send);
     try {
@@ -25,11 +25,11 @@ export class SubmissionWatchers {
     }
   }
 
-  /** Resolves once the number has been written to the client's connection. Null ends the subscription without one. */
-  async announce(ticket: string | undefined, job: JobId | null): Promise<void> {
-    const send = ticket === undefined ? undefined : this.#byTicket.get(ticket);
-    if (send === undefined) return;
-    await send(job);
-    await nextTurn();
+  /**
+   * Undefined if nobody watches. The function resolves once the number has been written to the client's connection; null
+   * ends the subscription without one.
+   */
+  announcerFor(ticket: string | undefined): ((job: JobId | null) => Promise<void>) | undefined {
+    return ticket === undefined ? undefined : this.#byTicket.get(ticket);
   }
 }

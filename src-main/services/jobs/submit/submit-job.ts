@@ -30,6 +30,7 @@ import type { Signer } from '../../../swarm/signature.ts';
 import { levelViewOf } from '../../common/feature-level-view.ts';
 import { resolveMember } from '../../common/name-resolution.ts';
 import type { PlaceholderValues } from '../../common/placeholders.ts';
+import { succeeds } from '../../common/succeeds.ts';
 import { existingPartOf } from '../../files/results/destination.ts';
 import { mountPointOf } from '../../files/results/results-folder-errors.ts';
 import type { BlobExchange } from '../../files/transfer/blob-exchange.ts';
@@ -89,6 +90,7 @@ import { checkSplit, withPieces } from './plan/split-files.ts';
 import { withWorkspace, workspacePreference, type WorkspacePlanDependencies } from './plan/workspace-plan.ts';
 import { jobSourceOf } from './store/job-source.ts';
 import { withSecretWarnings } from './check/secret-warnings.ts';
+import { clearUnannounced } from './unannounced-jobs.ts';
 
 const warningsShown = 20;
 const longJobSampleSize = 20;
@@ -107,7 +109,7 @@ export interface SubmitOptions extends ProposeOptions {
   readonly signal: AbortSignal;
   readonly readings: InputReadProgress;
   /** Called with the job's number before it is proposed, or afterwards if the log chooses the number. */
-  readonly numbered?: (job: JobId) => Promise<void>;
+  readonly numbered?: ((job: JobId) => Promise<void>) | undefined;
   /**
    * Called once the submission is stored. The job is not proposed until the returned promise resolves. Such a caller finds
    * its job again after a restart, so `signal` does not cancel a job that has started. `tasks` finds the job's results after it has left the log.
@@ -196,13 +198,14 @@ async function submit(
   using meter = readings.follow(ticket, plan.inputBytes);
   const reading = { signal, progress: meter.progress, onUnstableFile: (path: string) => void unfinished.add(path) };
   const copy: JobSources['copy'] = isInPlace ? 'never' : mayReadInPlace ? 'if-room' : 'always';
+  const isUnannounced = storage.own === 'copy-meanwhile' && numbered === undefined && recorded === undefined;
   const manifest = await storeSubmission(peer, plan, input, {
     ...reading,
     hold,
     storage,
     patterns: input.each.type === 'files' ? input.each.globs.map((glob) => resolve(input.cwd, glob)) : [],
     mount,
-    onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy }),
+    onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced }),
   });
   const outlook = await probing;
   const lacking = machinesToSkip(peer, outlook);
@@ -237,11 +240,16 @@ async function submit(
     : [];
   // The caller may delete its files once this returns, so it waits for the copy while the first tasks run.
   if (storage.own === 'copy-meanwhile')
-    await peer.inputReader.copyAll({ ...job, id: answer.job }, reading).catch(async (error: unknown) => {
-      if (signal.aborted ? recorded === undefined : !mayReadInPlace)
-        throw await cancelUncopied(peer, answer.job, error);
-      remarks.push(msg('submit.notCopied'));
-    });
+    await peer.inputReader
+      .copyAll({ ...job, id: answer.job }, reading)
+      .catch((error: unknown) => {
+        if (signal.aborted ? recorded === undefined : !mayReadInPlace) throw error;
+        remarks.push(msg('submit.notCopied'));
+      })
+      .then(() => (isUnannounced ? clearUnannounced(peer, manifest) : undefined))
+      .catch(async (error: unknown) => {
+        throw await cancelUncopied(peer, { id: answer.job, manifest }, error);
+      });
   if (plan.spec.private !== true && inputBytes > pieceBytes && !usesHandedFiles(input))
     void advertiseInputs(peer, manifest);
   return {
@@ -271,14 +279,20 @@ async function tasksOfRun(plan: SubmissionPlan, manifest: ContentHash): Promise<
 }
 
 /** A submission that fails must leave no job running. Returns the error to report. */
-async function cancelUncopied({ replica }: SubmitDependencies, job: JobId, cause: unknown): Promise<FailureError> {
-  const cancelled = await replica.propose({
+async function cancelUncopied(
+  peer: SubmitDependencies,
+  { id: job, manifest }: { readonly id: JobId; readonly manifest: ContentHash },
+  cause: unknown,
+): Promise<FailureError> {
+  const cancelled = await peer.replica.propose({
     type: 'tasks-cancelled',
     job,
     indices: null,
     by: 'Skein',
     reason: msg('submit.notReadToEnd'),
   });
+  // The user may retry the job.
+  if (cancelled.ok) await succeeds(clearUnannounced(peer, manifest));
   return new FailureError(
     cancelled.ok
       ? { ...toFailure(cause), hint: msg('submit.startedJobCancelled', { job }) }

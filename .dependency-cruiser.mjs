@@ -2,7 +2,7 @@
  * Who may import whom (ARCHITECTURE.md, "Modules"), as rules. Each module names what it may use;
  * everything else is refused, and a file in no module is refused too.
  */
-const nodeMessages = ['^shared/language/(msg|message-table|stored-text)\\.ts$'];
+const nodeMessages = ['^shared/language/(msg|message|stored-text)\\.ts$'];
 const domain = ['^shared/domain/', '^shared/assert\\.ts$', ...nodeMessages];
 const contract = ['^shared/contract/'];
 const language = ['^shared/language/'];
@@ -51,7 +51,13 @@ const modules = {
   store: ['^src-main/store/', [...domain, '^src-main/(ports|os)/', npm('zod')]],
   formats: [
     '^src-main/formats/',
-    [...domain, ...contract, '^src-main/(ports|os|store|core/(machine|levels|state-machine))/', npm('zod')],
+    [
+      ...domain,
+      ...contract,
+      ...language,
+      '^src-main/(ports|os|store|core/(machine|levels|state-machine))/',
+      npm('zod'),
+    ],
   ],
   swarm: [
     '^src-main/swarm/',
@@ -81,7 +87,7 @@ const modules = {
       npm('chokidar', 'csv-parse', 'client-zip', 'croner', 'ignore', 'mediabunny', 'yaml', 'zod'),
     ],
   ],
-  api: ['^src-main/api/', [...domain, ...contract, '^src-main/services/', npm('@orpc', 'zod')]],
+  api: ['^src-main/api/', [...domain, ...contract, ...language, '^src-main/services/', npm('@orpc', 'zod')]],
   compose: [
     '^src-main/compose/',
     ['^shared/', '^src-main/(core|wire|ports|runtime|adapters|os|store|formats|swarm|services|api)/'],

@@ -8,8 +8,8 @@ import { msg } from '../language/msg.ts';
 
 export type SkeinClient = ContractRouterClient<SkeinContract>;
 
-/** Asks for the ids and values of messages beside their English texts; see `language/message-table.ts`. */
-export const messagesHeader = 'skein-messages';
+/** Asks for texts in the window's wording. The value is a language and a locale, such as `de de-CH`. */
+export const windowHeader = 'skein-window';
 
 /** A typed client over any link: MessagePort, WebSocket or HTTP. */
 export const createSkeinClient = (link: ClientLink<ClientContext>): SkeinClient => createORPCClient(link);

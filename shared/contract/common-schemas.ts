@@ -1,11 +1,15 @@
 import { oc } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { failureCodes } from '../domain/failure.ts';
+import type { RenderedText } from '../language/message.ts';
+
+/** A text for users. Services give a message, which the API renders for its caller. */
+export const textSchema: z.ZodMiniType<string | RenderedText, string | RenderedText> = z.string();
 
 export const failureSchema = z.object({
   code: z.enum(failureCodes),
-  message: z.string(),
-  hint: z.optional(z.string()),
+  message: textSchema,
+  hint: z.optional(textSchema),
 });
 
 /**

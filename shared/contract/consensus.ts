@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { coordinationPins } from '../domain/member.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { recoveryOrderSchema } from './recovery.ts';
 
 export const fsyncLatencySchema = z.object({
@@ -40,8 +40,8 @@ export const coordinationEventSchema = z.object({
   /** The coordinator that the event concerns, if any. */
   node: z.nullable(nodeRefSchema),
   ballot: z.string(),
-  text: z.string(),
-  reason: z.string(),
+  text: textSchema,
+  reason: textSchema,
   /** How long there was no coordinator before this event, in milliseconds; null if not applicable. */
   silentMs: z.nullable(z.number()),
 });
@@ -50,7 +50,7 @@ export type CoordinationEvent = z.infer<typeof coordinationEventSchema>;
 export const consensusViewSchema = z.object({
   self: nodeRefSchema,
   role: z.enum(['learner', 'voter', 'candidate', 'coordinator']),
-  coordinator: z.nullable(z.object({ node: nodeRefSchema, since: wallTimeSchema, reason: z.string() })),
+  coordinator: z.nullable(z.object({ node: nodeRefSchema, since: wallTimeSchema, reason: textSchema })),
   /** The highest ballot this machine follows or has promised. Ballots are compared field by field, in this order. */
   ballot: z.nullable(
     z.object({ epoch: z.number(), config: z.number(), round: z.number(), rank: z.number(), voter: nodeRefSchema }),
@@ -63,7 +63,7 @@ export const consensusViewSchema = z.object({
     /** How many more voters may fail before the quorum is lost. */
     mayFail: z.number(),
     /** The quorum state as a sentence for display. */
-    words: z.string(),
+    words: textSchema,
   }),
   /** Voters first, then learners. */
   replicas: z.array(replicaSchema),
@@ -89,8 +89,8 @@ export const consensusViewSchema = z.object({
     z.object({
       node: nodeRefSchema,
       slot: z.number(),
-      text: z.string(),
-      reason: z.string(),
+      text: textSchema,
+      reason: textSchema,
       /**
        * True if a majority agrees, so the diverged machine has set its copy aside. Otherwise it is unknown which copy
        * is right.
@@ -101,7 +101,7 @@ export const consensusViewSchema = z.object({
   /** Write latency of this machine's disk; null before its first write. */
   sync: z.nullable(z.extend(fsyncLatencySchema, { worstMs: z.number(), writes: z.number() })),
   /** While nothing can be decided, which machines are waiting for which; otherwise empty. */
-  waits: z.array(z.string()),
+  waits: z.array(textSchema),
   /** Recovery orders (forced new quorums) that were requested but have not started; normally empty. */
   recoveries: z.array(recoveryOrderSchema),
   /** The events this machine has seen since it started, newest first. */
@@ -117,9 +117,9 @@ export const logEntrySchema = z.object({
   type: z.string(),
   /** The machine that submitted the command. */
   node: z.nullable(nodeRefSchema),
-  text: z.string(),
+  text: textSchema,
   /** The command's result, in a word or two. */
-  outcome: z.string(),
+  outcome: textSchema,
   refused: z.boolean(),
 });
 export type LogEntry = z.infer<typeof logEntrySchema>;

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { procedure } from './common-schemas.ts';
+import { procedure, textSchema } from './common-schemas.ts';
 
 const firewallRuleSchema = z.object({
   firewall: z.string(),
@@ -7,16 +7,16 @@ const firewallRuleSchema = z.object({
   applies: z.boolean(),
   commands: z.array(z.string()),
   /** How to do the same in this machine's system settings, if they offer it. */
-  steps: z.optional(z.string()),
+  steps: z.optional(textSchema),
 });
 export type FirewallRule = z.infer<typeof firewallRuleSchema>;
 
 export const findingSchema = z.object({
   about: z.enum(['network', 'discovery', 'reach', 'identity', 'clock', 'swarm']),
   state: z.enum(['good', 'notice', 'bad']),
-  text: z.string(),
+  text: textSchema,
   /** The suggested next step; empty if there is none. */
-  next: z.string(),
+  next: textSchema,
   /** Present if the suggested fix is to open this machine's firewall. */
   rules: z.optional(z.array(firewallRuleSchema)),
 });

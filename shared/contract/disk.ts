@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { procedure } from './common-schemas.ts';
+import { procedure, textSchema } from './common-schemas.ts';
 
 export const diskUsageSchema = z.object({
   /** The folder that holds the retained files. */
@@ -8,7 +8,7 @@ export const diskUsageSchema = z.object({
   /** The quota for retained files. Only files that are still needed may exceed it. */
   limitBytes: z.number(),
   /** Why files are retained although the quota is reached: “1.1 GiB are needed by 2 unfinished jobs.” Normally empty. */
-  stays: z.array(z.string()),
+  stays: z.array(textSchema),
 });
 
 export type DiskUsage = z.infer<typeof diskUsageSchema>;

@@ -1,4 +1,5 @@
 import { usageError } from '../domain/failure.ts';
+import { joined } from '../language/message.ts';
 import type { Submission } from './tasks.ts';
 import { msg } from '../language/msg.ts';
 
@@ -51,7 +52,7 @@ export async function parseEachOptions(options: EachOptions, context: EachOption
   ];
   const names = given.filter((name) => typeof name === 'string').map((name) => dashes + name);
   if (names.length > 1)
-    throw usageError(msg('input.mutuallyExclusive', { names: names.join(' and ') }), msg('input.chooseOne'));
+    throw usageError(msg('input.mutuallyExclusive', { names: joined(names, ' and ') }), msg('input.chooseOne'));
   if (encoding !== undefined && eachLine === undefined && eachRow === undefined)
     throw usageError(msg('input.encodingWithoutList', { dashes }), msg('input.useEncodingWithList', { dashes }));
   if (options.header === false && eachRow === undefined)

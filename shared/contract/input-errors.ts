@@ -1,8 +1,9 @@
 import type { Failure } from '../domain/failure.ts';
+import { english, joined, phrase, storedText, type Text } from '../language/message.ts';
 import { msg } from '../language/msg.ts';
 
 /** Labels for fields whose names mean nothing to users who have not seen the contract. */
-const fieldLabels: Readonly<Record<string, string>> = {
+const fieldLabels: Readonly<Record<string, Text>> = {
   argv: 'command',
   cwd: 'folder',
   env: 'variable',
@@ -15,7 +16,7 @@ const fieldLabels: Readonly<Record<string, string>> = {
  * Formats the path of an input field for users: “timeout” for `timeoutMs`, “line 3” for `each.lines.2`, “argument 1”
  * for `argv.1` (`argv.0` is the program).
  */
-export function formatFieldPath(path: readonly PropertyKey[]): string {
+export function formatFieldPath(path: readonly PropertyKey[]): Text {
   const [first, second] = path;
   if (first === 'argv' && typeof second === 'number')
     return second === 0 ? 'program' : msg('input.argument', { number: second });
@@ -24,9 +25,9 @@ export function formatFieldPath(path: readonly PropertyKey[]): string {
     .map((part, at, parts) => {
       if (typeof part === 'number') return String(part + 1);
       const word = fieldLabel(String(part));
-      return typeof parts[at + 1] === 'number' ? word.replace(/s$/, '') : word;
+      return typeof parts[at + 1] === 'number' ? english(word).replace(/s$/, '') : word;
     });
-  return words.join(' ') || 'input';
+  return joined(words, ' ') || 'input';
 }
 
 /** One schema validation error. */
@@ -43,11 +44,11 @@ export const extractValidationIssues = (data: unknown): readonly ValidationIssue
 export function badInputFailure(issues: readonly ValidationIssue[]): Failure {
   const lines = issues.slice(0, 3).map(({ path = [], message }) => {
     const names = path.map((part) => (typeof part === 'object' ? part.key : part));
-    return `${formatFieldPath(names)}: ${message}`;
+    return phrase`${formatFieldPath(names)}: ${storedText(message)}`;
   });
-  return { code: 'bad-input', message: lines.join('; '), hint: msg('input.correctAndRetry') };
+  return { code: 'bad-input', message: joined(lines, '; '), hint: msg('input.correctAndRetry') };
 }
 
-const fieldLabel = (name: string): string =>
+const fieldLabel = (name: string): Text =>
   fieldLabels[name] ??
   name.replace(/(Ms|Bytes)$/, '').replace(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import { missedRunPolicies } from '../domain/plan.ts';
-import { nodeRefSchema, procedure, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, wallTimeSchema } from './common-schemas.ts';
 import { workflowStepSchema, scheduleTimeSchema } from './plans.ts';
 import { submissionSchema } from './tasks.ts';
 
@@ -96,6 +96,6 @@ export const jobFiles = {
         shareSecrets: z.optional(z.boolean()),
       }),
     )
-    .output(z.object({ warnings: z.optional(z.array(z.string())) })),
+    .output(z.object({ warnings: z.optional(z.array(textSchema)) })),
   forget: procedure.input(z.object({ name: savedName })).output(z.object({})),
 };

@@ -1,6 +1,6 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 const modeSchema = z.enum(['exclusive', 'shared', 'permit']);
 
@@ -75,7 +75,7 @@ export const lockSchema = z.object({
       endedAt: z.nullable(wallTimeSchema),
       cause: z.string(),
       mode: modeSchema,
-      remark: z.string(),
+      remark: textSchema,
     }),
   ),
 });
@@ -112,7 +112,7 @@ export const lockHoldEventSchema = z.discriminatedUnion('type', [
     mark: z.optional(z.string()),
   }),
   /** The lease could not be renewed in time: the holder must stop now. */
-  z.object({ type: z.literal('lost'), reason: z.string() }),
+  z.object({ type: z.literal('lost'), reason: textSchema }),
 ]);
 
 export const locks = {

@@ -1,6 +1,6 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 const boxName = z
   .string()
@@ -28,7 +28,7 @@ export const outgoingMessageSchema = z.object({
   /** The message was not accepted in time and will not be sent again. */
   isGivenUp: z.boolean(),
   /** Why the message is still undelivered; empty while it is in transit. */
-  reason: z.string(),
+  reason: textSchema,
 });
 export type OutgoingMessage = z.infer<typeof outgoingMessageSchema>;
 
@@ -77,7 +77,7 @@ export const mail = {
         key: z.optional(z.uuid()),
       }),
     )
-    .output(z.object({ id: z.number(), arrived: z.boolean(), reason: z.string() })),
+    .output(z.object({ id: z.number(), arrived: z.boolean(), reason: textSchema })),
   /** Withdraws a message that is still in the outbox. */
   withdraw: procedure.input(z.object({ id })).output(z.object({})),
   /** Lists messages without removing them: either the next to be read, or the newest. */

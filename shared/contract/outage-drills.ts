@@ -1,6 +1,6 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 /**
  * Limits on a drill's duration. A shorter outage would go unnoticed; a longer one would keep people waiting for a
@@ -9,7 +9,7 @@ import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schem
 export const drillMsMin = 15_000;
 export const drillMsMax = 5 * 60_000;
 
-const text = z.string().check(z.maxLength(1_000));
+const text = textSchema.check(z.maxLength(1_000));
 
 /** The report of an outage drill (a machine disconnected on purpose), as observed by another machine. */
 export const drillReportSchema = z.object({
@@ -54,7 +54,7 @@ export const outages = {
   /** Describes in sentences what a drill would stop (null if nothing) and what it would change. */
   preview: procedure
     .input(z.object({ machine }))
-    .output(z.object({ stops: z.nullable(z.string()), effects: z.array(z.string()) })),
+    .output(z.object({ stops: z.nullable(textSchema), effects: z.array(textSchema) })),
   /**
    * Makes the machine behave as if its network cable were unplugged for `forMs`, after which it reconnects by itself.
    * Requires the admin role unless the target is this machine.

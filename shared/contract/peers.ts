@@ -10,7 +10,7 @@ import {
 import { allowedNameCharsMax } from '../domain/allowed-commands.ts';
 import { noSharingConditions } from '../domain/sharing-conditions.ts';
 import { absences, coordinationPins, roles } from '../domain/member.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { loads } from './machine-load.ts';
 import { taskStates } from '../domain/task.ts';
 
@@ -77,7 +77,7 @@ export const peerSchema = z.object({
   /** The highest feature level that its version supports; null if not reported. */
   supports: z._default(z.nullable(z.number()), null),
   /** A description of what the machine runs for other members. */
-  accepts: z.string(),
+  accepts: textSchema,
   rttMs: z.nullable(z.number()),
   addresses: z.array(z.string()),
   /** The member that relays the connection to this peer; absent if the connection is direct or there is none. */
@@ -102,7 +102,7 @@ export const versionSkewSchema = z.object({
   /** Names of machines that run an older version or have not reported their version. */
   waitsFor: z.array(z.string()),
   /** The version skew as a sentence for display. */
-  words: z.string(),
+  words: textSchema,
 });
 
 export type VersionSkew = z.infer<typeof versionSkewSchema>;
@@ -220,7 +220,7 @@ const savedJobOptionSchema = z.object({
   /** A fingerprint of these commands. Given to `policy.set`, it ensures that no other commands are allowed. */
   mark: z.string(),
   /** Why the saved job cannot be allowed; null if it can. */
-  refusal: z.nullable(z.string()),
+  refusal: z.nullable(textSchema),
 });
 export type SavedJobOption = z.infer<typeof savedJobOptionSchema>;
 

@@ -2,7 +2,7 @@ import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { jobDependenciesMax, dependencyConditions } from '../domain/job-dependencies.ts';
 import { missedRunPolicies, planRunStates, planStates } from '../domain/plan.ts';
-import { procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { submissionSchema } from './tasks.ts';
 
 /** The maximum number of steps in a workflow. */
@@ -29,7 +29,7 @@ const stepSchema = z.object({
     z.object({ plan: z.optional(z.number()), job: z.optional(z.number()), end: z.enum(dependencyConditions) }),
   ),
   /** A sentence that says what the step waits for or why it will not run; empty once it runs. */
-  waits: z._default(z.string(), ''),
+  waits: z._default(textSchema, ''),
   /** The step has `eachResult`, and may still get further jobs. */
   isFeeding: z.optional(z.boolean()),
 });
@@ -41,13 +41,13 @@ const planRunSchema = z.object({
   /** Null if the run has no job, or none yet. */
   job: z.nullable(z.number()),
   /** A sentence that explains the run's state; normally empty. */
-  reason: z.string(),
+  reason: textSchema,
   /** Warnings from submitting the job, such as skipped files. */
-  warnings: z.optional(z.array(z.string())),
+  warnings: z.optional(z.array(textSchema)),
 });
 export type PlanRun = z.infer<typeof planRunSchema>;
 
-const watchFailureSchema = z.object({ file: z.string(), job: z.number(), task: z.number(), reason: z.string() });
+const watchFailureSchema = z.object({ file: z.string(), job: z.number(), task: z.number(), reason: textSchema });
 export type WatchFailure = z.infer<typeof watchFailureSchema>;
 
 export const planSchema = z.object({
@@ -60,7 +60,7 @@ export const planSchema = z.object({
   /** Present for a workflow step. */
   step: z.optional(stepSchema),
   /** For a watched folder: how many files are incomplete or unreadable, which failed, and why it cannot be listed. */
-  watch: z.optional(z.object({ waiting: z.number(), failed: z.array(watchFailureSchema), error: z.string() })),
+  watch: z.optional(z.object({ waiting: z.number(), failed: z.array(watchFailureSchema), error: textSchema })),
   state: z.enum(planStates),
   /** Null while the plan is paused and after it has finished. */
   nextAt: z.nullable(wallTimeSchema),
@@ -101,7 +101,7 @@ export const plans = {
       z.object({
         plan: planSchema,
         /** Sentences that describe what would prevent the job from running now. */
-        warnings: z.array(z.string()),
+        warnings: z.array(textSchema),
         /**
          * True if the same job was already scheduled for the same times: `plan` is the existing one, and nothing was
          * added.
@@ -123,7 +123,7 @@ export const plans = {
         overlap: z._default(z.boolean(), false),
       }),
     )
-    .output(z.object({ plans: z.array(planSchema), warnings: z.array(z.string()), going: z.boolean() })),
+    .output(z.object({ plans: z.array(planSchema), warnings: z.array(textSchema), going: z.boolean() })),
   /** Returns the next run times of a schedule without creating it. */
   times: procedure.input(scheduleTimeSchema).output(z.object({ next: z.array(wallTimeSchema) })),
   list: procedure.output(viewOf(plansViewSchema)),

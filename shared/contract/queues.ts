@@ -1,6 +1,6 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 const nameSchema = z
   .string()
@@ -37,7 +37,7 @@ const messageSchema = z.object({
   tries: z.number(),
   triesMax: z.number(),
   /** Why the last try failed. */
-  reason: z.string(),
+  reason: textSchema,
   by: nodeRefSchema,
   at: wallTimeSchema,
 });

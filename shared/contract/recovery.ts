@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, wallTimeSchema } from './common-schemas.ts';
 
 const adminSchema = z.object({ node: nodeRefSchema, reachable: z.boolean() });
 
@@ -29,8 +29,8 @@ export const recovery = {
   recoverPlan: procedure.output(
     z.object({
       /** Why recovery is impossible or unnecessary; null if it can proceed. */
-      obstacle: z.nullable(z.string()),
-      warning: z.string(),
+      obstacle: z.nullable(textSchema),
+      warning: textSchema,
       epoch: z.number(),
       /** Voters that cannot be reached. */
       abandon: z.array(nodeRefSchema),
@@ -74,7 +74,7 @@ export const recovery = {
    */
   recoverReview: procedure.input(z.object({ done: z._default(z.boolean(), false) })).output(
     z.object({
-      items: z.array(z.object({ epoch: z.number(), by: nodeRefSchema, at: wallTimeSchema, what: z.string() })),
+      items: z.array(z.object({ epoch: z.number(), by: nodeRefSchema, at: wallTimeSchema, what: textSchema })),
     }),
   ),
 };

@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { userTransferStates, transferTextCharsMax } from '../domain/user-transfer.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { uploadIdSchema } from './uploads.ts';
 
 export const userTransferSchema = z.object({
@@ -24,7 +24,7 @@ export const userTransferSchema = z.object({
   arrived: z.number(),
   bytesPerSecond: z.number(),
   /** Sentences about problems or anything else worth knowing; normally empty. */
-  note: z.string(),
+  note: textSchema,
   /** The local paths of the received files and folders. */
   paths: z.array(z.string()),
   /** Whether the user of this machine has seen the incoming transfer. */

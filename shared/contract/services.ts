@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { balancePolicies } from '../domain/balance-policies.ts';
-import { failureSchema, nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { failureSchema, nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 
 /** Names are lower-cased so that registration and lookup always match. */
 export const serviceNameSchema = z
@@ -71,7 +71,7 @@ export const services = {
         callers: z.optional(z.array(machineText).check(z.minLength(1), z.maxLength(100))),
       }),
     )
-    .output(eventIterator(z.object({ instance: z.string(), isOffered: z.boolean(), reason: z.string() }))),
+    .output(eventIterator(z.object({ instance: z.string(), isOffered: z.boolean(), reason: textSchema }))),
   /**
    * Listens on a port on 127.0.0.1 and forwards each connection to an instance of the service, until the subscription
    * ends.
@@ -82,7 +82,7 @@ export const services = {
       eventIterator(
         z.discriminatedUnion('type', [
           z.object({ type: z.literal('listening'), port: z.number() }),
-          z.object({ type: z.literal('connected'), machine: z.string(), reason: z.string() }),
+          z.object({ type: z.literal('connected'), machine: z.string(), reason: textSchema }),
           z.object({ type: z.literal('failed'), failure: failureSchema }),
         ]),
       ),

@@ -1,7 +1,7 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { roles } from '../domain/member.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { diagnosis } from './diagnosis.ts';
 import { diskUsageSchema } from './disk.ts';
 import { consentRequestSchema, pauseSchema, versionSkewSchema } from './peers.ts';
@@ -23,7 +23,7 @@ export const pairingRequestSchema = z.object({
   /** The verification words, which both screens show. */
   words: z.array(z.string()),
   /** Why matching words prove less than usual; normally absent. */
-  caution: z.optional(z.string()),
+  caution: z.optional(textSchema),
   role: z.enum(roles),
   at: wallTimeSchema,
   /** The swarm that this machine would join; absent if the other machine asks to join this swarm. */
@@ -64,7 +64,7 @@ export const overviewSchema = z.object({
      * Why the machine is unavailable for other members' tasks, such as “is unavailable until 22:00”; absent while it is
      * available.
      */
-    rests: z.optional(z.string()),
+    rests: z.optional(textSchema),
     /** The swarm has other members, and the owner has not yet decided whether they may run tasks on this machine. */
     undecided: z._default(z.boolean(), false),
     /** Whether admins may manage this machine from theirs. */
@@ -75,7 +75,7 @@ export const overviewSchema = z.object({
   removed: z.optional(z.boolean()),
   state: z.enum(swarmStates),
   /** One sentence for the status banner: the problem, since when, and what is blocked. Empty when all is well. */
-  message: z.string(),
+  message: textSchema,
   /** Set if `message` starts with a problem of this machine rather than of the swarm. */
   localProblem: z.optional(z.enum(['disk', 'fault', 'outdated'])),
   /** Set if `state` and `message` only mean that some machines are away, which does not stop jobs. */
@@ -84,7 +84,7 @@ export const overviewSchema = z.object({
   /** Null unless the machines run different versions. */
   versions: z._default(z.nullable(versionSkewSchema), null),
   coordinator: z.nullable(
-    z.object({ node: nodeRefSchema, ballot: z.string(), since: wallTimeSchema, reason: z.string() }),
+    z.object({ node: nodeRefSchema, ballot: z.string(), since: wallTimeSchema, reason: textSchema }),
   ),
   quorum: z.object({ voters: z.array(voterSchema), reachable: z.number(), needed: z.number(), mayFail: z.number() }),
   log: z.object({
@@ -115,7 +115,7 @@ export const overviewSchema = z.object({
   /** The programs that this machine is getting for its jobs; absent if there are none. */
   downloads: z.optional(z.array(packageDownloadSchema)),
   /** Descriptions of incoming transfers that the user has not seen yet. Absent from older nodes. */
-  inbox: z.optional(z.array(z.string())),
+  inbox: z.optional(z.array(textSchema)),
   /** Other members' work that awaits the consent of this machine's owner. */
   questions: z.optional(z.array(consentRequestSchema)),
   /** Pairing requests that await the local user, whether to admit another machine or to join its swarm. */
@@ -123,13 +123,13 @@ export const overviewSchema = z.object({
   /** Machines that could join this swarm, or admit this machine to theirs. Empty if this machine may not decide that. */
   nearby: z._default(z.array(nearbyMachineSchema), []),
   /** One sentence on why tasks wait although machines are idle; otherwise empty. */
-  insight: z.string(),
+  insight: textSchema,
   activity: z.array(
     z.object({
       id: z.number(),
       at: wallTimeSchema,
       kind: z.enum(['coordinator', 'member', 'task', 'lock', 'config', 'refused', 'policy']),
-      text: z.string(),
+      text: textSchema,
     }),
   ),
 });
@@ -153,7 +153,7 @@ export type Invitation = z.infer<typeof invitationSchema>;
 /** Progress of a request to join. The stream ends after `joined`; a rejection is a failure. */
 export const joinEventSchema = z.discriminatedUnion('type', [
   /** The verification words, for users to compare while the inviter, who sees the same words, decides. */
-  z.object({ type: z.literal('compare'), words: z.array(z.string()), caution: z.optional(z.string()) }),
+  z.object({ type: z.literal('compare'), words: z.array(z.string()), caution: z.optional(textSchema) }),
   z.object({
     type: z.literal('joined'),
     id: z.string(),
@@ -203,7 +203,7 @@ export const swarm = {
    * Puts first the copies that let this machine be turned off, and waits for them. Returns a sentence for everything
    * that still needs the machine.
    */
-  handOver: procedure.output(z.object({ neededFor: z.array(z.string()) })),
+  handOver: procedure.output(z.object({ neededFor: z.array(textSchema) })),
   /**
    * Passes on the results, checkpoints and messages that this machine keeps, and leaves. Without `force`, fails with
    * `precondition-failed` if an only copy would be lost.

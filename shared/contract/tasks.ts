@@ -11,7 +11,7 @@ import {
   taskMemoryMin,
   taskStates,
 } from '../domain/task.ts';
-import { nodeRefSchema, procedure, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { reusedTasksSchema, workflowSchema } from './workflow.ts';
 import { interactiveModes } from '../domain/attach.ts';
 
@@ -291,15 +291,15 @@ export const jobSchema = z.object({
   /** The machines that run or ran the job's tasks. */
   where: z.array(nodeRefSchema),
   /** One sentence that explains the job's current state. */
-  reason: z.string(),
+  reason: textSchema,
   /** How to resolve the wait that `reason` describes, if possible. */
-  hint: z.optional(z.string()),
+  hint: z.optional(textSchema),
   /**
    * On the submitting machine: whether the job would continue without the submitter (`done`), soon will (`copying`), or
    * would not (`needed`).
    */
   handover: z.optional(
-    z.object({ state: z.enum(['done', 'copying', 'needed']), words: z.string(), bytesLeft: z.optional(z.number()) }),
+    z.object({ state: z.enum(['done', 'copying', 'needed']), words: textSchema, bytesLeft: z.optional(z.number()) }),
   ),
   /** Progress of file transfers to or from the job's workers, if any are known. */
   transfer: z.optional(transferSchema),
@@ -314,9 +314,9 @@ export const jobSchema = z.object({
       delivered: z.number(),
       pending: z.number(),
       folder: z.string(),
-      error: z.string(),
+      error: textSchema,
       /** Sentences about results that were stored under an unexpected name. Absent from older nodes. */
-      remarks: z.optional(z.array(z.string())),
+      remarks: z.optional(z.array(textSchema)),
       /** Large results that wait on their workers for `results.fetch`, and when the first of them are deleted. */
       deferred: z.optional(
         z.object({
@@ -347,14 +347,14 @@ export const attemptSchema = z.object({
   /** The process ran out of memory alone on the machine with the most room. */
   fitsNowhere: z.optional(z.boolean()),
   /** A description of how the attempt ended: "exit code 137: killed, probably out of memory". */
-  outcome: z.string(),
+  outcome: textSchema,
   /** The process's exit code, or the shell's code for a command that cannot start (126, 127). */
   exitCode: z.nullable(z.number()),
   /** The signal that killed the process, such as SIGKILL. */
   signal: z._default(z.nullable(z.string()), null),
   /** The peak memory observed for the process and its descendants. Linux only. */
   peakBytes: z.optional(z.number()),
-  reason: z.string(),
+  reason: textSchema,
 });
 export type AttemptView = z.infer<typeof attemptSchema>;
 
@@ -368,7 +368,7 @@ export const taskSchema = z.object({
   label: z.nullable(z.string()),
   /** The task's values from `--each` lists or table columns. */
   parameters: z.optional(z.record(z.string(), z.string())),
-  reason: z.string(),
+  reason: textSchema,
   /** The progress that the task reports with `skein progress`. */
   progress: z.optional(z.object({ percent: z.number(), text: z.string() })),
   attempts: z.array(attemptSchema),
@@ -399,13 +399,13 @@ const showInputSchema = z.extend(pageSchema, {
 export const jobDetailSchema = z.object({
   job: jobSchema,
   /** What limits the job's speed, in one sentence. */
-  bottleneck: z.optional(z.string()),
+  bottleneck: z.optional(textSchema),
   /** Present if `race` would make the job faster, or would have. */
-  raceHint: z.optional(z.string()),
+  raceHint: z.optional(textSchema),
   /** Once all tasks have succeeded, the machines on which they did. */
   succeededOn: z.optional(z.array(nodeRefSchema)),
   /** Sentences about hooks that have failed, files left in a workspace and, only from `show`, about checkpoints. */
-  notices: z.optional(z.array(z.string())),
+  notices: z.optional(z.array(textSchema)),
   argv: z.array(z.string()),
   env: z.record(z.string(), z.string()),
   outputs: z.array(z.string()),
@@ -518,7 +518,7 @@ export const swarmTimelineSchema = z.extend(timelineSchema, {
 export type SwarmTimeline = z.infer<typeof swarmTimelineSchema>;
 
 /** Sentences about skipped files and other surprises in a submission. Absent from older nodes. */
-const warningsSchema = z.optional(z.array(z.string()));
+const warningsSchema = z.optional(z.array(textSchema));
 
 const submittedSchema = z.object({
   job: z.number(),
@@ -584,7 +584,7 @@ export const tasks = {
     z.object({
       taskCount: z.number(),
       inputBytes: z.number(),
-      warnings: z.array(z.string()),
+      warnings: z.array(textSchema),
       /** The shared input files, which are sent to every task. */
       files: sentFilesSchema,
       tasks: z.array(z.object({ label: z.string(), argv: z.array(z.string()), files: sentFilesSchema })),
@@ -603,7 +603,7 @@ export const tasks = {
         z.object({
           node: nodeRefSchema,
           able: z.boolean(),
-          reason: z.string(),
+          reason: textSchema,
           /** The job's executables that the machine lacks, if any. `ffmpeg[libx264]` means that only this feature is missing. */
           missing: z.optional(z.array(z.string())),
         }),
@@ -611,7 +611,7 @@ export const tasks = {
       /** Programs that `download` would get for machines that lack them. */
       offer: z.optional(downloadOfferSchema),
       /** Why no machine can run the job now; absent if one can. */
-      obstacle: z.optional(z.string()),
+      obstacle: z.optional(textSchema),
       /** No machine in the swarm, online or offline, meets the job's requirements, so it would wait forever. */
       hopeless: z.optional(z.boolean()),
     }),
@@ -683,11 +683,11 @@ export const tasks = {
     .output(z.object({ matches: z.array(z.object({ job: z.number(), file: z.string() })) })),
   explain: procedure.input(z.object({ selector: selectorSchema })).output(
     z.object({
-      sentence: z.string(),
+      sentence: textSchema,
       machines: z.array(
         z.object({
           node: nodeRefSchema,
-          verdict: z.string(),
+          verdict: textSchema,
           eligible: z.boolean(),
           /** Estimated time until a task would finish on this machine, including waiting, based on similar tasks. */
           doneInMs: z.optional(z.number()),
@@ -698,7 +698,7 @@ export const tasks = {
           distance: z.optional(z.number()),
         }),
       ),
-      history: z.array(z.string()),
+      history: z.array(textSchema),
     }),
   ),
   /** Part of one output stream of one attempt (default: the latest), by byte offset. */

@@ -1,7 +1,8 @@
+import type { Text } from '../language/message.ts';
 import { matchesAllowedCommand, isSafeValue, type AllowedCommand, type PlaceholderValue } from './allowed-commands.ts';
 import { fail, ok, type Result } from './failure.ts';
 import type { ContentHash, NodeId } from './ids.ts';
-import { formatIecSize } from './byte-sizes.ts';
+import { byteAmount } from './byte-sizes.ts';
 import { isCommandLauncher } from './command-launchers.ts';
 import { msg } from '../language/msg.ts';
 
@@ -101,7 +102,7 @@ export interface TaskInputSummary {
 export const awaitingConsentReason = msg('placement.awaitingApproval');
 
 /** Returns why these limits forbid work that the machine otherwise accepts; null if they allow it. */
-export function whyLimited(limits: AcceptLimits, work: LimitedWork): string | null {
+export function whyLimited(limits: AcceptLimits, work: LimitedWork): Text | null {
   const { only, asks } = limits;
   const why = only.length === 0 ? null : whyNotAllowlisted(limits, work);
   if (why !== null) return why;
@@ -112,7 +113,7 @@ export function whyLimited(limits: AcceptLimits, work: LimitedWork): string | nu
   return answer === true ? null : answer === false ? msg('placement.ownerDeclined') : awaitingConsentReason;
 }
 
-function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork): string | null {
+function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork): Text | null {
   const { argv } = work.spec;
   const [program = ''] = argv;
   const isChosen = only.includes(program);
@@ -133,7 +134,7 @@ function whyInputsNotAllowed(
   allowed: readonly AllowedCommand[],
   program: string,
   { values, hasInput, hasLinks, isBatch }: TaskInputSummary,
-): string | null {
+): Text | null {
   const name = namesOf(allowed);
   if (hasInput && !allowed.some(({ input }) => input)) return msg('placement.onlyWithoutStdin', { name });
   if (isBatch === true) return msg('placement.onlyAllowedCommand', { program, names: name });
@@ -155,11 +156,11 @@ const namesOf = (commands: readonly AllowedCommand[]): string =>
 export const mayProbeVersion = (limits: AcceptLimits, submitter: NodeId, program: string): boolean =>
   whyLimited({ ...limits, saved: [] }, { submitter, spec: { argv: [program], env: {} } }) === null;
 
-function whyTooLarge({ cores = Infinity, memoryBytes = Infinity }: AcceptLimits, { spec }: LimitedWork): string | null {
+function whyTooLarge({ cores = Infinity, memoryBytes = Infinity }: AcceptLimits, { spec }: LimitedWork): Text | null {
   const { slots = 0, cores: takes = slots, memoryBytes: needs = 0 } = spec;
   if (takes > cores) return msg('placement.sharesFewerCores', { cores, needed: takes });
   if (needs <= memoryBytes) return null;
-  return msg('placement.sharesLessMemory', { memory: formatIecSize(memoryBytes), needed: formatIecSize(needs) });
+  return msg('placement.sharesLessMemory', { memory: byteAmount(memoryBytes), needed: byteAmount(needs) });
 }
 
 /**

@@ -1,3 +1,4 @@
+import { amount, english, type Message } from '../language/message.ts';
 const letters = ['K', 'M', 'G', 'T'];
 
 /**
@@ -30,14 +31,16 @@ export function toSizeOption(bytes: number): string {
 }
 
 /** Formats a size for display: “512 B”, “2.0 KiB”, “13.4 MiB”. */
-export function formatIecSize(bytes: number): string {
+export function byteAmount(bytes: number): Message {
   const units = ['KiB', 'MiB', 'GiB', 'TiB'];
-  if (bytes < 1_024) return `${String(bytes)} B`;
+  if (bytes < 1_024) return amount(bytes, 'B');
   let value = bytes / 1_024;
   let unitIndex = 0;
   while (value >= 1_024 && unitIndex < units.length - 1) {
     value /= 1_024;
     unitIndex += 1;
   }
-  return `${value.toFixed(1)} ${units[unitIndex] ?? ''}`;
+  return amount(value.toFixed(1), units[unitIndex] ?? '');
 }
+
+export const formatIecSize = (bytes: number): string => english(byteAmount(bytes));

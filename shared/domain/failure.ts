@@ -1,3 +1,5 @@
+import { english, isText, storedText, type Text } from '../language/message.ts';
+
 /**
  * Expected failures, as opposed to bugs. Callers match on `code`; users read `message` (what happened) and `hint` (the
  * next step).
@@ -37,8 +39,8 @@ export type FailureCode = (typeof failureCodes)[number];
 
 export interface Failure {
   readonly code: FailureCode;
-  readonly message: string;
-  readonly hint?: string | undefined;
+  readonly message: Text;
+  readonly hint?: Text | undefined;
 }
 
 /** Whether an untrusted value has the shape of a `Failure`. */
@@ -46,8 +48,15 @@ export function isFailure(value: unknown): value is Failure {
   if (typeof value !== 'object' || value === null) return false;
   const { code, message, hint } = value as { readonly [Name in keyof Failure]?: unknown };
   const isKnown = failureCodes.some((known) => known === code);
-  return isKnown && typeof message === 'string' && (hint === undefined || typeof hint === 'string');
+  return isKnown && isText(message) && (hint === undefined || isText(hint));
 }
+
+/** A failure that may have arrived as English text. */
+export const storedFailure = ({ code, message, hint }: Failure): Failure => ({
+  code,
+  message: storedText(message),
+  ...(hint !== undefined && { hint: storedText(hint) }),
+});
 
 /** Carries an expected failure through code that throws. Its `failure` reaches API clients unchanged. */
 export class FailureError extends Error {
@@ -55,7 +64,7 @@ export class FailureError extends Error {
   readonly failure: Failure;
 
   constructor(failure: Failure, options?: { cause?: unknown }) {
-    super(failure.message, options);
+    super(english(failure.message), options);
     this.failure = failure;
   }
 }
@@ -65,13 +74,13 @@ export type Result<Value> =
 
 export const ok = <Value>(value: Value): Result<Value> => ({ ok: true, value });
 
-export const fail = (code: FailureCode, message: string, hint?: string): { ok: false; failure: Failure } => ({
+export const fail = (code: FailureCode, message: Text, hint?: Text): { ok: false; failure: Failure } => ({
   ok: false,
   failure: { code, message, hint },
 });
 
 /** Builds the error for invalid user input: `message` says what is wrong, `hint` how to correct it. */
-export const usageError = (message: string, hint: string): FailureError =>
+export const usageError = (message: Text, hint: Text): FailureError =>
   new FailureError({ code: 'bad-input', message, hint });
 
 /** Returns the result's value or throws its failure. Used at the boundary between services and the API. */

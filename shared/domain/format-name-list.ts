@@ -1,12 +1,16 @@
+import { joined, phrase, type Text } from '../language/message.ts';
 import { readableName } from './file-name-encoding.ts';
 import { quoteShellArgument } from './shell-quote.ts';
 
 const shownMax = 5;
 
 /** A short list for a message: `a, b, c, d, e (+12)`. */
-export function formatNameList(names: readonly string[]): string {
-  const shown = names.slice(0, shownMax).map(readableName).join(', ');
-  return names.length > shownMax ? `${shown} (+${names.length - shownMax})` : shown;
+export function formatNameList(names: readonly Text[]): Text {
+  const shown = joined(
+    names.slice(0, shownMax).map((name) => (typeof name === 'string' ? readableName(name) : name)),
+    ', ',
+  );
+  return names.length > shownMax ? phrase`${shown} (+${names.length - shownMax})` : shown;
 }
 
 /** Repeats the flag for each name that `formatNameList` shows, ready to paste. */

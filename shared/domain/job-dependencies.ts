@@ -1,3 +1,4 @@
+import type { Text } from '../language/message.ts';
 import { fail, ok, type Result } from './failure.ts';
 import { jobId, type JobId } from './ids.ts';
 import { msg } from '../language/msg.ts';
@@ -35,5 +36,4 @@ export function decodeJobDependency(text: string): JobDependency | null {
 }
 
 /** Formats a dependency for users: “job 81 has succeeded”. */
-export const describeJobDependency = ({ job, end }: JobDependency): string =>
-  msg('placement.jobHasEnded', { job, end });
+export const describeJobDependency = ({ job, end }: JobDependency): Text => msg('placement.jobHasEnded', { job, end });

@@ -1,3 +1,4 @@
+import { joined, type Text } from '../language/message.ts';
 import { fail, ok, type Result } from './failure.ts';
 import { parseTag, type MachineAttributes } from './machine-attributes.ts';
 import { parseByteSize } from './byte-sizes.ts';
@@ -149,7 +150,7 @@ export const executableRequirements = (needs: readonly string[]): readonly Execu
 const memoryTolerance = 0.9;
 
 /** Describes each requirement that a machine does not meet, as a phrase to follow its name. Executables are not checked. */
-export const describeUnmetRequirements = (needs: readonly string[], attributes: MachineAttributes): readonly string[] =>
+export const describeUnmetRequirements = (needs: readonly string[], attributes: MachineAttributes): readonly Text[] =>
   needs.flatMap((text) => {
     const need = parseRequirement(text);
     return need.ok ? (whyUnmet(need.value, attributes) ?? []) : msg('placement.unknownRequirement', { text });
@@ -164,7 +165,7 @@ export const hasRequiredVram = (needs: readonly string[], bytes: number): boolea
     .map(parseRequirement)
     .every((need) => !need.ok || need.value.type !== 'vram' || bytes >= vramTolerance * need.value.least);
 
-function whyUnmet(need: Requirement, attributes: MachineAttributes): string | null {
+function whyUnmet(need: Requirement, attributes: MachineAttributes): Text | null {
   switch (need.type) {
     case 'system':
       return attributes.os === need.os
@@ -197,7 +198,7 @@ function whyUnmet(need: Requirement, attributes: MachineAttributes): string | nu
       return attributes.tags.includes(need.tag) ? null : msg('placement.noTag', { tag: need.tag });
     case 'either': {
       const lacks = need.needs.map((each) => whyUnmet(each, attributes));
-      return lacks.includes(null) ? null : lacks.join(' and ');
+      return lacks.every((lack) => lack !== null) ? joined(lacks, ' and ') : null;
     }
     case 'program':
       return null;

@@ -1,6 +1,7 @@
+import { joined, storedText, type Text } from '../language/message.ts';
 import type { DependencyCondition } from './job-dependencies.ts';
 import { usageError } from './failure.ts';
-import { msg } from '../language/msg.ts';
+import { msg, msgToStore } from '../language/msg.ts';
 
 /** What to do with a run that fell due while the machine was off or asleep: run it late, or skip it. */
 export const missedRunPolicies = ['run', 'skip'] as const;
@@ -33,12 +34,12 @@ export const planRunStates = [
 ] as const;
 export type PlanRunState = (typeof planRunStates)[number];
 
-export const planRunLabels: Readonly<Record<PlanRunState, string>> = {
+export const planRunLabels: Readonly<Record<PlanRunState, Text>> = {
   submitting: msg('schedule.runPending'),
   going: msg('schedule.runActive'),
-  succeeded: 'succeeded',
-  failed: 'failed',
-  cancelled: 'cancelled',
+  succeeded: msg('term.succeeded'),
+  failed: msg('term.failed'),
+  cancelled: msg('term.cancelled'),
   'left-out': msg('schedule.runSkippedLabel'),
   refused: msg('schedule.runNotSubmitted'),
   unknown: msg('schedule.runForgotten'),
@@ -51,10 +52,13 @@ export function describePlanTrigger({
 }: {
   readonly type: 'every' | 'at' | 'watch' | 'after';
   readonly text: string;
-}): string {
+}): Text {
   if (type === 'after') return text === '' ? msg('schedule.immediately') : msg('schedule.after', { text });
   if (type === 'watch') return msg('schedule.watching', { pattern: text });
-  return type === 'at' ? 'once' : msg('schedule.every', { text: text.trim().replace(/^every /i, '') });
+  // A schedule is stored in English words, whatever language it was typed in.
+  return type === 'at'
+    ? msg('term.once')
+    : storedText(msgToStore('schedule.every', { text: text.trim().replace(/^every /i, '') }));
 }
 
 /** The scheduling flags of `skein submit`, which the window also shows. */
@@ -118,7 +122,10 @@ export function parseScheduleOptions(
   if (watch !== undefined && (every ?? at) !== undefined)
     throw usageError(
       msg('input.mutuallyExclusive', {
-        names: ['watch', every === undefined ? 'at' : 'every'].map((name) => dashes + name).join(' and '),
+        names: joined(
+          ['watch', every === undefined ? 'at' : 'every'].map((name) => dashes + name),
+          ' and ',
+        ),
       }),
       msg('schedule.onePlanEach'),
     );

@@ -1,8 +1,9 @@
 /** The result of splitting a command line into arguments. */
+import type { Text } from '../language/message.ts';
 import { msg } from '../language/msg.ts';
 
 export type ArgvResult =
-  { readonly ok: true; readonly argv: readonly string[] } | { readonly ok: false; readonly message: string };
+  { readonly ok: true; readonly argv: readonly string[] } | { readonly ok: false; readonly message: Text };
 
 /**
  * Splits a line using only the quoting rules of a POSIX shell. There are no variables, globs or pipes, since no shell
@@ -41,8 +42,7 @@ export function splitCommandLine(line: string): ArgvResult {
 }
 
 type Part =
-  | { readonly ok: true; readonly text: string; readonly next: number }
-  | { readonly ok: false; readonly message: string };
+  { readonly ok: true; readonly text: string; readonly next: number } | { readonly ok: false; readonly message: Text };
 
 /** Patterns for the text before and from a backslash that identify it as the first one of a Windows path. */
 const pathStarts = [

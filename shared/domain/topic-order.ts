@@ -1,3 +1,4 @@
+import type { Text } from '../language/message.ts';
 import { msg } from '../language/msg.ts';
 
 /**
@@ -8,7 +9,7 @@ import { msg } from '../language/msg.ts';
 export const topicOrders = ['none', 'sender', 'causal', 'total'] as const;
 export type TopicOrder = (typeof topicOrders)[number];
 
-export const topicOrderLabels: Readonly<Record<TopicOrder, string>> = {
+export const topicOrderLabels: Readonly<Record<TopicOrder, Text>> = {
   none: msg('messaging.unordered'),
   sender: msg('messaging.fifoOrder'),
   causal: msg('messaging.causalOrder'),

@@ -1,3 +1,4 @@
+import type { Text } from '../language/message.ts';
 import { readableName } from './file-name-encoding.ts';
 import { escapeControls } from './escape-controls.ts';
 import { msg } from '../language/msg.ts';
@@ -29,7 +30,7 @@ export const transferTextCharsMax = 64 * 1_024;
  * Returns “photo.jpg”, “photo.jpg and 3 more” or “a text”. Bidirectional controls, which could make `gpj.exe` look like
  * a picture, are made visible.
  */
-export function describeTransferContent({ text, names, nameCount }: TransferContent): string {
+export function describeTransferContent({ text, names, nameCount }: TransferContent): Text {
   if (text !== null) return msg('transfer.text');
   const first = escapeControls(readableName(names[0] ?? ''));
   return nameCount <= 1 ? first : msg('transfer.firstAndMore', { first, count: nameCount - 1 });

@@ -1,14 +1,16 @@
 import { reworded } from './english/node/reworded.ts';
 import { stored } from './english/node/stored.ts';
 import { MessageParser } from './message-parser.ts';
-import { fillTemplate } from './message-table.ts';
+import { fillTemplate, storedText, type Text } from './message.ts';
 
 const parser = new MessageParser(stored);
 
-/** Returns the current wording of a text from the replicated state. Any other text is returned unchanged. */
-export function currentWording(text: string): string {
+/** Like `storedText`, for a text of the state machine, whose stored wording can never change. */
+export const currentWording = (text: Text): Text => (typeof text === 'string' ? storedText(reword(text)) : text);
+
+function reword(text: string): string {
   const [message] = text === '' ? [] : parser.parse(text);
   if (message === undefined) return text;
   const { id, values } = message;
-  return fillTemplate(reworded[id] ?? stored[id], (name) => currentWording(values[name] ?? ''));
+  return fillTemplate(reworded[id] ?? stored[id], (name) => reword(values[name] ?? ''));
 }

@@ -6,13 +6,14 @@ export async function* forwardSubscription<Frame>(
   source: AsyncIterable<Frame>,
   signal: AbortSignal,
   toError: (error: unknown) => Error,
+  convert: (frame: Frame) => Frame = (frame) => frame,
 ): AsyncGenerator<Frame, void, void> {
   const frames = source[Symbol.asyncIterator]();
   try {
     for (;;) {
       const next = await nextUnlessAborted(frames, signal);
       if (next === null || next.done === true) return;
-      yield next.value;
+      yield convert(next.value);
     }
   } catch (error) {
     throw toError(error);

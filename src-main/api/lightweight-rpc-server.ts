@@ -1,6 +1,7 @@
 import { responseKinds, type ResponseFrame } from '../../shared/contract/rpc-frames.ts';
 import { failureSchema } from '../../shared/contract/common-schemas.ts';
 import { FailureError, type Failure } from '../../shared/domain/failure.ts';
+import { english } from '../../shared/language/message.ts';
 import type { BoundProcedure } from './procedure-table.ts';
 import { toRpcError, type DefectLog } from './rpc-errors.ts';
 
@@ -79,7 +80,7 @@ export class LightweightRpcServer {
   ): Promise<void> {
     let last: ResponseFrame;
     const shape = (answer: unknown): unknown =>
-      this.#options.parsesOutputs === true && callable.shape !== undefined ? callable.shape(answer) : answer;
+      this.#options.parsesOutputs === true && callable.shape !== undefined ? callable.shape(english(answer)) : answer;
     try {
       const called = callable.call(input, { signal });
       if (Symbol.asyncIterator in called) {
@@ -101,7 +102,7 @@ export class LightweightRpcServer {
   #toFailure(error: unknown, procedure: string, signal: AbortSignal): Failure {
     if (error instanceof FailureError) return error.failure;
     const answer = toRpcError(error, procedure, signal, this.#options.log);
-    const failure = failureSchema.safeParse('data' in answer ? answer.data : undefined);
+    const failure = failureSchema.safeParse('data' in answer ? english(answer.data) : undefined);
     if (!failure.success) return { code: 'internal', message: answer.message };
     const { code, message, hint } = failure.data;
     return hint === undefined ? { code, message } : { code, message, hint };

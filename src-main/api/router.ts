@@ -1,11 +1,12 @@
 import { implement, ORPCError } from '@orpc/server';
 import type { Router } from '@orpc/server';
 import * as z from 'zod/mini';
-import english from 'zod/v4/locales/en.js';
+import englishIssues from 'zod/v4/locales/en.js';
 import { contract } from '../../shared/contract/contract.ts';
 import type { SkeinContract } from '../../shared/contract/contract.ts';
-import { withMessages } from '../../shared/language/message-table.ts';
+import { english, render, type Wording } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
+import { wordingFor } from './caller-wording.ts';
 import { createProcedureTable } from './procedure-table.ts';
 import { failureToRpcError, toRpcError, type DefectLog } from './rpc-errors.ts';
 import { validationMessage } from './validation-messages.ts';
@@ -13,7 +14,7 @@ import { forwardSubscription } from './forward-subscription.ts';
 import type { SkeinServices } from './service-interfaces.ts';
 
 // Without a locale, the schema library reports only “Invalid input”.
-z.config({ ...english(), customError: validationMessage });
+z.config({ ...englishIssues(), customError: (issue) => english(validationMessage(issue)) });
 
 /** Counts the open calls of one client connection or request. */
 export interface Caller {
@@ -23,8 +24,8 @@ export interface Caller {
 /** Passed by a host with each call. */
 export interface ApiContext {
   readonly caller: Caller;
-  /** Whether outputs and failures get the ids and values of their messages, for a window that translates them. */
-  readonly wantsMessages?: boolean;
+  /** The call's `windowHeader`. */
+  readonly window?: string | undefined;
 }
 
 /** The maximum number of concurrent calls per caller, including subscriptions. */
@@ -58,24 +59,23 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
         if (counted) caller.openCalls -= 1;
         counted = false;
       };
-      const describe = <Output>(output: Output): Output =>
-        context.wantsMessages === true ? withMessages(output) : output;
+      const wording = await wordingFor(context.window);
       const toError = (error: unknown): Error => {
         const converted = toRpcError(error, path.join('.'), signal ?? neverAborted, log);
         return converted instanceof ORPCError
-          ? Object.assign(converted, { data: describe<unknown>(converted.data) })
+          ? Object.assign(converted, { data: render<unknown>(converted.data, wording) })
           : converted;
       };
       try {
-        const result = await next();
+        const result = await next({ context: { wording } });
         if (!isAsyncIterable(result.output)) {
           release();
-          return { ...result, output: describe(result.output) };
+          return result;
         }
         const frames = result.output;
         return {
           ...result,
-          output: releaseWhenDone(forwardSubscription(frames, signal ?? neverAborted, toError), describe, release),
+          output: releaseWhenDone(forwardSubscription(frames, signal ?? neverAborted, toError), release),
         };
       } catch (error) {
         release();
@@ -87,18 +87,28 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
   for (const [path, { call }] of createProcedureTable(services)) {
     const [area = '', name = ''] = path.split('.');
     const procedure = (api as unknown as Readonly<Record<string, Readonly<Record<string, Implementer>>>>)[area]?.[name];
-    (handlers[area] ??= {})[name] = procedure?.handler(({ input, signal = neverAborted }) => {
-      const answer = call(input, { signal });
-      // The RPC layer needs an iterator, while services may return any async iterable.
-      return isAsyncIterable(answer) ? forwardSubscription(answer, signal, asError) : answer;
-    });
+    (handlers[area] ??= {})[name] = procedure?.handler(
+      async ({ input, context: { wording }, signal = neverAborted }) => {
+        const answer = call(input, { signal });
+        // The RPC layer needs an iterator, while services may return any async iterable.
+        return isAsyncIterable(answer)
+          ? forwardSubscription(answer, signal, asError, (frame) => render(frame, wording))
+          : render(await answer, wording);
+      },
+    );
   }
   return api.router(handlers as unknown as Router<SkeinContract, ApiContext>);
 }
 
 /** The part of a procedure builder that is independent of its input and output types. */
 interface Implementer {
-  handler(answer: (call: { readonly input: unknown; readonly signal?: AbortSignal }) => unknown): unknown;
+  handler(
+    answer: (call: {
+      readonly input: unknown;
+      readonly context: { readonly wording: Wording };
+      readonly signal?: AbortSignal;
+    }) => unknown,
+  ): unknown;
 }
 
 const asError = (error: unknown): Error => (error instanceof Error ? error : new Error(String(error)));
@@ -111,11 +121,10 @@ function isAsyncIterable(output: unknown): output is AsyncIterable<unknown> {
 
 async function* releaseWhenDone<Frame>(
   source: AsyncGenerator<Frame, void, void>,
-  describe: (frame: Frame) => Frame,
   release: () => void,
 ): AsyncGenerator<Frame, void, void> {
   try {
-    for await (const frame of source) yield describe(frame);
+    yield* source;
   } finally {
     release();
   }

@@ -1,6 +1,7 @@
 import { ORPCError } from '@orpc/server';
 import { extractValidationIssues, badInputFailure } from '../../shared/contract/input-errors.ts';
 import { FailureError, type Failure } from '../../shared/domain/failure.ts';
+import { english } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 
 /** The node's log, which receives the details of unexpected errors that callers are not shown. */
@@ -10,7 +11,7 @@ export interface DefectLog {
 
 /** Wraps a failure in the one RPC error type that the contract defines. */
 export function failureToRpcError(failure: Failure): ORPCError<'FAILURE', Failure> {
-  return new ORPCError('FAILURE', { defined: true, message: failure.message, data: failure });
+  return new ORPCError('FAILURE', { defined: true, message: english(failure.message), data: failure });
 }
 
 /**
@@ -37,7 +38,11 @@ function withInputFailure(error: ORPCError<string, unknown>): Error {
   const issues = extractValidationIssues(error.data);
   if (error.code !== 'BAD_REQUEST' || issues === undefined) return error;
   const failure = badInputFailure(issues);
-  return new ORPCError('BAD_REQUEST', { message: failure.message, data: { issues, ...failure }, cause: error });
+  return new ORPCError('BAD_REQUEST', {
+    message: english(failure.message),
+    data: { issues, ...failure },
+    cause: error,
+  });
 }
 
 function describeDefect(error: unknown): string {

@@ -1,6 +1,7 @@
 import type { ContractProcedure, InferSchemaInput, InferSchemaOutput } from '@orpc/contract';
 import type { SkeinContract } from '../../shared/contract/contract.ts';
 import type { UploadPart } from '../../shared/contract/uploads.ts';
+import type { Text, Unrendered } from '../../shared/language/message.ts';
 
 /** The context of the API call that a service method is handling. */
 export interface Call {
@@ -13,7 +14,10 @@ export interface Call {
   readonly isRemote?: boolean;
 }
 
-type Answer<Output> = Output extends AsyncIterator<infer Frame, unknown, void> ? AsyncIterable<Frame> : Promise<Output>;
+type Answer<Output> =
+  Output extends AsyncIterator<infer Frame, unknown, void>
+    ? AsyncIterable<Unrendered<Frame>>
+    : Promise<Unrendered<Output>>;
 
 type ServiceMethod<Input, Output> = unknown extends Input
   ? (call: Call) => Answer<Output>
@@ -53,7 +57,7 @@ export interface ServiceEndpoint {
   /** Calls are idempotent: one that may have started can be retried on another instance. */
   readonly isRepeatable: boolean;
   /** Why this instance was selected, to complete “it was chosen as …”. */
-  readonly reason: string;
+  readonly reason: Text;
   /** Opens the connection. Rejects with a FailureError if nothing has been sent. */
   open(): Promise<{
     readonly chunks: AsyncIterable<Uint8Array>;

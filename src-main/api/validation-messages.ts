@@ -1,4 +1,5 @@
 import type * as z from 'zod/mini';
+import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 
 type RawIssue = Parameters<z.core.$ZodErrorMap>[0];
@@ -7,7 +8,7 @@ type RawIssue = Parameters<z.core.$ZodErrorMap>[0];
  * Describes a validation issue for users, to follow the field's name: “name: must not be empty”. Returns null to use
  * the library's message.
  */
-export function validationMessage(issue: RawIssue): string | null {
+export function validationMessage(issue: RawIssue): Text | null {
   switch (issue.code) {
     case 'too_small':
       return issue.minimum === 1 && issue.origin !== 'number'
@@ -26,7 +27,7 @@ export function validationMessage(issue: RawIssue): string | null {
   }
 }
 
-function bound({ origin, path }: RawIssue & { readonly origin: string }, side: 'min' | 'max', count: number): string {
+function bound({ origin, path }: RawIssue & { readonly origin: string }, side: 'min' | 'max', count: number): Text {
   if (origin === 'string') return msg(side === 'min' ? 'input.minCharacters' : 'input.maxCharacters', { count });
   if (origin === 'array' || origin === 'set')
     return msg(side === 'min' ? 'input.minEntries' : 'input.maxEntries', { count });

@@ -2,6 +2,7 @@ import type { Invitation } from '../../shared/contract/swarm.ts';
 import { ok, unwrapResult } from '../../shared/domain/failure.ts';
 import { arch, freemem, hostname, platform, totalmem } from 'node:os';
 import { join } from 'node:path';
+import { english, type Text } from '../../shared/language/message.ts';
 import { openContentStore } from '../adapters/disk/file-content-store.ts';
 import { lockFile } from '../adapters/disk/process-lock.ts';
 import { openSpaceReserve } from '../adapters/disk/space-reserve.ts';
@@ -244,7 +245,8 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
           .bindTo(swarm, wasMember)
           .catch((error: unknown) => logger.warn('could not save the sharing policy', { reason: String(error) })),
       onArchived: () => copies.load(),
-      revoke: (membership, member, reason) => membership.revoke(identity, { member, reason, now: systemClock.wall() }),
+      revoke: (membership, member, reason) =>
+        membership.revoke(identity, { member, reason: english(reason), now: systemClock.wall() }),
       invite: async (opened, wish) => {
         inviter ??= createInviter({
           identity,
@@ -315,7 +317,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       startAgain: () => options.startAgain?.(),
       facts: () => {
         const { slots, paused } = effectivePolicy(policy.current, systemClock.wall());
-        const diskNotice = (votes: boolean): string => disk.notice(votes);
+        const diskNotice = (votes: boolean): Text => disk.notice(votes);
         const diskHalted = (): boolean => disk.halts;
         const { isDecided: decided } = policy;
         const own = {

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Text } from '../../shared/language/message.ts';
 import { openJournal } from '../adapters/disk/segment-journal.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import type { RecoveredNodeData } from '../core/node/messages.ts';
@@ -73,7 +74,7 @@ async function whyJournalUntrusted(
 }
 
 /** Nothing is discarded automatically: the user may have a backup, or salvage data from the damaged journal. */
-const hintForTheOnlyMember = (home: SwarmHome): string =>
+const hintForTheOnlyMember = (home: SwarmHome): Text =>
   msg('node.restoreJournal', { journal: home.journal, swarmFile: join(home.root, 'swarm.json') });
 
 async function startWithEmptyJournal(disk: DiskMonitor, home: SwarmHome, reason: Failure): Promise<NodeStorage> {

@@ -1,8 +1,9 @@
 /** Schemas that stored records and requests between machines have in common. */
 import * as z from 'zod/mini';
-import { isFailure, type Failure } from '../../shared/domain/failure.ts';
+import { isFailure, storedFailure, type Failure } from '../../shared/domain/failure.ts';
 import type { NodeId, JobId, Slot, WallTime, ContentHash, FencingToken } from '../../shared/domain/ids.ts';
 import { isObject } from '../../shared/domain/json.ts';
+import { english, isMessage, storedText, type Text } from '../../shared/language/message.ts';
 
 /** Gives a string or number its branded type. */
 const branded = <Brand>(schema: z.ZodMiniType) => schema as z.ZodMiniType<Brand>;
@@ -65,8 +66,15 @@ export function byName<Value>(schema: z.ZodMiniType<Value>): z.ZodMiniType<Recor
   });
 }
 
+/** A message from a record or from another machine. */
+export const textField = (charsMax = Infinity): z.ZodMiniType<Text> =>
+  z.pipe(
+    z.union([z.string(), z.custom<Text>(isMessage)]),
+    z.transform((value) => storedText(english(value).length > charsMax ? english(value).slice(0, charsMax) : value)),
+  );
+
 /** Sentences for the user about an attempt's results. */
-export const remarksField = validElements(clipped(1_000), 20);
+export const remarksField = validElements(textField(1_000), 20);
 export const signedPartField = z.object({ task: z.int(), files: z.string(), signature: z.string() });
 /** The hashes of one task's unread files. `files` is JSON text, so that the signature covers exact bytes. */
 export type SignedPart = z.infer<typeof signedPartField>;
@@ -77,7 +85,7 @@ export const linkRatesField = z
   .array(z.tuple([z.string(), z.number().check(z.positive()), z.number()]))
   .check(z.maxLength(linkRatesMax));
 
-export const failureField = z.custom<Failure>(isFailure);
+export const failureField = parsedBy<Failure>((value) => (isFailure(value) ? storedFailure(value) : null));
 
 /** Addresses by member. */
 export const addressListsField = orElse(z.record(z.string(), validElements(z.string())), {});

@@ -5,8 +5,9 @@ import { userTransferSchema } from '../../shared/contract/sending.ts';
 import { submissionSchema, jobSourceSchema } from '../../shared/contract/tasks.ts';
 import { reusedTasksSchema } from '../../shared/contract/workflow.ts';
 import { handOnModes } from '../../shared/domain/task.ts';
-import { ifValid, flag, hashField, validElements, orElse, timeField, byName } from './fields.ts';
+import { ifValid, flag, hashField, validElements, orElse, timeField, byName, textField } from './fields.ts';
 import { splitFileSchema } from './job-inputs.ts';
+import { withTexts } from './texts.ts';
 
 const optionalFlag = ifValid(z.boolean());
 
@@ -68,7 +69,7 @@ export const hookSchema = z.object({
   madeAt: orElse(z.number(), 0),
 });
 export type Hook = z.infer<typeof hookSchema>;
-export const hookFailureSchema = z.object({ manifest: z.string(), text: z.string(), at: z.number() });
+export const hookFailureSchema = z.object({ manifest: z.string(), text: textField(), at: z.number() });
 export type HookFailure = z.infer<typeof hookFailureSchema>;
 
 const seenSchema = byName(z.object({ stamp: z.string(), job: z.optional(z.number()) }));
@@ -79,7 +80,7 @@ const batchSchema = z.object({ submission: submissionSchema, seen: seenSchema })
 export type Batch = z.infer<typeof batchSchema>;
 
 export const storedPlanSchema = z.object({
-  shown: planSchema,
+  shown: withTexts(planSchema),
   submission: submissionSchema,
   /** When the plan was created; relative times such as "tomorrow" count from here. */
   since: timeField,
@@ -103,7 +104,7 @@ export type StoredPlan = Readonly<z.infer<typeof storedPlanSchema>>;
 
 export const storedTransferSchema = z.object({
   /** The transfer as the API shows it. */
-  shown: userTransferSchema,
+  shown: withTexts(userTransferSchema),
   /** The sender's key for the transfer; the same on both machines. */
   key: z.string(),
   /** Hash of the blob that lists the files; null for a text, and while the files are being stored. */
@@ -111,7 +112,7 @@ export const storedTransferSchema = z.object({
   /** Hash of the blob that says where the files are, if they are read in place. */
   sources: ifValid(hashField),
   /** A remark for the sending user that does not depend on the recipient's status, such as files that were skipped. */
-  remark: orElse(z.string(), ''),
+  remark: orElse(textField(), ''),
   /** Whether the other machine no longer needs to be told the outcome. */
   settled: flag,
   /** Whether the user has removed the transfer from the list. */

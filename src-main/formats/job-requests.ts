@@ -2,8 +2,7 @@
 import * as z from 'zod/mini';
 import { resultPageSchema } from '../../shared/contract/results.ts';
 import { attachChannels } from '../../shared/domain/attach.ts';
-import { withMessages } from '../../shared/language/message-table.ts';
-import { message, defineRequest, anyMember } from './request-type.ts';
+import { message, defineRequest, explained, anyMember } from './request-type.ts';
 import {
   count,
   MiB,
@@ -116,7 +115,7 @@ export const jobRequests = {
   offerResults: defineRequest({
     service: 'collect',
     who: anyMember,
-    request: message(
+    request: explained(
       outputListBytesMax,
       z.object({
         key: attemptKeyField,
@@ -124,7 +123,7 @@ export const jobRequests = {
         remarks: remarksField,
         enclosed: ifValid(z.string()),
       }),
-      (offer) => ({ ...offer, ...withMessages({ remarks: offer.remarks }), files: serializeEntries(offer.files) }),
+      (offer) => ({ ...offer, files: serializeEntries(offer.files) }),
     ),
     response: message(
       outputListBytesMax,

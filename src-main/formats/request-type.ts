@@ -1,11 +1,12 @@
-import type * as z from 'zod/mini';
+import * as z from 'zod/mini';
 import type { BackoffRange } from '../../shared/domain/backoff.ts';
 import { fail, type Failure } from '../../shared/domain/failure.ts';
 import { parseJson } from '../../shared/domain/json.ts';
 import type { Role } from '../../shared/domain/member.ts';
-import { withMessages } from '../../shared/language/message-table.ts';
+import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { checkPermission, type CommandPermission } from '../core/state-machine/permissions.ts';
+import { restoreMessages, withForms } from './texts.ts';
 
 /** A JSON document that another machine sends. That machine is not trusted, so every length has a limit. */
 export interface MessageType<Value> {
@@ -24,11 +25,16 @@ export const message = <Value>(
   ...(encode && { encode }),
 });
 
-/** A message with texts for users, such as a failure. Their ids and values go with it, if the size limit leaves room. */
-export const explained = <Value>(bytesMax: number, schema: z.ZodMiniType<Value>): MessageType<Value> =>
-  message(bytesMax, schema, (value) => {
-    const described = withMessages(value);
-    return Buffer.byteLength(JSON.stringify(described)) <= bytesMax ? described : value;
+/** A document with messages for users, such as a failure. Their forms go with it, if the size limit leaves room. */
+export const explained = <Value extends object | null>(
+  bytesMax: number,
+  schema: z.ZodMiniType<Value>,
+  encode = (value: NoInfer<Value>): object | null => value,
+): MessageType<Value> =>
+  message(bytesMax, z.pipe(z.transform(restoreMessages), schema), (value) => {
+    const plain = encode(value);
+    const described = plain && withForms(plain);
+    return described === plain || Buffer.byteLength(JSON.stringify(described)) <= bytesMax ? described : plain;
   });
 
 export const encodeMessage = <Value>(type: MessageType<Value>, value: Value): Buffer =>
@@ -75,6 +81,6 @@ export const permittedTo =
   (role: Role): Failure | null =>
     checkPermission(role, permission);
 export const noObservers =
-  (why: string) =>
+  (why: Text) =>
   (role: Role): Failure | null =>
     role === 'observer' ? fail('not-authorised', why, msg('node.askForOtherRole')).failure : null;

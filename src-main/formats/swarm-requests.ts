@@ -20,10 +20,11 @@ import {
   MiB,
   uuid,
   hashField,
-  clipped,
   byName,
+  textField,
 } from './fields.ts';
 import { machineInfoSchema, managedProcedures } from '../../shared/contract/management.ts';
+import { withTexts } from './texts.ts';
 
 const positive = count.check(z.gte(1));
 const drillMs = z.number().check(z.gte(drillMsMin), z.lte(drillMsMax));
@@ -102,7 +103,7 @@ export const swarmRequests = {
     service: 'outage',
     who: anyMember,
     request: message(KiB, z.object({ type: z.literal('account'), id: z.string() })),
-    response: explained(128 * KiB, drillReportSchema),
+    response: explained(128 * KiB, withTexts(drillReportSchema)),
     timeoutMs: 3_000,
   }),
 
@@ -140,8 +141,8 @@ export const swarmRequests = {
       z.object({
         waitMs: ifValid(z.nullable(z.number())),
         promised: ifValid(z.boolean()),
-        message: ifValid(z.string()),
-        hint: ifValid(z.string()),
+        message: ifValid(textField()),
+        hint: ifValid(textField()),
       }),
     ),
   }),
@@ -202,7 +203,7 @@ export const swarmRequests = {
       z.object({
         state: z.enum(['asked', 'coming', 'done', 'declined', 'cancelled', 'failed']),
         arrived: count,
-        note: clipped(1_000),
+        note: textField(1_000),
         /** Why the request was refused before the user was asked. */
         failure: ifValid(failureField),
       }),

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import type { ListSource } from '../../shared/contract/each-options.ts';
 import { fail, FailureError, usageError } from '../../shared/domain/failure.ts';
+import type { Text } from '../../shared/language/message.ts';
 import { stillBeingWrittenWarning, readWhenSettled } from './wait-for-writers.ts';
 
 /** A request to the node is limited to 32 MiB, part of which goes to quotes and escapes. */
@@ -18,7 +19,7 @@ export async function readListFile(path: string, list: ListSource, warn = refuse
   return decodeListFile(await readWhenSettled(path, read, () => warn(stillBeingWrittenWarning(path))), list);
 }
 
-function refuseUnfinished(message: string): void {
+function refuseUnfinished(message: Text): void {
   throw new FailureError(fail('precondition-failed', message, 'Try again when it is complete.').failure);
 }
 

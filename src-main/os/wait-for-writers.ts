@@ -3,6 +3,7 @@ import { fstatSync, statSync } from 'node:fs';
 import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readableName } from '../../shared/domain/file-name-encoding.ts';
+import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 
 /** A file counts as complete once it has been unchanged for this long, so only recently written files cause a delay. */
@@ -24,7 +25,7 @@ interface SeenFile extends FileState {
   readonly absolute: string;
 }
 
-export const stillBeingWrittenWarning = (name: string): string =>
+export const stillBeingWrittenWarning = (name: string): Text =>
   msg('files.stillBeingWritten', { path: readableName(name) });
 
 /** Also true for a time slightly ahead, as the clock of a file server may be. */

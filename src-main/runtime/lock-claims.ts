@@ -1,5 +1,6 @@
 import type { Failure, Result } from '../../shared/domain/failure.ts';
 import type { LockName, SessionId } from '../../shared/domain/ids.ts';
+import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { level3 } from '../core/levels/feature-levels.ts';
 import type { LockOwner } from '../core/locks/commands.ts';
@@ -335,7 +336,7 @@ export class LockClaims {
    * Handles a claim that has disappeared from the log. A client that was only waiting is requeued with the next
    * session.
    */
-  #lose(queue: LocalLockQueue, claim: LockClaim, reason: string): void {
+  #lose(queue: LocalLockQueue, claim: LockClaim, reason: Text): void {
     const { user, state } = claim;
     claim.state = 'out';
     if (user !== null && state !== 'granted') return this.#requeue(queue, claim);

@@ -1,5 +1,6 @@
 import type { Failure } from '../../shared/domain/failure.ts';
 import type { FencingToken, LockName, SessionId } from '../../shared/domain/ids.ts';
+import type { Text } from '../../shared/language/message.ts';
 import type { LockOwner } from '../core/locks/commands.ts';
 import type { Instant } from '../core/machine/time.ts';
 
@@ -14,7 +15,7 @@ export interface LockClient {
   granted(token: FencingToken, claim: LockClaim): void;
   refused(failure: Failure): void;
   /** The lock was taken away by an entry in the log. */
-  lost(reason: string): void;
+  lost(reason: Text): void;
 }
 
 /** A position in a lock's wait queue. */

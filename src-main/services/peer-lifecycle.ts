@@ -11,6 +11,7 @@ import {
 import type { Invitation } from '../../shared/contract/swarm.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
+import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import type { Departure } from '../core/membership/voter-selection-input.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -76,7 +77,7 @@ export interface PeerLifecycleOptions {
   join(link: string, signal: AbortSignal, onWords: (shown: WordComparison) => void): Promise<Result<GrantedMembership>>;
   rememberAddresses(addresses: readonly string[]): Promise<void>;
   open(opening: PeerOpening): Promise<OpenedPeer>;
-  revoke(membership: MembershipSet, member: NodeId, reason: string): Result<null>;
+  revoke(membership: MembershipSet, member: NodeId, reason: Text): Result<null>;
   invite(opened: OpenedPeer, request: InviteParameters): Promise<Result<Invitation>>;
   closeInvitations(): Promise<void>;
   /** Called when the files of a past membership have been moved aside. */

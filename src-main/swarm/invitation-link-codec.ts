@@ -3,6 +3,7 @@ import { base32 } from 'multiformats/bases/base32';
 import { fail, ok } from '../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../shared/domain/failure.ts';
 import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
+import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 
 /**
@@ -81,5 +82,5 @@ export const newerInvitationFailure: { ok: false; failure: Failure } = fail(
   msg('join.updateAndReuseLink'),
 );
 
-export const malformedInvitation = (why: string): { ok: false; failure: Failure } =>
+export const malformedInvitation = (why: Text): { ok: false; failure: Failure } =>
   fail('invitation-malformed', msg('join.invalidInvitation', { why }), msg('join.copyLinkAgain'));

@@ -5,6 +5,7 @@ import { compareText } from '../../shared/domain/ids.ts';
 import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
 import { parseJson, isObject } from '../../shared/domain/json.ts';
 import type { Role } from '../../shared/domain/member.ts';
+import { english, type Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { parseGenesis, parseMembershipRecord, swarmIdOf } from './signed-records.ts';
 import type { Genesis, MembershipRecord, SignedRecord } from './signed-records.ts';
@@ -134,7 +135,7 @@ export class MembershipSet {
     // the machine would see itself removed.
     const isDemotion = role !== 'admin' && this.member(member)?.role === 'admin';
     const removal = isDemotion
-      ? signRemoval(signer, this.#known, { member, reason: msg('join.roleChanged'), now })
+      ? signRemoval(signer, this.#known, { member, reason: english(msg('join.roleChanged')), now })
       : [];
     const removed = removal.map((signed) => unwrapResult(parseMembershipRecord(this.swarm, signed)));
     const { records, valid } = this.#known;
@@ -230,7 +231,7 @@ const isKnown = (value: unknown, records: ReadonlyMap<string, MembershipRecord>)
   typeof value['signature'] === 'string' &&
   records.has(`${value['text']}\n${value['signature']}`);
 
-const notAdmin = (what: string): { ok: false; failure: { code: 'not-authorised'; message: string; hint: string } } => ({
+const notAdmin = (what: Text): { ok: false; failure: { code: 'not-authorised'; message: Text; hint: Text } } => ({
   ok: false,
   failure: {
     code: 'not-authorised',

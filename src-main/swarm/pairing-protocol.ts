@@ -4,6 +4,7 @@ import type { Failure } from '../../shared/domain/failure.ts';
 import type { NodeId, SwarmId } from '../../shared/domain/ids.ts';
 import { parseJson, isObject } from '../../shared/domain/json.ts';
 import type { Role } from '../../shared/domain/member.ts';
+import { storedText, type Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { isDisplayName, isRole } from './signed-records.ts';
 import { bytesToVerificationWords } from './verification-words.ts';
@@ -97,7 +98,7 @@ export function proofsMatch(left: string, right: string): boolean {
 export interface WordComparison {
   readonly words: readonly string[];
   /** Why matching words prove less than usual. */
-  readonly caution?: string;
+  readonly caution?: Text;
 }
 
 /** Shown if the other side does not support commitments, which could also be a downgrade by a man in the middle. */
@@ -158,7 +159,11 @@ function refusal(failure: Readonly<Record<string, unknown>>): PairingMessage | n
   if (code === undefined || typeof message !== 'string' || message.length > 400) return null;
   return {
     type: 'refused',
-    failure: { code, message, hint: typeof hint === 'string' ? hint.slice(0, 400) : undefined },
+    failure: {
+      code,
+      message: storedText(message),
+      hint: typeof hint === 'string' ? storedText(hint.slice(0, 400)) : undefined,
+    },
   };
 }
 

@@ -3,6 +3,7 @@
  * "BatBadBut"). Text is put in double quotes, with quotes doubled: unlike carets, that survives when a batch file passes it on with `%*`.
  */
 import { fail, FailureError } from '../../shared/domain/failure.ts';
+import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 
 /** Replaces the placeholders in an argument with their values, passed through `encode`. */
@@ -27,7 +28,7 @@ const escapePercent = (text: string): string => text.replaceAll('%', literalPerc
 const quoted = (text: string): string => `"${escapeQuotes(text)}"`;
 
 /** Throws `bad-input` for a command that Windows cannot run as given. */
-export function refuseWindowsCommand(why: string): never {
+export function refuseWindowsCommand(why: Text): never {
   throw new FailureError(fail('bad-input', why).failure);
 }
 

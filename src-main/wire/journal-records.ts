@@ -5,6 +5,7 @@
  */
 import { fail, ok, type Result } from '../../shared/domain/failure.ts';
 import type { Slot } from '../../shared/domain/ids.ts';
+import { english } from '../../shared/language/message.ts';
 import { entriesPerMessageMax } from '../core/machine/limits.ts';
 import type { NodeDurableRecord, RecoveredNodeData } from '../core/node/messages.ts';
 import type { Snapshot } from '../core/paxos/durable-records.ts';
@@ -98,8 +99,12 @@ export function decodeJournal(records: readonly Uint8Array[]): Result<RecoveredN
   for (const [position, bytes] of records.entries()) {
     const record = decode(journalRecord, bytes);
     if (!record.ok && record.failure.code === 'unsupported-version')
-      return fail('unsupported-version', `Journal record ${position}: ${record.failure.message}.`, newerVersionHint);
-    if (!record.ok) return corrupt(position, record.failure.message);
+      return fail(
+        'unsupported-version',
+        `Journal record ${position}: ${english(record.failure.message)}.`,
+        newerVersionHint,
+      );
+    if (!record.ok) return corrupt(position, english(record.failure.message));
     const { version, fact, snapshot } = record.value;
     if (version !== journalVersion)
       return fail('unsupported-version', `Journal record ${position} has version ${version}.`, newerVersionHint);

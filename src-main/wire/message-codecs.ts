@@ -8,6 +8,7 @@
  * compiler reject a table that differs from the core's types.
  */
 import { failureCodes } from '../../shared/domain/failure.ts';
+import { english, type Text } from '../../shared/language/message.ts';
 import { levelMax } from '../core/levels/feature-levels.ts';
 import {
   entriesPerMessageMax,
@@ -17,7 +18,7 @@ import {
   votesAheadMax,
 } from '../core/machine/limits.ts';
 import type { NodeMessage } from '../core/node/messages.ts';
-import { bool, hex, text, uint53, stringEnum, type Infer, type SameType } from './codec.ts';
+import { bool, hex, text, uint53, stringEnum, type Codec, type Infer, type SameType } from './codec.ts';
 import { loggedRequest, request } from './command-codecs.ts';
 import {
   list,
@@ -41,10 +42,15 @@ const cutsMax = 1_000;
 const pauseMsMax = 60_000;
 const snapshotCharsMax = 1_024 * 1_024 * 1_024;
 
+const inEnglish = (codec: Codec<string>): Codec<Text> => ({
+  ...codec,
+  write: (writer, value) => codec.write(writer, english(value)),
+});
+
 const failure = message('Failure', {
   code: required(1, stringEnum(...failureCodes)),
-  message: required(2, text(messageCharsMax)),
-  hint: optional(3, text(messageCharsMax)),
+  message: required(2, inEnglish(text(messageCharsMax))),
+  hint: optional(3, inEnglish(text(messageCharsMax))),
 });
 
 export const ballot = message('Ballot', {
@@ -214,7 +220,7 @@ export const nodeMessage = union('NodeMessage', 'type', {
     51,
     extensibleMessage('Divergence', { checkpoint: required(1, checkpoint), settled: required(2, bool) }),
   ],
-  'take-over': [42, message('TakeOver', { ballot: required(1, ballot), reason: required(2, reason) })],
+  'take-over': [42, message('TakeOver', { ballot: required(1, ballot), reason: required(2, inEnglish(reason)) })],
   'leases-extended': [
     43,
     message('LeasesExtended', {

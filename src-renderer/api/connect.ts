@@ -1,13 +1,14 @@
 import { RPCLink as MessagePortLink } from '@orpc/client/message-port';
 import { RPCLink as WebSocketLink } from '@orpc/client/websocket';
 import { pageProtocol, passProtocol, passScheme } from '../../shared/contract/browser-auth.ts';
-import type { SkeinClient } from '../../shared/contract/client.ts';
+import { createSkeinClient, windowHeader, type SkeinClient } from '../../shared/contract/client.ts';
 import { portMessage, type DesktopBridge } from '../../shared/contract/desktop-bridge.ts';
 import { uploadPath, type UploadPart } from '../../shared/contract/uploads.ts';
 import { fail, FailureError, isFailure, ok, type Result } from '../../shared/domain/failure.ts';
 import { BrowserSession } from './browser-session.ts';
-import { createWindowClient } from './window-client.ts';
-import { t } from '../../shared/language/i18n.ts';
+import { currentLanguage, currentLocale, t } from '../../shared/language/i18n.ts';
+
+const windowHeaders = () => ({ [windowHeader]: `${currentLanguage()} ${currentLocale()}` });
 
 /** An open connection to the node process. `ended` resolves once, with the reason as text. */
 export interface WindowConnection {
@@ -53,7 +54,7 @@ async function connectPort(page: Window, bridge: DesktopBridge): Promise<Result<
   }
   const ended = Promise.withResolvers<string>();
   port.addEventListener('close', () => ended.resolve(t('app.nodeStopped')));
-  const client = createWindowClient((headers) => new MessagePortLink({ port, headers }));
+  const client = createSkeinClient(new MessagePortLink({ port, headers: windowHeaders() }));
   port.start();
   return ok({ client, ended: ended.promise, close: () => port.close() });
 }
@@ -89,7 +90,7 @@ async function connectWebSocket(page: Window, session: BrowserSession): Promise<
     return notAnswering;
   }
   return ok({
-    client: createWindowClient((headers) => new WebSocketLink({ websocket: socket, headers })),
+    client: createSkeinClient(new WebSocketLink({ websocket: socket, headers: windowHeaders() })),
     upload: (part, bytes, signal) =>
       putUpload(proof.value, part, { method: 'PUT', body: bytes, signal: signal ?? null }),
     ended: ended.promise,

@@ -1,6 +1,7 @@
 import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { createSkeinClient, type SkeinClient } from '../../shared/contract/client.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
+import { english } from '../../shared/language/message.ts';
 
 /** Handles one procedure. Returns a value, or an async iterable for a streaming procedure. */
 export type FakeHandler = (input: unknown, signal: AbortSignal | undefined) => unknown;
@@ -24,4 +25,4 @@ export function createFakeClient(handlers: FakeHandlers): SkeinClient {
 
 /** The error that a handler throws to respond with a failure, exactly as the API contract carries it. */
 export const fakeFailure = (failure: Failure): ORPCError<'FAILURE', Failure> =>
-  new ORPCError('FAILURE', { defined: true, message: failure.message, data: failure });
+  new ORPCError('FAILURE', { defined: true, message: english(failure.message), data: english(failure) });

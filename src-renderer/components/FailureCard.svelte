@@ -16,7 +16,7 @@
   <TriangleAlert size={18} />
   <div class="grid gap-1">
     <strong>{title}</strong>
-    {#each failure.message.split('\n') as line, at (at)}<span>{translated(line)}</span>{/each}
+    {#each translated(failure.message).split('\n') as line, at (at)}<span>{line}</span>{/each}
     {#if failure.hint}<span class="soft">{translated(failure.hint)}</span>{/if}
     <span class="hint">{t('app.code')} <code>{failure.code}</code></span>
     {#if onretry}<div class="mt-1">

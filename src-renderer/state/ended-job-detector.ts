@@ -1,5 +1,5 @@
 import type { Job } from '../../shared/contract/tasks.ts';
-import { t, translated } from '../../shared/language/i18n.ts';
+import { t } from '../../shared/language/i18n.ts';
 
 /** Shorter jobs cause no notification, since the user is probably still watching. */
 const notifyAfterMs = 30_000;
@@ -47,6 +47,4 @@ function titleOf({ name, state, counts, taskCount }: Job): string {
 }
 
 const bodyOf = ({ delivery, reason }: Job): string =>
-  delivery !== null && delivery.delivered > 0
-    ? t('jobs.resultsLocation', { folder: delivery.folder })
-    : translated(reason);
+  delivery !== null && delivery.delivered > 0 ? t('jobs.resultsLocation', { folder: delivery.folder }) : reason;

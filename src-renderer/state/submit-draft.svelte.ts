@@ -15,6 +15,7 @@ import { taskMemoryMin, type PlacementPolicy } from '../../shared/domain/task.ts
 import { quoteShellCommand } from '../../shared/domain/shell-quote.ts';
 import { parseByteSize, toSizeOption } from '../../shared/domain/byte-sizes.ts';
 import { splitCommandLine } from '../../shared/domain/split-command-line.ts';
+import type { Text } from '../../shared/language/message.ts';
 import { formatNumber } from '../format/bytes.ts';
 import type { PickedEntry } from './chosen-files.ts';
 import type { NodeUploadClient } from './browser-upload.svelte.ts';
@@ -442,7 +443,7 @@ function eachOf(draft: SubmitDraft): NonNullable<Submission['each']> {
 }
 
 /** Parses the numbers into the API's form, or returns the error. */
-function rangeOf({ numbers }: SubmitDraft): NonNullable<Submission['each']> | { readonly message: string } {
+function rangeOf({ numbers }: SubmitDraft): NonNullable<Submission['each']> | { readonly message: Text } {
   try {
     return parseArrayOption(numbers, t('newJob.numbers'));
   } catch (error) {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Failure, Result } from '../../shared/domain/failure.ts';
+import { english } from '../../shared/language/message.ts';
 import type { Journal, OpenedJournal } from '../../src-main/ports/journal.ts';
 
 /** One durable place that can be opened again and again; each open must follow the close of the one before. */
@@ -27,12 +28,12 @@ export function journalSuite(name: string, makeBench: () => Promise<JournalBench
     };
     const opened = async (bench: JournalBench): Promise<OpenedJournal> => {
       const result = await bench.open();
-      if (!result.ok) throw new Error(result.failure.message);
+      if (!result.ok) throw new Error(english(result.failure.message));
       return result.value;
     };
     const settle = (bench: JournalBench, start: (done: (failure?: Failure) => void) => void): Promise<void> =>
       new Promise((resolve, reject) => {
-        start((failure) => (failure === undefined ? resolve() : reject(new Error(failure.message))));
+        start((failure) => (failure === undefined ? resolve() : reject(new Error(english(failure.message)))));
         bench.pump?.();
       });
     const append = (bench: JournalBench, journal: Journal, values: readonly string[], sync = true): Promise<void> =>

@@ -1,4 +1,5 @@
 import type { Failure } from '../../shared/domain/failure.ts';
+import { english } from '../../shared/language/message.ts';
 import type { JournalFileSystem } from '../../src-main/adapters/disk/journal-file-system.ts';
 import { openJournal as openShipped } from '../../src-main/adapters/disk/segment-journal.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
@@ -52,7 +53,7 @@ export function journalWriter(options: JournalWriterOptions = {}): CrashTestWrit
     },
     async recover(disk) {
       const opened = await openJournal(dir, { files: disk, lockPath: null, segmentBytesMax });
-      return opened.ok ? { found: joined(opened.value.records) } : { refused: opened.failure.message };
+      return opened.ok ? { found: joined(opened.value.records) } : { refused: english(opened.failure.message) };
     },
   };
 }

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
+import { english } from '../../shared/language/message.ts';
 
 const waitMs = 40_000;
 let swarm: LocalSwarm;
@@ -48,7 +49,7 @@ it('a job assigned by its submitter runs on all machines and appears in the job 
       return first?.id === job && first.assign === 'balanced' && first.state === 'succeeded' ? true : null;
     });
   const locked = { argv: ['true'], cwd: swarm.folder, lock: 'door', assign: 'balanced' as const };
-  expect(await ada.api.tasks.submit(locked).then(() => null, failureOf)).toMatchObject({
+  expect(english(await ada.api.tasks.submit(locked).then(() => null, failureOf))).toMatchObject({
     code: 'bad-input',
     message: 'A job that this machine assigns itself cannot take a lock: that needs the coordinator.',
   });

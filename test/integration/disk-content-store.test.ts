@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { FailureError } from '../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../shared/domain/ids.ts';
+import { english } from '../../shared/language/message.ts';
 import { openContentStore } from '../../src-main/adapters/disk/file-content-store.ts';
 import { readOutput, readTail } from '../../src-main/adapters/disk/output-reader.ts';
 import { readSmallFile, writeFileAtomically } from '../../src-main/store/atomic-file.ts';
@@ -20,7 +21,7 @@ afterEach(() => rm(dir, { recursive: true, force: true }));
 
 async function open(): Promise<ContentStore> {
   const opened = await openContentStore(join(dir, 'content'));
-  if (!opened.ok) throw new Error(opened.failure.message);
+  if (!opened.ok) throw new Error(english(opened.failure.message));
   return opened.value;
 }
 const plain = { mode: 0o644, modifiedMs: null };
@@ -102,7 +103,7 @@ describe('the content store', () => {
   it('places a copy with its executable bit, and detects a corrupt blob before overwriting the target', async () => {
     const store = await open();
     const put = await store.putBytes(Buffer.from('#!/bin/sh\n'));
-    if (!put.ok) throw new Error(put.failure.message);
+    if (!put.ok) throw new Error(english(put.failure.message));
     const target = join(dir, 'deep', 'er', 'tool');
     const tool = { ...put.value, at: 0 };
     expect(await store.place(tool, target, { ...plain, mode: 0o755 })).toEqual({ ok: true, value: null });
@@ -169,7 +170,7 @@ describe('the content store', () => {
   it('reserves space before it writes, summing concurrent writes', async () => {
     const asked: number[] = [];
     const opened = await openContentStore(join(dir, 'content'), async (bytes) => void asked.push(bytes));
-    if (!opened.ok) throw new Error(opened.failure.message);
+    if (!opened.ok) throw new Error(english(opened.failure.message));
     const store = opened.value;
     await writeFile(join(dir, 'input'), Buffer.alloc(500));
     await Promise.all([store.putBytes(Buffer.alloc(1_000)), store.putBytes(Buffer.alloc(2_000))]);

@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { english } from '../../shared/language/message.ts';
 import { openJournal } from '../../src-main/adapters/disk/segment-journal.ts';
 import { journalSuite } from '../acceptance/journal.suite.ts';
 
@@ -44,12 +45,12 @@ describe('a journal on this machine', () => {
     await enough;
     const refused = await openJournal(join(dir, 'journal'));
     expect(refused).toMatchObject({ failure: { code: 'already-exists' } });
-    expect(!refused.ok && refused.failure.message).toContain(String(owner.pid));
+    expect(english(!refused.ok && refused.failure.message)).toContain(String(owner.pid));
     owner.kill('SIGKILL');
     await ended;
     const acknowledged = printed.slice(0, printed.lastIndexOf('\n')).split('\n');
     const opened = await openJournal(join(dir, 'journal'));
-    if (!opened.ok) throw new Error(opened.failure.message);
+    if (!opened.ok) throw new Error(english(opened.failure.message));
     const records = opened.value.records.map((record) => Buffer.from(record).toString());
     expect(records.slice(0, acknowledged.length)).toEqual(acknowledged);
     expect(records.length).toBeLessThanOrEqual(acknowledged.length + 1);

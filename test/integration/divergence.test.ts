@@ -4,6 +4,7 @@ import { afterEach, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import type { ConsensusView } from '../../shared/contract/consensus.ts';
+import { english } from '../../shared/language/message.ts';
 import { openJournal } from '../../src-main/adapters/disk/segment-journal.ts';
 import { entriesPerCheckpoint } from '../../src-main/core/machine/limits.ts';
 import type { NodeDurableRecord } from '../../src-main/core/node/messages.ts';
@@ -48,10 +49,10 @@ function withOtherValue(entry: Entry<LoggedRequest>): Entry<LoggedRequest> {
 /** Changes the value in one journal entry, and rewrites the journal with valid checksums. */
 async function alterJournal(home: string): Promise<void> {
   const opened = await openJournal(join(home, 'journal'), { freeSpace: () => Promise.resolve(false) });
-  if (!opened.ok) throw new Error(opened.failure.message);
+  if (!opened.ok) throw new Error(english(opened.failure.message));
   const { journal, records } = opened.value;
   const recovered = decodeJournal(records);
-  if (!recovered.ok) throw new Error(recovered.failure.message);
+  if (!recovered.ok) throw new Error(english(recovered.failure.message));
   const { snapshot } = recovered.value;
   const facts = recovered.value.facts.map((fact): NodeDurableRecord =>
     'entries' in fact ? { ...fact, entries: fact.entries.map(withOtherValue) } : fact,
@@ -59,7 +60,9 @@ async function alterJournal(home: string): Promise<void> {
   expect(facts).not.toEqual(recovered.value.facts);
   const head = [...(snapshot === null ? [] : encodeSnapshot(snapshot)), ...facts.flatMap(encodeDurableRecord)];
   await new Promise<void>((resolve, reject) => {
-    journal.replaceHead(head, (failure) => (failure === undefined ? resolve() : reject(new Error(failure.message))));
+    journal.replaceHead(head, (failure) =>
+      failure === undefined ? resolve() : reject(new Error(english(failure.message))),
+    );
   });
   await journal.close();
 }

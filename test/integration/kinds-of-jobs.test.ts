@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../scripts/swarm/node-process.ts';
+import { english } from '../../shared/language/message.ts';
 
 const waitMs = 30_000;
 /**
@@ -87,7 +88,7 @@ it('only the submitter and the worker can read the details of a private job', as
   const { view } = await until('cleo to know of the job', waitMs, () => cleo.api.tasks.show({ selector }));
   await expect(cleo.api.results.list({ selector })).rejects.toThrow('private to ada');
   expect([view.job.private, view.tasks[0]?.label]).toEqual([true, null]);
-  expect(await cleo.api.tasks.readLog({ selector, stream: 'stdout' }).then(() => null, failureOf)).toEqual({
+  expect(english(await cleo.api.tasks.readLog({ selector, stream: 'stdout' }).then(() => null, failureOf))).toEqual({
     code: 'not-authorised',
     message: `Job ${selector} is private to ada and the machines that run it.`,
     hint: 'Read it on ada.',

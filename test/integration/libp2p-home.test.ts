@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { wallTime } from '../../shared/domain/ids.ts';
+import { english } from '../../shared/language/message.ts';
 import { createIdentity, openIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import { verifySignature } from '../../src-main/swarm/signature.ts';
 import {
@@ -43,7 +44,7 @@ test('the membership is restored from disk with all later changes', async () => 
   expect(await openMembership(home)).toEqual({ ok: true, value: null });
   must(await saveMembership(home, set));
   const saver = autosaveMembership(home, set, ({ message }) => {
-    throw new Error(message);
+    throw new Error(english(message));
   });
   for (let count = 0; count < 5; count += 1) {
     must(set.grant(founder, { member: (await createIdentity()).id, name: 'x', role: 'worker', now: wallTime(2) }));
@@ -57,5 +58,5 @@ test('a corrupt swarm file gives a failure that names the file', async () => {
   await writeFile(join(home, 'swarm.json'), '{"version":1,"genesis":');
   const opened = await openMembership(home);
   expect(opened).toMatchObject({ ok: false, failure: { code: 'corrupt' } });
-  expect(opened.ok ? '' : opened.failure.message).toContain('swarm.json');
+  expect(english(opened.ok ? '' : opened.failure.message)).toContain('swarm.json');
 });

@@ -7,6 +7,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { wallTime } from '../../shared/domain/ids.ts';
+import { english } from '../../shared/language/message.ts';
 import { baseLibp2pConfig } from '../../src-main/adapters/libp2p/create-node.ts';
 import { frameBytesMax } from '../../src-main/core/machine/limits.ts';
 import { must, TestSwarm, until } from './libp2p-swarm.ts';
@@ -238,7 +239,9 @@ test('a requested port that is in use is named in the failure', async () => {
   const started = await network.start();
   await new Promise((resolve) => server.close(resolve));
   expect(started).toMatchObject({ ok: false, failure: { code: 'port-in-use' } });
-  expect(started.ok ? '' : started.failure.message).toBe(`Another program is using port ${port} on 127.0.0.1.`);
+  expect(english(started.ok ? '' : started.failure.message)).toBe(
+    `Another program is using port ${port} on 127.0.0.1.`,
+  );
 });
 
 test('incoming connections that are silent or send late do not delay stopping', async () => {
@@ -258,7 +261,7 @@ test('incoming connections that are silent or send late do not delay stopping', 
 test('a listen address that this machine does not have is named in the failure', async () => {
   const identities = await swarm.identities(1);
   const { network } = await swarm.add(identities[0], swarm.createMembership(identities), { listenHost: '192.0.2.1' });
-  expect(await network.start()).toMatchObject({
+  expect(english(await network.start())).toMatchObject({
     ok: false,
     failure: { code: 'bad-input', message: 'This machine has no address 192.0.2.1.' },
   });

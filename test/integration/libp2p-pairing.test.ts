@@ -4,6 +4,7 @@ import { multiaddr } from '@multiformats/multiaddr';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { nodeId, wallTime } from '../../shared/domain/ids.ts';
 import type { WallTime } from '../../shared/domain/ids.ts';
+import { english } from '../../shared/language/message.ts';
 import { createIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import type { Identity } from '../../src-main/adapters/libp2p/identity.ts';
 import { createInviter } from '../../src-main/adapters/libp2p/inviter.ts';
@@ -87,7 +88,7 @@ test('a confirmed joiner becomes a member, and both screens show the same words'
   expect(joined).toMatchObject({ role: 'worker', addresses: [`/ip4/127.0.0.1/tcp/4100/p2p/${founder.id}`] });
   expect(shown).toEqual([{ words: requests[0]?.words }]);
   expect(requests[0]?.caution).toBeUndefined();
-  expect(requests).toMatchObject([{ member: identity.id, name: 'laptop', os: 'linux x64', role: 'worker' }]);
+  expect(english(requests)).toMatchObject([{ member: identity.id, name: 'laptop', os: 'linux x64', role: 'worker' }]);
 });
 
 test('an invitation can be used once', async () => {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Result } from '../../shared/domain/failure.ts';
 import { wallTime } from '../../shared/domain/ids.ts';
+import { english } from '../../shared/language/message.ts';
 import { createIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import type { Identity } from '../../src-main/adapters/libp2p/identity.ts';
 import { SimulatedCable } from '../../src-main/adapters/libp2p/simulated-cable.ts';
@@ -30,7 +31,7 @@ export interface TestMember {
 
 /** Returns the value of a result, or throws if it is a failure. */
 export function must<Value>(result: Result<Value>): Value {
-  if (!result.ok) throw new Error(`${result.failure.code}: ${result.failure.message}`);
+  if (!result.ok) throw new Error(`${result.failure.code}: ${english(result.failure.message)}`);
   return result.value;
 }
 

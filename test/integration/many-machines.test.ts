@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import * as z from 'zod/mini';
 import { submissionSchema } from '../../shared/contract/tasks.ts';
+import { english } from '../../shared/language/message.ts';
 import { createSkein, type Skein } from '../../src-main/compose/compose.ts';
 import type { Call } from '../../src-main/api/service-interfaces.ts';
 import { until } from '../../scripts/swarm/node-process.ts';
@@ -72,7 +73,7 @@ it('a dozen machines join with one invitation, run a job together, and share the
   const reason = (words: RegExp): Promise<unknown> =>
     until(String(words), waitMs, async () => {
       const { view } = await founder.services.tasks.show({ selector: String(long.job), offset: 0, limit: 1 }, call);
-      return words.test(view.job.reason) ? view : null;
+      return words.test(english(view.job.reason)) ? view : null;
     });
   await reason(/^running on machine-1/);
   const from = (new Date().getHours() + 2) % 24;

@@ -4,6 +4,7 @@ import { failureOf } from '../../shared/contract/client.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until, sourceProgram } from '../../scripts/swarm/node-process.ts';
 import type { Overview } from '../../shared/contract/swarm.ts';
+import { english } from '../../shared/language/message.ts';
 import { openJournal } from '../../src-main/adapters/disk/segment-journal.ts';
 import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import { decodeJournal, encodeDurableRecord, encodeSnapshot } from '../../src-main/wire/journal-records.ts';
@@ -19,7 +20,7 @@ afterEach(async () => {
 /** Rewrites the snapshot in a node's journal, to simulate one written by another version of Skein. */
 async function rewrite(home: string, change: (state: Record<string, unknown>) => object): Promise<void> {
   const opened = await openJournal(join(home, 'journal'), { freeSpace: () => Promise.resolve(false) });
-  if (!opened.ok) throw new Error(opened.failure.message);
+  if (!opened.ok) throw new Error(english(opened.failure.message));
   const { journal, records } = opened.value;
   const recovered = decodeJournal(records);
   if (!recovered.ok || recovered.value.snapshot === null) throw new Error('there is no snapshot');
@@ -27,14 +28,16 @@ async function rewrite(home: string, change: (state: Record<string, unknown>) =>
   const state = JSON.stringify(change(JSON.parse(snapshot.state.toString()) as Record<string, unknown>));
   const head = [...encodeSnapshot({ ...snapshot, state }), ...facts.flatMap(encodeDurableRecord)];
   await new Promise<void>((resolve, reject) => {
-    journal.replaceHead(head, (failure) => (failure === undefined ? resolve() : reject(new Error(failure.message))));
+    journal.replaceHead(head, (failure) =>
+      failure === undefined ? resolve() : reject(new Error(english(failure.message))),
+    );
   });
   await journal.close();
 }
 
 async function recordsOf(home: string): Promise<number> {
   const opened = await openJournal(join(home, 'journal'), { freeSpace: () => Promise.resolve(false) });
-  if (!opened.ok) throw new Error(opened.failure.message);
+  if (!opened.ok) throw new Error(english(opened.failure.message));
   await opened.value.journal.close();
   return opened.value.records.length;
 }
@@ -115,7 +118,7 @@ it('machines of two versions work together, and new features wait until the last
   });
   const refused = failureOf(await bob.api.tasks.submit(urgent).catch((error: unknown) => error));
   expect(refused).toMatchObject({ code: 'unsupported-version' });
-  expect(refused.message).toContain('ada');
+  expect(english(refused.message)).toContain('ada');
   await ada.api.kv.put({ key: 'from ada', value: '1' });
   await cyd.api.kv.put({ key: 'from cyd', value: '2' });
   expect((await cyd.api.kv.get({ key: 'from ada' })).entry?.value).toBe('1');
@@ -170,5 +173,5 @@ it('a job log gets no entry that an older follower could not read', async () => 
   await api.tasks.submit({ argv: ['true'], cwd: home });
   await expect.poll(async () => (await api.tasks.show({ selector: 'last' })).view.job.state).toBe('succeeded');
   const refused = failureOf(await api.tasks.remove({ selector: 'last' }).catch((error: unknown) => error));
-  expect(refused).toMatchObject({ code: 'unsupported-version', message: expect.stringContaining('ada') });
+  expect(english(refused)).toMatchObject({ code: 'unsupported-version', message: expect.stringContaining('ada') });
 });

@@ -3,6 +3,7 @@ import { ok } from '../../shared/domain/failure.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import { wallTime } from '../../shared/domain/ids.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
+import { english } from '../../shared/language/message.ts';
 import { createIdentity } from '../../src-main/adapters/libp2p/identity.ts';
 import { NearbyPairing } from '../../src-main/adapters/libp2p/nearby-pairing.ts';
 import { PairingRequests } from '../../src-main/services/swarm/pairing-requests.ts';
@@ -141,7 +142,7 @@ test('a member that is not an admin cannot pair, and does not announce itself', 
 
 test('pairing with a stopped machine fails with a message for the user', async () => {
   await desk.near.stop();
-  expect(await laptop.near.meet(desk.id)).toMatchObject({
+  expect(english(await laptop.near.meet(desk.id))).toMatchObject({
     failure: { code: 'peer-unreachable', message: 'desk does not answer or has disconnected.' },
   });
 });

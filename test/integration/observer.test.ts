@@ -3,6 +3,7 @@ import { afterEach, expect, it } from 'vitest';
 import { failureOf, joinSwarm } from '../../shared/contract/client.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../scripts/swarm/node-process.ts';
+import { english } from '../../shared/language/message.ts';
 
 const waitMs = 30_000;
 let swarm: LocalSwarm | null = null;
@@ -52,7 +53,7 @@ it('an observer can read everything, and its writes are refused with a reason', 
   ];
   for (const [ask, words] of refused) {
     const failure = await ask().then(() => null, failureOf);
-    expect(failure).toEqual({
+    expect(english(failure)).toEqual({
       code: 'not-authorised',
       message: `This machine was admitted as an observer and may not ${words}.`,
       hint: 'Ask an admin for another role.',

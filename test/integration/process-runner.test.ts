@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { unwrapResult } from '../../shared/domain/failure.ts';
+import { english } from '../../shared/language/message.ts';
 import { readOutput, readTail } from '../../src-main/adapters/disk/output-reader.ts';
 import { ChildProcessRunner } from '../../src-main/adapters/process/child-process-runner.ts';
 import { terminateTree } from '../../src-main/adapters/process/guarded-trees.ts';
@@ -44,7 +45,7 @@ function request(argv: readonly string[], changes: Partial<ProcessRequest> = {})
 
 async function start(argv: readonly string[], changes: Partial<ProcessRequest> = {}): Promise<RunningProcess> {
   const result = await runner.start(request(argv, changes));
-  if (!result.ok) throw new Error(result.failure.message);
+  if (!result.ok) throw new Error(english(result.failure.message));
   return result.value;
 }
 const run = async (argv: readonly string[], changes: Partial<ProcessRequest> = {}): Promise<ProcessExit> =>

@@ -5,6 +5,7 @@ import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import type { NodeProcess } from '../../scripts/swarm/node-process.ts';
 import { failureOf, joinSwarm } from '../../shared/contract/client.ts';
 import type { Submission } from '../../shared/contract/tasks.ts';
+import { english } from '../../shared/language/message.ts';
 
 let swarm: LocalSwarm;
 let desk: NodeProcess;
@@ -41,7 +42,7 @@ it('mail, transfers and plans stop waiting for a removed member', async () => {
 
   await desk.api.swarm.revoke({ member: 'attic', reason: 'sold' });
 
-  expect(await mail).toMatchObject({ message: gone });
+  expect(english(await mail)).toMatchObject({ message: gone });
   expect((await desk.api.mail.list()).view.outbox).toMatchObject([{ isGivenUp: true, reason: gone }]);
   await eventually(transfers).toMatchObject(Array(2).fill({ state: 'failed', note: gone }));
   for (const selector of ['either', 'elsewhere']) {
@@ -62,7 +63,7 @@ it('a machine that was offline learns of its removal, and remembers it after a r
   await eventually(statusOfAttic).toMatchObject({ swarm: null, removed: true, message });
   await attic.stop();
   await attic.start();
-  expect(await attic.api.tasks.list().catch(failureOf)).toMatchObject({ code: 'not-a-member', message });
+  expect(english(await attic.api.tasks.list().catch(failureOf))).toMatchObject({ code: 'not-a-member', message });
   expect((await attic.api.swarm.diagnose()).findings).toContainEqual(
     expect.objectContaining({ state: 'bad', text: message }),
   );
@@ -76,5 +77,5 @@ it('a removed machine can join again, and a removal while it is connected ends i
   expect((await box.next()).value).toEqual({ type: 'empty' });
   const reading = box.next().catch(failureOf);
   await desk.api.swarm.revoke({ member: 'attic', reason: 'sold' });
-  expect(await reading).toMatchObject({ code: 'not-a-member', message });
+  expect(english(await reading)).toMatchObject({ code: 'not-a-member', message });
 });

@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { english } from '../../shared/language/message.ts';
 import { bubblewrap } from '../../src-main/adapters/process/bubblewrap.ts';
 import { ChildProcessRunner } from '../../src-main/adapters/process/child-process-runner.ts';
 import type { AttemptFolder } from '../../src-main/services/files/task-folders/attempt-folder.ts';
@@ -56,7 +57,7 @@ async function run(argv: string[], { brought = 'a.sh', isConfined = true, path =
     ...{ argv, cwd, stdoutPath, stderrPath, outputBytesMax: 2 ** 26, timeoutMs: null, cores: 1 },
     env: { PATH: `${process.env['PATH'] ?? ''}:${path}` },
   });
-  if (!started.ok) return { code: started.failure.code, out: '', error: started.failure.message };
+  if (!started.ok) return { code: started.failure.code, out: '', error: english(started.failure.message) };
   const exit = await started.value.exit;
   const read = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
   const code = exit.type === 'exited' ? exit.exitCode : exit.type;

@@ -9,6 +9,7 @@ import { afterEach, expect, it } from 'vitest';
 import * as z from 'zod/mini';
 import { submissionSchema } from '../../shared/contract/tasks.ts';
 import { until } from '../../scripts/swarm/node-process.ts';
+import { english } from '../../shared/language/message.ts';
 import { createWakeOnLan } from '../../src-main/adapters/system/wake-on-lan.ts';
 import type { Call } from '../../src-main/api/service-interfaces.ts';
 import { createSkein, type Skein } from '../../src-main/compose/compose.ts';
@@ -69,8 +70,8 @@ it('a job that only a sleeping machine can run triggers a Wake-on-LAN packet to 
   expect(packet.toString('hex')).toContain('3c970e112233'.repeat(16));
   const { machines } = await until('it to be told', waitMs, async () => {
     const explained = await services.tasks.explain({ selector: String(job) }, call);
-    return explained.machines.some(({ verdict }) => verdict.startsWith('woken up')) ? explained : null;
+    return explained.machines.some(({ verdict }) => english(verdict).startsWith('woken up')) ? explained : null;
   });
-  expect(machines.find(({ node }) => node.id === id)?.verdict).toMatch(/^woken up .* ago: not online yet$/);
+  expect(english(machines.find(({ node }) => node.id === id)?.verdict)).toMatch(/^woken up .* ago: not online yet$/);
   expect((await peer())?.wakeable).toMatchObject({ times: 1 });
 }, 120_000);

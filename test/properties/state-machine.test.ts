@@ -1,3 +1,4 @@
+import { english } from '../../shared/language/message.ts';
 import { taskRulesOf } from '../../src-main/core/state-machine/legacy-task-rules.ts';
 import fc from '../seeded-check.ts';
 import { describe, expect, it } from 'vitest';
@@ -22,7 +23,7 @@ function logAt(level: number): Log {
 
 function restored(state: SwarmState): SwarmState {
   const result = restoreSnapshot(takeSnapshot(state));
-  if (!result.ok) throw new Error(result.failure.message);
+  if (!result.ok) throw new Error(english(result.failure.message));
   return result.value;
 }
 

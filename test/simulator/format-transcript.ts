@@ -1,3 +1,4 @@
+import { english } from '../../shared/language/message.ts';
 import type { NodeEvent, NodeInput, NodeMessage } from '../../src-main/core/node/messages.ts';
 import { formatBallot } from '../../src-main/core/paxos/ballot.ts';
 import type { NodeEffect } from '../../src-main/runtime/effect-queue.ts';
@@ -70,9 +71,9 @@ export function formatNodeEffect(effect: NodeEffect): string {
 export function formatNodeEvent(event: NodeEvent): string {
   switch (event.type) {
     case 'coordinator-changed':
-      return `follows ${event.coordinator ?? 'nobody'}: ${event.reason}`;
+      return `follows ${event.coordinator ?? 'nobody'}: ${english(event.reason)}`;
     case 'role-changed':
-      return `is ${event.role}: ${event.reason}`;
+      return `is ${event.role}: ${english(event.reason)}`;
     case 'config-changed':
       return `config ${event.config.id}: ${event.config.voters.map((voter) => voter.node).join(',')}`;
     case 'diverged': {
@@ -84,7 +85,7 @@ export function formatNodeEvent(event: NodeEvent): string {
     case 'read-ready':
       return `read ${event.id} is ready at ${event.slot}`;
     case 'read-failed':
-      return `read ${event.id} failed: ${event.failure.message}`;
+      return `read ${event.id} failed: ${english(event.failure.message)}`;
     default:
       return event.type;
   }

@@ -1,5 +1,6 @@
 import { nodeId, wallTime, type NodeId, type SessionId } from '../../shared/domain/ids.ts';
 import { fail, type Failure } from '../../shared/domain/failure.ts';
+import { english } from '../../shared/language/message.ts';
 import { foundingSnapshot } from '../../src-main/core/node/founding-snapshot.ts';
 import { createNode, type NodeMachine } from '../../src-main/core/node/node.ts';
 import type { NodeEvent, NodeInput } from '../../src-main/core/node/messages.ts';
@@ -132,7 +133,7 @@ export class SimNode {
     const world = this.#world;
     if (this.disk.full) return world.restartLater(this);
     const recovered = decodeJournal(this.disk.records);
-    if (!recovered.ok) return world.reportViolation('recovery', `${this.id}: ${recovered.failure.message}`);
+    if (!recovered.ok) return world.reportViolation('recovery', `${this.id}: ${english(recovered.failure.message)}`);
     world.versions.onBoot(this);
     const supports = world.versions.supportedBy(this.id);
     const isOlder = supports < supportedLevel;
@@ -224,8 +225,9 @@ export class SimNode {
 
   #onFailed(process: Process, failure: Failure): void {
     if (this.#process !== process) return;
-    this.#world.log(`${this.id} halts: ${failure.code} ${failure.message}`);
-    if (failure.code === 'internal') this.#world.reportViolation('assertion', `${this.id}: ${failure.message}`);
+    this.#world.log(`${this.id} halts: ${failure.code} ${english(failure.message)}`);
+    if (failure.code === 'internal')
+      this.#world.reportViolation('assertion', `${this.id}: ${english(failure.message)}`);
     process.requests.end(failure);
     process.reads.end(failure);
     this.stop(false);

@@ -2,6 +2,7 @@ import { decodeJobDependency } from '../../shared/domain/job-dependencies.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import type { JobId, NodeId, Slot } from '../../shared/domain/ids.ts';
 import type { MemberRole } from '../../shared/domain/member.ts';
+import { english } from '../../shared/language/message.ts';
 import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { NodeEvent, NodeInput, NodeMessage } from '../../src-main/core/node/messages.ts';
 import type { Command, CommandResult } from '../../src-main/core/state-machine/command.ts';
@@ -328,9 +329,10 @@ export class World {
     this.#histories.onResponse(client, sequence, result, this.queue.now);
     this.keyValues.acknowledged(client, sequence, result);
     const late =
-      !result.ok && (result.failure.code === 'no-coordinator' || result.failure.message.startsWith('No answer'));
+      !result.ok &&
+      (result.failure.code === 'no-coordinator' || english(result.failure.message).startsWith('No answer'));
     if (late && this.#drill === null && !this.#isFaultPhase && this.queue.now > this.#faultsEndedAt + recoveryMs) {
-      this.reportViolation('progress', `request ${sequence} of ${client}: ${result.failure.message}`);
+      this.reportViolation('progress', `request ${sequence} of ${client}: ${english(result.failure.message)}`);
     }
   }
 
@@ -344,7 +346,7 @@ export class World {
     return (result, stateSlot) => {
       ended(result, stateSlot);
       if (!result.ok && !this.#isFaultPhase && this.queue.now > this.#faultsEndedAt + recoveryMs)
-        this.reportViolation('progress', `a read of ${node}: ${result.failure.message}`);
+        this.reportViolation('progress', `a read of ${node}: ${english(result.failure.message)}`);
     };
   }
 
@@ -375,7 +377,10 @@ export class World {
     const run = this.nodes.find((node) => node.id === from)?.run;
     const frame = decodeFrame(bytes);
     if (!frame.ok)
-      return this.reportViolation('wire', `${from} sends ${to} a frame that nobody can read: ${frame.failure.message}`);
+      return this.reportViolation(
+        'wire',
+        `${from} sends ${to} a frame that nobody can read: ${english(frame.failure.message)}`,
+      );
     if (run === null || run === undefined) return;
     for (const message of frame.value.messages) this.#sent(run, message);
   }

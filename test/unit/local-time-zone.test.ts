@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import { unwrapResult } from '../../shared/domain/failure.ts';
 import { wallTime } from '../../shared/domain/ids.ts';
+import { english } from '../../shared/language/message.ts';
 import { formatLocalTime } from '../../src-main/hosts/cli/format.ts';
 import { formatLocalTimeOfDay, localTimeZone, timeZoneFailure } from '../../src-main/os/local-time-zone.ts';
 import { formatUnavailability } from '../../src-main/services/common/unavailability.ts';
@@ -48,7 +49,7 @@ it.each(['Europe/Nowhere', 'CET-1CEST,M13.5.0,M10.5.0', folder, join(folder, 'te
   'TZ=%s is named as the problem, and printed times say that they are UTC',
   (zone) => {
     vi.stubEnv('TZ', zone);
-    expect(timeZoneFailure()?.message).toContain(`TZ is “${zone}”`);
+    expect(english(timeZoneFailure()?.message)).toContain(`TZ is “${zone}”`);
     expect(formatLocalTime(winter, winter)).toBe('Fri 15 Jan 12:00 UTC');
   },
 );
@@ -65,7 +66,7 @@ it('sharing hours follow a POSIX rule across daylight saving changes', () => {
   expect(['19:59', '20:00'].map((time) => hours.includes(at(`2027-03-28T${time}Z`)))).toEqual([false, true]);
   const now = at('2027-03-27T12:00Z');
   expect(hours.nextStart(now)).toBe(at('2027-03-28T20:00Z'));
-  expect(formatUnavailability({ why: 'hours', until: hours.nextStart(now) }, now)).toBe(
+  expect(english(formatUnavailability({ why: 'hours', until: hours.nextStart(now) }, now))).toBe(
     'is unavailable until Sunday, 22:00',
   );
   expect(unwrapResult(WeeklyHours.parse('02:30-02:45')).nextStart(at('2027-10-31T01:10Z'))).toBe(

@@ -1,4 +1,4 @@
-import type { Translation } from '../i18n.ts';
+import type { Translation } from '../translation.ts';
 import { messages } from './messages.ts';
 import { nodeMessages } from './node/messages.ts';
 import { timeWords } from './time-words.ts';

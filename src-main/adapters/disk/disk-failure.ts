@@ -1,4 +1,5 @@
 import { type Failure } from '../../../shared/domain/failure.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
 
@@ -17,7 +18,7 @@ export const isDiskFull = (error: unknown): boolean => fullCodes.has(errorCode(e
  * Converts a system error into a Failure that names the action and the file: `disk-full`, `not-found`, or else
  * `disk-failed`.
  */
-export function diskFailure(error: unknown, action: string, path: string): Failure {
+export function diskFailure(error: unknown, action: Text, path: Text): Failure {
   const code = errorCode(error);
   const reason = error instanceof Error ? error.message : String(error);
   if (fullCodes.has(code)) {

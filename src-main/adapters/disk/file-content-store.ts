@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import {
   movedFileBytesMin,
@@ -478,7 +479,7 @@ class FileContentStore implements ContentStore {
   async #store(
     chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
     expected: StoredBlob | null,
-    what: string,
+    what: Text,
     size: number,
     hold?: BlobPin,
   ): Promise<Result<StoredBlob>> {
@@ -566,7 +567,7 @@ class FileContentStore implements ContentStore {
 
 const absent = (hash: ContentHash): Result<never> => fail('not-found', msg('disk.notStoredHere', { hash }));
 
-const unexpected = (what: string, { bytes }: StoredBlob): Result<never> =>
+const unexpected = (what: Text, { bytes }: StoredBlob): Result<never> =>
   fail('corrupt', msg('disk.receivedBytesMismatch', { what, bytes: String(bytes) }), msg('disk.fetchElsewhere'));
 
 const damaged = (hash: ContentHash): Result<never> =>

@@ -1,6 +1,7 @@
 import type { Stream, StreamMessageEvent } from '@libp2p/interface';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { ByteStream } from '../../ports/streams.ts';
 import { waitForDrain } from './wait-for-drain.ts';
@@ -39,7 +40,8 @@ export class Libp2pByteStream implements ByteStream {
     });
     if (stream.remoteWriteStatus === 'closed' && stream.status === 'open') this.#ended = true;
     // No event reports a reset that happened before the listeners were attached.
-    if (stream.status === 'reset' || stream.status === 'aborted') this.#broken = msg('network.closedImmediately');
+    if (stream.status === 'reset' || stream.status === 'aborted')
+      this.#broken = english(msg('network.closedImmediately'));
   }
 
   get closed(): boolean {

@@ -5,6 +5,7 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import { swarmId } from '../../../shared/domain/ids.ts';
 import type { SwarmId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { parseInvitation } from '../../swarm/invitation.ts';
 import type { InvitationLink } from '../../swarm/invitation-link-codec.ts';
@@ -217,7 +218,7 @@ const refusalOf = (message: PairingMessage): Result<never> =>
     ? { ok: false, failure: message.failure }
     : fail('malformed', msg('join.unexpectedInviterMessage'));
 
-const foreign = (message: string): Result<never> => fail('invitation-foreign', message, msg('join.doNotJoin'));
+const foreign = (message: Text): Result<never> => fail('invitation-foreign', message, msg('join.doNotJoin'));
 
 /** Whether the handshake found a different peer id than expected. libp2p wraps that error once per address. */
 const isOtherPeer = (cause: unknown): boolean =>

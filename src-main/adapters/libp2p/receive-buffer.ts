@@ -1,5 +1,6 @@
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 interface PendingRead {
@@ -60,7 +61,7 @@ export class ReceiveBuffer {
     return this.#bufferedBytes <= this.#bufferedBytesMax / 2;
   }
 
-  fail(reason: string): void {
+  fail(reason: Text): void {
     this.#broken ??= new FailureError({
       code: 'peer-unreachable',
       message: msg('network.connectionLost', { peer: this.#peer, reason }),

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { storedText } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { AutostartSetting } from '../../ports/autostart.ts';
 
@@ -36,7 +37,7 @@ const noAnswer = (): null => null;
 function parseFailure(stderr: string): FailureError {
   try {
     const { message, hint } = (JSON.parse(stderr) as { error: { message: string; hint: string } }).error;
-    return new FailureError({ code: 'internal', message, hint });
+    return new FailureError({ code: 'internal', message: storedText(message), hint: storedText(hint) });
   } catch {
     return new FailureError({ code: 'internal', message: msg('run.systemSilent'), hint: msg('run.tryServiceOn') });
   }

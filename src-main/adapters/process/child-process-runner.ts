@@ -2,6 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { MachineMemory } from '../../../shared/domain/machine-memory.ts';
+import { english } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { MemoryMeter } from '../../ports/memory-meter.ts';
@@ -294,7 +295,7 @@ export class ChildProcessRunner implements ProcessRunner, MemoryMeter {
       else
         child.ended({
           type: 'killed',
-          reason: msg('run.helperExited', { reason }),
+          reason: english(msg('run.helperExited', { reason })),
           dropped: { stdout: 0, stderr: 0 },
         });
     }

@@ -1,4 +1,5 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { english, type Text } from '../../../shared/language/message.ts';
 import { lineReader, type HelperCommand, type HelperReport } from './spawn-messages.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
@@ -23,7 +24,7 @@ const helperVariables = ['PATH', 'HOME', 'TMPDIR', 'SystemRoot', 'TEMP', 'LD_LIB
 export class SpawnHelperClient {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #gone = Promise.withResolvers<void>();
-  readonly #reportGone: (reason: string) => void;
+  readonly #reportGone: (reason: Text) => void;
   readonly #queued: HelperCommand[] = [];
 
   constructor(options: SpawnHelperClientOptions) {
@@ -45,10 +46,10 @@ export class SpawnHelperClient {
       stderrTail = (stderrTail + text).slice(-stderrTailCharsMax);
     });
     let isReported = false;
-    const gone = (reason: string): void => {
+    const gone = (reason: Text): void => {
       if (isReported) return;
       isReported = true;
-      options.onGone(`${reason} ${stderrTail}`.trim());
+      options.onGone(`${english(reason)} ${stderrTail}`.trim());
       this.#gone.resolve();
     };
     this.#reportGone = gone;

@@ -4,6 +4,7 @@
  * helper kills everything it started or guards. It does the same if the node is alive but fails to renew its lease.
  * Argument: the prefix of this run's tree marks.
  */
+import { english } from '../../../shared/language/message.ts';
 import { terminateTree, hasNoGroup } from './guarded-trees.ts';
 import { memoryWatch } from './memory-watch.ts';
 import { killMarked, killTreesNow } from './process-tree.ts';
@@ -29,7 +30,7 @@ let guarded: readonly GuardedTree[] = [];
 const lease = new LeaseWatchdog(({ graceMs }) => {
   const reason = msg('run.leaseNotRenewed');
   const killAfter = (afterMs: number) => (child: SupervisedProcess) => {
-    if (!child.outlivesLease) child.kill(afterMs, { type: 'killed', reason });
+    if (!child.outlivesLease) child.kill(afterMs, { type: 'killed', reason: english(reason) });
   };
   children.forEach(killAfter(graceMs));
   // Processes that are still starting get no grace period, since they may start arbitrarily late.

@@ -1,5 +1,6 @@
 import { closeSync, openSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { english } from '../../../shared/language/message.ts';
 import { chooseCpuAffinity } from './cpu-affinity.ts';
 import type { ProcessTreeRef } from '../../ports/process-runner.ts';
 import { lowerPriority, lowerSession } from './low-priority.ts';
@@ -290,29 +291,34 @@ function refuse(command: StartProcessCommand, error: unknown, report: Report): v
       type: 'refused',
       id: command.id,
       code: 'internal',
-      message: msg('run.workingFolderMissing', { cwd: command.cwd }),
+      message: english(msg('run.workingFolderMissing', { cwd: command.cwd })),
     });
   } else if (code === 'ENOENT' && program.includes('/') && /^#!.*\r$/s.test(firstLine(resolve(command.cwd, program)))) {
     // The script was saved on Windows, so the kernel looked for an interpreter whose name ends in a carriage return.
     const message = msg('run.windowsLineEndings', { program });
-    report({ type: 'refused', id: command.id, code: 'bad-input', message });
+    report({ type: 'refused', id: command.id, code: 'bad-input', message: english(message) });
   } else if (code === 'ENOENT') {
     report({
       type: 'refused',
       id: command.id,
       code: 'not-found',
-      message: msg('run.programMissing', { program }),
+      message: english(msg('run.programMissing', { program })),
     });
   } else if (code === 'EACCES' || code === 'EPERM') {
     report({
       type: 'refused',
       id: command.id,
       code: 'not-authorised',
-      message: msg('run.programNotExecutable', { program, reason }),
+      message: english(msg('run.programNotExecutable', { program, reason })),
     });
   } else {
     // The command is at fault, not this machine: see `resolveSpawnArguments`.
     const failure = code === 'ENOEXEC' && process.platform === 'win32' ? 'bad-input' : 'internal';
-    report({ type: 'refused', id: command.id, code: failure, message: msg('run.cannotStart', { program, reason }) });
+    report({
+      type: 'refused',
+      id: command.id,
+      code: failure,
+      message: english(msg('run.cannotStart', { program, reason })),
+    });
   }
 }

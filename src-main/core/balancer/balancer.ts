@@ -1,6 +1,7 @@
 import { backoffMs } from '../../../shared/domain/backoff.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 /** A backend that the load balancer may send work to. */
@@ -15,7 +16,7 @@ export interface BalancerCandidate {
 export interface BalancerChoice {
   readonly id: string;
   /** Completes the sentence “it was chosen as …”. */
-  readonly reason: string;
+  readonly reason: Text;
 }
 
 /** Counts of the requests sent to one candidate. */
@@ -160,7 +161,7 @@ const newCandidateState = (): CandidateState => ({
   credit: 0,
 });
 
-const toChoice = (candidate: BalancerCandidate | null, reason: string): BalancerChoice | null =>
+const toChoice = (candidate: BalancerCandidate | null, reason: Text): BalancerChoice | null =>
   candidate === null ? null : { id: candidate.id, reason };
 
 /** Returns the first value with the smallest measure. */

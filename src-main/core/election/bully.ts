@@ -1,5 +1,6 @@
 import { assertNever } from '../../../shared/assert.ts';
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { majority } from '../machine/quorum.ts';
 import type { Random } from '../machine/random.ts';
@@ -21,11 +22,11 @@ export type ElectionOutput =
   | { readonly type: 'set-timer'; readonly timer: ElectionTimer; readonly afterMs: number }
   | { readonly type: 'cancel-timer'; readonly timer: ElectionTimer }
   /** This node may start phase 1. */
-  | { readonly type: 'try'; readonly reason: string }
+  | { readonly type: 'try'; readonly reason: Text }
   /** Phase 1 timed out and must be abandoned. */
   | { readonly type: 'give-up' }
   /** The coordinator is suspected to have failed. */
-  | { readonly type: 'suspected'; readonly coordinator: NodeId | null; readonly reason: string };
+  | { readonly type: 'suspected'; readonly coordinator: NodeId | null; readonly reason: Text };
 
 type State =
   /** Waiting, whether or not a coordinator is known. */
@@ -68,7 +69,7 @@ export class BullyElection {
    * rank.
    */
   #isHeir = false;
-  #reason = msg('log.noCoordinatorSinceStart');
+  #reason: Text = msg('log.noCoordinatorSinceStart');
   #attempt = 0;
   #preVotesGranted = new Set<NodeId>();
   #challenged = new Set<NodeId>();
@@ -226,7 +227,7 @@ export class BullyElection {
   }
 
   /** Called when candidacy or coordination ends: another node is preferred, the quorum was lost, or the clock jumped. */
-  lost(reason: string): void {
+  lost(reason: Text): void {
     if (this.#coordinator === this.#self) this.#coordinator = null;
     this.#heardAt = null;
     this.#reason = reason;
@@ -289,7 +290,7 @@ export class BullyElection {
     this.#preVote();
   }
 
-  #suspect(reason: string): void {
+  #suspect(reason: Text): void {
     this.#out.push({ type: 'suspected', coordinator: this.#coordinator, reason });
     this.#reason = reason;
     this.#coordinator = null;
@@ -335,7 +336,7 @@ export class BullyElection {
   }
 
   /** Rule 4: starts phase 1. */
-  #startPhase1(reason: string): void {
+  #startPhase1(reason: Text): void {
     this.#state = 'trying';
     this.#arm('election', this.#timing.tryMs);
     this.#out.push({ type: 'try', reason });

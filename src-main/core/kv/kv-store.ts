@@ -2,7 +2,7 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import type { KvKey, NodeId, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { kvBytesMax, kvKeysMax, kvKeysPerSessionMax, kvTransactionBytesMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import { ChangeHistory } from './change-history.ts';
@@ -203,13 +203,13 @@ export class KvStore {
       bytes += (operation.type === 'put' ? bytesOf(operation.key, operation.value) : 0) - existingBytes;
       if (session !== null && session !== existing?.session) bySession.set(session, (bySession.get(session) ?? 0) + 1);
     }
-    if (keys > kvKeysMax && keys > this.size) return storeFull(msg('stored.tooManyKeys', { max: kvKeysMax }));
+    if (keys > kvKeysMax && keys > this.size) return storeFull(msgToStore('stored.tooManyKeys', { max: kvKeysMax }));
     if (bytes > kvBytesMax && bytes > this.#bytes)
-      return storeFull(msg('stored.storeFull', { bytes, max: kvBytesMax }));
+      return storeFull(msgToStore('stored.storeFull', { bytes, max: kvBytesMax }));
     if (answerBytes > kvTransactionBytesMax) return responseTooLarge(answerBytes);
     for (const [session, added] of bySession) {
       if ((this.#keysBySession.get(session)?.size ?? 0) + added > kvKeysPerSessionMax) {
-        return storeFull(msg('stored.tooManySessionKeys', { max: kvKeysPerSessionMax }));
+        return storeFull(msgToStore('stored.tooManySessionKeys', { max: kvKeysPerSessionMax }));
       }
     }
     return null;
@@ -219,13 +219,13 @@ export class KvStore {
 const bytesOf = (key: string, value: string): number => utf8Bytes(key) + utf8Bytes(value);
 
 const deadSession = (session: SessionId): Failure =>
-  fail('not-found', msg('stored.keySessionEnded', { session }), msg('stored.retryWithSession')).failure;
+  fail('not-found', msgToStore('stored.keySessionEnded', { session }), msgToStore('stored.retryWithSession')).failure;
 
-const storeFull = (what: string): Failure => fail('limit-reached', what, msg('stored.deleteKeys')).failure;
+const storeFull = (what: string): Failure => fail('limit-reached', what, msgToStore('stored.deleteKeys')).failure;
 
 const responseTooLarge = (bytes: number): Failure =>
   fail(
     'limit-reached',
-    msg('stored.responseTooLarge', { bytes, max: kvTransactionBytesMax }),
-    msg('stored.readKeysSeparately'),
+    msgToStore('stored.responseTooLarge', { bytes, max: kvTransactionBytesMax }),
+    msgToStore('stored.readKeysSeparately'),
   ).failure;

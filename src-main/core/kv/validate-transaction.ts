@@ -1,6 +1,6 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { kvKeyCharsMax, kvStepsPerTransactionMax, kvTransactionBytesMax, kvValueBytesMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { KvOperation, KvTransaction } from './commands.ts';
@@ -20,12 +20,12 @@ const isValidKey = (key: string): boolean =>
 export function validateKvTransaction({ compares, thenOperations, elseOperations }: KvTransaction): Failure | null {
   const counts = [compares.length, thenOperations.length, elseOperations.length];
   if (Math.max(...counts) > kvStepsPerTransactionMax) {
-    return badInput(msg('stored.tooManyOperations', { max: kvStepsPerTransactionMax }));
+    return badInput(msgToStore('stored.tooManyOperations', { max: kvStepsPerTransactionMax }));
   }
   const keysOk = thenOperations.every(hasValidKey) && elseOperations.every(hasValidKey) && compares.every(hasValidKey);
-  if (!keysOk) return badInput(msg('stored.invalidKey', { max: kvKeyCharsMax }));
+  if (!keysOk) return badInput(msgToStore('stored.invalidKey', { max: kvKeyCharsMax }));
   const twice = findDuplicateKey(thenOperations) ?? findDuplicateKey(elseOperations);
-  if (twice !== null) return badInput(msg('stored.duplicateKey', { key: twice }));
+  if (twice !== null) return badInput(msgToStore('stored.duplicateKey', { key: twice }));
   return validateSize([compares, thenOperations, elseOperations]);
 }
 
@@ -47,16 +47,16 @@ function validateSize(lists: readonly (readonly Step[])[]): Failure | null {
   if (largest > kvValueBytesMax) {
     return fail(
       'limit-reached',
-      msg('stored.valueTooLarge', { bytes: largest, max: kvValueBytesMax }),
-      msg('stored.storeHashInstead'),
+      msgToStore('stored.valueTooLarge', { bytes: largest, max: kvValueBytesMax }),
+      msgToStore('stored.storeHashInstead'),
     ).failure;
   }
   return total <= kvTransactionBytesMax
     ? null
     : fail(
         'limit-reached',
-        msg('stored.transactionTooLarge', { bytes: total, max: kvTransactionBytesMax }),
-        msg('stored.splitTransaction'),
+        msgToStore('stored.transactionTooLarge', { bytes: total, max: kvTransactionBytesMax }),
+        msgToStore('stored.splitTransaction'),
       ).failure;
 }
 
@@ -70,4 +70,4 @@ function findDuplicateKey(operations: readonly KvOperation[]): string | null {
   return null;
 }
 
-const badInput = (message: string): Failure => fail('bad-input', message, msg('stored.changeRequest')).failure;
+const badInput = (message: string): Failure => fail('bad-input', message, msgToStore('stored.changeRequest')).failure;

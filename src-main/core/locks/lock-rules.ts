@@ -1,6 +1,6 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { holdersPerLockMax, lockDelayMaxMs, locksPerRequestMax } from '../machine/limits.ts';
 import type { LockMode, RequestedLock } from './commands.ts';
 import type { Lock } from './records.ts';
@@ -34,27 +34,29 @@ export function checkLockKind(lock: Lock, mode: LockMode): Failure | null {
   if (used === undefined || describeKind(used) === describeKind(mode)) return null;
   return fail(
     'precondition-failed',
-    msg('stored.lockModeConflict', { name: lock.name, used: describeKind(used), mode: describeKind(mode) }),
-    msg('stored.useSameLockMode'),
+    msgToStore('stored.lockModeConflict', { name: lock.name, used: describeKind(used), mode: describeKind(mode) }),
+    msgToStore('stored.useSameLockMode'),
   ).failure;
 }
 
 const describeKind = (mode: LockMode): string =>
-  mode.type === 'permit' ? msg('stored.semaphore', { permits: mode.permits }) : msg('stored.readWriteLock');
+  mode.type === 'permit'
+    ? msgToStore('stored.semaphore', { permits: mode.permits })
+    : msgToStore('stored.readWriteLock');
 
 /** Validates a lock request independently of the state. Returns null if it is valid. */
 export function validateLockRequest(requested: readonly RequestedLock[], delayMs: number): Failure | null {
   if (requested.length < 1 || requested.length > locksPerRequestMax)
-    return badInput(msg('stored.invalidLockCount', { max: locksPerRequestMax }));
+    return badInput(msgToStore('stored.invalidLockCount', { max: locksPerRequestMax }));
   if (new Set(requested.map(({ name }) => name)).size !== requested.length)
-    return badInput(msg('stored.duplicateLock'));
+    return badInput(msgToStore('stored.duplicateLock'));
   const wrong = requested.find(
     ({ mode }) => mode.type === 'permit' && !(mode.permits >= 1 && mode.permits <= permitsMax),
   );
-  if (wrong !== undefined) return badInput(msg('stored.invalidPermits', { max: permitsMax }));
+  if (wrong !== undefined) return badInput(msgToStore('stored.invalidPermits', { max: permitsMax }));
   return delayMs <= lockDelayMaxMs
     ? null
-    : badInput(msg('stored.lockDelayTooLong', { seconds: lockDelayMaxMs / 1_000 }));
+    : badInput(msgToStore('stored.lockDelayTooLong', { seconds: lockDelayMaxMs / 1_000 }));
 }
 
-const badInput = (message: string): Failure => fail('bad-input', message, msg('stored.changeRequest')).failure;
+const badInput = (message: string): Failure => fail('bad-input', message, msgToStore('stored.changeRequest')).failure;

@@ -2,7 +2,7 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { compareText, fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, JobId, LockName, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { locksMax, waitersPerLockMax } from '../machine/limits.ts';
 import type { LockMode, LockOwner, RequestedLock } from './commands.ts';
 import { acceptsJobWaiter, isJobFirst, jobClaim, jobOfClaim, jobsSession } from './job-waiters.ts';
@@ -209,7 +209,7 @@ export class LockTable {
     if (lock === undefined || holder === undefined) return notHeldFailure(name, token, lock);
     if (holder.mode.type === 'shared') return ok([]);
     if (holder.mode.type === 'permit') {
-      return fail('precondition-failed', msg('stored.semaphoreHasNoModes', { name }));
+      return fail('precondition-failed', msgToStore('stored.semaphoreHasNoModes', { name }));
     }
     const reader: LockHolder = { ...holder, mode: { type: 'shared' } };
     lock.holders = lock.holders.map((each) => (each === holder ? reader : each));
@@ -291,7 +291,11 @@ export class LockTable {
   endDelay(name: LockName, since: Slot, moment: LockLogPosition): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
     if (lock === undefined || !lock.delays.some((delay) => delay.since === since)) {
-      return fail('precondition-failed', msg('stored.noLockDelay', { name, since }), msg('stored.delayOver'));
+      return fail(
+        'precondition-failed',
+        msgToStore('stored.noLockDelay', { name, since }),
+        msgToStore('stored.delayOver'),
+      );
     }
     lock.delays = lock.delays.filter((delay) => delay.since !== since);
     const changes = this.#grantWaiting([lock], moment);
@@ -343,8 +347,11 @@ export class LockTable {
     if (found.every(({ position, holder }) => position === 0 && holder === undefined)) return null;
     return fail(
       'precondition-failed',
-      msg('stored.conflictingLockRequest', { owner: claim.owner, locks: wishes.map(({ name }) => name).join(', ') }),
-      msg('stored.releaseBeforeUpgrade'),
+      msgToStore('stored.conflictingLockRequest', {
+        owner: claim.owner,
+        locks: wishes.map(({ name }) => name).join(', '),
+      }),
+      msgToStore('stored.releaseBeforeUpgrade'),
     );
   }
 
@@ -352,8 +359,11 @@ export class LockTable {
     const created = wishes.filter(({ name }) => !this.#locks.has(name)).length;
     const named = wishes.filter(({ name }) => this.#free.has(name)).length;
     if (this.#locks.size + created > locksMax && this.#free.size - named < this.#locks.size + created - locksMax) {
-      return fail('limit-reached', msg('stored.tooManyLocks', { max: locksMax }), msg('stored.releaseSomeLocks'))
-        .failure;
+      return fail(
+        'limit-reached',
+        msgToStore('stored.tooManyLocks', { max: locksMax }),
+        msgToStore('stored.releaseSomeLocks'),
+      ).failure;
     }
     for (const { name, mode } of wishes) {
       const lock = this.#locks.get(name);
@@ -364,8 +374,8 @@ export class LockTable {
       if (lock.waiters.length >= waitersPerLockMax) {
         return fail(
           'limit-reached',
-          msg('stored.tooManyLockWaiters', { max: waitersPerLockMax, name }),
-          msg('stored.tryLater'),
+          msgToStore('stored.tooManyLockWaiters', { max: waitersPerLockMax, name }),
+          msgToStore('stored.tryLater'),
         ).failure;
       }
     }
@@ -515,27 +525,27 @@ function heldFailure(lock: Lock, claim: LockClaim): Failure {
   const [delay] = lock.delays;
   const by =
     holder !== undefined
-      ? msg('stored.heldBy', { owner: holder.owner, token: holder.token })
+      ? msgToStore('stored.heldBy', { owner: holder.owner, token: holder.token })
       : delay !== undefined
-        ? msg('stored.inLockDelay', { owner: delay.holder.owner, seconds: delay.delayMs / 1_000 })
-        : msg('stored.hasWaiters');
-  const message = msg('stored.lockUnavailable', { name: lock.name, status: by });
-  return fail('precondition-failed', message, msg('stored.waitForLock', { owner: claim.owner })).failure;
+        ? msgToStore('stored.inLockDelay', { owner: delay.holder.owner, seconds: delay.delayMs / 1_000 })
+        : msgToStore('stored.hasWaiters');
+  const message = msgToStore('stored.lockUnavailable', { name: lock.name, status: by });
+  return fail('precondition-failed', message, msgToStore('stored.waitForLock', { owner: claim.owner })).failure;
 }
 
 function notHeldFailure(name: LockName, token: FencingToken, lock: Lock | undefined): ReturnType<typeof fail> {
   const [holder, ...more] = lock?.holders ?? [];
   const now =
     holder === undefined
-      ? msg('stored.noHolder')
-      : msg('stored.holder', {
+      ? msgToStore('stored.noHolder')
+      : msgToStore('stored.holder', {
           owner: holder.owner,
           token: holder.token,
-          others: more.length > 0 ? `, ${msg('stored.andMore', { count: more.length })}` : '',
+          others: more.length > 0 ? `, ${msgToStore('stored.andMore', { count: more.length })}` : '',
         });
   return fail(
     'precondition-failed',
-    msg('stored.staleLockToken', { name, token, status: now }),
-    msg('stored.checkLockAgain'),
+    msgToStore('stored.staleLockToken', { name, token, status: now }),
+    msgToStore('stored.checkLockAgain'),
   );
 }

@@ -3,7 +3,7 @@ import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import type { NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 
 /**
  * One run of a node process, as recorded in the log. `Capacity` is the machine's task capacity, which is opaque to this
@@ -60,18 +60,26 @@ export class Sessions<Capacity> {
     if (known !== undefined) {
       return known.node === session.node
         ? ok(null)
-        : fail('precondition-failed', msg('stored.foreignSession', { id: session.id }), msg('stored.restartNode'));
+        : fail(
+            'precondition-failed',
+            msgToStore('stored.foreignSession', { id: session.id }),
+            msgToStore('stored.restartNode'),
+          );
     }
     const earlier = this.ofNode(session.node);
     if (earlier !== null && isLaterRun(earlier.id, session.id)) {
       return fail(
         'precondition-failed',
-        msg('stored.supersededSession', { id: session.id, newer: earlier.id }),
-        msg('stored.checkHomeUsedOnce'),
+        msgToStore('stored.supersededSession', { id: session.id, newer: earlier.id }),
+        msgToStore('stored.checkHomeUsedOnce'),
       );
     }
     if (earlier === null && this.#byId.size >= membersMax) {
-      return fail('limit-reached', msg('stored.tooManySessions', { max: membersMax }), msg('stored.waitForSession'));
+      return fail(
+        'limit-reached',
+        msgToStore('stored.tooManySessions', { max: membersMax }),
+        msgToStore('stored.waitForSession'),
+      );
     }
     if (earlier !== null) this.end(earlier.id);
     this.#byId.set(session.id, session);
@@ -113,8 +121,8 @@ export const sessionNotAlive = (
   ok: false,
   failure: {
     code: 'not-found',
-    message: msg('stored.sessionEnded', { id }),
-    hint: msg('stored.openNewSession'),
+    message: msgToStore('stored.sessionEnded', { id }),
+    hint: msgToStore('stored.openNewSession'),
   },
 });
 

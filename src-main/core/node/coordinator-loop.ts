@@ -1,5 +1,6 @@
 import { nodeId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { level32 } from '../levels/feature-levels.ts';
 import { instant, type Instant } from '../machine/time.ts';
@@ -51,7 +52,7 @@ const reviewsUntilIdle = 20;
 /** When idle, only one in this many review ticks runs a review. */
 const reviewIntervalWhenIdle = 5;
 
-const departureLabels: Readonly<Record<Departure, string>> = {
+const departureLabels: Readonly<Record<Departure, Text>> = {
   leave: msg('log.leaveSwarm'),
   shutdown: msg('log.shutDown'),
   suspend: 'sleep',
@@ -102,7 +103,7 @@ export class CoordinatorLoop {
   }
 
   /** Starts a hand-over to voter `to`, or to the best voter if null. Does nothing if that voter cannot take over now. */
-  handOver(now: Instant, to: NodeId | null, reason: string): void {
+  handOver(now: Instant, to: NodeId | null, reason: Text): void {
     const { self, replica, duties, state } = this.#options;
     const { config, committed } = replica;
     if (config === null || !replica.serving || replica.closing) return;

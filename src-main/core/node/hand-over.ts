@@ -1,4 +1,5 @@
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import type { Instant } from '../machine/time.ts';
 import type { Voter } from '../paxos/voters.ts';
 import { rankPerBand } from '../ranks/rank-table.ts';
@@ -11,7 +12,7 @@ const lagMax = 250;
 
 interface PendingHandOver {
   readonly to: NodeId;
-  readonly reason: string;
+  readonly reason: Text;
   readonly since: Instant;
   sentAt: Instant | null;
 }
@@ -35,12 +36,12 @@ export class HandOver {
   }
 
   /** Does nothing if a hand-over is already in progress. */
-  start(now: Instant, to: NodeId, reason: string): void {
+  start(now: Instant, to: NodeId, reason: Text): void {
     this.#pending ??= { to, reason, since: now, sentAt: null };
   }
 
   /** Returns the `take-over` to send once nothing is in flight, or null if one was sent recently. */
-  due(now: Instant): { readonly to: NodeId; readonly reason: string } | null {
+  due(now: Instant): { readonly to: NodeId; readonly reason: Text } | null {
     const pending = this.#pending;
     if (pending === null) return null;
     if (pending.sentAt !== null && now - pending.sentAt < this.#repeatMs) return null;

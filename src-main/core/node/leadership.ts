@@ -1,5 +1,6 @@
 import { assertNever } from '../../../shared/assert.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { storedText, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { BullyElection } from '../election/bully.ts';
 import type { Random } from '../machine/random.ts';
@@ -74,7 +75,7 @@ export class Leadership {
     if (!current || config?.id !== ballot.config || !replica.isVoter || replica.phase !== 'idle') return;
     bully.takeOver();
     replica.tryToLead(now, 0, ballot);
-    this.updateRole(msg('log.handedOver', { reason }));
+    this.updateRole(msg('log.handedOver', { reason: storedText(reason) }));
   }
 
   /** C.3 rule 5: after sleep, all beliefs about other nodes are discarded before anything else is handled. */
@@ -124,7 +125,7 @@ export class Leadership {
     arm('heartbeat', audience.beatMs);
   }
 
-  end(reason: string): void {
+  end(reason: Text): void {
     const { self, bully, work, linearizableReads, roleState } = this.#options;
     bully.lost(reason);
     const successor = work.endTerm();
@@ -215,7 +216,7 @@ export class Leadership {
     this.updateRole(msg('log.votersChanged'));
   }
 
-  updateRole(reason: string): void {
+  updateRole(reason: Text): void {
     const { replica, roleState } = this.#options;
     roleState.setRole(nodeRoleOf(replica), replica.ballot, reason);
   }

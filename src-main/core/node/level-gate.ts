@@ -1,5 +1,6 @@
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Request } from '../state-machine/command.ts';
 import { requiredLevelOf } from '../state-machine/command-table.ts';
@@ -44,7 +45,7 @@ export function checkCommandLevel({ command }: Pick<Request, 'command'>, view: L
 }
 
 /** Like `checkCommandLevel`, for a feature outside the log. `what` is the subject of the error message. */
-export function checkFeatureLevel(what: string, level: number, view: LevelView): Failure | null {
+export function checkFeatureLevel(what: Text, level: number, view: LevelView): Failure | null {
   if (level <= view.state.levels.level) return null;
   return {
     code: 'unsupported-version',
@@ -53,10 +54,10 @@ export function checkFeatureLevel(what: string, level: number, view: LevelView):
   };
 }
 
-function describeBlockers(level: number, view: LevelView): string {
+function describeBlockers(level: number, view: LevelView): Text {
   const { levels } = view.state;
   const names = membersBelow(level, view).map((node) => levels.versionOf(node)?.name ?? node);
-  if (names.length === 0) return `; ${msg('feature.justUpdated')}`;
-  const more = names.length > namedMax ? ` ${msg('node.andMore', { count: names.length - namedMax })}` : '';
-  return `, ${msg('feature.outdatedMachines', { names: names.slice(0, namedMax).join(', '), more })}`;
+  if (names.length === 0) return phrase`; ${msg('feature.justUpdated')}`;
+  const more = names.length > namedMax ? phrase` ${msg('node.andMore', { count: names.length - namedMax })}` : '';
+  return phrase`, ${msg('feature.outdatedMachines', { names: names.slice(0, namedMax).join(', '), more })}`;
 }

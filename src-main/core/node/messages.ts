@@ -1,6 +1,7 @@
 import type { NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { MemberRole } from '../../../shared/domain/member.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import type { ElectionMessage } from '../election/messages.ts';
 import type { Departure } from '../membership/voter-selection-input.ts';
 import type { Effect } from '../machine/effect.ts';
@@ -58,7 +59,7 @@ export interface TakeOverMessage {
   readonly type: 'take-over';
   readonly ballot: Ballot;
   /** For display only. */
-  readonly reason: string;
+  readonly reason: Text;
 }
 
 /** Messages that compare the machines' checkpoints. */
@@ -166,13 +167,13 @@ export type NodeEvent =
   /** The state now includes every write that was complete when the read was requested, and possibly later ones. */
   | { readonly type: 'read-ready'; readonly id: number; readonly slot: Slot }
   | { readonly type: 'read-failed'; readonly id: number; readonly failure: Failure }
-  | { readonly type: 'role-changed'; readonly role: NodeRole; readonly ballot: Ballot | null; readonly reason: string }
+  | { readonly type: 'role-changed'; readonly role: NodeRole; readonly ballot: Ballot | null; readonly reason: Text }
   /** `coordinator` is null if none is heard. */
   | {
       readonly type: 'coordinator-changed';
       readonly coordinator: NodeId | null;
       readonly ballot: Ballot | null;
-      readonly reason: string;
+      readonly reason: Text;
     }
   /**
    * A machine, possibly this one, has a different log or state than others. If it is this one and the divergence is

@@ -1,3 +1,4 @@
+import { english } from '../../../shared/language/message.ts';
 import { bytesPerSnapshot, entriesPerSnapshot } from '../machine/limits.ts';
 import { precomputeMessageBlocks } from '../state-machine/serialize-queues.ts';
 import { precomputeTaskRows } from '../state-machine/snapshot-task-rows.ts';
@@ -80,7 +81,8 @@ export class ReplicatedState {
       this.#outdated = { level: snapshotLevel(snapshot.state.toString()), supports: this.#supports };
       return;
     }
-    if (!restored.ok) throw new Error(`snapshot at slot ${snapshot.slot} cannot be read: ${restored.failure.message}`);
+    if (!restored.ok)
+      throw new Error(`snapshot at slot ${snapshot.slot} cannot be read: ${english(restored.failure.message)}`);
     this.#state = restored.value;
     this.#resetCounters(snapshot.state);
   }

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { sameBallot, type Ballot } from '../paxos/ballot.ts';
 import type { NodeEvent, NodeRole } from './messages.ts';
@@ -12,7 +13,7 @@ export interface KnownCoordinator {
 export class RoleState {
   readonly #emit: (event: NodeEvent) => void;
   #role: NodeRole = 'learner';
-  #reason = 'started';
+  #reason: Text = 'started';
   #coordinator: KnownCoordinator | null = null;
 
   constructor(emit: (event: NodeEvent) => void) {
@@ -32,7 +33,7 @@ export class RoleState {
     return this.#coordinator?.node === node ? this.#coordinator.ballot : null;
   }
 
-  setRole(role: NodeRole, ballot: Ballot | null, reason: string): void {
+  setRole(role: NodeRole, ballot: Ballot | null, reason: Text): void {
     this.#reason = reason;
     if (role === this.#role) return;
     this.#role = role;
@@ -60,12 +61,12 @@ export class RoleState {
   }
 
   /** Stops participating, even if this node is a voter. */
-  retire(reason: string): void {
+  retire(reason: Text): void {
     this.clearCoordinator(reason);
     this.setRole('learner', null, reason);
   }
 
-  clearCoordinator(reason: string): void {
+  clearCoordinator(reason: Text): void {
     if (this.#coordinator === null) return;
     this.#coordinator = null;
     this.#emit({ type: 'coordinator-changed', coordinator: null, ballot: null, reason });

@@ -1,7 +1,7 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { compareText, type QueueName, type SessionId, type Slot } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import {
   largeMessageBytesMax,
   queueBytesMax,
@@ -67,14 +67,14 @@ export class QueueTable {
     if (longest > queueMessageBytesMax)
       return fail(
         'limit-reached',
-        msg('stored.messageTooLarge', { bytes: longest, max: queueMessageBytesMax }),
-        msg('stored.enqueueReference'),
+        msgToStore('stored.messageTooLarge', { bytes: longest, max: queueMessageBytesMax }),
+        msgToStore('stored.enqueueReference'),
       ).failure;
     if (messages.some(({ large }) => (large?.bytes ?? 0) > largeMessageBytesMax))
       return fail(
         'limit-reached',
-        msg('stored.messageOverLimit', { max: largeMessageBytesMax }),
-        msg('stored.splitMessage'),
+        msgToStore('stored.messageOverLimit', { max: largeMessageBytesMax }),
+        msgToStore('stored.splitMessage'),
       ).failure;
     const queues = [...this.#queues.values()];
     const count = queues.reduce((sum, { size }) => sum + size, messages.length);
@@ -82,9 +82,10 @@ export class QueueTable {
     if (count <= queueMessagesMax && bytes <= queueBytesMax) return null;
     const what =
       count > queueMessagesMax
-        ? msg('stored.messageCount', { max: queueMessagesMax })
-        : msg('stored.messageBytes', { max: queueBytesMax });
-    return fail('limit-reached', msg('stored.queuesFull', { limit: what }), msg('stored.takeOrPurge')).failure;
+        ? msgToStore('stored.messageCount', { max: queueMessagesMax })
+        : msgToStore('stored.messageBytes', { max: queueBytesMax });
+    return fail('limit-reached', msgToStore('stored.queuesFull', { limit: what }), msgToStore('stored.takeOrPurge'))
+      .failure;
   }
 
   /** Returns the queues that changed. */

@@ -7,7 +7,7 @@ import type {
   Slot,
   WallTime,
 } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 
 /** The state of a message. Completed messages are deleted. */
 export type QueueMessageState =
@@ -59,8 +59,8 @@ export interface QueueMessage {
 }
 
 /** Reasons for tries that ended without a report from the consumer. */
-export const machineLostReason = msg('stored.consumerMachineLost');
-export const consumerDiedReason = msg('stored.consumerExited');
+export const machineLostReason = msgToStore('stored.consumerMachineLost');
+export const consumerDiedReason = msgToStore('stored.consumerExited');
 
 /**
  * What the end of a session means for the messages it holds:

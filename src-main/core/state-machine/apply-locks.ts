@@ -2,7 +2,7 @@ import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import type { JobId, LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { jobClaim } from '../locks/job-waiters.ts';
 import { validateLockRequest } from '../locks/lock-rules.ts';
 import type { LockChange } from '../locks/records.ts';
@@ -58,7 +58,7 @@ export function forceReleaseLock(
   { state, slot, at }: ApplyContext,
   command: CommandOf<'lock-force-released'>,
 ): ApplyResult {
-  const remark = msg('stored.forcedBy', { by: command.by, reason: command.reason }).slice(0, reasonCharsMax);
+  const remark = msgToStore('stored.forcedBy', { by: command.by, reason: command.reason }).slice(0, reasonCharsMax);
   return toApplyResult(state.locks.forceRelease(command.name, command.expectedToken, remark, { slot, at }));
 }
 
@@ -125,14 +125,20 @@ function checkOwner(
   const { job, index, attempt } = parseAttemptOwner(owner);
   // Require the canonical owner name: a lock owned by `attempt:01.0#1` would outlive the attempt.
   if (owner === attemptOwner(job, index, attempt) && state.tasks.isLive(session, job, index, attempt)) return null;
-  return fail('precondition-failed', msg('stored.attemptNotRunning', { owner, session }), msg('stored.stopAttempt'))
-    .failure;
+  return fail(
+    'precondition-failed',
+    msgToStore('stored.attemptNotRunning', { owner, session }),
+    msgToStore('stored.stopAttempt'),
+  ).failure;
 }
 
 function checkName(name: LockName): Failure | null {
   if (name.length >= 1 && name.length <= lockNameCharsMax && !hasControlCharacter(name)) return null;
-  return fail('bad-input', msg('stored.invalidLockName', { max: lockNameCharsMax }), msg('stored.chooseOtherName'))
-    .failure;
+  return fail(
+    'bad-input',
+    msgToStore('stored.invalidLockName', { max: lockNameCharsMax }),
+    msgToStore('stored.chooseOtherName'),
+  ).failure;
 }
 
 const checkText = (text: string, what: string): Failure | null =>
@@ -140,6 +146,6 @@ const checkText = (text: string, what: string): Failure | null =>
     ? null
     : fail(
         'bad-input',
-        msg('stored.lockFieldTooLong', { field: what, count: text.length, max: reasonCharsMax }),
-        msg('stored.shortenIt'),
+        msgToStore('stored.lockFieldTooLong', { field: what, count: text.length, max: reasonCharsMax }),
+        msgToStore('stored.shortenIt'),
       ).failure;

@@ -1,6 +1,6 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { QueueName } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { queuesMax, reasonCharsMax, takersPerQueueMax } from '../machine/limits.ts';
 import type { Queue, QueueLogPosition } from '../queues/queue.ts';
@@ -32,8 +32,8 @@ export function putMessages(
 
 const tooManyQueues = fail(
   'limit-reached',
-  msg('stored.tooManyQueues', { max: queuesMax }),
-  msg('stored.purgeQueue'),
+  msgToStore('stored.tooManyQueues', { max: queuesMax }),
+  msgToStore('stored.purgeQueue'),
 ).failure;
 
 export function wantMessage(
@@ -48,7 +48,9 @@ export function wantMessage(
   const held = queue.heldBy(consumer);
   if (held !== null) return doneWith([{ type: 'message-taken', ...held }]);
   if (queue.takers.length >= takersPerQueueMax && !queue.isAwaitedBy(consumer))
-    return refused(fail('limit-reached', msg('stored.tooManyConsumers', { max: takersPerQueueMax, name })).failure);
+    return refused(
+      fail('limit-reached', msgToStore('stored.tooManyConsumers', { max: takersPerQueueMax, name })).failure,
+    );
   queue.addWaiter(consumer);
   return doneWith(queueEvents(context, [queue]));
 }
@@ -79,8 +81,11 @@ export function settleMessage(context: ApplyContext, command: CommandOf<'message
   if (queue?.settle(message, session, token, boundedOutcome, context) === true)
     return doneWith(queueEvents(context, [queue]));
   return refused(
-    fail('precondition-failed', msg('stored.staleDelivery', { message, name }), msg('stored.mayBeProcessedTwice'))
-      .failure,
+    fail(
+      'precondition-failed',
+      msgToStore('stored.staleDelivery', { message, name }),
+      msgToStore('stored.mayBeProcessedTwice'),
+    ).failure,
   );
 }
 
@@ -104,7 +109,7 @@ export function retryMessages(
 }
 
 const noQueue = (name: QueueName) =>
-  fail('not-found', msg('stored.noSuchQueue', { name }), msg('stored.listQueues')).failure;
+  fail('not-found', msgToStore('stored.noSuchQueue', { name }), msgToStore('stored.listQueues')).failure;
 
 export function endMessageDelay(
   context: ApplyContext,

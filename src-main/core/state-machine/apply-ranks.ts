@@ -1,11 +1,11 @@
 import { doneWith, refused } from './apply-result.ts';
 import type { ApplyResult, ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 
 export function pinRank({ state }: ApplyContext, { node, pin, by }: CommandOf<'rank-pinned'>): ApplyResult {
   if (state.ranks.pin(node, pin)) return doneWith([{ type: 'rank-pinned', node, pin, by }]);
-  return refused({ code: 'limit-reached', message: msg('stored.rankTableFull', { node }) });
+  return refused({ code: 'limit-reached', message: msgToStore('stored.rankTableFull', { node }) });
 }
 
 export function changeRanks({ state, at }: ApplyContext, { moves }: CommandOf<'ranks-changed'>): ApplyResult {

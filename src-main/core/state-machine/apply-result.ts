@@ -1,5 +1,6 @@
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { Slot, WallTime } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { LockChange } from '../locks/records.ts';
 import type { CommandResult } from './command.ts';
 import type { StateEvent } from './events.ts';
@@ -31,7 +32,7 @@ export const applied = (result: CommandResult, events: readonly StateEvent[] = n
 export const doneWith = (events: readonly StateEvent[] = noEvents): ApplyResult => ({ result: done, events });
 
 export const refused = ({ code, message, hint }: Failure): ApplyResult => ({
-  result: { type: 'refused', failure: hint === undefined ? { code, message } : { code, message, hint } },
+  result: { type: 'refused', failure: english(hint === undefined ? { code, message } : { code, message, hint }) },
   events: noEvents,
 });
 

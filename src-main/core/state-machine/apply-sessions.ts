@@ -1,5 +1,5 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { lowestLevel, level34 } from '../levels/feature-levels.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import type { Session } from '../locks/sessions.ts';
@@ -34,8 +34,8 @@ export function openSession(context: ApplyContext, command: CommandOf<'session-o
 const tooOldFor = (level: number, name: string, supports: number): Failure =>
   fail(
     'unsupported-version',
-    msg('stored.levelUnsupported', { level, name, supports }),
-    msg('stored.updateThatMachine'),
+    msgToStore('stored.levelUnsupported', { level, name, supports }),
+    msgToStore('stored.updateThatMachine'),
   ).failure;
 
 export function renewSession({ state }: ApplyContext, command: CommandOf<'session-renewed'>): ApplyResult {
@@ -69,8 +69,12 @@ export function expireSession(context: ApplyContext, command: CommandOf<'session
   const session = sessions.get(command.session);
   if (session === null) return refused(sessionNotAlive(command.session).failure);
   if (session.renewal !== command.renewal) {
-    const message = msg('stored.sessionRenewed', { id: session.id, latest: session.renewal, renewal: command.renewal });
-    return refused(fail('precondition-failed', message, msg('stored.restartLeaseTimer')).failure);
+    const message = msgToStore('stored.sessionRenewed', {
+      id: session.id,
+      latest: session.renewal,
+      renewal: command.renewal,
+    });
+    return refused(fail('precondition-failed', message, msgToStore('stored.restartLeaseTimer')).failure);
   }
   sessions.end(session.id);
   return doneWith(endSession(context, session, 'expired'));

@@ -3,7 +3,7 @@ import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { fencingToken, ownerOf } from '../../../shared/domain/ids.ts';
 import type { JobId, SessionId } from '../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { reasonCharsMax, tasksPerCommandMax } from '../machine/limits.ts';
 import type { Assignment, AttemptKey } from '../tasks/commands.ts';
@@ -48,7 +48,11 @@ export function recordInputCopy({ state }: ApplyContext, command: CommandOf<'inp
   return doneWith();
 }
 
-const unsigned = fail('precondition-failed', msg('stored.unsignedJob'), msg('stored.submitAgain')).failure;
+const unsigned = fail(
+  'precondition-failed',
+  msgToStore('stored.unsignedJob'),
+  msgToStore('stored.submitAgain'),
+).failure;
 
 /** Checks each assignment separately, because the state may have changed since the coordinator decided. */
 export function assignTasks(context: ApplyContext, { assignments }: CommandOf<'tasks-assigned'>): ApplyResult {
@@ -152,9 +156,9 @@ function staleEvents({ state }: ApplyContext, session: SessionId, key: AttemptKe
   const task = state.tasks.task(key.job, key.index);
   const now =
     task === null
-      ? msg('stored.noSuchTaskInJob')
-      : msg('stored.taskStatus', { state: task.state, attemptCount: task.attemptCount });
-  const reason = msg('stored.staleAttemptToken', { token: key.token, attempt: key.attempt, status: now });
+      ? msgToStore('stored.noSuchTaskInJob')
+      : msgToStore('stored.taskStatus', { state: task.state, attemptCount: task.attemptCount });
+  const reason = msgToStore('stored.staleAttemptToken', { token: key.token, attempt: key.attempt, status: now });
   const { job: id, index, attempt, token } = key;
   return [
     { type: 'result-refused', key: { job: id, index, attempt, token }, session, submitter: job.submitter, reason },
@@ -163,7 +167,7 @@ function staleEvents({ state }: ApplyContext, session: SessionId, key: AttemptKe
 
 export function cancelTasks(context: ApplyContext, command: CommandOf<'tasks-cancelled'>): ApplyResult {
   const because = command.reason === '' ? '' : `: ${command.reason}`;
-  const reason = truncateReason(msg('stored.cancelledBy', { by: command.by, because }));
+  const reason = truncateReason(msgToStore('stored.cancelledBy', { by: command.by, because }));
   return toApplyResult(context, context.state.tasks.cancel(command.job, command.indices, reason, context.at));
 }
 
@@ -187,8 +191,8 @@ export function retryTasks(context: ApplyContext, command: CommandOf<'tasks-retr
     return refused(
       fail(
         'precondition-failed',
-        msg('stored.messagesRequeued', { queue: messages.queue }),
-        msg('stored.submitMessagesAgain'),
+        msgToStore('stored.messagesRequeued', { queue: messages.queue }),
+        msgToStore('stored.submitMessagesAgain'),
       ).failure,
     );
   return toApplyResult(
@@ -215,8 +219,8 @@ const checkCount = (count: number): Failure | null =>
     ? null
     : fail(
         'limit-reached',
-        msg('stored.tooManyTasksInEntry', { count, max: tasksPerCommandMax }),
-        msg('stored.splitRequest'),
+        msgToStore('stored.tooManyTasksInEntry', { count, max: tasksPerCommandMax }),
+        msgToStore('stored.splitRequest'),
       ).failure;
 
 const truncateReason = (text: string): string =>

@@ -1,7 +1,7 @@
 import { clientsMax, outstandingRequestsMax } from '../machine/limits.ts';
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Slot } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import type { CommandResult, Request } from './command.ts';
 
 interface Client {
@@ -124,15 +124,18 @@ function forgetAnswered(client: Client, answeredBelow: number): void {
 
 const forgotten = ({ client, sequence }: Request): CommandResult => ({
   type: 'refused',
-  failure: fail('unknown-outcome', msg('stored.resultForgotten', { sequence, client }), msg('stored.checkStateFirst'))
-    .failure,
+  failure: fail(
+    'unknown-outcome',
+    msgToStore('stored.resultForgotten', { sequence, client }),
+    msgToStore('stored.checkStateFirst'),
+  ).failure,
 });
 
 const tooMany = ({ client }: Request): CommandResult => ({
   type: 'refused',
   failure: fail(
     'limit-reached',
-    msg('stored.tooManyUnconfirmed', { client, max: outstandingRequestsMax }),
-    msg('stored.waitForAnswers'),
+    msgToStore('stored.tooManyUnconfirmed', { client, max: outstandingRequestsMax }),
+    msgToStore('stored.waitForAnswers'),
   ).failure,
 });

@@ -1,5 +1,5 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import type { KvOperation } from '../kv/commands.ts';
 import {
   lowestLevel,
@@ -72,7 +72,7 @@ const nobody = (): boolean => false;
 /** A machine may take locks for a task assigned to it, whatever its role. */
 const lockOfTask = {
   name: 'attempt-lock-requested',
-  right: anyRoleMay(msg('stored.takeTaskLock')),
+  right: anyRoleMay(msgToStore('stored.takeTaskLock')),
   is: ({ owner }: CommandOf<'lock-requested' | 'locks-requested'>) => isAttemptOwner(owner),
 };
 
@@ -93,7 +93,7 @@ const resilientJobs: LevelRequirement = { level: level34, what: msg('feature.res
 /** The rules for every log command. */
 export const commandTable: { readonly [Type in Command['type']]: CommandRule<CommandOf<Type>> } = {
   'session-opened': {
-    right: anyRoleMay(msg('stored.participate')),
+    right: anyRoleMay(msgToStore('stored.participate')),
     isOwn: (from, command) => command.node === from && isOwnSession(from, command),
     whenFull: true,
     inJobLog: true,
@@ -101,34 +101,34 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: sessions.openSession,
   },
   'session-renewed': {
-    right: anyRoleMay(msg('stored.participate')),
+    right: anyRoleMay(msgToStore('stored.participate')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: sessions.renewSession,
   },
   'sessions-renewed': {
-    right: onlyCoordinatorMay(msg('stored.renewOtherSessions')),
+    right: onlyCoordinatorMay(msgToStore('stored.renewOtherSessions')),
     isOwn: nobody,
     whenFull: true,
     requiredLevel: () => ({ level: level32, what: msg('feature.batchedRenewal') }),
     apply: sessions.renewSessions,
   },
   'session-closed': {
-    right: anyRoleMay(msg('stored.participate')),
+    right: anyRoleMay(msgToStore('stored.participate')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
     apply: sessions.closeSession,
   },
   'session-expired': {
-    right: onlyCoordinatorMay(msg('stored.expireSession')),
+    right: onlyCoordinatorMay(msgToStore('stored.expireSession')),
     isOwn: nobody,
     whenFull: true,
     inJobLog: true,
     apply: sessions.expireSession,
   },
   'capacity-changed': {
-    right: anyRoleMay(msg('stored.participate')),
+    right: anyRoleMay(msgToStore('stored.participate')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
@@ -136,7 +136,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: sessions.changeCapacity,
   },
   'machine-described': {
-    right: anyRoleMay(msg('stored.participate')),
+    right: anyRoleMay(msgToStore('stored.participate')),
     isOwn: isOwnSession,
     whenFull: false,
     inJobLog: true,
@@ -148,33 +148,33 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: describeMachine,
   },
   'level-raised': {
-    right: onlyCoordinatorMay(msg('stored.raiseLevel')),
+    right: onlyCoordinatorMay(msgToStore('stored.raiseLevel')),
     isOwn: nobody,
     whenFull: false,
     inJobLog: true,
     apply: raiseLevel,
   },
   'ranks-changed': {
-    right: onlyCoordinatorMay(msg('stored.rankMachines')),
+    right: onlyCoordinatorMay(msgToStore('stored.rankMachines')),
     isOwn: nobody,
     whenFull: false,
     apply: changeRanks,
   },
   'rank-pinned': {
-    right: adminsMay(msg('stored.pinCoordinator')),
+    right: adminsMay(msgToStore('stored.pinCoordinator')),
     isOwn: anybody,
     whenFull: false,
     apply: pinRank,
   },
   'lock-requested': {
-    right: workersMay(msg('stored.takeLocks')),
+    right: workersMay(msgToStore('stored.takeLocks')),
     lesser: lockOfTask,
     isOwn: isOwnSession,
     whenFull: false,
     apply: locks.requestLock,
   },
   'locks-requested': {
-    right: workersMay(msg('stored.takeLocks')),
+    right: workersMay(msgToStore('stored.takeLocks')),
     lesser: lockOfTask,
     isOwn: isOwnSession,
     whenFull: false,
@@ -182,37 +182,37 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: locks.requestLocks,
   },
   'lock-abandoned': {
-    right: anyRoleMay(msg('stored.releaseLocks')),
+    right: anyRoleMay(msgToStore('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: locks.abandonLock,
   },
   'lock-released': {
-    right: anyRoleMay(msg('stored.releaseLocks')),
+    right: anyRoleMay(msgToStore('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: locks.releaseLock,
   },
   'locks-released': {
-    right: anyRoleMay(msg('stored.releaseLocks')),
+    right: anyRoleMay(msgToStore('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: locks.releaseLocks,
   },
   'lock-downgraded': {
-    right: anyRoleMay(msg('stored.releaseLocks')),
+    right: anyRoleMay(msgToStore('stored.releaseLocks')),
     isOwn: isOwnSession,
     whenFull: true,
     apply: locks.downgradeLock,
   },
   'lock-force-released': {
-    right: workersMay(msg('stored.forceRelease')),
+    right: workersMay(msgToStore('stored.forceRelease')),
     isOwn: anybody,
     whenFull: true,
     apply: locks.forceReleaseLock,
   },
   'lock-delay-ended': {
-    right: anyRoleMay(msg('stored.releaseLocks')),
+    right: anyRoleMay(msgToStore('stored.releaseLocks')),
     // Only the machine that lost the lock knows that no work runs under it any more. A late request for an ended delay
     // is allowed too, so that it gets an answer.
     isOwn: (from, { name, since }, lockTable) =>
@@ -221,10 +221,10 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: locks.endLockDelay,
   },
   'kv-transacted': {
-    right: workersMay(msg('stored.changeValues')),
+    right: workersMay(msgToStore('stored.changeValues')),
     lesser: {
       name: 'values-read',
-      right: anyRoleMay(msg('stored.readValues')),
+      right: anyRoleMay(msgToStore('stored.readValues')),
       is: (command) => operationsOf(command).every(({ type }) => type === 'get'),
     },
     isOwn: (from, command) =>
@@ -236,7 +236,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: transact,
   },
   'messages-put': {
-    right: workersMay(msg('stored.useQueues')),
+    right: workersMay(msgToStore('stored.useQueues')),
     isOwn: (from, { by }) => by === from,
     whenFull: false,
     requiredLevel: ({ messages }) =>
@@ -244,56 +244,56 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: queues.putMessages,
   },
   'message-wanted': {
-    right: workersMay(msg('stored.useQueues')),
+    right: workersMay(msgToStore('stored.useQueues')),
     isOwn: isOwnSession,
     whenFull: false,
     requiredLevel: () => queuesRequirement,
     apply: queues.wantMessage,
   },
   'messages-claimed': {
-    right: workersMay(msg('stored.useQueues')),
+    right: workersMay(msgToStore('stored.useQueues')),
     isOwn: isOwnSession,
     whenFull: false,
     requiredLevel: () => ({ level: level32, what: msg('feature.messageJob') }),
     apply: queues.claimMessages,
   },
   'message-unwanted': {
-    right: anyRoleMay(msg('stored.requeueMessages')),
+    right: anyRoleMay(msgToStore('stored.requeueMessages')),
     isOwn: isOwnSession,
     whenFull: true,
     requiredLevel: () => queuesRequirement,
     apply: queues.leaveQueue,
   },
   'message-settled': {
-    right: anyRoleMay(msg('stored.requeueMessages')),
+    right: anyRoleMay(msgToStore('stored.requeueMessages')),
     isOwn: isOwnSession,
     whenFull: true,
     requiredLevel: () => queuesRequirement,
     apply: queues.settleMessage,
   },
   'queue-purged': {
-    right: workersMay(msg('stored.useQueues')),
+    right: workersMay(msgToStore('stored.useQueues')),
     isOwn: anybody,
     whenFull: true,
     requiredLevel: () => queuesRequirement,
     apply: queues.purgeQueue,
   },
   'messages-retried': {
-    right: workersMay(msg('stored.useQueues')),
+    right: workersMay(msgToStore('stored.useQueues')),
     isOwn: anybody,
     whenFull: false,
     requiredLevel: () => queuesRequirement,
     apply: queues.retryMessages,
   },
   'rest-ended': {
-    right: onlyCoordinatorMay(msg('stored.endMessageDelay')),
+    right: onlyCoordinatorMay(msgToStore('stored.endMessageDelay')),
     isOwn: nobody,
     whenFull: true,
     requiredLevel: () => queuesRequirement,
     apply: queues.endMessageDelay,
   },
   'job-submitted': {
-    right: workersMay(msg('stored.submitWork')),
+    right: workersMay(msgToStore('stored.submitWork')),
     isOwn: (from, { submitter, spec: { messages } }) =>
       submitter === from && (messages === undefined || isSessionOf(from, messages.session)),
     whenFull: false,
@@ -311,14 +311,14 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.submitJob,
   },
   'job-numbered': {
-    right: workersMay(msg('stored.submitWork')),
+    right: workersMay(msgToStore('stored.submitWork')),
     isOwn: anybody,
     whenFull: false,
     requiredLevel: () => resilientJobs,
     apply: tasks.numberJob,
   },
   'job-unblocked': {
-    right: workersMay(msg('stored.arrangeJobs')),
+    right: workersMay(msgToStore('stored.arrangeJobs')),
     isOwn: anybody,
     whenFull: true,
     inJobLog: true,
@@ -326,7 +326,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.unblockJob,
   },
   'inputs-copied': {
-    right: workersMay(msg('stored.acceptTasks')),
+    right: workersMay(msgToStore('stored.acceptTasks')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
@@ -334,21 +334,21 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.recordInputCopy,
   },
   'tasks-assigned': {
-    right: onlyCoordinatorMay(msg('stored.assignTasks')),
+    right: onlyCoordinatorMay(msgToStore('stored.assignTasks')),
     isOwn: nobody,
     whenFull: false,
     inJobLog: true,
     apply: tasks.assignTasks,
   },
   'job-lock-queued': {
-    right: onlyCoordinatorMay(msg('stored.assignTasks')),
+    right: onlyCoordinatorMay(msgToStore('stored.assignTasks')),
     isOwn: nobody,
     whenFull: true,
     since: upcomingLevel,
     apply: locks.setJobQueued,
   },
   'tasks-taken': {
-    right: workersMay(msg('stored.acceptTasks')),
+    right: workersMay(msgToStore('stored.acceptTasks')),
     isOwn: isOwnSession,
     whenFull: false,
     inJobLog: true,
@@ -356,14 +356,14 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.takeTasks,
   },
   'attempts-progressed': {
-    right: anyRoleMay(msg('stored.reportTasks')),
+    right: anyRoleMay(msgToStore('stored.reportTasks')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
     apply: tasks.recordAttemptProgress,
   },
   'attempts-finished': {
-    right: anyRoleMay(msg('stored.reportTasks')),
+    right: anyRoleMay(msgToStore('stored.reportTasks')),
     isOwn: isOwnSession,
     whenFull: true,
     inJobLog: true,
@@ -380,21 +380,21 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.finishAttempts,
   },
   'tasks-cancelled': {
-    right: workersMay(msg('stored.cancelTasks')),
+    right: workersMay(msgToStore('stored.cancelTasks')),
     isOwn: anybody,
     whenFull: true,
     inJobLog: true,
     apply: tasks.cancelTasks,
   },
   'tasks-retried': {
-    right: workersMay(msg('stored.retryTasks')),
+    right: workersMay(msgToStore('stored.retryTasks')),
     isOwn: anybody,
     whenFull: false,
     inJobLog: true,
     apply: tasks.retryTasks,
   },
   'job-deleted': {
-    right: anyRoleMay(msg('stored.removeJobs')),
+    right: anyRoleMay(msgToStore('stored.removeJobs')),
     isOwn: (from, { submitter }) => submitter === from,
     whenFull: true,
     inJobLog: true,
@@ -402,7 +402,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     apply: tasks.deleteJob,
   },
   'job-arranged': {
-    right: workersMay(msg('stored.arrangeJobs')),
+    right: workersMay(msgToStore('stored.arrangeJobs')),
     isOwn: anybody,
     whenFull: true,
     inJobLog: true,

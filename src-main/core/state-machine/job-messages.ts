@@ -1,7 +1,7 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId, type SessionId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobMessages } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import type { MessageOutcome } from '../queues/commands.ts';
 import { claimOwnerName, type QueueConsumer } from '../queues/records.ts';
 import type { Job, Task } from '../tasks/job.ts';
@@ -20,8 +20,8 @@ export function checkClaimedMessages({ queues }: SwarmState, taskCount: number, 
     return null;
   return fail(
     'precondition-failed',
-    msg('stored.claimedMessagesRequeued', { queue: messages.queue }),
-    msg('stored.submitAgain'),
+    msgToStore('stored.claimedMessagesRequeued', { queue: messages.queue }),
+    msgToStore('stored.submitAgain'),
   ).failure;
 }
 
@@ -102,6 +102,6 @@ function outcomeOf({ state, job, index, reason }: Task): MessageOutcome {
   if (state === 'cancelled') return { type: 'back' };
   return {
     type: 'failed',
-    reason: msg('stored.taskEnded', { job, index, state, detail: reason === '' ? '' : `: ${reason}` }),
+    reason: msgToStore('stored.taskEnded', { job, index, state, detail: reason === '' ? '' : `: ${reason}` }),
   };
 }

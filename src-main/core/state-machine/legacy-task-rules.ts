@@ -2,7 +2,7 @@
  * The life cycle of a task in earlier releases; in 0.1 and 0.2 an attempt ends with its session. It applies while such a
  * machine is a member, and to the log entries that those releases stored.
  */
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { level34, level32, firstJobLogLevel, upcomingLevel } from '../levels/feature-levels.ts';
 import type { LevelTable } from '../levels/level-table.ts';
 import { traitsOf } from '../tasks/job-kinds.ts';
@@ -45,7 +45,7 @@ export function taskRulesOf({ levels: { level } }: { readonly levels: LevelTable
 }
 
 function judgeLostCount(attempt: number, lost: number): Pick<AttemptVerdict, 'task' | 'reason'> {
-  if (lost >= lostAttemptsMax) return { task: 'failed', reason: msg('stored.tooManyLostAttempts', { lost }) };
-  const count = lost <= 1 ? '' : ` ${msg('stored.lostCount', { lost, max: lostAttemptsMax })}`;
-  return { task: 'waiting', reason: msg('stored.lostAndWaiting', { attempt, count }) };
+  if (lost >= lostAttemptsMax) return { task: 'failed', reason: msgToStore('stored.tooManyLostAttempts', { lost }) };
+  const count = lost <= 1 ? '' : ` ${msgToStore('stored.lostCount', { lost, max: lostAttemptsMax })}`;
+  return { task: 'waiting', reason: msgToStore('stored.lostAndWaiting', { attempt, count }) };
 }

@@ -1,19 +1,20 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { roles, type Role } from '../../../shared/domain/member.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import type { Text } from '../../../shared/language/message.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 
 /** The roles that may submit a command to the log. SECURITY.md summarises the rules. */
 export interface CommandPermission {
   readonly roles: readonly Role[];
   /** Completes the sentence “this machine may not”. */
-  readonly words: string;
+  readonly words: Text;
 }
 
 /** For what every member needs: maintaining its session, reporting on its tasks and releasing what it holds. */
 export const anyRoleMay = (words: string): CommandPermission => ({ roles, words });
-export const workersMay = (words: string): CommandPermission => ({ roles: ['submitter', 'worker', 'admin'], words });
-export const adminsMay = (words: string): CommandPermission => ({ roles: ['admin'], words });
+export const workersMay = (words: Text): CommandPermission => ({ roles: ['submitter', 'worker', 'admin'], words });
+export const adminsMay = (words: Text): CommandPermission => ({ roles: ['admin'], words });
 /** For commands that the coordinator proposes itself and no member may request. */
 export const onlyCoordinatorMay = (words: string): CommandPermission => ({ roles: [], words });
 
@@ -22,7 +23,7 @@ export function checkPermission(role: Role, right: CommandPermission): Failure |
   if (right.roles.includes(role)) return null;
   return fail(
     'not-authorised',
-    msg('stored.roleForbids', { article: /^[aeiou]/.test(role) ? 'an' : 'a', role, action: right.words }),
-    right.roles.length === 0 ? undefined : msg('stored.askForOtherRole'),
+    msgToStore('stored.roleForbids', { article: /^[aeiou]/.test(role) ? 'an' : 'a', role, action: right.words }),
+    right.roles.length === 0 ? undefined : msgToStore('stored.askForOtherRole'),
   ).failure;
 }

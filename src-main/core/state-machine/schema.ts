@@ -1,3 +1,5 @@
+import type { Text } from '../../../shared/language/message.ts';
+
 /**
  * Schemas for what the log and snapshots hold. The wire codec, the validation of snapshots and the order of fields in a
  * snapshot are derived from them.
@@ -86,7 +88,7 @@ export const union = <Value extends Record<Tag, string>, Tag extends string = 't
 /** The feature level that a value needs. `what` is the subject of the error message shown below that level. */
 export interface LevelRequirement {
   readonly level: number;
-  readonly what: string;
+  readonly what: Text;
 }
 
 /** A field of a record. `number`, its wire tag, never changes and is never reused. */

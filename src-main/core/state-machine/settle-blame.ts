@@ -1,5 +1,5 @@
 import type { WallTime } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { nextRound } from '../tasks/attempts.ts';
 import { assessBlame, type BlameChanges } from '../tasks/blame.ts';
 import { setStanding } from '../tasks/faulty-workers.ts';
@@ -52,7 +52,13 @@ function* settleJob({ state, at }: ApplyContext, job: MutableJob): Generator<End
     if (fate === 'failed') continue;
     if (task.state !== 'waiting') Object.assign(task, nextRound(task, taskRulesOf(state)));
     if (fate !== 'requeued') task.doubt = fate;
-    else Object.assign(task, { doubt: undefined, failures: 0, broken: 0, reason: msg('stored.failedOnFaultyWorker') });
+    else
+      Object.assign(task, {
+        doubt: undefined,
+        failures: 0,
+        broken: 0,
+        reason: msgToStore('stored.failedOnFaultyWorker'),
+      });
     moveTask(job, task, 'waiting', at);
   }
   for (const [task, fate] of fates) {

@@ -1,5 +1,6 @@
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
+import { phrase, type Text } from '../../../shared/language/message.ts';
 import { Inventory } from '../inventory/inventory.ts';
 import { KvStore } from '../kv/kv-store.ts';
 import { lowestLevel, supportedLevel } from '../levels/feature-levels.ts';
@@ -185,5 +186,5 @@ function parse(text: string): Result<unknown> {
   }
 }
 
-const corrupt = (what: string): ReturnType<typeof fail> =>
-  fail('corrupt', `the snapshot cannot be read: ${what}`, 'Fetch a snapshot from another member.');
+const corrupt = (what: Text): ReturnType<typeof fail> =>
+  fail('corrupt', phrase`the snapshot cannot be read: ${what}`, 'Fetch a snapshot from another member.');

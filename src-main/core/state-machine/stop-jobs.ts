@@ -1,5 +1,5 @@
 import type { JobId } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import type { Job } from '../tasks/job.ts';
 import { exceedsFailureLimit, longJobFailuresMax } from '../tasks/long-jobs.ts';
 import { metStopCondition } from '../tasks/stop-condition.ts';
@@ -24,7 +24,7 @@ export function stopJobs(context: ApplyContext, events: readonly StateEvent[]): 
 }
 
 function findStopReason(job: Job): string | null {
-  if (exceedsFailureLimit(job)) return msg('stored.tooManyRepeatedAttempts', { max: longJobFailuresMax });
+  if (exceedsFailureLimit(job)) return msgToStore('stored.tooManyRepeatedAttempts', { max: longJobFailuresMax });
   const isStopped = metStopCondition(job.spec, job.counts, job.taskCount) !== null;
-  return isStopped ? msg('stored.stopConditionMet', { stopAfter: job.spec.stopAfter ?? '' }) : null;
+  return isStopped ? msgToStore('stored.stopConditionMet', { stopAfter: job.spec.stopAfter ?? '' }) : null;
 }

@@ -1,3 +1,4 @@
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { tasksPerBlock } from '../tasks/job.ts';
 import { isLongJob } from '../tasks/long-jobs.ts';
@@ -9,7 +10,7 @@ export function validatePackedTasks(
   job: Pick<JobSnapshot, 'id' | 'taskCount'>,
   tasks: readonly TaskSnapshot[],
   blocks: readonly PackedBlock[],
-): string | null {
+): Text | null {
   if (blocks.length === 0) return null;
   const others = Map.groupBy(tasks, ({ index }) => Math.floor(index / tasksPerBlock));
   const isRight = blocks.every((packed, at) => {

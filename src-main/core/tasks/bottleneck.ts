@@ -1,6 +1,7 @@
 import { formatApproximateDuration } from '../../../shared/domain/approximate-duration.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../shared/domain/task.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { CostModel, rateFreshMs } from './cost-model.ts';
 import { traitsOf } from './job-kinds.ts';
@@ -20,9 +21,9 @@ const scannedTasksMax = 10_000;
 
 export interface Bottleneck {
   /** What limits the job's speed, in one sentence. */
-  readonly bottleneck?: string | undefined;
+  readonly bottleneck?: Text | undefined;
   /** Present if the job does not race, and would be faster if it did. */
-  readonly raceHint?: string | undefined;
+  readonly raceHint?: Text | undefined;
 }
 
 /** Explains a job's speed with the cost model that places it. `isOwnWifi` is whether the reader submitted it over Wi-Fi. */
@@ -51,7 +52,7 @@ export function findBottleneck(view: PlacementView, job: MutableJob, isOwnWifi: 
   };
 }
 
-function describeSlots(job: MutableJob, workers: readonly Worker[], end: number): string | undefined {
+function describeSlots(job: MutableJob, workers: readonly Worker[], end: number): Text | undefined {
   const { spec, taskCount, where } = job;
   if (taskCount === 1 || workers.length === 0) return undefined;
   const slotsOf = (some: readonly Worker[]): number =>
@@ -81,7 +82,7 @@ function describeFullLink(
   model: CostModel,
   workers: readonly Worker[],
   isOwnWifi: () => boolean,
-): string | null {
+): Text | null {
   const { submitter, spec, taskCount, where } = model.job;
   const home = view.workers.find(({ node }) => node === submitter);
   const others = workers.filter((worker) => worker !== home);

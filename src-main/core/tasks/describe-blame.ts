@@ -1,5 +1,6 @@
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
 import { soleFailingWorker, tallyOf, whyWorkerIsFaulty } from './faulty-workers.ts';
@@ -9,14 +10,14 @@ import type { MutableJob } from './mutable-job.ts';
 type NameOf = (node: NodeId) => string;
 
 /** A sentence for each machine that gets no tasks of the job because of its failures. */
-export const describeLeftOut = (job: Job, nameOf: NameOf): readonly string[] =>
+export const describeLeftOut = (job: Job, nameOf: NameOf): readonly Text[] =>
   [...job.tallies].flatMap(([node, { standing }]) => {
     const why = standing === 'held' && job.endedAt !== null ? null : whyWorkerIsFaulty(job, node);
     return why === null ? [] : msg('placement.leftOut', { name: nameOf(node), why });
   });
 
 /** Names the machine that has probably failed the job, and says how to run the tasks elsewhere. */
-export function describeSoleFailing(job: Job, nameOf: NameOf): readonly string[] {
+export function describeSoleFailing(job: Job, nameOf: NameOf): readonly Text[] {
   const node = job.endedAt === null || job.state === 'succeeded' ? null : soleFailingWorker(job);
   // Below feature level 36, there is no `failedAt`, and a retry avoids no machine.
   if (node === null || tallyOf(job, node).failedAt === undefined || job.counts.failed + job.counts['timed-out'] === 0)
@@ -36,7 +37,7 @@ export function successfulWorkers(job: MutableJob): readonly NodeId[] {
 }
 
 /** Why a task that has failed is waiting; null for other tasks. */
-export function describeDoubt({ doubt, reason, attempts }: Task, nameOf: NameOf): string | null {
+export function describeDoubt({ doubt, reason, attempts }: Task, nameOf: NameOf): Text | null {
   const node = attempts.at(-1)?.node;
   if (doubt === undefined || node === undefined) return null;
   const values = { what: currentWording(reason), name: nameOf(node) };
@@ -44,7 +45,7 @@ export function describeDoubt({ doubt, reason, attempts }: Task, nameOf: NameOf)
 }
 
 /** Completes “it waits …” if all of the job's waiting tasks are failures in doubt; otherwise null. */
-export function describeAwaitedBlame(job: MutableJob | undefined, nameOf: NameOf): string | null {
+export function describeAwaitedBlame(job: MutableJob | undefined, nameOf: NameOf): Text | null {
   if (job === undefined || job.waiting.size === 0 || job.waiting.size < job.counts.waiting) return null;
   const nodes = new Set<NodeId>();
   for (const index of job.waiting) {

@@ -1,6 +1,7 @@
 import { awaitingConsentReason } from '../../../shared/domain/accept-limits.ts';
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type TaskState } from '../../../shared/domain/task.ts';
+import { isSameText, joined, phrase, sentences, storedText, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { describeAwaitedBlame } from './describe-blame.ts';
 import { describeReservation, reservationAgainst } from './fairness/describe-reservation.ts';
@@ -25,7 +26,7 @@ export interface MachineVerdict {
   readonly name: string;
   /** Whether the machine could start a task of the job right now, or is running the task being explained. */
   readonly eligible: boolean;
-  readonly verdict: string;
+  readonly verdict: Text;
   /** When a task would finish on this machine, including its wait; null if unknown or not relevant. */
   readonly doneInMs: number | null;
   /** With decentralized assignment, the machine's hash distance from the task, 0 to 1; otherwise null. */
@@ -36,7 +37,7 @@ export interface MachineVerdict {
 
 export interface PlacementExplanation {
   /** Why the job or task is in its current state. */
-  readonly sentence: string;
+  readonly sentence: Text;
   /** Every machine with an open session, sorted by distance and then by name. */
   readonly machines: readonly MachineVerdict[];
 }
@@ -65,7 +66,7 @@ export function explainTask(
         number: live.number,
         state: task.state,
         name,
-        reason: live.reason,
+        reason: storedText(live.reason),
         history: describeLosses(task),
       }),
     };
@@ -75,39 +76,41 @@ export function explainTask(
       machines,
       sentence: msg('placement.taskEnded', {
         state: describeEnd(task.state),
-        detail: task.reason === '' ? '' : `: ${currentWording(task.reason)}`,
+        detail: task.reason === '' ? '' : phrase`: ${currentWording(task.reason)}`,
       }),
     };
   }
-  const before = task.reason === '' ? '' : ` ${msg('placement.previously', { reason: currentWording(task.reason) })}`;
-  return { machines, sentence: `${waitingSentence(view, job, machines)}${before}` };
+  const before =
+    task.reason === '' ? '' : phrase` ${msg('placement.previously', { reason: currentWording(task.reason) })}`;
+  return { machines, sentence: phrase`${waitingSentence(view, job, machines)}${before}` };
 }
 
-const describeLosses = ({ lost }: Task): string => (lost === 0 ? '' : ` ${msg('placement.lostAttempts', { lost })}`);
+const describeLosses = ({ lost }: Task): Text =>
+  lost === 0 ? '' : phrase` ${msg('placement.lostAttempts', { lost })}`;
 
-const describeEnd = (state: TaskState): string =>
+const describeEnd = (state: TaskState): Text =>
   state === 'cancelled'
     ? msg('placement.wasCancelled')
     : state === 'timed-out'
       ? msg('placement.timedOut')
       : msg('placement.hasState', { state });
 
-function jobSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
+function jobSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): Text {
   const { waiting } = job.counts;
   const live = liveCount(job.counts);
   if (waiting === 0 && live === 0)
     return msg('placement.jobStatus', { state: describeEnd(shownStateOf(view.tasks, job)) });
-  const running = live === 0 ? '' : `${msg('placement.tasksOnMachines', { live, taskCount: job.taskCount })} `;
-  if (waiting === 0) return running.trimEnd();
-  return `${running}${msg('placement.waitingCount', { waiting })} ${waitingSentence(view, job, machines)}`;
+  const running = live === 0 ? '' : msg('placement.tasksOnMachines', { live, taskCount: job.taskCount });
+  if (waiting === 0) return running;
+  return sentences(running, msg('placement.waitingCount', { waiting }), waitingSentence(view, job, machines));
 }
 
-function waitingSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
+function waitingSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): Text {
   const program = describeExecutableAvailability(job, view.workers);
-  return `${program === '' ? '' : `${msg('placement.jobStatus', { state: program })} `}${unschedulableSentence(view, job, machines)}`;
+  return phrase`${program === '' ? '' : phrase`${msg('placement.jobStatus', { state: program })} `}${unschedulableSentence(view, job, machines)}`;
 }
 
-function unschedulableSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): string {
+function unschedulableSentence(view: PlacementView, job: Job, machines: readonly MachineVerdict[]): Text {
   const { lock, among } = job.spec;
   const awaited = describeUnmetDependencies(view.tasks, job.spec);
   if (awaited !== null) return msg('placement.waitsUntil', { awaited });
@@ -123,8 +126,8 @@ function unschedulableSentence(view: PlacementView, job: Job, machines: readonly
       : msg('placement.waitsForOfflineMachines', { count: among.length });
   }
   if (!view.workers.some((worker) => whyIneligible(job, worker) === null)) {
-    const asking = machines.filter(({ verdict }) => verdict === awaitingConsentReason).map(({ name }) => name);
-    if (asking.length > 0) return msg('placement.waitsForApproval', { machines: asking.join(' or ') });
+    const asking = machines.filter(({ verdict }) => isSameText(verdict, awaitingConsentReason)).map(({ name }) => name);
+    if (asking.length > 0) return msg('placement.waitsForApproval', { machines: joined(asking, ' or ') });
     return msg('placement.waitsNoneEligible', { count: machines.length });
   }
   if (lock !== null && view.lockBlocker(job) === 'holder') return msg('placement.waitsForHeldLock', { lock });
@@ -209,7 +212,7 @@ function verdictOf({ view, job, task, avoided, forecast }: Situation, workerLoad
   const index = task?.index ?? null;
   const ifKnown = (ms = Infinity): number | null =>
     forecast?.timeline.model.isCertain === true && ms < Infinity ? 100 * Math.round(ms / 100) : null;
-  const of = (verdict: string, also: Partial<MachineVerdict> = {}): MachineVerdict => ({
+  const of = (verdict: Text, also: Partial<MachineVerdict> = {}): MachineVerdict => ({
     ...{ node, name, verdict, eligible: false, isPassedOver: false },
     doneInMs: ifKnown(forecast?.timeline.timesOn(node, index).doneMs),
     distance:
@@ -241,7 +244,7 @@ function verdictOf({ view, job, task, avoided, forecast }: Situation, workerLoad
     msg('placement.free', {
       usage,
       files,
-      detail: load === null ? '' : `, ${msg('placement.load', { load: Math.round(load * 100) })}`,
+      detail: load === null ? '' : phrase`, ${msg('placement.load', { load: Math.round(load * 100) })}`,
     }),
     { eligible: true },
   );

@@ -1,5 +1,6 @@
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec } from '../../../shared/domain/task.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { traitsOf } from './job-kinds.ts';
 import { isOpen, type Job, type Task, type WorkerResultCounts, type WorkerStanding } from './job.ts';
@@ -31,7 +32,7 @@ export function judgeSuspect({ tallies }: Job, suspect: WorkerResultCounts): 'fa
 }
 
 /** Returns why a worker's failures keep it from getting tasks of the job; null if they do not. */
-export function whyWorkerIsFaulty(job: Partial<Pick<Job, 'tallies'>>, node: NodeId): string | null {
+export function whyWorkerIsFaulty(job: Partial<Pick<Job, 'tallies'>>, node: NodeId): Text | null {
   const { failed, failedAt, standing } = tallyOf(job, node);
   if (standing === 'held') return msg('placement.heldAfterFailures', { failed });
   const isExcluded = standing === 'excluded' || (failedAt === undefined && isFaultyByLegacyRule(job, node));

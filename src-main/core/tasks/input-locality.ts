@@ -1,6 +1,7 @@
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import type { JobFiles, JobSpec } from '../../../shared/domain/task.ts';
+import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Job } from './job.ts';
 
@@ -48,9 +49,9 @@ export class JobInputLocality {
    * A clause for the machine's description that says how much of the inputs it has; empty if little. It may have more
    * than is known here.
    */
-  describe(node: NodeId): string {
+  describe(node: NodeId): Text {
     const present = this.presentBytes(node);
-    return present < significantBytesMin ? '' : `, ${msg('placement.hasFiles', { amount: formatIecSize(present) })}`;
+    return present < significantBytesMin ? '' : phrase`, ${msg('placement.hasFiles', { amount: byteAmount(present) })}`;
   }
 
   /** The fraction of the gathered results that the machine produced, and therefore has. */

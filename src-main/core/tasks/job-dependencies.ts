@@ -5,7 +5,8 @@ import {
 } from '../../../shared/domain/job-dependencies.ts';
 import type { JobId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { joined, type Text } from '../../../shared/language/message.ts';
+import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import type { Job } from './job.ts';
 
 interface Jobs {
@@ -23,11 +24,11 @@ function isSatisfied(jobs: Jobs, { job: id, end }: JobDependency): boolean {
 }
 
 /** Describes the dependencies that a job still waits for; null if its tasks may start. */
-export function describeUnmetDependencies(jobs: Jobs, spec: JobSpec): string | null {
+export function describeUnmetDependencies(jobs: Jobs, spec: JobSpec): Text | null {
   const missing = jobDependenciesOf(spec).filter((each) => !isSatisfied(jobs, each));
   return missing.length === 0
     ? null
-    : msg('placement.until', { conditions: missing.map(describeJobDependency).join(' and ') });
+    : msg('placement.until', { conditions: joined(missing.map(describeJobDependency), ' and ') });
 }
 
 /** Returns a dependency that ended in a way other than required; null while the job may still start. */
@@ -40,4 +41,7 @@ export function findFailedDependency(jobs: Jobs, spec: JobSpec): Job | null {
 }
 
 export const describeFailedDependency = ({ id, state }: Job): string =>
-  msg('stored.dependencyUnmet', { id, outcome: state === 'succeeded' ? 'succeeded' : msg('stored.notSucceeded') });
+  msgToStore('stored.dependencyUnmet', {
+    id,
+    outcome: state === 'succeeded' ? 'succeeded' : msgToStore('stored.notSucceeded'),
+  });

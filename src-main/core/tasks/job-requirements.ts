@@ -13,9 +13,10 @@ import {
   executableRequirements,
   hasRequiredVram,
 } from '../../../shared/domain/job-requirements.ts';
-import { formatIecSize, toSizeOption } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount, toSizeOption } from '../../../shared/domain/byte-sizes.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import type { Text } from '../../../shared/language/message.ts';
+import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import type { Job, Task } from './job.ts';
 import { executableNameOf } from './job.ts';
 import type { WorkerChooser, WorkerAllocation, Worker } from './worker-choosers.ts';
@@ -25,10 +26,7 @@ import { memoryForTasks } from './task-resources.ts';
  * Returns the job's requirements that a machine does not meet, as clauses about the machine. Executables are not
  * checked here; workers report those when assigned a task.
  */
-export function unmetJobRequirements(
-  spec: JobSpec,
-  attributes: MachineAttributes | null | undefined,
-): readonly string[] {
+export function unmetJobRequirements(spec: JobSpec, attributes: MachineAttributes | null | undefined): readonly Text[] {
   const { needs = [], cores = 0, memoryBytes = 0, gpus = 0, environment } = spec;
   const isPlain = cores === 0 && memoryBytes === 0 && gpus === 0 && environment === undefined;
   if (isPlain && (needs.length === 0 || needs.length === executableRequirements(needs).length)) return [];
@@ -37,7 +35,7 @@ export function unmetJobRequirements(
   if (attributes.cores < cores) unmet.push(msg('placement.tooFewCores', { cores: attributes.cores, needed: cores }));
   const memory = memoryForTasks(attributes);
   if (memory < memoryBytes)
-    unmet.push(msg('placement.tooLittleMemory', { memory: formatIecSize(memory), needed: toSizeOption(memoryBytes) }));
+    unmet.push(msg('placement.tooLittleMemory', { memory: byteAmount(memory), needed: toSizeOption(memoryBytes) }));
   const count = (attributes.vram ?? []).filter((bytes) => hasRequiredVram(needs, bytes)).length;
   if (count < gpus) unmet.push(msg('placement.tooFewGpus', { count, needed: gpus }));
   if (environment !== undefined && !environment.platforms.includes(platformOf(attributes) ?? ''))
@@ -80,8 +78,8 @@ export function requiredExecutables(spec: JobSpec): readonly string[] {
 export function describeMissingExecutables(spec: JobSpec): string {
   const programs = requiredExecutables(spec);
   return programs.length === 1
-    ? msg('stored.lacksProgram', { program: programs.join('') })
-    : msg('stored.lacksOneOf', { programs: programs.join(', ') });
+    ? msgToStore('stored.lacksProgram', { program: programs.join('') })
+    : msgToStore('stored.lacksOneOf', { programs: programs.join(', ') });
 }
 
 /** Whether the worker matches one of the job's `prefer` entries. */

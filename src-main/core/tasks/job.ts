@@ -1,6 +1,7 @@
 import type { ContentHash, JobId, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobPriority, JobSpec, TaskState } from '../../../shared/domain/task.ts';
 import { taskStates } from '../../../shared/domain/task.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { JobOverrides, AttemptKey, InputCopy, OutputSummary } from './commands.ts';
 import { traitsOf } from './job-kinds.ts';
@@ -184,7 +185,7 @@ export const isBelowConcurrencyLimit = (
 ): boolean => spec.atOnce === undefined || liveCount(counts) + pendingAssignments < spec.atOnce;
 
 /** Why the job starts no task regardless of free capacity, completing the sentence “it …”; null if it may start one. */
-export function whyHeldBack(job: Pick<Job, 'id' | 'spec' | 'counts' | 'arranged'>): string | null {
+export function whyHeldBack(job: Pick<Job, 'id' | 'spec' | 'counts' | 'arranged'>): Text | null {
   if (job.arranged?.held === true) return msg('placement.held', { id: job.id });
   return isBelowConcurrencyLimit(job) ? null : msg('placement.atOnceLimit', { atOnce: String(job.spec.atOnce) });
 }

@@ -1,7 +1,7 @@
 /** The exclusion of workers below feature level 36, which holds no worker before others have completed five tasks. */
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { nextRound } from './attempts.ts';
 import { traitsOf } from './job-kinds.ts';
 import type { Job, MutableTask, WorkerResultCounts } from './job.ts';
@@ -62,7 +62,7 @@ function requeueFailedOn(job: MutableJob, node: NodeId, at: WallTime, rules: Tas
   for (const task of touchedTasksByIndex(job))
     if (failedStates.has(task.state) && failedOnlyOn(task, node)) {
       Object.assign(task, { failures: 0 }, nextRound(task, rules));
-      task.reason = msg('stored.failedOnFaultyWorker');
+      task.reason = msgToStore('stored.failedOnFaultyWorker');
       moveTask(job, task, 'waiting', at);
     }
 }

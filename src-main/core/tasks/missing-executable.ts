@@ -1,6 +1,7 @@
 import { awaitingConsentReason } from '../../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { english, isSameText, type Text } from '../../../shared/language/message.ts';
+import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import { reasonCharsMax } from '../machine/limits.ts';
 import type { Job } from './job.ts';
 import {
@@ -37,10 +38,10 @@ export function whyNoWorkerHasExecutable(
     return reason === undefined ? [] : msg('packages.onMachine', { name, reason });
   });
   if (job.spec.environment !== undefined && explained.length > 0)
-    return explained.slice(0, 2).join('; ').slice(0, reasonCharsMax);
+    return english(explained.slice(0, 2)).join('; ').slice(0, reasonCharsMax);
   return without.length === 1
     ? `${formatNames(without)} ${describeMissingExecutables(job.spec)}`
-    : msg('stored.nobodyHasProgram', {
+    : msgToStore('stored.nobodyHasProgram', {
         machines: formatNames(without),
         programs: requiredExecutables(job.spec).join(' and '),
       });
@@ -53,11 +54,11 @@ export function whyNoWorkerHasExecutable(
 function mayYetRun(job: JobConstraints, worker: Worker): boolean {
   const isUnknown = worker.facts === null && unmetJobRequirements(job.spec, null).length > 0;
   const why = whyIneligible(isUnknown ? { ...job, spec: withoutRequirements(job.spec) } : job, worker);
-  return why === null || why === awaitingConsentReason;
+  return why === null || isSameText(why, awaitingConsentReason);
 }
 
 /** Describes which machines have the job's executable, once one turned out to lack it; otherwise empty. */
-export function describeExecutableAvailability(job: JobConstraints, online: readonly Worker[]): string {
+export function describeExecutableAvailability(job: JobConstraints, online: readonly Worker[]): Text {
   const without = online.filter(({ node }) => job.lacking.has(node));
   if (without.length === 0) return '';
   const eligible = online.filter((worker) => whyIneligible(job, worker) === null);
@@ -73,5 +74,5 @@ export function describeExecutableAvailability(job: JobConstraints, online: read
 function formatNames(workers: readonly Worker[]): string {
   const names = workers.map(({ name }) => name).sort();
   const more = names.length - namedMax;
-  return `${names.slice(0, namedMax).join(', ')}${more > 0 ? ` ${msg('stored.andMore', { count: more })}` : ''}`;
+  return `${names.slice(0, namedMax).join(', ')}${more > 0 ? ` ${msgToStore('stored.andMore', { count: more })}` : ''}`;
 }

@@ -3,6 +3,7 @@ import { whyLimited } from '../../../shared/domain/accept-limits.ts';
 import type { JobId, LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../shared/domain/approximate-duration.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { english, joined, phrase, storedText, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Assignment } from './commands.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
@@ -219,7 +220,7 @@ export const hasCapacityFor = (
   );
 
 /** Returns why a worker may not run a job regardless of its free capacity, as text; null if it may. */
-export function whyIneligible(job: JobConstraints, worker: Worker): string | null {
+export function whyIneligible(job: JobConstraints, worker: Worker): Text | null {
   const spec = specOn(job.spec, worker.node);
   const { slots } = spec;
   if (!isJobAllowedOn(job.spec, worker.node))
@@ -227,7 +228,7 @@ export function whyIneligible(job: JobConstraints, worker: Worker): string | nul
       ? msg('placement.excludedByJob')
       : msg('placement.otherMachineRequested');
   const unmet = unmetJobRequirements(spec, worker.facts);
-  if (unmet.length > 0) return unmet.join(', ');
+  if (unmet.length > 0) return joined(unmet, ', ');
   if (worker.slots === 0) return msg('placement.runsNoTasks');
   if (worker.slots < slots)
     return msg('placement.tooFewSlots', {
@@ -238,9 +239,10 @@ export function whyIneligible(job: JobConstraints, worker: Worker): string | nul
   if (!isAccepted(job.submitter, worker)) return msg('placement.submitterNotAccepted');
   if (spec.gpus !== undefined && spec.gpus > (worker.memory?.freeGpus(spec.needs) ?? Infinity))
     return msg('placement.gpusFilled');
-  if (job.lacking.has(worker.node)) return job.rejectedBy.get(worker.node) ?? describeMissingExecutables(job.spec);
+  if (job.lacking.has(worker.node))
+    return storedText(job.rejectedBy.get(worker.node) ?? describeMissingExecutables(job.spec));
   const why = job.rejectedBy.get(worker.node) ?? whyWorkerIsFaulty(job, worker.node);
-  if (why !== null || worker.limits === undefined || worker.node === job.submitter) return why;
+  if (why !== null || worker.limits === undefined || worker.node === job.submitter) return why && storedText(why);
   return whyLimited(worker.limits, spec === job.spec ? job : { ...job, spec });
 }
 
@@ -381,19 +383,13 @@ export function avoidedFor(
   return eligible.every(({ worker }) => avoided.has(worker.node)) ? new Set(tooSmall) : avoided;
 }
 
-export const assignmentTo = (
-  view: PlacementView,
-  job: Job,
-  task: Task,
-  worker: Worker,
-  reason: string,
-): Assignment => ({
+export const assignmentTo = (view: PlacementView, job: Job, task: Task, worker: Worker, reason: Text): Assignment => ({
   job: job.id,
   index: task.index,
   attempt: task.attemptCount + 1,
   node: worker.node,
   session: view.sessionFor(job, worker) ?? worker.session,
-  reason,
+  reason: english(reason),
 });
 
 function assignmentOf(
@@ -404,16 +400,22 @@ function assignmentOf(
   task: Task,
 ): Assignment {
   const { worker } = allocation;
-  const preferred = isPreferredWorker(job.spec, worker) ? `${msg('placement.preferred')}, ` : '';
+  const preferred = isPreferredWorker(job.spec, worker) ? phrase`${msg('placement.preferred')}, ` : '';
   const files = view.tasks.filesOf(job)?.describe(worker.node) ?? '';
-  return assignmentTo(view, job, task, worker, `${preferred}${describeChoice(job, plan, allocation, task)}${files}`);
+  return assignmentTo(
+    view,
+    job,
+    task,
+    worker,
+    phrase`${preferred}${describeChoice(job, plan, allocation, task)}${files}`,
+  );
 }
 
 /** Prefetched tasks that are waiting for a slot are not counted. */
-export const describeSlotUsage = ({ slots }: Worker, used: TaskResources): string =>
+export const describeSlotUsage = ({ slots }: Worker, used: TaskResources): Text =>
   msg('placement.slotsUsed', { used: Math.min(used.slots, slots), slots });
 
-function describePolicy({ assign, policy }: JobSpec, hasEstimate: boolean): string {
+function describePolicy({ assign, policy }: JobSpec, hasEstimate: boolean): Text {
   if (hasEstimate) return msg('placement.fastest');
   if (assign === 'decentralized') return msg('placement.nearest');
   if (policy === 'round-robin') return msg('placement.roundRobin');
@@ -427,7 +429,7 @@ function describeChoice(
   { allocations, model }: JobPlacementPlan,
   { worker, used, foreignLoad }: WorkerAllocation,
   task: Task,
-): string {
+): Text {
   const runMs =
     model?.isCertain === true ? model.runMs(worker.node, task.index) + model.transferMs(worker.node, task.index) : null;
   const choice =
@@ -438,8 +440,10 @@ function describeChoice(
         : allocations.length === 1
           ? msg('placement.onlyEligible')
           : msg('placement.bestOf', { policy: describePolicy(job.spec, runMs !== null), count: allocations.length });
-  const time = runMs === null ? '' : `, ${msg('placement.inAbout', { duration: formatApproximateDuration(runMs) })}`;
-  const load = foreignLoad > 0 ? `, ${msg('placement.otherLoad', { percent: Math.round(foreignLoad * 100) })}` : '';
-  const away = task.avoided.length > 0 ? `; ${msg('placement.avoidsFailedMachines')}` : '';
-  return `${choice}${time} (${describeSlotUsage(worker, used)}${load})${away}`;
+  const time =
+    runMs === null ? '' : phrase`, ${msg('placement.inAbout', { duration: formatApproximateDuration(runMs) })}`;
+  const load =
+    foreignLoad > 0 ? phrase`, ${msg('placement.otherLoad', { percent: Math.round(foreignLoad * 100) })}` : '';
+  const away = task.avoided.length > 0 ? phrase`; ${msg('placement.avoidsFailedMachines')}` : '';
+  return phrase`${choice}${time} (${describeSlotUsage(worker, used)}${load})${away}`;
 }

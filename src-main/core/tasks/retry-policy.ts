@@ -1,6 +1,6 @@
 import type { AttemptOutcome, TaskState } from '../../../shared/domain/task.ts';
 import { assertNever } from '../../../shared/assert.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 
 /** A task fails permanently after this many attempts that could not start or deliver their results. */
 export const brokenAttemptsMax = 20;
@@ -62,18 +62,18 @@ export function judgeAttempt(outcome: AttemptOutcome, context: RetryContext): At
 
 const reasonIn = (outcome: AttemptOutcome): string => (outcome.type === 'broken' ? outcome.reason : '');
 
-const mayHaveRun = (why: string): string => msg('stored.mayHaveRun', { why });
+const mayHaveRun = (why: string): string => msgToStore('stored.mayHaveRun', { why });
 
 /** A program that is kept running restarts however it ended. Null for outcomes to which the usual rules apply. */
 function judgeKeptRunning(outcome: AttemptOutcome): AttemptVerdict | null {
   const restart = (what: string, avoidMachine = false): AttemptVerdict => ({
     ...{ ...noPenalty, attempt: 'failed', task: 'waiting', avoidMachine },
-    reason: msg('stored.willRestart', { what }),
+    reason: msgToStore('stored.willRestart', { what }),
   });
   if (outcome.type === 'exited')
-    return restart(msg('stored.exitCode', { exitCode: outcome.exitCode }), outcome.exitCode !== 0);
-  if (outcome.type === 'signalled') return restart(msg('stored.signalled', { signal: outcome.signal }));
-  if (outcome.type === 'timed-out') return restart(msg('stored.timedOut'));
+    return restart(msgToStore('stored.exitCode', { exitCode: outcome.exitCode }), outcome.exitCode !== 0);
+  if (outcome.type === 'signalled') return restart(msgToStore('stored.signalled', { signal: outcome.signal }));
+  if (outcome.type === 'timed-out') return restart(msgToStore('stored.timedOut'));
   return outcome.type === 'broken' && outcome.exitCode === undefined ? restart(outcome.reason, true) : null;
 }
 
@@ -82,19 +82,19 @@ function judgeUnconstrained(outcome: AttemptOutcome, context: RetryContext): Att
     case 'exited':
       return outcome.exitCode === 0
         ? { ...noPenalty, attempt: 'succeeded', task: 'succeeded', reason: '' }
-        : failed('failed', msg('stored.exitCode', { exitCode: outcome.exitCode }), context);
+        : failed('failed', msgToStore('stored.exitCode', { exitCode: outcome.exitCode }), context);
     case 'signalled':
-      return failed('failed', msg('stored.signalled', { signal: outcome.signal }), context);
+      return failed('failed', msgToStore('stored.signalled', { signal: outcome.signal }), context);
     case 'timed-out':
-      return failed('timed-out', msg('stored.timedOut'), context);
+      return failed('timed-out', msgToStore('stored.timedOut'), context);
     case 'cancelled':
-      return { ...noPenalty, attempt: 'cancelled', task: 'cancelled', reason: msg('stored.stoppedOnWorker') };
+      return { ...noPenalty, attempt: 'cancelled', task: 'cancelled', reason: msgToStore('stored.stoppedOnWorker') };
     case 'rejected':
       return {
         ...noPenalty,
         attempt: 'rejected',
         task: 'waiting',
-        reason: msg('stored.refusedByOwner', { reason: outcome.reason }),
+        reason: msgToStore('stored.refusedByOwner', { reason: outcome.reason }),
         excludeMachine: 'refuses',
       };
     case 'returned':
@@ -122,10 +122,10 @@ function failed(state: 'failed' | 'timed-out', what: string, { failures, retries
   const used = Math.min(failures, retries);
   const left = retries - used - 1;
   const reason = again
-    ? msg('stored.willRetry', { what, left, retries })
+    ? msgToStore('stored.willRetry', { what, left, retries })
     : retries === 0
       ? what
-      : msg('stored.retriesExhausted', { what, retries });
+      : msgToStore('stored.retriesExhausted', { what, retries });
   return { ...noPenalty, attempt: state, task: again ? 'waiting' : state, reason, usesRetry: true, avoidMachine: true };
 }
 
@@ -135,8 +135,8 @@ function broken(reason: string, retryable: boolean, context: RetryContext): Atte
   const message = !retryable
     ? reason
     : again
-      ? msg('stored.triesElsewhere', { reason })
-      : msg('stored.gaveUp', { reason, count });
+      ? msgToStore('stored.triesElsewhere', { reason })
+      : msgToStore('stored.gaveUp', { reason, count });
   return {
     ...noPenalty,
     attempt: 'failed',
@@ -150,5 +150,5 @@ function broken(reason: string, retryable: boolean, context: RetryContext): Atte
 /** The next state of a task whose attempt is known to have been lost with its machine. */
 export const judgeLoss = (isOnce: boolean): Pick<AttemptVerdict, 'task' | 'reason'> =>
   isOnce
-    ? { task: 'failed', reason: mayHaveRun(msg('stored.machineLost')) }
-    : { task: 'waiting', reason: msg('stored.attemptLost') };
+    ? { task: 'failed', reason: mayHaveRun(msgToStore('stored.machineLost')) }
+    : { task: 'waiting', reason: msgToStore('stored.attemptLost') };

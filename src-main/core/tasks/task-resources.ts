@@ -1,7 +1,8 @@
 import type { AcceptLimits } from '../../../shared/domain/accept-limits.ts';
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 /** Resources that tasks use on a machine, or that a machine has for tasks. */
@@ -72,7 +73,7 @@ export const scaleResources = (resources: TaskResources, factor: number): TaskRe
 });
 
 /** Describes the resource that is too scarce for `wanted` in addition to `used`; null if it fits. */
-export function describeShortage(capacity: TaskResources, used: TaskResources, wanted: TaskResources): string | null {
+export function describeShortage(capacity: TaskResources, used: TaskResources, wanted: TaskResources): Text | null {
   if (used.slots + wanted.slots > capacity.slots)
     return used.slots < capacity.slots
       ? msg('placement.slotsShort', { used: used.slots, slots: capacity.slots, needed: wanted.slots })
@@ -81,8 +82,8 @@ export function describeShortage(capacity: TaskResources, used: TaskResources, w
     return msg('placement.coresInUse', { used: used.cores, total: capacity.cores });
   if (used.memoryBytes + wanted.memoryBytes > capacity.memoryBytes)
     return msg('placement.memoryInUse', {
-      used: formatIecSize(used.memoryBytes),
-      total: formatIecSize(capacity.memoryBytes),
+      used: byteAmount(used.memoryBytes),
+      total: byteAmount(capacity.memoryBytes),
     });
   return used.gpus + wanted.gpus > capacity.gpus
     ? msg('placement.gpusInUse', { used: used.gpus, total: capacity.gpus })

@@ -4,7 +4,7 @@ import { jobId } from '../../../shared/domain/ids.ts';
 import type { FencingToken, JobId, LockName, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec, TaskState } from '../../../shared/domain/task.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { jobsMax } from '../machine/limits.ts';
 import {
   applyVerdict,
@@ -226,7 +226,11 @@ export class TaskTable {
     if (problem !== null) return { ok: false, failure: problem };
     const { number } = command;
     if (number !== undefined && (number < 1 || number >= this.#nextJob || this.#jobs.has(number)))
-      return fail('precondition-failed', msg('stored.jobNumberTaken', { number }), msg('stored.submitAgain'));
+      return fail(
+        'precondition-failed',
+        msgToStore('stored.jobNumberTaken', { number }),
+        msgToStore('stored.submitAgain'),
+      );
     const removed: JobId[] = [];
     let spared: ReadonlySet<MutableJob> | undefined;
     while (this.#jobs.size >= jobsMax || this.#retainedTaskCount() > touchedTasksMax) {
@@ -239,7 +243,11 @@ export class TaskTable {
       if (rules.recordsOrder) this.#removedUpTo = Math.max(this.#removedUpTo ?? 0, oldest.submittedAt);
     }
     if (this.#jobs.size >= jobsMax) {
-      return fail('limit-reached', msg('stored.tooManyJobs', { max: jobsMax }), msg('stored.waitOrCancelJobs'));
+      return fail(
+        'limit-reached',
+        msgToStore('stored.tooManyJobs', { max: jobsMax }),
+        msgToStore('stored.waitOrCancelJobs'),
+      );
     }
     const id = number ?? this.reserveNumber(0);
     this.#jobs.set(id, createJob(id, command, at));
@@ -400,7 +408,7 @@ export class TaskTable {
     const problem = checkIndices(job, indices);
     if (problem !== null) return { ok: false, failure: problem };
     let before = job.counts.waiting;
-    const reason = msg('stored.retriedBy', { by });
+    const reason = msgToStore('stored.retriedBy', { by });
     const failing = rules.holdsSuspectWorkers ? soleFailingWorker(job) : null;
     for (const index of indices ?? [...job.touched.keys()].sort((left, right) => left - right)) {
       const { state, doubt } = taskOf(job, index) ?? {};
@@ -430,7 +438,7 @@ export class TaskTable {
     const job = this.#jobs.get(id);
     if (job === undefined) return noSuchJob(id);
     if (job.endedAt !== null)
-      return fail('precondition-failed', msg('stored.jobEnded', { id }), msg('stored.runAgain'));
+      return fail('precondition-failed', msgToStore('stored.jobEnded', { id }), msgToStore('stored.runAgain'));
     job.arranged = arrangement;
     if (rules.recordsOrder) job.arrangedAt = Math.max(at, (job.arrangedAt ?? 0) + 1);
     return ok(null);
@@ -440,7 +448,7 @@ export class TaskTable {
   delete(id: JobId, submitter: NodeId): Result<null> {
     const job = this.#jobs.get(id);
     if (job?.submitter !== submitter) return noSuchJob(id);
-    if (job.endedAt === null) return fail('precondition-failed', msg('stored.jobNotEnded', { id }));
+    if (job.endedAt === null) return fail('precondition-failed', msgToStore('stored.jobNotEnded', { id }));
     job.deleted = true;
     return ok(null);
   }
@@ -563,16 +571,16 @@ export class TaskTable {
 function checkIndices(job: MutableJob, indices: readonly number[] | null): Failure | null {
   const wrong = indices?.find((index) => !Number.isInteger(index) || index < 0 || index >= job.taskCount);
   if (wrong === undefined) return null;
-  const range = msg('stored.taskRange', { id: job.id, last: job.taskCount - 1 });
+  const range = msgToStore('stored.taskRange', { id: job.id, last: job.taskCount - 1 });
   return fail(
     'bad-input',
-    msg('stored.noSuchTask', { id: job.id, index: wrong, range }),
-    msg('stored.chooseExistingTask'),
+    msgToStore('stored.noSuchTask', { id: job.id, index: wrong, range }),
+    msgToStore('stored.chooseExistingTask'),
   ).failure;
 }
 
 const noSuchJob = (id: JobId): ReturnType<typeof fail> =>
-  fail('not-found', msg('stored.noSuchJob', { id }), msg('stored.listJobs'));
+  fail('not-found', msgToStore('stored.noSuchJob', { id }), msgToStore('stored.listJobs'));
 
 function forgetLack(job: MutableJob, node: NodeId): void {
   if (job.lacking.delete(node) && job.spec.environment !== undefined) job.rejectedBy.delete(node);

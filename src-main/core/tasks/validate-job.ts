@@ -1,7 +1,7 @@
 import { fail } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msgToStore } from '../../../shared/language/msg.ts';
 import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import { traitsOf } from './job-kinds.ts';
@@ -21,44 +21,50 @@ export function validateJobSubmission({
 }): Failure | null {
   const most = mayBeLongJob(spec) ? tasksPerLongJobMax : tasksPerJobMax;
   if (!isWithin(taskCount, 1, most)) {
-    return fail('bad-input', msg('stored.invalidTaskCount', { count: taskCount, max: most }), msg('stored.splitJob'))
-      .failure;
+    return fail(
+      'bad-input',
+      msgToStore('stored.invalidTaskCount', { count: taskCount, max: most }),
+      msgToStore('stored.splitJob'),
+    ).failure;
   }
-  if (spec.argv.length === 0) return fail('bad-input', msg('stored.noProgram'), msg('stored.nameProgram')).failure;
+  if (spec.argv.length === 0)
+    return fail('bad-input', msgToStore('stored.noProgram'), msgToStore('stored.nameProgram')).failure;
   if (!isWithin(spec.retries, 0, retriesMax)) {
     return fail(
       'bad-input',
-      msg('stored.invalidRetries', { retries: spec.retries, max: retriesMax }),
-      msg('stored.giveNumberInRange'),
+      msgToStore('stored.invalidRetries', { retries: spec.retries, max: retriesMax }),
+      msgToStore('stored.giveNumberInRange'),
     ).failure;
   }
   if (!isWithin(spec.slots, 1, slotsPerTaskMax)) {
     return fail(
       'bad-input',
-      msg('stored.invalidSlots', { slots: spec.slots, max: slotsPerTaskMax }),
-      msg('stored.giveNumberInRange'),
+      msgToStore('stored.invalidSlots', { slots: spec.slots, max: slotsPerTaskMax }),
+      msgToStore('stored.giveNumberInRange'),
     ).failure;
   }
   if (spec.cores !== undefined && !isWithin(spec.cores, 1, coresPerTaskMax)) {
     return fail(
       'bad-input',
-      msg('stored.invalidCores', { cores: spec.cores, max: coresPerTaskMax }),
-      msg('stored.giveNumberInRange'),
+      msgToStore('stored.invalidCores', { cores: spec.cores, max: coresPerTaskMax }),
+      msgToStore('stored.giveNumberInRange'),
     ).failure;
   }
-  if (spec.memoryBytes === 0) return fail('bad-input', msg('stored.zeroMemory'), msg('stored.giveMemory')).failure;
+  if (spec.memoryBytes === 0)
+    return fail('bad-input', msgToStore('stored.zeroMemory'), msgToStore('stored.giveMemory')).failure;
   if (!traitsOf(spec).mayRepeat && spec.retries > 0)
-    return fail('bad-input', msg('stored.onceWithRetries'), msg('stored.omitOne')).failure;
-  if (spec.atOnce === 0) return fail('bad-input', msg('stored.zeroAtOnce'), msg('stored.givePositiveNumber')).failure;
+    return fail('bad-input', msgToStore('stored.onceWithRetries'), msgToStore('stored.omitOne')).failure;
+  if (spec.atOnce === 0)
+    return fail('bad-input', msgToStore('stored.zeroAtOnce'), msgToStore('stored.givePositiveNumber')).failure;
   if (spec.eachMachine === true && spec.among?.length !== taskCount)
-    return fail('bad-input', msg('stored.taskPerMachineMismatch', { taskCount, count: spec.among?.length ?? 0 }))
+    return fail('bad-input', msgToStore('stored.taskPerMachineMismatch', { taskCount, count: spec.among?.length ?? 0 }))
       .failure;
   const bytesMax = specBytesMax(spec);
   if (bytesMax > jobSpecBytesMax) {
     return fail(
       'limit-reached',
-      msg('stored.jobTooLarge', { bytes: bytesMax, max: jobSpecBytesMax }),
-      msg('stored.useInputFile'),
+      msgToStore('stored.jobTooLarge', { bytes: bytesMax, max: jobSpecBytesMax }),
+      msgToStore('stored.useInputFile'),
     ).failure;
   }
   return null;

@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
+import { english } from '../../../shared/language/message.ts';
 import { AttemptPrinter } from './attempt-printer.ts';
 import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
@@ -46,12 +47,12 @@ export async function runAttached(context: CliContext, submission: Submission): 
       `${project === undefined ? 'Cancelling' : 'Stopping'} job ${id}. Press Ctrl+C again to exit without waiting.`,
     );
     interrupt('Ctrl+C').catch((error: unknown) => {
-      context.note(`Job ${id} could not be cancelled: ${context.failureOf(error).message}`);
+      context.note(`Job ${id} could not be cancelled: ${english(context.failureOf(error).message)}`);
     });
   });
   const onInputError = (error: unknown): void => {
     if (!detach.signal.aborted)
-      context.note(`skein: standard input was interrupted: ${context.failureOf(error).message}`);
+      context.note(`skein: standard input was interrupted: ${english(context.failureOf(error).message)}`);
   };
   const unhookReader = context.world.onReaderGone(() => {
     // Ignore errors: if the job has finished or the node is gone, there is nothing to cancel.

@@ -1,4 +1,5 @@
 import type { AttemptView } from '../../../shared/contract/tasks.ts';
+import { english } from '../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from './cli-context.ts';
 import { RepeatedOutput } from './repeated-output.ts';
 import { describeMissingOutput, readLog } from './task-output-reader.ts';
@@ -121,7 +122,7 @@ export class AttemptPrinter {
       }
       if (transcoder !== null) await writeAndFlush(output, transcoder.end());
     } catch (error) {
-      if (!signal.aborted) this.#context.note(`skein: ${this.#context.failureOf(error).message}`);
+      if (!signal.aborted) this.#context.note(`skein: ${english(this.#context.failureOf(error).message)}`);
       return false;
     }
     return isComplete;

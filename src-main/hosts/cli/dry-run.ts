@@ -2,6 +2,7 @@ import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import { formatArgv, formatCountOf } from './format.ts';
@@ -46,7 +47,7 @@ async function previewStep(context: CliContext, step: Step): Promise<DryRun | nu
   } catch (error) {
     const { code, message } = context.failureOf(error);
     if (code === 'already-exists' && step.submission.newOnly === true)
-      return { taskCount: 0, inputBytes: 0, warnings: [message], files: [], tasks: [], resultsFolder: null };
+      return { taskCount: 0, inputBytes: 0, warnings: [english(message)], files: [], tasks: [], resultsFolder: null };
     const needsEarlierResults =
       code === 'not-found' ||
       code === 'precondition-failed' ||

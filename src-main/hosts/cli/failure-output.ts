@@ -1,5 +1,6 @@
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { escapeJsonControls } from '../../../shared/domain/escape-controls.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { CliEnvironment } from './cli-context.ts';
 import { isRetryable } from './exit-codes.ts';
 import { sanitizeForTerminal } from './sanitize-output.ts';
@@ -17,6 +18,6 @@ export function printFailure(world: CliEnvironment, failure: Failure, json: bool
     world.stderr.write(`${escapeJsonControls(JSON.stringify({ error }))}\n`);
     return;
   }
-  world.stderr.write(`skein: ${sanitizeForTerminal(message)}\n`);
-  if (hint !== undefined && hint !== '') world.stderr.write(`  ${sanitizeForTerminal(hint)}\n`);
+  world.stderr.write(`skein: ${sanitizeForTerminal(english(message))}\n`);
+  if (hint !== undefined && hint !== '') world.stderr.write(`  ${sanitizeForTerminal(english(hint))}\n`);
 }

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { acrossRestarts } from './reconnect.ts';
 import { readingStdin } from './unfinished-files.ts';
@@ -64,7 +65,7 @@ async function sendBatches(
   } catch (error) {
     if (sentThrough === 0) throw error;
     const failure = context.failureOf(error);
-    const hint = `The input was sent up to and including line ${sentThrough}. ${failure.hint ?? ''}`.trimEnd();
+    const hint = `The input was sent up to and including line ${sentThrough}. ${english(failure.hint) ?? ''}`.trimEnd();
     throw new FailureError({ ...failure, hint });
   } finally {
     await batches.return(undefined);

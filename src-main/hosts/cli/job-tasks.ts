@@ -1,4 +1,5 @@
 import { type Task } from '../../../shared/contract/tasks.ts';
+import { english } from '../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from './cli-context.ts';
 import { selectsOneTask } from './job-outcome.ts';
 import { describeMissingOutput, readLog } from './task-output-reader.ts';
@@ -43,7 +44,7 @@ export async function printTaskOutput(
         await writeAndFlush(context.world[stream], bytes);
       }
   } catch (error) {
-    problems.push(context.failureOf(error).message);
+    problems.push(english(context.failureOf(error).message));
   }
   for (const problem of problems.filter(Boolean)) context.note(`${selector}: ${problem}`);
   return !problems.some(Boolean);

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { open, readFile, stat, statfs, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { FailureError, isFailure, type Failure } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import { timeZoneFailure } from '../../os/local-time-zone.ts';
 import { homeFiles, homeActions } from '../home-folder.ts';
 import { makeHome } from '../make-home.ts';
@@ -40,7 +41,8 @@ export function nodeEntryPoint(): string {
 
 function warnOfTimeZone(context: CliContext): void {
   const failure = timeZoneFailure(context.world.env);
-  if (failure !== null) context.note(context.paint('warn', `The node uses UTC: ${failure.message}. ${failure.hint}`));
+  if (failure !== null)
+    context.note(context.paint('warn', `The node uses UTC: ${english(failure.message)}. ${english(failure.hint)}`));
 }
 
 /** Runs the node in the foreground with inherited stdio and returns its exit code. Ctrl+C reaches it directly. */

@@ -1,5 +1,6 @@
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { CliContext } from './cli-context.ts';
 import { canPrompt, isYes, promptUser } from './prompt.ts';
 
@@ -15,7 +16,7 @@ export async function offerDownload(context: CliContext, submission: Submission)
   const size = `${Math.round(offer.bytes / 1_000_000)} MB`;
   const answer = await promptUser(
     context,
-    `${offer.name} is missing on ${machines}. Get it from conda-forge (${size})? [y/N] `,
+    `${offer.name} is missing on ${english(machines)}. Get it from conda-forge (${size})? [y/N] `,
   );
   return isYes(answer) ? { ...submission, download: true } : submission;
 }

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import { formatCountOf } from './format.ts';
@@ -44,7 +45,7 @@ export async function reportSubmission(
   context.out(String(job));
   context.note(`${size} Next: skein wait ${job}, skein show ${job}`);
   // The job is accepted, so a failure here must not make a script submit it again.
-  await reportHandover(context, job).catch((error: unknown) => context.note(context.failureOf(error).message));
+  await reportHandover(context, job).catch((error: unknown) => context.note(english(context.failureOf(error).message)));
   return exitCodes.done;
 }
 
@@ -55,7 +56,7 @@ async function followJob(context: CliContext, job: string, { keepOrder = false, 
   if (joblog !== undefined)
     await writeFile(resolve(context.world.cwd, joblog), jobTable(context, job)).catch((error: unknown) => {
       throw usage(
-        `cannot write ${joblog}: ${context.failureOf(error).message}`,
+        `cannot write ${joblog}: ${english(english(context.failureOf(error).message))}`,
         `Print the table: skein show ${job} --csv`,
       );
     });

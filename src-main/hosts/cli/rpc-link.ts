@@ -2,6 +2,7 @@ import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { assert } from '../../../shared/assert.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { responseKinds, type ResponseFrame, type CallFrame } from '../../../shared/contract/rpc-frames.ts';
+import { english } from '../../../shared/language/message.ts';
 
 /** An open channel for text messages, independent of the underlying transport. */
 export interface RpcTransport {
@@ -133,7 +134,7 @@ const tooSlow: Failure = {
 };
 
 const toRpcError = (failure: Failure): Error =>
-  new ORPCError('FAILURE', { defined: true, message: failure.message, data: failure });
+  new ORPCError('FAILURE', { defined: true, message: english(failure.message), data: failure });
 
 const abortError = (signal: AbortSignal | undefined): Error =>
   signal?.reason instanceof Error ? signal.reason : new Error('the call was cancelled');

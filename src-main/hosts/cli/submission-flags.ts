@@ -14,6 +14,7 @@ import {
 import type { ScheduleOptions } from '../../../shared/domain/plan.ts';
 import { argvLengthMax } from '../../../shared/domain/task.ts';
 import { parseFieldValue } from '../../../shared/domain/job-field-values.ts';
+import { english } from '../../../shared/language/message.ts';
 import { listBytesMax, decodeListFile, readListFile } from '../../os/read-list-file.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { deferredList } from './deferred-list.ts';
@@ -92,7 +93,7 @@ export async function parseSubmissionFlags(context: CliContext, flags: Submissio
   const readList = async (list: ListSource): Promise<string> =>
     list.source === '-'
       ? decodeListFile(await readStdinBytes(context, list.name, listBytesMax), list)
-      : readListFile(resolve(world.cwd, list.source), list, (warning) => context.note(warning));
+      : readListFile(resolve(world.cwd, list.source), list, (warning) => context.note(english(warning)));
   const list = await deferredList(flags, world.cwd);
   const each = list === undefined ? await parseEachOptions(flags, { dashes: '--', readList }) : undefined;
   const fields = Object.entries<JobField>(jobFields).flatMap(([name, field]) => {

@@ -1,6 +1,7 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import { namingPlan } from '../../../shared/contract/submit-job.ts';
 import { planRunLabels, describePlanTrigger } from '../../../shared/domain/plan.ts';
+import { english } from '../../../shared/language/message.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { RequestedJobs } from './requested-jobs.ts';
@@ -37,7 +38,7 @@ export async function submitWorkflow(
   if (flags.wait === true) return waitForSteps(context, plans, warnings).catch(named);
   if (context.outJson('Plans', { plans, warnings, going })) return exitCodes.done;
   context.out(plans.map(({ id }) => id).join(' '));
-  for (const plan of plans) context.note(`${nameOf(plan)}: ${describePlanTrigger(plan.when)}`);
+  for (const plan of plans) context.note(`${nameOf(plan)}: ${english(describePlanTrigger(plan.when))}`);
   context.note('Each step starts when it is ready, while Skein runs on this machine. Next: skein plans');
   return exitCodes.done;
 }
@@ -59,7 +60,7 @@ async function waitForSteps(
         if (!printedWarnings.some((text) => text.endsWith(warning)))
           context.note(context.paint('warn', `${nameOf(plan)}: ${warning}`));
       if (run.job === null) {
-        context.note(`${nameOf(plan)}: ${planRunLabels[run.state]}. ${run.reason}`);
+        context.note(`${nameOf(plan)}: ${english(planRunLabels[run.state])}. ${run.reason}`);
         codes.push(run.state === 'succeeded' ? exitCodes.done : exitCodes.taskCancelled);
         continue;
       }

@@ -1,3 +1,4 @@
+import { english } from '../../../shared/language/message.ts';
 import type { Failure, FailureCode } from './contract.ts';
 
 /**
@@ -10,8 +11,8 @@ export class SkeinError extends Error {
   readonly hint: string | undefined;
 
   constructor({ code, message, hint }: Failure, options?: { readonly cause?: unknown }) {
-    super(message, options);
+    super(english(message), options);
     this.code = code;
-    this.hint = hint;
+    this.hint = english(hint);
   }
 }

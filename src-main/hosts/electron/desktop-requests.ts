@@ -10,6 +10,7 @@ import {
 import { safeMediaType } from '../../../shared/domain/media-types.ts';
 import type { Reading } from '../../../shared/language/languages.ts';
 import { t } from '../../../shared/language/i18n.ts';
+import { english } from '../../../shared/language/message.ts';
 import { reportFailure } from './dialogs.ts';
 import type { LoginItem } from './login-item.ts';
 import type { PagePorts } from './page-ports.ts';
@@ -44,7 +45,7 @@ export function handlePageRequests(options: DesktopRequestsOptions): void {
     if (recent.length >= requestsPerSecondMax) throw new Error('too many requests from the window');
     recent.push(now);
     const request = parseDesktopRequest(input);
-    if (!request.ok) throw new Error(request.failure.message);
+    if (!request.ok) throw new Error(english(request.failure.message));
     return executeRequest(request.value, event, options);
   });
 }

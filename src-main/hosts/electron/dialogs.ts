@@ -2,6 +2,7 @@ import { BrowserWindow, dialog, type MessageBoxOptions } from 'electron';
 import { failureOf } from '../../../shared/contract/client.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { t, translated } from '../../../shared/language/i18n.ts';
+import { storedText } from '../../../shared/language/message.ts';
 
 /**
  * Shows a message box and returns the chosen key of `answers`: the first is the default, the last is Escape. The box is
@@ -22,7 +23,11 @@ async function ask<Answer extends string>(
 export const showMessage = (message: string, detail: string, type: 'info' | 'error' = 'info'): Promise<unknown> =>
   ask({ type, message, detail }, { ok: t('desktop.ok') });
 
-const detailOf = ({ message, hint = '' }: Failure): string => [message, hint].map(translated).join('\n\n').trim();
+const detailOf = ({ message, hint = '' }: Failure): string =>
+  [message, hint]
+    .map((text) => translated(storedText(text)))
+    .join('\n\n')
+    .trim();
 
 /** Awaits a user-initiated action, and shows any failure in a dialog under `title`. */
 export async function reportFailure(title: string, action: Promise<unknown>): Promise<void> {

@@ -2,6 +2,7 @@ import type { Overview } from '../../../shared/contract/swarm.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
 import type { Job } from '../../../shared/contract/tasks.ts';
 import { t, translated } from '../../../shared/language/i18n.ts';
+import { storedText } from '../../../shared/language/message.ts';
 import type { NodeState } from './node-supervisor.ts';
 
 export const trayShapes = ['idle', 'working', 'paused', 'attention', 'offline'] as const;
@@ -47,7 +48,7 @@ export function trayStatus({ node, glance: snapshot }: TrayModel, nowMs: number)
   if (overview.state === 'no-quorum') return t('desktop.trayNoMajority', { work });
   if (paused !== null) return `${work}; ${pausedFor(paused.untilMs, nowMs)}`;
   const { rests } = overview.self;
-  return rests === undefined ? work : t('desktop.trayUnavailable', { work, reason: translated(rests) });
+  return rests === undefined ? work : t('desktop.trayUnavailable', { work, reason: translated(storedText(rests)) });
 }
 
 function pausedFor(untilMs: number | null, nowMs: number): string {

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { unescape } from 'node:querystring';
 import { serviceCallHeaders, serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { ServiceCalls } from '../../api/service-interfaces.ts';
 import { abortResponse } from '../abort-response.ts';
 import { isForwardedHeader } from '../call-mux.ts';
@@ -41,7 +42,7 @@ export function createCallRoute(calls: ServiceCalls, agent: ServiceHttpAgent): C
       const failure = callFailure(error, timedOut.signal.aborted ? timeoutMs : null);
       if (!response.headersSent) response.setHeader(serviceCallHeaders.failure, failure.code);
       request.unpipe();
-      sendFailure(response, failureStatus[failure.code], failure.code, failure.message, failure.hint);
+      sendFailure(response, failureStatus[failure.code], failure.code, english(failure.message), english(failure.hint));
     } finally {
       cancelDeadline?.();
     }

@@ -1,5 +1,6 @@
 import { existsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { english } from '../../../shared/language/message.ts';
 import { createSkein, openJsonLogger } from '../../compose/compose.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { escapeJsonControls, escapeControls } from '../../../shared/domain/escape-controls.ts';
@@ -162,7 +163,7 @@ function report(failure: Failure): void {
   process.stderr.write(
     process.argv.includes('--json')
       ? `${escapeJsonControls(JSON.stringify({ error: { code: code.toUpperCase().replaceAll('-', '_'), message, hint } }))}\n`
-      : `skein: ${escapeControls(message, '\n')}\n${escapeControls(hint, '\n')}\n`,
+      : `skein: ${escapeControls(english(message), '\n')}\n${escapeControls(english(hint), '\n')}\n`,
   );
 }
 

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { resultPath } from '../../../shared/contract/results.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { ResultDownload } from '../../api/service-interfaces.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { failureStatus } from './failure-status.ts';
@@ -30,7 +31,7 @@ export async function sendResult(
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     const { code, message, hint } = error.failure;
-    sendFailure(response, failureStatus[code], code, message, hint);
+    sendFailure(response, failureStatus[code], code, english(message), english(hint));
   }
 }
 

@@ -1,6 +1,6 @@
 import { RPCHandler } from '@orpc/server/ws';
 import type { WebSocket } from 'ws';
-import { messagesHeader } from '../../../shared/contract/client.ts';
+import { windowHeader } from '../../../shared/contract/client.ts';
 import { newCaller, type ApiContext, type SkeinRouter } from '../../api/router.ts';
 import type { NodeLog } from './node-log.ts';
 
@@ -16,7 +16,7 @@ export function createRpcSockets(router: SkeinRouter, log: NodeLog): RpcSockets 
   const handler = new RPCHandler<ApiContext>(router, {
     rootInterceptors: [
       ({ next, ...call }) =>
-        next({ ...call, context: { ...call.context, wantsMessages: messagesHeader in call.request.headers } }),
+        next({ ...call, context: { ...call.context, window: call.request.headers[windowHeader]?.toString() } }),
     ],
   });
   return {

@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { english } from '../../../shared/language/message.ts';
 import type { UploadHandler } from '../../api/service-interfaces.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { failureStatus } from './failure-status.ts';
@@ -25,6 +26,6 @@ export async function receiveUpload(
     const { code, message, hint } = error.failure;
     // Close the connection rather than wait for the rest of the body.
     response.setHeader('connection', 'close');
-    sendFailure(response, failureStatus[code], code, message, hint);
+    sendFailure(response, failureStatus[code], code, english(message), english(hint));
   }
 }

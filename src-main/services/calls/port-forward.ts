@@ -1,4 +1,5 @@
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import type { ListeningPort, LocalSocket, LocalSockets } from '../../ports/local-sockets.ts';
 import type { ServiceRouter, ServiceQuery } from './service-router.ts';
 import { pipeBothWays } from './tunnel.ts';
@@ -6,7 +7,7 @@ import { pipeBothWays } from './tunnel.ts';
 /** An event on a forwarded port. */
 export type PortForwardEvent =
   | { readonly type: 'listening'; readonly port: number }
-  | { readonly type: 'connected'; readonly machine: string; readonly reason: string }
+  | { readonly type: 'connected'; readonly machine: string; readonly reason: Text }
   | { readonly type: 'failed'; readonly failure: Failure };
 
 const queuedEventsMax = 100;

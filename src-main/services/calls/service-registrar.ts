@@ -1,5 +1,6 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
 import { kvKey, type KvKey, type NodeId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { KvOperation } from '../../core/kv/commands.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -27,7 +28,7 @@ export interface LocalServiceRegistration extends ServiceRegistration {
 export interface ServiceRegistrationState {
   readonly instance: string;
   readonly isOffered: boolean;
-  readonly reason: string;
+  readonly reason: Text;
 }
 
 export interface ServiceRegistrarOptions {

@@ -1,6 +1,7 @@
 import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { Balancer, type BalancerStats } from '../../core/balancer/balancer.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -19,7 +20,7 @@ export interface ServiceQuery {
 /** The instance chosen for a call. The caller must report the outcome once, with `end`. */
 export interface SelectedInstance {
   readonly instance: ServiceInstance;
-  readonly reason: string;
+  readonly reason: Text;
   /** Set if no other service instance could take the call. */
   readonly isOnlyOne: boolean;
   /** Reports the outcome; null means that the instance was busy. */

@@ -1,7 +1,6 @@
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { parseJson, isObject } from '../../../shared/domain/json.ts';
-import { takeMessages } from '../../../shared/language/message-table.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { encodeMessage, type MessageType } from '../../formats/request-type.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -84,7 +83,7 @@ export class Exchange {
         throw malformed(`a “${this.#service}” message of ${length} bytes; the limit is ${bytesMax}`);
       const document = parseJson((await this.buffer(length)).toString());
       if (isObject(document) && document['coming'] === true) continue;
-      const parsed = schema.safeParse(takeMessages(document));
+      const parsed = schema.safeParse(document);
       if (parsed.success && document !== undefined) return parsed.data;
       throw malformed(`an invalid “${this.#service}” message`);
     }

@@ -1,5 +1,6 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
+import type { Text } from '../../../shared/language/message.ts';
 
 /** What a machine reports about its replica of the log. */
 export interface ReplicaStatement {
@@ -15,6 +16,6 @@ export interface PeerHints {
   lastSeen(node: NodeId): number | null;
   unavailabilityOf(node: NodeId): Unavailability | null;
   leaseLeftMs(session: SessionId, ttlMs: number): number | null;
-  coordinatorSince(): { readonly at: number; readonly reason: string };
+  coordinatorSince(): { readonly at: number; readonly reason: Text };
   coordinatorSilentMs(): number;
 }

@@ -1,21 +1,23 @@
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
+import { capitalized, phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { formatLocalTimeOfDay, localClock } from '../../os/local-time-zone.ts';
 
+const weekdays = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'] as const;
 const dayMs = 24 * 3_600_000;
 
 /** Describes why a machine is unavailable, as a phrase to follow its name: "is unavailable until 22:00". */
-export function formatUnavailability(unavailability: Unavailability, now: number): string {
+export function formatUnavailability(unavailability: Unavailability, now: number): Text {
   if (unavailability.why === 'battery') return msg('node.onBattery');
   if (unavailability.why === 'person') return msg('node.inUse');
   const until = localClock(unavailability.until);
   const day =
     unavailability.until - now < dayMs
       ? ''
-      : `${until.toLocaleDateString('en', { weekday: 'long', timeZone: 'UTC' })}, `;
+      : phrase`${capitalized(msg(`term.${weekdays[until.getUTCDay()] ?? 'sunday'}`))}, `;
   return msg('node.unavailableUntil', { day, until: formatLocalTimeOfDay(unavailability.until) });
 }
 
 /** The explanation given to submitters whose work must wait for this machine. */
-export const unavailableMessage = (unavailability: Unavailability, now: number): string =>
+export const unavailableMessage = (unavailability: Unavailability, now: number): Text =>
   msg('node.notTakingTasks', { unavailability: formatUnavailability(unavailability, now) });

@@ -1,5 +1,6 @@
 import type { LogEntry } from '../../../shared/contract/consensus.ts';
 import { ownerOf } from '../../../shared/domain/ids.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { CommandResult } from '../../core/state-machine/command.ts';
@@ -42,7 +43,7 @@ function logTail(peer: ConsensusViewDependencies, limit: number): LogTail {
   };
 }
 
-function entryView(peer: ConsensusViewDependencies, { slot, at, request, result }: AppliedEntry): LogEntry {
+function entryView(peer: ConsensusViewDependencies, { slot, at, request, result }: AppliedEntry): Unrendered<LogEntry> {
   if (request === null) {
     const text = msg('log.emptyEntry');
     return { slot, at, type: 'barrier', node: null, text, outcome: '', refused: false };
@@ -59,11 +60,11 @@ function entryView(peer: ConsensusViewDependencies, { slot, at, request, result 
   };
 }
 
-function formatOutcome(result: CommandResult): string {
+function formatOutcome(result: CommandResult): Text {
   if (result.type === 'refused') return msg('log.refused', { message: currentWording(result.failure.message) });
   if (result.type === 'lock-granted') return msg('log.granted', { token: result.token });
   if (result.type === 'lock-waiting') return msg('log.waitingAt', { position: result.position });
   if (result.type === 'job-accepted') return msg('node.job', { job: result.job });
-  if (result.type === 'kv-transacted') return result.succeeded ? 'applied' : msg('log.conditionNotMet');
+  if (result.type === 'kv-transacted') return result.succeeded ? msg('term.applied') : msg('log.conditionNotMet');
   return result.type === 'tasks-changed' ? msg('log.changedCount', { count: result.count }) : '';
 }

@@ -1,5 +1,6 @@
 import type { ConsensusView, ReplicaView } from '../../../shared/contract/consensus.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
+import { joined, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { quorumOf, findVoter, type VoterConfig } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -28,7 +29,7 @@ export interface ConsensusViewDependencies {
 }
 
 /** Ballot, configuration, replicas and history as this machine knows them. */
-export function consensusView(peer: ConsensusViewDependencies): ConsensusView {
+export function consensusView(peer: ConsensusViewDependencies): Unrendered<ConsensusView> {
   const { role, coordinator, config, committed, applied, ...known } = peer.replica.status();
   const ballot = known.ballot ?? peer.coordination.lastBallot;
   const since = peer.hints.coordinatorSince();
@@ -65,7 +66,7 @@ export function consensusView(peer: ConsensusViewDependencies): ConsensusView {
   };
 }
 
-function divergencesOf(peer: ConsensusViewDependencies, committed: Slot): ConsensusView['divergences'] {
+function divergencesOf(peer: ConsensusViewDependencies, committed: Slot): Unrendered<ConsensusView>['divergences'] {
   return peer.coordination
     .divergences()
     .filter((divergence) => isRecentDivergence(divergence, committed))
@@ -86,7 +87,7 @@ function replicasOf(
   peer: ConsensusViewDependencies,
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
-): ConsensusView['replicas'] {
+): Unrendered<ConsensusView>['replicas'] {
   const voters = config?.voters.map((voter) => voter.node) ?? [];
   const learners = peer.membership
     .members()
@@ -132,7 +133,7 @@ function quorumView(
   peer: ConsensusViewDependencies,
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
-): ConsensusView['quorum'] {
+): Unrendered<ConsensusView>['quorum'] {
   if (config === null) return { needed: 1, reachable: 0, mayFail: 0, words: msg('log.votersUnknown') };
   const needed = quorumOf(config);
   const count = config.voters.length;
@@ -150,7 +151,7 @@ function quorumView(
 function singleCopiesOf(
   peer: ConsensusViewDependencies,
   config: VoterConfig | null,
-): ConsensusView['log']['singleCopies'] {
+): Unrendered<ConsensusView>['log']['singleCopies'] {
   const only = config?.voters.length === 1 ? config.voters[0]?.node : undefined;
   const others = peer.membership.members().filter((member) => member.id !== only);
   if (only === undefined || others.length === 0) return null;
@@ -162,20 +163,14 @@ function singleCopiesOf(
 }
 
 /** The name of the only voter; empty if there are several. */
-function soleVoterName(peer: ConsensusViewDependencies, config: VoterConfig): string {
+function soleVoterName(peer: ConsensusViewDependencies, config: VoterConfig): Text {
   const [only] = config.voters;
   if (only === undefined || config.voters.length !== 1) return '';
   const { name } = nodeRef(peer.membership, only.node);
   return pinAndRank(peer, only.node).pin === 'home-base' ? msg('log.homeBase', { name }) : name;
 }
 
-function describeFaultTolerance(
-  count: number,
-  reachable: number,
-  needed: number,
-  mayFail: number,
-  lone: string,
-): string {
+function describeFaultTolerance(count: number, reachable: number, needed: number, mayFail: number, lone: Text): Text {
   if (reachable < needed) return msg('log.noQuorum', { reachable, count, needed });
   if (count === 1) return msg('log.singleVoter', { voter: lone });
   const off = count - reachable;
@@ -189,7 +184,7 @@ function describeBlockedWork(
   peer: ConsensusViewDependencies,
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
-): ConsensusView['waits'] {
+): Unrendered<ConsensusView>['waits'] {
   if (config === null) return [msg('log.waitingForState')];
   const missing = config.voters.filter((voter) => !connected.has(voter.node));
   if (config.voters.length - missing.length >= quorumOf(config)) return [msg('log.electing')];
@@ -197,7 +192,7 @@ function describeBlockedWork(
   const waitingTasks = tasks.jobs().reduce((sum, job) => sum + job.counts.waiting, 0);
   const waiters = locks.list().reduce((sum, lock) => sum + waitersOf(lock).length, 0);
   const names = missing.map((voter) => nodeRef(peer.membership, voter.node).name);
-  const lines = [msg('log.waitingForVoters', { names: names.join(' or '), quorum: quorumOf(config) })];
+  const lines = [msg('log.waitingForVoters', { names: joined(names, ' or '), quorum: quorumOf(config) })];
   if (waitingTasks > 0)
     lines.push(waitingTasks === 1 ? msg('log.oneTaskWaits') : msg('log.tasksWait', { count: waitingTasks }));
   if (waiters > 0) lines.push(waiters === 1 ? msg('log.oneRequestWaits') : msg('log.requestsWait', { count: waiters }));

@@ -1,4 +1,5 @@
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Divergence } from '../../core/node/checkpoints.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
@@ -17,8 +18,8 @@ export interface CoordinationEvent {
   readonly kind: 'coordinator' | 'silence' | 'voters' | 'snapshot' | 'divergence' | 'halted';
   readonly node: NodeId | null;
   readonly ballot: string;
-  readonly text: string;
-  readonly reason: string;
+  readonly text: Text;
+  readonly reason: Text;
   /** How long there was no coordinator before this event, in milliseconds. */
   readonly silentMs: number | null;
 }
@@ -87,7 +88,7 @@ export class CoordinationHistory {
     return this.#ballot;
   }
 
-  recordHalt(reason: string): void {
+  recordHalt(reason: Text): void {
     this.#addEvent('halted', { text: msg('log.halted'), reason });
   }
 
@@ -148,7 +149,7 @@ export class CoordinationHistory {
     }
   }
 
-  #coordinatorChanged(node: NodeId | null, ballot: Ballot | null, reason: string): void {
+  #coordinatorChanged(node: NodeId | null, ballot: Ballot | null, reason: Text): void {
     const now = this.#clock.now();
     if (node === null) {
       const before = this.#coordinator;

@@ -1,5 +1,6 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { entriesPerCheckpoint } from '../../core/machine/limits.ts';
 import type { Divergence } from '../../core/node/checkpoints.ts';
@@ -7,7 +8,7 @@ import type { Divergence } from '../../core/node/checkpoints.ts';
 const divergedPart = ({ which }: Divergence): string => (which === 'log' ? 'log' : 'state');
 
 /** Describes a divergence in one sentence, without a full stop. */
-export function divergenceText(divergence: Divergence, name: (node: NodeId) => string): string {
+export function divergenceText(divergence: Divergence, name: (node: NodeId) => Text): Text {
   const { node, slot, settled } = divergence;
   const where = msg('log.atSlot', { slot });
   return settled
@@ -22,7 +23,7 @@ export const isRecentDivergence = ({ slot }: Divergence, committed: Slot): boole
   slot > committed - checkpointsShown * entriesPerCheckpoint;
 
 /** Describes the consequence of a divergence. */
-export const divergenceReason = ({ settled }: Divergence): string =>
+export const divergenceReason = ({ settled }: Divergence): Text =>
   settled ? msg('log.copiesMajority') : msg('log.noTieBreaker');
 
 /** The failure with which a machine stops using its diverged log and state. */

@@ -1,5 +1,6 @@
 import type { DiskUsage, DiskUsageDetail } from '../../../shared/contract/disk.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -43,7 +44,7 @@ export class BlobQuota {
   #backoffUntil = Number.NEGATIVE_INFINITY;
   #bytesAfterEviction = 0;
   /** Sentences for the user that explain why the store is over its quota. */
-  #overQuotaReasons: readonly string[] = [];
+  #overQuotaReasons: readonly Text[] = [];
   #cancel: (() => void) | null = null;
   #stopped = false;
 
@@ -60,7 +61,7 @@ export class BlobQuota {
   }
 
   /** Usage and quota, for this machine's status. */
-  get summary(): DiskUsage {
+  get summary(): Unrendered<DiskUsage> {
     const { folder } = this.#options;
     return { folder, bytes: this.#bytes, limitBytes: this.limitBytes, stays: [...this.#overQuotaReasons] };
   }
@@ -93,7 +94,7 @@ export class BlobQuota {
   }
 
   /** Enforces the quota, then returns `summary` with a breakdown of the usage. */
-  async detail(): Promise<DiskUsageDetail> {
+  async detail(): Promise<Unrendered<DiskUsageDetail>> {
     const { workspaces } = this.#options;
     await workspaces.tidy();
     await this.enforce();
@@ -127,7 +128,7 @@ export class BlobQuota {
   }
 
   /** Adds up the stored bytes by the reason they are retained, if any. */
-  async #measureUsage(): Promise<Pick<DiskUsageDetail, 'freeableBytes' | 'stays'>> {
+  async #measureUsage(): Promise<Pick<Unrendered<DiskUsageDetail>, 'freeableBytes' | 'stays'>> {
     const { store, reasons } = this.#options;
     const { unfinished, results, again, lists } = await reasons();
     const messages = new Set(this.#options.copies.all().flatMap(({ set }) => (set.kind === 'message' ? set.hash : [])));

@@ -1,9 +1,10 @@
 import { backoffMs } from '../../../shared/domain/backoff.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
+import { english, phrase, type Text } from '../../../shared/language/message.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { SpaceReserve } from '../../ports/space-reserve.ts';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { formatLocalTimeOfDay } from '../../os/local-time-zone.ts';
 
@@ -81,13 +82,14 @@ export class DiskMonitor {
   }
 
   /** A few sentences for the user on what is wrong and what to do; empty when the disk is healthy. */
-  notice(votes: boolean): string {
+  notice(votes: boolean): Text {
     const { folder } = this.#options.reserve;
     const space = msg('disk.freeAndNeeded', {
-      free: formatIecSize(this.#freeBytes),
-      needed: formatIecSize(this.#neededBytes),
+      free: byteAmount(this.#freeBytes),
+      needed: byteAmount(this.#neededBytes),
     });
-    const since = this.#haltedAt === null ? '' : ` ${msg('disk.asOf', { time: formatLocalTimeOfDay(this.#haltedAt) })}`;
+    const since =
+      this.#haltedAt === null ? '' : phrase` ${msg('disk.asOf', { time: formatLocalTimeOfDay(this.#haltedAt) })}`;
     switch (this.#state) {
       case 'low':
         return msg('disk.fullButRunning', { folder, space });
@@ -312,4 +314,4 @@ export class DiskMonitor {
   }
 }
 
-const sentence = (text: string): string => `${text.replace(/\.$/, '')}.`;
+const sentence = (text: Text): Text => (english(text).endsWith('.') ? text : phrase`${text}.`);

@@ -1,4 +1,5 @@
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 /** Retained bytes by reason, with the number of jobs they belong to. */
@@ -22,19 +23,23 @@ export function formatRetentionReasons({
   messagesBytes,
   again,
   inUseBytes,
-}: RetainedBytes): string[] {
-  const sentence = (bytes: number, format: (size: string) => string): string[] =>
-    bytes === 0 ? [] : [format(formatIecSize(bytes))];
+}: RetainedBytes): Text[] {
+  const sentence = (bytes: number, format: (size: Text) => Text): Text[] =>
+    bytes === 0 ? [] : [format(byteAmount(bytes))];
   return [
     ...sentence(unfinished.bytes, (size) =>
-      msg('disk.neededByJobs', { size, jobs: formatJobCount('unfinished', unfinished.jobs) }),
+      msg('disk.neededByJobs', { size, jobs: formatJobCount('unfinishedJob', unfinished.jobs) }),
     ),
-    ...sentence(results.bytes, (size) => msg('disk.unsavedResults', { size, jobs: formatJobCount('', results.jobs) })),
+    ...sentence(results.bytes, (size) =>
+      msg('disk.unsavedResults', { size, jobs: formatJobCount('job', results.jobs) }),
+    ),
     ...sentence(messagesBytes, (size) => msg('disk.queuedMessages', { size })),
     ...sentence(inUseBytes, (size) => msg('disk.inUse', { size })),
-    ...sentence(again.bytes, (size) => msg('disk.keptForRetry', { size, jobs: formatJobCount('failed', again.jobs) })),
+    ...sentence(again.bytes, (size) =>
+      msg('disk.keptForRetry', { size, jobs: formatJobCount('failedJob', again.jobs) }),
+    ),
   ];
 }
 
-const formatJobCount = (kind: string, count: number): string =>
-  [String(count), kind, count === 1 ? 'job' : 'jobs'].filter((word) => word !== '').join(' ');
+const formatJobCount = (kind: 'job' | 'unfinishedJob' | 'failedJob', count: number): Text =>
+  msg(`term.${kind}${count === 1 ? '' : 's'}Count`, { count });

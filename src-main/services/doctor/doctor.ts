@@ -1,4 +1,5 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -19,9 +20,9 @@ export interface DoctorOptions<Peer> {
   readonly probe: NetworkProbe;
   readonly nearby: () => DoctorObservations['nearby'];
   /** A sentence on which features are held back by machines on an older version; usually empty. */
-  readonly versions: (peer: Peer) => string;
+  readonly versions: (peer: Peer) => Text;
   /** Findings that do not concern the network. */
-  readonly otherFindings: (peer: Peer) => readonly Finding[];
+  readonly otherFindings: (peer: Peer) => readonly Unrendered<Finding>[];
 }
 
 /** Diagnoses why machines cannot discover or reach each other. */

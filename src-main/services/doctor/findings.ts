@@ -1,6 +1,7 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { isVirtualInterface } from '../../../shared/domain/address.ts';
+import { joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { MulticastProbeResult, NetworkLink, NetworkProbe } from '../../ports/network-probe.ts';
 import { firewallRules, tcpPorts } from './firewall-rules.ts';
@@ -25,7 +26,7 @@ export interface DoctorObservations {
     readonly away: readonly string[];
     readonly members: number;
     /** A sentence on which features are held back by machines on an older version; usually empty. */
-    readonly versions: string;
+    readonly versions: Text;
   } | null;
   /** Nearby machines that could join this machine's swarm, or admit this machine to theirs. */
   readonly nearby: readonly { readonly name: string; readonly swarm: string | null }[];
@@ -38,16 +39,16 @@ const clockSkewMsMax = 60_000;
 const vpnNames =
   /^(tun|tap|wg|ppp|ipsec|utun|tailscale|zt|nordlynx|proton|mullvad|cscotun|gpd)\d*|vpn|wireguard|tailscale|zerotier/i;
 
-const urgency: Readonly<Record<Finding['state'], number>> = { bad: 0, notice: 1, good: 2 };
+const urgency: Readonly<Record<Unrendered<Finding>['state'], number>> = { bad: 0, notice: 1, good: 2 };
 
 /**
  * Turns observations into findings for the user, each with its next step: problems first, then notices, then what
  * works.
  */
-export const deriveFindings = (observations: DoctorObservations): readonly Finding[] =>
+export const deriveFindings = (observations: DoctorObservations): readonly Unrendered<Finding>[] =>
   runChecks(observations).toSorted((left, right) => urgency[left.state] - urgency[right.state]);
 
-const runChecks = (observations: DoctorObservations): readonly Finding[] => [
+const runChecks = (observations: DoctorObservations): readonly Unrendered<Finding>[] => [
   ...checkInterfaces(observations),
   ...(observations.links.length === 0 ? [] : checkMulticast(observations)),
   ...checkRelays(observations),
@@ -56,14 +57,19 @@ const runChecks = (observations: DoctorObservations): readonly Finding[] => [
   ...checkReachability(observations),
 ];
 
-const finding = (about: Finding['about'], state: Finding['state'], text: string, next = ''): Finding => ({
+const finding = (
+  about: Unrendered<Finding>['about'],
+  state: Unrendered<Finding>['state'],
+  text: Text,
+  next: Text = '',
+): Unrendered<Finding> => ({
   about,
   state,
   text,
   next,
 });
 
-function checkInterfaces({ links, port }: DoctorObservations): readonly Finding[] {
+function checkInterfaces({ links, port }: DoctorObservations): readonly Unrendered<Finding>[] {
   const vpns = links.filter(({ name }) => vpnNames.test(name));
   const plain = links.filter((link) => !vpns.includes(link) && !isVirtualInterface(link.name));
   if (plain.length + vpns.length === 0)
@@ -76,7 +82,7 @@ function checkInterfaces({ links, port }: DoctorObservations): readonly Finding[
   ];
 }
 
-function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
+function checkMulticast({ multicast }: DoctorObservations): readonly Unrendered<Finding>[] {
   if (multicast === null)
     return [finding('discovery', 'notice', msg('doctor.discoveryOff'), msg('doctor.enableDiscovery'))];
   const copy =
@@ -98,13 +104,13 @@ function checkMulticast({ multicast }: DoctorObservations): readonly Finding[] {
 }
 
 /** A machine cannot test its own firewall, so this relies on other members' reports. */
-function checkReachability({ reached, links, port, system }: DoctorObservations): readonly Finding[] {
+function checkReachability({ reached, links, port, system }: DoctorObservations): readonly Unrendered<Finding>[] {
   const namesOf = (arrives: boolean): string[] =>
     reached.filter((one) => one.arrives === arrives).map(({ name }) => name);
   const [arriving, blocked] = [namesOf(true), namesOf(false)];
   const good = arriving.map((name) => finding('reach', 'good', msg('doctor.reachableFrom', { name })));
   const ports = tcpPorts(port).join(', ');
-  const withRules = (state: Finding['state'], text: string, next: string): Finding => ({
+  const withRules = (state: Unrendered<Finding>['state'], text: Text, next: Text): Unrendered<Finding> => ({
     ...finding('reach', state, text, next),
     rules: firewallRules(port, system),
   });
@@ -117,7 +123,7 @@ function checkReachability({ reached, links, port, system }: DoctorObservations)
   return [withRules('notice', msg('doctor.reachabilityUnconfirmed'), open)];
 }
 
-const checkRelays = ({ relayed }: DoctorObservations): readonly Finding[] =>
+const checkRelays = ({ relayed }: DoctorObservations): readonly Unrendered<Finding>[] =>
   [...Map.groupBy(relayed, ({ via }) => via)].map(([via, peers]) =>
     finding(
       'reach',
@@ -127,7 +133,7 @@ const checkRelays = ({ relayed }: DoctorObservations): readonly Finding[] =>
     ),
   );
 
-function checkClockSkew({ name, aheadMs }: DoctorObservations['reached'][number]): readonly Finding[] {
+function checkClockSkew({ name, aheadMs }: DoctorObservations['reached'][number]): readonly Unrendered<Finding>[] {
   const minutes = Math.round(Math.abs(aheadMs) / 60_000);
   if (Math.abs(aheadMs) < clockSkewMsMax) return [];
   return [
@@ -140,8 +146,11 @@ function checkClockSkew({ name, aheadMs }: DoctorObservations['reached'][number]
   ];
 }
 
-function checkSwarm({ removal, swarm, nearby }: DoctorObservations): readonly Finding[] {
-  const seen = nearby.map((machine) => `${machine.name} (${machine.swarm ?? msg('doctor.noSwarmYet')})`).join(', ');
+function checkSwarm({ removal, swarm, nearby }: DoctorObservations): readonly Unrendered<Finding>[] {
+  const seen = joined(
+    nearby.map((machine) => phrase`${machine.name} (${machine.swarm ?? msg('doctor.noSwarmYet')})`),
+    ', ',
+  );
   const near = seen === '' ? [] : [finding('swarm', 'good', msg('doctor.seenNearby', { machines: seen }))];
   if (removal) return [...near, finding('swarm', 'bad', removal.message, removal.hint)];
   if (swarm === null)

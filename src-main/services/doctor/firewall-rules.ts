@@ -1,5 +1,6 @@
 import type { FirewallRule } from '../../../shared/contract/diagnosis.ts';
 import { defaultPorts } from '../../../shared/domain/address.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
 import type { NetworkProbe } from '../../ports/network-probe.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
@@ -14,7 +15,10 @@ export function tcpPorts(memberPort: number | null): readonly string[] {
 }
 
 /** The commands that let Skein accept connections and mDNS, for each common firewall; this system's come first. */
-export function firewallRules(memberPort: number | null, { os, executable }: NetworkProbe['system']): FirewallRule[] {
+export function firewallRules(
+  memberPort: number | null,
+  { os, executable }: NetworkProbe['system'],
+): Unrendered<FirewallRule>[] {
   const tcp = tcpPorts(memberPort);
   const netsh = 'netsh advfirewall firewall add rule name=Skein dir=in action=allow';
   // The macOS firewall filters by program, not by port. In the desktop app the bundled Node listens, not the app.

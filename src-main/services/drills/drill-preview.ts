@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { joined, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { quorumOf, findVoter } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -20,7 +21,7 @@ export interface OutageEffectsDependencies {
 export function previewDrillEffects(
   peer: OutageEffectsDependencies,
   node: NodeId,
-): { readonly stops: string | null; readonly effects: readonly string[] } {
+): { readonly stops: Text | null; readonly effects: readonly Text[] } {
   const state = peer.replica.state();
   const session = state.sessions.ofNode(node);
   const tasks = state.tasks.runningOn(node).length;
@@ -30,7 +31,7 @@ export function previewDrillEffects(
   const delayMs = Math.max(0, ...locks.flatMap(({ holders }) => holders.map((holder) => holder.delayMs)));
   const stops = describeQuorumLoss(peer, node);
   // Without a majority, the node's locks cannot pass to others.
-  const ifQuorum = (sentence: string): readonly string[] => (stops === null ? [sentence] : []);
+  const ifQuorum = (sentence: Text): readonly Text[] => (stops === null ? [sentence] : []);
   const effects = [
     stops === null && peer.replica.status().coordinator === node
       ? [msg('drill.coordinatorFailsOver', { name: nodeRef(peer.membership, node).name })]
@@ -45,12 +46,12 @@ export function previewDrillEffects(
           ...ifQuorum(msg('drill.locksExpire', { seconds: seconds(ttlMs + delayMs) })),
         ],
   ];
-  return { stops, effects: effects.flatMap((sentences) => (sentences.length === 0 ? [] : sentences.join(' '))) };
+  return { stops, effects: effects.flatMap((sentences) => (sentences.length === 0 ? [] : joined(sentences, ' '))) };
 }
 
 const seconds = (ms: number): number => Math.round(ms / 1_000);
 
-function describeQuorumLoss({ self, network, replica }: OutageEffectsDependencies, node: NodeId): string | null {
+function describeQuorumLoss({ self, network, replica }: OutageEffectsDependencies, node: NodeId): Text | null {
   const { config } = replica.status();
   if (config === null || findVoter(config, node) === undefined) return null;
   const online = new Set([self, ...network.peers().flatMap(({ id, connected }) => (connected ? [id] : []))]);

@@ -1,5 +1,6 @@
 import type { DrillReport } from '../../../shared/contract/outage-drills.ts';
 import { ownerOf, type JobId, type LockName, type NodeId } from '../../../shared/domain/ids.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
@@ -17,7 +18,7 @@ const tasksNamedMax = 5;
 /** The timeline ends this long after the machine's return, whether or not the jobs have ended. */
 const settlingMsMax = 10 * 60_000;
 
-type Step = DrillReport['steps'][number];
+type Step = Unrendered<DrillReport>['steps'][number];
 
 export interface DrillTimelineOptions {
   readonly clock: Clock;
@@ -62,7 +63,7 @@ export class DrillTimeline {
   /** Whether the connection was dropped. A silent coordinator is detected earlier than that. */
   #isCut = false;
   #backAt: Instant | null = null;
-  #end: DrillReport['result'] = null;
+  #end: Unrendered<DrillReport>['result'] = null;
   #cancelPoll: (() => void) | null = null;
 
   constructor(drill: StartedDrill, options: DrillTimelineOptions) {
@@ -96,7 +97,7 @@ export class DrillTimeline {
     this.#end ??= computeDrillVerdict(this.#options.state().tasks, this.#jobs);
   }
 
-  view(): DrillReport {
+  view(): Unrendered<DrillReport> {
     const { id, machine, by, seenBy, forMs } = this.#drill;
     const { nameOf, state } = this.#options;
     const phase = this.#end !== null ? 'over' : this.#backAt === null ? 'out' : 'back';
@@ -198,12 +199,12 @@ export class DrillTimeline {
     );
   }
 
-  #recordStep(kind: Step['kind'], text: string): void {
+  #recordStep(kind: Step['kind'], text: Text): void {
     this.#flushReassignments(Number.POSITIVE_INFINITY);
     this.#add(kind, text, this.#afterMs());
   }
 
-  #add(kind: Step['kind'], text: string, afterMs: number): void {
+  #add(kind: Step['kind'], text: Text, afterMs: number): void {
     if (this.#steps.length >= stepsMax) return;
     this.#steps.push({ afterMs, kind, text });
     this.#options.changed();
@@ -222,7 +223,7 @@ export class DrillTimeline {
   }
 }
 
-function formatReassignment(tasks: readonly string[], name: string): string {
+function formatReassignment(tasks: readonly string[], name: string): Text {
   const named = tasks.slice(0, tasksNamedMax).join(', ');
   if (tasks.length === 1) return msg('drill.taskMoves', { task: named, name });
   if (tasks.length <= tasksNamedMax) return msg('drill.tasksMove', { tasks: named, name });

@@ -1,5 +1,6 @@
 import type { DrillReport } from '../../../shared/contract/outage-drills.ts';
 import type { JobId } from '../../../shared/domain/ids.ts';
+import { joined, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import type { Job, Task } from '../../core/tasks/job.ts';
@@ -21,14 +22,17 @@ const sum = (jobs: readonly Job[], count: (job: Job) => number): number =>
   jobs.reduce((all, job) => all + count(job), 0);
 
 /** Summarises in one sentence how far these jobs have got. */
-export function summarizeDrillProgress(tasks: Jobs, ids: Iterable<JobId>): NonNullable<DrillReport['result']> {
+export function summarizeDrillProgress(
+  tasks: Jobs,
+  ids: Iterable<JobId>,
+): NonNullable<Unrendered<DrillReport>['result']> {
   const jobs = jobsOf(tasks, ids);
   const all = sum(jobs, ({ taskCount }) => taskCount);
   return { good: true, text: msg('drill.doneSoFar', { done: sum(jobs, ({ counts }) => counts.succeeded), all }) };
 }
 
 /** Checks in the log, task by task, that these jobs lost no task and completed none twice. */
-export function computeDrillVerdict(tasks: Jobs, ids: Iterable<JobId>): NonNullable<DrillReport['result']> {
+export function computeDrillVerdict(tasks: Jobs, ids: Iterable<JobId>): NonNullable<Unrendered<DrillReport>['result']> {
   const jobs = jobsOf(tasks, ids);
   if (jobs.length === 0)
     return {
@@ -36,7 +40,7 @@ export function computeDrillVerdict(tasks: Jobs, ids: Iterable<JobId>): NonNulla
       text: msg('drill.noJobRan'),
     };
   const problems = jobs.flatMap((job) => findProblems(tasks, job));
-  if (problems.length > 0) return { good: false, text: problems.slice(0, sentencesMax).join(' ') };
+  if (problems.length > 0) return { good: false, text: joined(problems.slice(0, sentencesMax), ' ') };
   const all = sum(jobs, ({ taskCount }) => taskCount);
   const done = sum(jobs, ({ counts }) => counts.succeeded);
   if (done < all) return { good: true, text: msg('drill.noneMissing', { done, all }) };
@@ -47,7 +51,7 @@ export function computeDrillVerdict(tasks: Jobs, ids: Iterable<JobId>): NonNulla
 }
 
 /** Returns a sentence for each problem; none for an intact job. */
-function findProblems(tasks: Jobs, job: Job): readonly string[] {
+function findProblems(tasks: Jobs, job: Job): readonly Text[] {
   let listed = 0;
   const twice: Task[] = [];
   const failed: Task[] = [];

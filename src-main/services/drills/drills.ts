@@ -3,6 +3,7 @@ import type { DrillReport, DrillsView } from '../../../shared/contract/outage-dr
 import { fail, FailureError, toResult, fallbackOnFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { requests } from '../../formats/requests.ts';
@@ -27,12 +28,12 @@ export interface DrillsOptions extends Omit<DrillTimelineOptions, 'isHere'> {
   readonly connected: () => readonly NodeId[];
   readonly roleOf: (node: NodeId) => Role | null;
   /** Adds a line to this machine's activity list. */
-  readonly recordActivity: (text: string) => void;
+  readonly recordActivity: (text: Text) => void;
 }
 
 /** The current or most recent drill of this machine. */
 interface OwnDrill {
-  readonly outage: DrillReport;
+  readonly outage: Unrendered<DrillReport>;
   readonly by: NodeId;
   readonly witnesses: readonly NodeId[];
   /** Jobs that were unfinished when the drill started. */
@@ -83,7 +84,7 @@ export class Drills {
     for (const record of this.#timelines) record.onEvent(event);
   }
 
-  view(): DrillsView {
+  view(): Unrendered<DrillsView> {
     const { cable, nameOf } = this.#options;
     const { leftMs } = cable;
     const all = [...(this.#own === null ? [] : [this.#own.outage]), ...this.#timelines.map((record) => record.view())];
@@ -139,13 +140,18 @@ export class Drills {
     return id;
   }
 
-  #cut({ id, by, forMs, witnesses }: Pick<OwnDrill, 'by' | 'witnesses'> & Pick<DrillReport, 'id' | 'forMs'>): void {
+  #cut({
+    id,
+    by,
+    forMs,
+    witnesses,
+  }: Pick<OwnDrill, 'by' | 'witnesses'> & Pick<Unrendered<DrillReport>, 'id' | 'forMs'>): void {
     const { self, clock, cable, nameOf, recordActivity, state } = this.#options;
     const [machine, asker] = [nameOf(self), nameOf(by)];
     const open = state()
       .tasks.jobs()
       .filter(({ endedAt }) => endedAt === null);
-    const outage: DrillReport = {
+    const outage: Unrendered<DrillReport> = {
       ...{ id, machine, by: asker, seenBy: machine, beganAt: clock.wall(), forMs },
       ...{ state: 'out', steps: [], result: null },
     };

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { packageNameOf, type Build, type StoredBuild, type StoredPin } from '../../../shared/domain/environment.ts';
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
@@ -172,7 +172,7 @@ export class Environments {
       throw new InstallError(fail('precondition-failed', msg('packages.needsGlibc', { version: needed })).failure);
     const bytes = (unpackedFactor + 1) * totalBytes(request.build.packages);
     if (!(await takes(bytes)))
-      throw new InstallError(fail('disk-full', msg('packages.noSpace', { size: formatIecSize(bytes) })).failure);
+      throw new InstallError(fail('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) })).failure);
     const micromamba = await downloader.installedMicromamba();
     const [hold, scratch] = [store.hold(), join(directory, 'tmp')];
     try {

@@ -4,7 +4,8 @@ import { basename, delimiter, dirname, join } from 'node:path';
 import { packageNameOf, type StoredBuild } from '../../../shared/domain/environment.ts';
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { parseProgramUse } from '../../../shared/domain/known-programs.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import type { Text } from '../../../shared/language/message.ts';
+import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { ExecutableResolver } from '../../ports/executable-lookup.ts';
 import type { ProcessExit, ProcessRunner } from '../../ports/process-runner.ts';
@@ -144,7 +145,7 @@ interface Finished {
 
 type Run = (argv: readonly string[]) => Promise<Finished>;
 
-const failure = (message: string): FailureError => new FailureError(fail('precondition-failed', message).failure);
+const failure = (message: Text): FailureError => new FailureError(fail('precondition-failed', message).failure);
 const hasSucceeded = ({ exit }: Finished): boolean => exit.type === 'exited' && exit.exitCode === 0;
 
 function commandRunner({ runner, prefix, scratch, signal }: Installation, root: string) {
@@ -175,7 +176,7 @@ function failureOf(program: string, { exit, stderr }: Finished): FailureError {
   if (/No space left|not enough space/i.test(stderr) || exit.dropped.stderr > 0)
     return failure(msg('packages.diskFull'));
   const line = stderr.split(/\r?\n/).findLast((each) => /^\S/.test(each) && !each.startsWith('skein: '));
-  const how = exit.type === 'exited' ? msg('stored.exitCode', { exitCode: exit.exitCode }) : exit.type;
+  const how = exit.type === 'exited' ? msgToStore('stored.exitCode', { exitCode: exit.exitCode }) : exit.type;
   return failure(msg('run.toolFailed', { program, reason: (line ?? how).slice(0, 200) }));
 }
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { platformOf, type Build, type Pin, type Platform } from '../../../shared/domain/environment.ts';
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -77,7 +77,7 @@ export class PackageDownloader {
       const missing = pins.filter((_, at) => found[at] === null);
       const bytes = (unpackedFactor + 2) * totalBytes(missing);
       if (!(await takes(bytes)))
-        throw new FailureError(fail('disk-full', msg('packages.noSpace', { size: formatIecSize(bytes) })).failure);
+        throw new FailureError(fail('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) })).failure);
       const installer = installerFiles[platform].filter((file) => missing.some(({ sha256 }) => sha256 === file.sha256));
       for (const file of installer) await this.#downloadInstaller(file, platform, hold, signal);
       const packages = missing.filter((pin) => !installer.some(({ sha256 }) => sha256 === pin.sha256));

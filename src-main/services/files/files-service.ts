@@ -5,6 +5,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
 import { FailureError, unwrapResult, fail, type FailureCode } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
@@ -98,5 +99,5 @@ function folderFailure(path: string, error: unknown): FailureError {
   );
 }
 
-const refusal = (code: FailureCode, message: string, hint: string): FailureError =>
+const refusal = (code: FailureCode, message: Text, hint: Text): FailureError =>
   new FailureError(fail(code, message, hint).failure);

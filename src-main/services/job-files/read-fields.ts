@@ -3,6 +3,7 @@ import type { Submission } from '../../../shared/contract/tasks.ts';
 import { parseEachOptions, type EachOptions, type ListSource } from '../../../shared/contract/each-options.ts';
 import { parseScheduleOptions, type JobSchedule, type ScheduleOptions } from '../../../shared/domain/plan.ts';
 import { parseFieldValue } from '../../../shared/domain/job-field-values.ts';
+import { english, type Text } from '../../../shared/language/message.ts';
 import { readListFile } from '../../os/read-list-file.ts';
 import { withErrorLocation, readEntry, type LineLocator, type JobFileEntry } from './yaml-entries.ts';
 import { eachKeys, fieldKeys, kindOfKey, scheduleKeys } from './job-file-keys.ts';
@@ -27,9 +28,12 @@ export async function readFields(
   const rawValues = new Map<string, unknown>();
   const fields: Record<string, unknown> = {};
   /** For keys that are validated together, locates the one that an error message names. */
-  const locatorFor = (keys: ReadonlyMap<string, unknown>) => (message: string) => {
+  const locatorFor = (keys: ReadonlyMap<string, unknown>) => (message: Text) => {
     const given = entries.filter(({ key }) => keys.has(key));
-    const words: readonly string[] = message.replace(/“.*”/, '').match(/\w[\w-]*/g) ?? [];
+    const words: readonly string[] =
+      english(message)
+        .replace(/“.*”/, '')
+        .match(/\w[\w-]*/g) ?? [];
     return place((given.find(({ key }) => words.includes(key)) ?? given[0])?.line ?? 1);
   };
   for (const whole of entries)

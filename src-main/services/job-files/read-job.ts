@@ -7,6 +7,7 @@ import { usageError } from '../../../shared/domain/failure.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
 import { programNameIn } from '../../../shared/domain/known-programs.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
+import { phrase } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { parseTemplateFields, fillTemplateFields } from './template-fields.ts';
 import { inputExtensionsOf, inputPatternsOf } from './input-extensions.ts';
@@ -168,7 +169,7 @@ function validateSubmission(
   const item = path.at(-1);
   const itemLine = typeof item === 'number' ? invalidEntry?.itemLines?.[item] : undefined;
   throw usageError(
-    `${place(itemLine ?? invalidEntry?.line ?? line)}: ${formatFieldPath(path)}: ${issue?.message ?? ''}`,
+    phrase`${place(itemLine ?? invalidEntry?.line ?? line)}: ${formatFieldPath(path)}: ${issue?.message ?? ''}`,
     msg('jobFile.seeSubmitHelp'),
   );
 }

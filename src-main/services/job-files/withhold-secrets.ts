@@ -1,4 +1,5 @@
 import { parse, stringify } from 'yaml';
+import { distinctTexts, english, joined, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { replaceBraces } from '../common/placeholders.ts';
 import { holdsSecret, isSecretVariable } from '../common/secret-text.ts';
@@ -15,13 +16,13 @@ const isSecretCommand = (command: string): boolean =>
   /:\/\/|\b(curl|wget|ntfy)\b/.test(command) || holdsSecret(command);
 
 /** Returns the version of a job file that other members may read, and what to tell its author. Throws `bad-input`. */
-export function withholdSecrets(text: string): { readonly shared: string; readonly warnings: string[] } {
+export function withholdSecrets(text: string): { readonly shared: string; readonly warnings: Text[] } {
   const { fields } = describeJobFile(text);
   const file = asMapping(
     parse(text.replace(/\r\n?/g, '\n'), { schema: 'failsafe', mapAsMap: true, logLevel: 'silent' }),
   );
   const jobs = [file, ...asMapping(file.get('steps')).values()].map(asMapping);
-  const withheld = new Set<string>();
+  const withheld = new Set<Text>();
   const usedBySecrets = new Set<string>();
   /** Judges a value with the defaults of its fields filled in, and records it if it is secret. */
   const isWithheld = (
@@ -67,10 +68,12 @@ export function withholdSecrets(text: string): { readonly shared: string; readon
   const comments = (text.match(/(?<!\S)#.*/g) ?? []).filter((comment) => !remaining.includes(comment));
   if (comments.some((comment) => holdsSecret(comment) || /webhook:\s*\S+:\/\//.test(comment)))
     withheld.add(msg('jobFile.comments'));
-  const names = [...withheld].join(', ');
+  const names = joined(distinctTexts(withheld), ', ');
   // Printing also drops the comments, which may hold an earlier secret.
   const shared =
-    names === '' ? text : `# ${msg('jobFile.withheldComment', { names: names.replace(/\s+/g, ' ') })}\n${print(file)}`;
+    names === ''
+      ? text
+      : `# ${english(msg('jobFile.withheldComment', { names: english(names).replace(/\s+/g, ' ') }))}\n${print(file)}`;
   return {
     shared,
     warnings: [

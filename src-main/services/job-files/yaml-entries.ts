@@ -12,6 +12,7 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { FailureError, usageError } from '../../../shared/domain/failure.ts';
+import { english, isSameText, phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 /**
@@ -32,7 +33,7 @@ export interface JobFileEntry {
 }
 
 /** Formats a line number as the location prefix of an error message. */
-export type LineLocator = (line: number) => string;
+export type LineLocator = (line: number) => Text;
 
 export const lineLocatorFor = (name: string | undefined): LineLocator =>
   name === undefined ? (line) => msg('jobFile.line', { line }) : (line) => msg('jobFile.fileAndLine', { name, line });
@@ -47,7 +48,7 @@ export function parseJobFileEntries(source: string, locate: LineLocator): readon
   const [error] = document.errors;
   if (error !== undefined) {
     const line = lineAt(errorOffset(error, document, text));
-    throw usageError(`${locate(line)}: ${sentence(error.message)}`, hintFor(text.split('\n')[line - 1] ?? ''));
+    throw usageError(phrase`${locate(line)}: ${sentence(error.message)}`, hintFor(text.split('\n')[line - 1] ?? ''));
   }
   if (!isMap<Node, Node | null>(document.contents))
     throw usageError(
@@ -90,7 +91,7 @@ function errorOffset({ code, message, pos: [from] }: YAMLError, document: Docume
 
 /** Runs `work` and prefixes a failure's message with a location, which `locate` derives from that message. */
 export async function withErrorLocation<Value>(
-  locate: (message: string) => string,
+  locate: (message: Text) => Text,
   work: () => Value | Promise<Value>,
 ): Promise<Value> {
   try {
@@ -106,12 +107,12 @@ export function readEntry<Value>(
   locate: LineLocator,
   read: (entry: JobFileEntry) => Value,
 ): Value {
-  const failsAlike = (value: JobFileValue, message: string): boolean => {
+  const failsAlike = (value: JobFileValue, message: Text): boolean => {
     try {
       read({ ...entry, value });
       return false;
     } catch (error) {
-      return error instanceof FailureError && error.failure.message === message;
+      return error instanceof FailureError && isSameText(error.failure.message, message);
     }
   };
   try {
@@ -130,13 +131,16 @@ export function readEntry<Value>(
   }
 }
 
-function addLocation(error: unknown, locate: (message: string) => string): unknown {
+function addLocation(error: unknown, locate: (message: Text) => Text): unknown {
   if (!(error instanceof FailureError)) return error;
   const { message } = error.failure;
-  return new FailureError({ ...error.failure, message: `${locate(message)}: ${sentence(message)}` }, { cause: error });
+  return new FailureError(
+    { ...error.failure, message: phrase`${locate(message)}: ${sentence(message)}` },
+    { cause: error },
+  );
 }
 
-function valueOf(node: Node | null, document: Document, locate: string): JobFileValue {
+function valueOf(node: Node | null, document: Document, locate: Text): JobFileValue {
   try {
     return (node?.toJS(document) ?? '') as JobFileValue;
   } catch {
@@ -147,7 +151,7 @@ function valueOf(node: Node | null, document: Document, locate: string): JobFile
 
 const quoteHint = msg('jobFile.quoteSpecialValues', { signs: '* { [ & ! % @ `' });
 
-const hintFor = (line: string): string =>
+const hintFor = (line: string): Text =>
   /^\s*(-|[\w-]+:)\s+[*{[&!%@`]/.test(line) ? quoteHint : msg('jobFile.oneKeyPerLine');
 
-const sentence = (message: string): string => (/[.!?]$/.test(message) ? message : `${message}.`);
+const sentence = (message: Text): Text => (/[.!?]$/.test(english(message)) ? message : phrase`${message}.`);

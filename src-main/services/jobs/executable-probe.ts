@@ -2,6 +2,7 @@ import { fallbackOnFailure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { executableRequirements } from '../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { level32 } from '../../core/levels/feature-levels.ts';
 import type { Job } from '../../core/tasks/job.ts';
@@ -173,10 +174,10 @@ export async function missingExecutables(
  * Warnings for the submitter: that the job will wait or can never run, or where its executable is. Empty if no machine
  * is known to be unsuitable.
  */
-export function outlookWarnings(peer: OutlookDependencies, job: PlacementOutlook): readonly string[] {
+export function outlookWarnings(peer: OutlookDependencies, job: PlacementOutlook): readonly Text[] {
   const prospect = findUnmetRequirements(peer, job);
   if (prospect !== null)
-    return [`${prospect.isHopeless ? msg('status.cannotRun') : msg('status.waits')}: ${prospect.words}.`];
+    return [phrase`${prospect.isHopeless ? msg('status.cannotRun') : msg('status.waits')}: ${prospect.words}.`];
   const words = describeExecutableAvailability(job, workersOf(peer));
   return words === '' ? [] : [msg('placement.jobStatus', { state: words })];
 }

@@ -1,5 +1,6 @@
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { joined, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { pause } from '../common/backoff.ts';
@@ -23,7 +24,7 @@ export interface HandoverParts extends HandoverDependencies {
  * Puts first all copies that let this machine be turned off, and waits for them. Returns a sentence for everything that
  * still needs it.
  */
-export async function handOverCopies(peer: HandoverParts, clock: Clock, signal: AbortSignal): Promise<string[]> {
+export async function handOverCopies(peer: HandoverParts, clock: Clock, signal: AbortSignal): Promise<Text[]> {
   const stranded = await passOn(peer, clock, signal);
   return [
     ...dependentJobs(peer).map(({ job, words }) => msg('status.aboutJob', { job, words })),
@@ -44,7 +45,7 @@ export async function handOverForGood(
     const lost = describeOnlyCopies(peer, await passOn(peer, clock, signal));
     if (signal.aborted) throw new FailureError(fail('cancelled', msg('files.fetchCancelled')).failure);
     if (lost.length > 0 && !force)
-      throw new FailureError(fail('precondition-failed', lost.join('\n'), msg('swarm.leaveLaterOrForce')).failure);
+      throw new FailureError(fail('precondition-failed', joined(lost, '\n'), msg('swarm.leaveLaterOrForce')).failure);
   } catch (error) {
     peer.replicator.isLeaving = false;
     throw error;
@@ -76,10 +77,10 @@ function dependentJobs(peer: HandoverParts) {
   });
 }
 
-function describeOnlyCopies({ membership, replicator }: HandoverParts, copies: readonly Copy[]): string[] {
+function describeOnlyCopies({ membership, replicator }: HandoverParts, copies: readonly Copy[]): Text[] {
   const groups = Map.groupBy(copies, ({ set }) => (set.kind === 'message' ? '' : `${set.kind} ${taskOf(set).job}`));
   const sentences = [...groups.values()].map((group) => {
-    const size = formatIecSize(group.reduce((sum, { claim }) => sum + claim.bytes, 0));
+    const size = byteAmount(group.reduce((sum, { claim }) => sum + claim.bytes, 0));
     const set = group[0]?.set;
     if (set === undefined || set.kind === 'message') return msg('status.onlyCopyOfMessages', { size });
     const submitter = set.kind === 'results' ? set.submitter : replicator.rules.jobOf(set)?.submitter;

@@ -2,7 +2,8 @@ import { blobsOfEnvironment } from '../../../shared/domain/environment.ts';
 import { fail, FailureError, toFailure } from '../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobManifest } from '../../../shared/domain/task.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { english } from '../../../shared/language/message.ts';
+import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import { reasonCharsMax, tasksPerLongJobMax } from '../../core/machine/limits.ts';
 import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
@@ -183,7 +184,7 @@ class JobCopy {
   }
 
   #fail(error: unknown, pauseMs: number): void {
-    this.#error = toFailure(error).message.slice(0, reasonCharsMax);
+    this.#error = english(toFailure(error).message).slice(0, reasonCharsMax);
     this.#retryAt = Math.max(this.#retryAt, this.#options.clock.now() + pauseMs);
   }
 
@@ -203,7 +204,7 @@ class JobCopy {
     const tooLarge =
       room === Infinity ? null : new FailureError(fail('disk-full', msg('status.inputsOverBudget')).failure);
     if (tooLarge !== null) this.#fail(tooLarge, 0);
-    else if (this.#error === msg('status.inputsOverBudget')) this.#error = '';
+    else if (this.#error === msgToStore('status.inputsOverBudget')) this.#error = '';
     for (const batch of batches) {
       if (!isMissing(batch)) continue;
       const isNew = firstOpenTask(batch) >= this.#unverified;

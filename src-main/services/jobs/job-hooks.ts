@@ -1,6 +1,7 @@
 import type { Job as JobView, CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
+import { distinctTexts, english, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import { hookKinds, type Hook, type HookFailure } from '../../formats/job-records.ts';
@@ -27,12 +28,12 @@ const discordCharsMax = 2_000;
 export interface JobHooksOptions {
   readonly home: string;
   readonly replica: Pick<Replica, 'state'>;
-  readonly viewOf: (job: Job) => JobView;
+  readonly viewOf: (job: Job) => Unrendered<JobView>;
   readonly runTool: RunTool;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Records an event in the activity feed. */
-  readonly report: (text: string) => void;
+  readonly report: (text: Text) => void;
 }
 
 /** Throws `bad-input` for an address that no request can be sent to. */
@@ -76,12 +77,10 @@ export class JobHooks {
   }
 
   /** Sentences about a job's hooks that have failed, or are being tried again. */
-  failuresOf(manifest: ContentHash): readonly string[] {
-    return [
-      ...new Set(
-        [...this.#failures.values()].flatMap((failure) => (failure.manifest === manifest ? failure.text : [])),
-      ),
-    ];
+  failuresOf(manifest: ContentHash): readonly Text[] {
+    return distinctTexts(
+      [...this.#failures.values()].flatMap((failure) => (failure.manifest === manifest ? failure.text : [])),
+    );
   }
 
   /** Arms the hooks of a job that is submitted or retried. Throws a FailureError on disk errors. */
@@ -121,7 +120,7 @@ export class JobHooks {
     }
   }
 
-  async #fire(name: string, hook: Hook, job: JobView | undefined): Promise<void> {
+  async #fire(name: string, hook: Hook, job: Unrendered<JobView> | undefined): Promise<void> {
     const { report, logger, clock } = this.#options;
     const reason =
       job === undefined ? null : await (hook.kind === 'onEnd' ? this.#run(hook, job) : this.#post(name, hook, job));
@@ -144,7 +143,7 @@ export class JobHooks {
   }
 
   /** Returns why it failed, or null. */
-  async #run({ target, cwd }: Hook, job: JobView): Promise<string | null> {
+  async #run({ target, cwd }: Hook, job: Unrendered<JobView>): Promise<string | null> {
     const env = {
       SKEIN_JOB: String(job.id),
       SKEIN_JOB_NAME: job.name,
@@ -154,10 +153,10 @@ export class JobHooks {
     const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(commandMs)]);
     const result = await this.#options.runTool(target, { cwd, env, signal, input: payloadOf(job) });
     // The reason becomes part of the job, which is posted to its webhook.
-    return result.ok ? null : result.failure.message.replace(target, () => target.split(/[\s=]/, 1).join(''));
+    return result.ok ? null : english(result.failure.message).replace(target, () => target.split(/[\s=]/, 1).join(''));
   }
 
-  async #post(id: string, { target, manifest }: Hook, job: JobView): Promise<string | null> {
+  async #post(id: string, { target, manifest }: Hook, job: Unrendered<JobView>): Promise<string | null> {
     const url = new URL(target);
     const headers = new Headers({ 'content-type': 'application/json', 'webhook-id': id });
     // ntfy would otherwise show the JSON itself. Headers would override a template in the address.
@@ -199,9 +198,11 @@ export class JobHooks {
 }
 
 /** Slack and Mattermost show `text`, and Discord shows `content`. A job's name must not mention anyone there. */
-function payloadOf(job: JobView, isForSlack = false): string {
-  const plain = `${job.name}: ${job.reason}`;
-  const text = isForSlack ? plain.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;') : plain;
-  const forDiscord = { content: plain.slice(0, discordCharsMax), allowed_mentions: { parse: [] } };
+function payloadOf(job: Unrendered<JobView>, isForSlack = false): string {
+  const plain = phrase`${job.name}: ${job.reason}`;
+  const text = isForSlack
+    ? english(plain).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
+    : plain;
+  const forDiscord = { content: english(plain).slice(0, discordCharsMax), allowed_mentions: { parse: [] } };
   return `${JSON.stringify({ v: 1, kind: 'JobEnded', text, ...forDiscord, job })}\n`;
 }

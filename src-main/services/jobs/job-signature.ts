@@ -1,5 +1,6 @@
 import type { JobId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { Job } from '../../core/tasks/job.ts';
@@ -34,7 +35,7 @@ function normalizeSurrogates(spec: JobSpec): JobSpec {
 export class JobSignatures {
   readonly #swarm: SwarmId;
   readonly #jobs: () => readonly Job[];
-  readonly #checked = new WeakMap<JobSpec, string | null>();
+  readonly #checked = new WeakMap<JobSpec, Text | null>();
 
   constructor(swarm: SwarmId, jobs: () => readonly Job[]) {
     this.#swarm = swarm;
@@ -45,7 +46,7 @@ export class JobSignatures {
    * Why the job's signature is rejected. Null if it is valid, or if the job was submitted before all machines supported
    * signatures.
    */
-  refusalOf(job: SignedJobFields & Pick<Job, 'signature'>, id: JobId): string | null {
+  refusalOf(job: SignedJobFields & Pick<Job, 'signature'>, id: JobId): Text | null {
     const known = this.#checked.get(job.spec);
     if (known !== undefined) return known;
     const refusal = job.signature === undefined ? null : this.#check(job, id, job.signature);
@@ -53,7 +54,7 @@ export class JobSignatures {
     return refusal;
   }
 
-  #check(job: SignedJobFields, id: JobId, signature: string): string | null {
+  #check(job: SignedJobFields, id: JobId, signature: string): Text | null {
     const isOwn = verifySignature(job.submitter, signedBytes(this.#swarm, job), Buffer.from(signature, 'hex'));
     if (!isOwn) return msg('status.signatureMismatch');
     const first = this.#jobs().find((other) => other.signature === signature && other.id < id);

@@ -9,6 +9,7 @@ import {
   type QueueName,
 } from '../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { NewMessage } from '../../core/queues/commands.ts';
 import type { Job, Task } from '../../core/tasks/job.ts';
@@ -194,7 +195,7 @@ export class ResultQueuePublisher {
     const body = {
       ...{ job: job.id, task: task.index },
       element: item === undefined ? null : labelOf(item).slice(0, elementCharsMax),
-      ...{ state: task.state, reason: currentWording(task.reason).slice(0, reasonCharsMax) },
+      ...{ state: task.state, reason: english(currentWording(task.reason)).slice(0, reasonCharsMax) },
       exitCode: exitCodeOf(latest?.outcome ?? null),
       machine: latest === undefined ? null : this.#options.nameOf(latest.node),
       ...{ files: takeUpToChars(delivered.places, filesCharsMax), fileCount: delivered.count },

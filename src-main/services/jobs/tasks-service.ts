@@ -1,3 +1,4 @@
+import type { Unrendered } from '../../../shared/language/message.ts';
 import { describeLeftOut, describeSoleFailing, successfulWorkers } from '../../core/tasks/describe-blame.ts';
 import { previewEnvironment } from './submit/check/job-environment.ts';
 import { surveyPrograms } from './submit/check/program-survey.ts';
@@ -106,7 +107,7 @@ export function createTasksService(
       for (const view of tracker.changes(views))
         yield { sequence: (sequence += 1), provenance: jobsProvenance(peer), view };
   }
-  const detailFrame = async (input: ShowInput, asksPeers = false): Promise<Frame<JobDetail>> => {
+  const detailFrame = async (input: ShowInput, asksPeers = false): Promise<Frame<Unrendered<JobDetail>>> => {
     const peer = requirePeer(holder);
     const { job, index } = resolveSelector(peer, input.selector);
     const { offset, limit, state = null, failedFirst = false } = input;
@@ -127,9 +128,9 @@ export function createTasksService(
       successfulWorkers(record).map((node) => nodeRef(peer.membership, node));
     return frame(peer, { ...detail, ...(notices.length > 0 && { notices }), ...(succeededOn && { succeededOn }) });
   };
-  const watchDetail = (input: ShowInput, signal: AbortSignal): AsyncGenerator<Frame<JobDetail>> => {
-    let last: JobDetail['job'] | null = null;
-    const build = async (): Promise<Frame<JobDetail>> => {
+  const watchDetail = (input: ShowInput, signal: AbortSignal): AsyncGenerator<Frame<Unrendered<JobDetail>>> => {
+    let last: Unrendered<JobDetail>['job'] | null = null;
+    const build = async (): Promise<Frame<Unrendered<JobDetail>>> => {
       const built = await detailFrame(input);
       last = built.view.job;
       return built;

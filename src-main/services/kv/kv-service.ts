@@ -1,3 +1,4 @@
+import type { Text } from '../../../shared/language/message.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, kvKey, lockName, slot, type NodeId } from '../../../shared/domain/ids.ts';
@@ -238,7 +239,7 @@ function expectation(key: string, revision: number | undefined, expected: string
     : { type: 'value', key, relation: 'equal', value: expected };
 }
 
-const badInput = (message: string): FailureError => new FailureError(fail('bad-input', message).failure);
+const badInput = (message: Text): FailureError => new FailureError(fail('bad-input', message).failure);
 
 const conflictError = (key: string, entry: KvEntry | null): FailureError =>
   new FailureError(

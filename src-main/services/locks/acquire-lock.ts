@@ -1,5 +1,6 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
 import { fencingToken, type FencingToken, type LockName, type SessionId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { LockCommand, LockMode, LockOwner } from '../../core/locks/commands.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
@@ -202,7 +203,7 @@ class GrantWatch {
     if (this.#token === null) this.refused(lostQueuePosition(this.#request.name));
   }
 
-  #lose(reason: string): void {
+  #lose(reason: Text): void {
     this.#lost.abort(reason);
     this.stop();
   }

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, type SessionId } from '../../../shared/domain/ids.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
+import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { checkLockKind } from '../../core/locks/lock-rules.ts';
@@ -30,7 +31,7 @@ type LocksFrame = Awaited<ReturnType<SkeinServices['locks']['list']>>;
 type HoldEvent =
   | { type: 'waiting'; position: number }
   | { type: 'granted'; token: number; leaseMs: number; mark: string }
-  | { type: 'lost'; reason: string };
+  | { type: 'lost'; reason: Text };
 type HoldInput = Parameters<SkeinServices['locks']['hold']>[0];
 
 /** The locks held through this node, keyed by token and name. */
@@ -274,7 +275,7 @@ function withHolder(peer: LocksDependencies, request: LockAcquireRequest, error:
   const [holder] = held?.holders ?? [];
   const isOtherKind = locks.some((lock) => checkLockKind(lock, request.terms?.mode ?? { type: 'exclusive' }) !== null);
   if (held === undefined || holder === undefined || isOtherKind) return error;
-  const what = holder.label === '' ? '' : ` ${msg('coordination.forLabel', { label: holder.label })}`;
+  const what = holder.label === '' ? '' : phrase` ${msg('coordination.forLabel', { label: holder.label })}`;
   const message = msg('coordination.lockHeldBy', {
     name: held.name,
     machine: nodeRef(peer.membership, holder.node).name,
@@ -291,16 +292,16 @@ const noSuchLock = (name: string): Failure =>
   fail('not-found', msg('coordination.unknownLock', { name }), msg('coordination.listLocks')).failure;
 
 /** Resolves with the reason why the lock can no longer be relied on, or with null when the caller is gone. */
-function waitForLoss(peer: LocksDependencies, held: HeldLock, signal: AbortSignal): Promise<string | null> {
+function waitForLoss(peer: LocksDependencies, held: HeldLock, signal: AbortSignal): Promise<Text | null> {
   return new Promise((resolve) => {
-    const settle = (reason: string | null): void => {
+    const settle = (reason: Text | null): void => {
       stopWatching();
       signal.removeEventListener('abort', gone);
       held.lost.removeEventListener('abort', taken);
       resolve(reason);
     };
     const gone = (): void => settle(null);
-    const taken = (): void => settle(String(held.lost.reason));
+    const taken = (): void => settle(held.lost.reason as Text);
     const stopWatching = peer.sessionManager.onState((state) => {
       if (state !== 'held') settle(msg('coordination.leaseNotRenewed'));
     });

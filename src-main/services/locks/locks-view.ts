@@ -1,5 +1,6 @@
 import type { Lock as LockView } from '../../../shared/contract/locks.ts';
 import type { SessionId, NodeId } from '../../../shared/domain/ids.ts';
+import { storedText, type Unrendered } from '../../../shared/language/message.ts';
 import { jobOfClaim, jobsSession } from '../../core/locks/job-waiters.ts';
 import type { Lock, LockDelay, LockHolder, LockWaiter } from '../../core/locks/records.ts';
 import { isStandbyClaim } from '../../core/locks/local-handoff.ts';
@@ -17,17 +18,17 @@ export interface LocksViewDependencies {
   readonly hints: Pick<PeerHints, 'leaseLeftMs'>;
 }
 
-export const locksView = (peer: LocksViewDependencies): { locks: LockView[] } => ({
+export const locksView = (peer: LocksViewDependencies): { locks: Unrendered<LockView>[] } => ({
   locks: peer.replica
     .state()
     .locks.list()
     .map((lock) => lockView(peer, lock)),
 });
 
-export function lockView(peer: LocksViewDependencies, lock: Lock): LockView {
+export function lockView(peer: LocksViewDependencies, lock: Lock): Unrendered<LockView> {
   const coordinator = peer.replica.status().coordinator;
   const reachable = new Set([peer.self, ...peer.network.peers().flatMap((link) => (link.connected ? [link.id] : []))]);
-  const holderView = (holder: LockHolder): LockView['holders'][number] => ({
+  const holderView = (holder: LockHolder): Unrendered<LockView>['holders'][number] => ({
     node: nodeRef(peer.membership, holder.node),
     owner: holder.owner,
     label: holder.label,
@@ -74,7 +75,7 @@ export function lockView(peer: LocksViewDependencies, lock: Lock): LockView {
       endedAt: tenure.endedAt,
       cause: tenure.cause ?? '',
       mode: tenure.mode.type,
-      remark: tenure.remark,
+      remark: storedText(tenure.remark),
     })),
   };
 }
@@ -83,7 +84,7 @@ export function lockView(peer: LocksViewDependencies, lock: Lock): LockView {
 export const waitersOf = (lock: Lock): readonly LockWaiter[] =>
   lock.waiters.filter((waiter) => !isStandbyClaim(waiter));
 
-function reservedPositions(peer: LocksViewDependencies, lock: Lock): LockView['ready'] {
+function reservedPositions(peer: LocksViewDependencies, lock: Lock): Unrendered<LockView>['ready'] {
   const ready = lock.waiters.filter(isStandbyClaim).map(({ node }) => node);
   return [...new Set(ready)].map((node) => ({
     node: nodeRef(peer.membership, node),
@@ -91,7 +92,7 @@ function reservedPositions(peer: LocksViewDependencies, lock: Lock): LockView['r
   }));
 }
 
-function stateOf(lock: Lock, hasCoordinator: boolean): LockView['state'] {
+function stateOf(lock: Lock, hasCoordinator: boolean): Unrendered<LockView>['state'] {
   if (lock.holders.length === 0 && lock.delays.length === 0) return 'free';
   if (!hasCoordinator) return 'uncertain';
   return lock.holders.length > 0 ? 'held' : 'delayed';

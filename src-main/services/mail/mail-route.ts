@@ -1,5 +1,6 @@
 import { toFailure, toResult, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { requests } from '../../formats/requests.ts';
 import { mailBatchMessagesMax, mailBatchCharsMax } from '../../formats/swarm-requests.ts';
@@ -34,7 +35,7 @@ export interface MailRouteCallbacks {
   readonly arrived: (letters: readonly OutboxMessage[]) => Promise<void>;
   readonly refused: (letters: readonly OutboxMessage[], failure: Failure) => Promise<void>;
   /** Called for messages that cannot be delivered now and stay in the outbox. */
-  readonly postpone: (letters: readonly OutboxMessage[], reason: string) => void;
+  readonly postpone: (letters: readonly OutboxMessage[], reason: Text) => void;
 }
 
 /** Delivers the outbox's messages for one machine. */

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Mailbox, MailMessage, MailView, OutgoingMessage } from '../../../shared/contract/mail.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -74,9 +75,9 @@ export function createMailService(
   };
 }
 
-const emptyView: MailView = { boxes: [], outbox: [] };
+const emptyView: Unrendered<MailView> = { boxes: [], outbox: [] };
 
-function viewOf({ membership, mail: { store, incoming, outgoing } }: MailDependencies): MailView {
+function viewOf({ membership, mail: { store, incoming, outgoing } }: MailDependencies): Unrendered<MailView> {
   const boxes = [...store.state.boxes].map(([name, { messages, bytes, letters, from }]): Mailbox => {
     const [oldest] = letters.values();
     const senders = Array.from(from, ([node, amount]) => ({
@@ -85,7 +86,7 @@ function viewOf({ membership, mail: { store, incoming, outgoing } }: MailDepende
     }));
     return { name, messages, bytes, oldestAt: oldest?.at ?? 0, from: senders, isRead: incoming.hasReader(name) };
   });
-  const outbox = Array.from(store.state.outgoing.values(), (letter): OutgoingMessage => {
+  const outbox = Array.from(store.state.outgoing.values(), (letter): Unrendered<OutgoingMessage> => {
     const { id, to, box, body, at, isGivenUp } = letter;
     const bytes = Buffer.byteLength(body);
     return { id, to: nodeRef(membership, to), box, bytes, at, isGivenUp, reason: outgoing.reasonFor(letter) };

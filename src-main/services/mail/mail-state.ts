@@ -1,6 +1,7 @@
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 /** A message in one of this machine's mailboxes. */
@@ -196,10 +197,10 @@ function add(amount: Amount, { body }: Pick<InboxMessage, 'body'>, sign: 1 | -1)
 const isOver = (amount: Amount | undefined, bytes: number, max: Amount): boolean =>
   amount !== undefined && (amount.messages >= max.messages || amount.bytes + bytes > max.bytes);
 
-const formatAmount = ({ messages, bytes }: Amount): string =>
-  msg('messaging.messagesOrBytes', { messages: messages.toLocaleString('en'), bytes: formatIecSize(bytes) });
+const formatAmount = ({ messages, bytes }: Amount): Text =>
+  msg('messaging.messagesOrBytes', { messages: messages.toLocaleString('en'), bytes: byteAmount(bytes) });
 
-const limitFailure = (what: string): Failure =>
+const limitFailure = (what: Text): Failure =>
   fail('limit-reached', msg('messaging.noSpace', { what }), msg('messaging.resendAfterReading')).failure;
 
 export type MailPayload = Pick<InboxMessage, 'key' | 'box' | 'body'>;

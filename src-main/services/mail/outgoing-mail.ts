@@ -1,6 +1,7 @@
 import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { isSameText, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { requests } from '../../formats/requests.ts';
 import { memberRemoved } from '../common/member-removal.ts';
@@ -20,7 +21,7 @@ export interface OutboxReceipt {
   /** Whether the message is on the recipient's disk. */
   readonly arrived: boolean;
   /** Why the message has not arrived yet. */
-  readonly reason: string;
+  readonly reason: Text;
 }
 
 interface Caller {
@@ -44,7 +45,7 @@ export class OutgoingMail {
   readonly #routes = new Map<NodeId, MailRoute>();
   readonly #callers = new Set<Caller>();
   /** Why each message is still undelivered, by id. */
-  readonly #reasons = new Map<number, string>();
+  readonly #reasons = new Map<number, Text>();
   readonly #stopping = new AbortController();
   readonly #overdue: OverdueMessages;
 
@@ -69,7 +70,7 @@ export class OutgoingMail {
   }
 
   /** Returns why a message is still undelivered; empty while it is being sent. */
-  reasonFor(outgoing: OutboxMessage): string {
+  reasonFor(outgoing: OutboxMessage): Text {
     return outgoing.isGivenUp ? this.#whyGivenUp(outgoing).message : (this.#reasons.get(outgoing.id) ?? '');
   }
 
@@ -203,11 +204,11 @@ export class OutgoingMail {
     await this.#finish(ended, failure);
   }
 
-  #postpone(letters: readonly OutboxMessage[], reason: string): void {
+  #postpone(letters: readonly OutboxMessage[], reason: Text): void {
     const ids = new Set(letters.map(({ id }) => id));
     for (const { id, waitsIndefinitely, answer } of [...this.#callers])
       if (!waitsIndefinitely && ids.has(id)) answer({ id, arrived: false, reason });
-    if (letters.every(({ id }) => this.#reasons.get(id) === reason)) return;
+    if (letters.every(({ id }) => isSameText(this.#reasons.get(id), reason))) return;
     for (const id of ids) this.#reasons.set(id, reason);
     this.#options.changed();
   }

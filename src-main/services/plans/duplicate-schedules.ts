@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 interface Schedule {
-  readonly shown: Pick<Plan, 'when' | 'nextAt' | 'missed' | 'overlap'> & Partial<Pick<Plan, 'state'>>;
+  readonly shown: Pick<Unrendered<Plan>, 'when' | 'nextAt' | 'missed' | 'overlap'> &
+    Partial<Pick<Unrendered<Plan>, 'state'>>;
   readonly submission: CheckedSubmission;
 }
 
@@ -28,7 +30,7 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
 }
 
 /** Warns of other schedules with the same name or command, which the new one was probably meant to replace. */
-export const similarScheduleWarnings = (added: Plan, all: readonly Plan[]): string[] =>
+export const similarScheduleWarnings = (added: Unrendered<Plan>, all: readonly Unrendered<Plan>[]): Text[] =>
   all
     .filter(({ id, state, step }) => id !== added.id && state !== 'over' && step === undefined)
     .flatMap(({ id, name, command, folder }) => {

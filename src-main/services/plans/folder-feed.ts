@@ -1,6 +1,7 @@
 import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { watch, type FSWatcher } from 'chokidar';
+import type { Unrendered } from '../../../shared/language/message.ts';
 import type { Run } from '../../formats/ledger.ts';
 import type { Plan, WatchFailure } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
@@ -43,7 +44,7 @@ const unfinishedName = /\.(part|partial|crdownload|download|tmp)$|(^|\/)~\$[^/]*
 export interface FolderFeedOptions {
   readonly peer: () => ResultsPeer;
   readonly clock: Clock;
-  readonly update: (id: number, shown: Partial<Plan>, more?: Pick<StoredPlan, 'seen'>) => Promise<void>;
+  readonly update: (id: number, shown: Partial<Unrendered<Plan>>, more?: Pick<StoredPlan, 'seen'>) => Promise<void>;
 }
 
 export const stampsOf = (files: readonly SelectedFile[]): Seen =>
@@ -192,10 +193,10 @@ export class FolderFeed implements Feed {
   }
 
   /** The files whose latest task did not succeed. They stay listed after the log has forgotten their jobs. */
-  async #failures({ shown, seen = {} }: StoredPlan): Promise<WatchFailure[]> {
+  async #failures({ shown, seen = {} }: StoredPlan): Promise<Unrendered<WatchFailure>[]> {
     const { replica, manifests } = this.#options.peer();
     const { tasks } = replica.state();
-    const isFailed = ({ job, task }: WatchFailure): boolean =>
+    const isFailed = ({ job, task }: Unrendered<WatchFailure>): boolean =>
       failedStates.includes(tasks.task(jobId(job), task)?.state ?? 'failed');
     const failures = new Map(shown.watch?.failed.map((failure) => [failure.file, failure]));
     for (const job of shown.runs.flatMap((run) => tasks.job(jobId(run.job ?? 0)) ?? [])) {

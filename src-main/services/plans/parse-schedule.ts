@@ -2,12 +2,13 @@ import type { ScheduleTime } from '../../../shared/contract/plans.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { WallTime } from '../../../shared/domain/ids.ts';
 import { isTimeZone } from '../../../shared/domain/time-zone.ts';
+import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { cron, type TimeExpression, type DueTimes } from './cron-times.ts';
 import { parseRecurrence } from './parse-recurrence.ts';
 import { parseOneOffTime } from './parse-one-off-time.ts';
 
-const examples: Partial<Record<ScheduleTime['type'], string>> = {
+const examples: Partial<Record<ScheduleTime['type'], Text>> = {
   every: msg('schedule.recurrenceExamples'),
   at: msg('schedule.timeExamples'),
 };
@@ -29,7 +30,7 @@ export function parseFutureSchedule(when: ScheduleTime, now: WallTime): Result<D
   if (!times.ok || times.value.after(now) !== null) return times;
   return fail(
     'bad-input',
-    `“${when.text}” ${when.type === 'at' ? msg('schedule.inThePast') : msg('schedule.neverOccurs')}.`,
+    phrase`“${when.text}” ${when.type === 'at' ? msg('schedule.inThePast') : msg('schedule.neverOccurs')}.`,
     examples[when.type],
   );
 }

@@ -13,6 +13,7 @@ import {
 import { wallTime, type ContentHash, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { MissedRunPolicy } from '../../../shared/domain/plan.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+import { sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { traitsOf } from '../../core/tasks/job-kinds.ts';
 import type { StoredPlan, Batch } from '../../formats/job-records.ts';
@@ -60,7 +61,7 @@ const missedReason = msg('schedule.missedWhileOff');
 
 interface Submitted {
   readonly job: number;
-  readonly warnings?: string[] | undefined;
+  readonly warnings?: Text[] | undefined;
 }
 
 export interface PlanSchedulerOptions extends SourceRecording {
@@ -85,7 +86,7 @@ export interface PlanSchedulerOptions extends SourceRecording {
   readonly peer: () => ResultsPeer;
   readonly changed: () => void;
   /** Records an event in the activity feed. */
-  readonly report: (text: string) => void;
+  readonly report: (text: Text) => void;
 }
 
 export interface NewPlan {
@@ -145,12 +146,12 @@ export class PlanScheduler {
   }
 
   /** Returns all plans with their current state, oldest first. */
-  list(): readonly Plan[] {
+  list(): readonly Unrendered<Plan>[] {
     return this.#options.store.list().map((plan) => this.#currentView(plan));
   }
 
   /** Finds a plan by id or name. Throws `not-found`, or `bad-input` if the name is ambiguous. */
-  find(selector: string): { readonly plan: Plan; readonly submission: CheckedSubmission } {
+  find(selector: string): { readonly plan: Unrendered<Plan>; readonly submission: CheckedSubmission } {
     const all = this.#options.store.list();
     const numbered = all.filter(({ shown }) => String(shown.id) === selector);
     const [found, second] = numbered.length > 0 ? numbered : all.filter(({ shown }) => shown.name === selector);
@@ -169,7 +170,7 @@ export class PlanScheduler {
    * Adds a schedule. If an identical one exists, returns it with `existing` set and adds nothing. Throws `bad-input`
    * for a time that is invalid or never occurs.
    */
-  async add({ when, missed, overlap, ...asked }: NewPlan): Promise<{ plan: Plan; existing: boolean }> {
+  async add({ when, missed, overlap, ...asked }: NewPlan): Promise<{ plan: Unrendered<Plan>; existing: boolean }> {
     const submission = when.type === 'at' ? withLastResolved(this.#options, asked.submission) : asked.submission;
     const { store, clock } = this.#options;
     const since = clock.wall();
@@ -197,7 +198,9 @@ export class PlanScheduler {
   }
 
   /** Adds a workflow. If an identical one is still in progress, returns it with `going` set and adds nothing. */
-  async addWorkflow(steps: NewWorkflow): Promise<{ readonly plans: readonly Plan[]; readonly going: boolean }> {
+  async addWorkflow(
+    steps: NewWorkflow,
+  ): Promise<{ readonly plans: readonly Unrendered<Plan>[]; readonly going: boolean }> {
     const { plans, going } = await this.#steps.add(steps, this.#options.clock.wall());
     this.#options.changed();
     this.#poll();
@@ -209,13 +212,13 @@ export class PlanScheduler {
     this.#steps.recordUpToDate(reused);
   }
 
-  async pause(selector: string): Promise<Plan> {
+  async pause(selector: string): Promise<Unrendered<Plan>> {
     const { plan } = this.find(selector);
     if (plan.state === 'over') throw planIsOver(plan);
     return this.#updateAndPoll(plan.id, { state: 'paused', nextAt: null });
   }
 
-  async resume(selector: string): Promise<Plan> {
+  async resume(selector: string): Promise<Unrendered<Plan>> {
     const { plan } = this.find(selector);
     const store = this.#options.store.get(plan.id);
     const next = plan.nextAt ?? (store && timesOf(store).after(this.#options.clock.wall()));
@@ -270,7 +273,7 @@ export class PlanScheduler {
   }
 
   /** Removes a plan. Jobs that it has already submitted keep running. */
-  async remove(selector: string): Promise<Plan> {
+  async remove(selector: string): Promise<Unrendered<Plan>> {
     const { plan } = this.find(selector);
     await this.#options.store.remove(plan.id);
     this.#poll();
@@ -334,7 +337,7 @@ export class PlanScheduler {
     else if (known.some((run, at) => run.state !== runs[at]?.state)) void this.#update(id, { runs: known });
   }
 
-  #currentView(plan: StoredPlan): Plan {
+  #currentView(plan: StoredPlan): Unrendered<Plan> {
     const { shown, manifest } = plan;
     const readiness = this.#steps.readiness(plan);
     const isWaiting = manifest !== null && this.#options.replica.status().coordinator === null;
@@ -346,7 +349,7 @@ export class PlanScheduler {
     if (shown.step === undefined) return { ...shown, runs };
     const waits =
       readiness?.type === 'missed'
-        ? `${readiness.reason} ${readiness.hint}`.trim()
+        ? sentences(readiness.reason, readiness.hint)
         : readiness?.type === 'waits'
           ? readiness.reason
           : '';
@@ -372,10 +375,10 @@ export class PlanScheduler {
     return sooner;
   }
 
-  async #startStep({ id, name, runs }: Plan, readiness: StepReadiness, now: WallTime): Promise<void> {
+  async #startStep({ id, name, runs }: Unrendered<Plan>, readiness: StepReadiness, now: WallTime): Promise<void> {
     if (readiness.type === 'waits' || (readiness.type === 'missed' && runs.length > 0)) return;
     const isMissed = readiness.type === 'missed';
-    const run: PlanRun = {
+    const run: Unrendered<PlanRun> = {
       ...{ dueAt: now, state: isMissed ? 'left-out' : 'submitting', job: null },
       reason: isMissed ? readiness.reason : '',
     };
@@ -397,7 +400,7 @@ export class PlanScheduler {
     const shown = this.#options.store.get(id)?.shown;
     if (shown === undefined) return false;
     const dueAt = wallTime(Math.max(this.#options.clock.wall(), (shown.runs[0]?.dueAt ?? 0) + 1));
-    const run: PlanRun = { dueAt, state: 'submitting', job: null, reason: '' };
+    const run: Unrendered<PlanRun> = { dueAt, state: 'submitting', job: null, reason: '' };
     // Later steps need all jobs of a step, so its runs are never trimmed.
     const earlier = shown.runs.filter(({ job }) => job !== null);
     await this.#update(id, { runs: shown.step === undefined ? withRun(earlier, run) : [run, ...earlier] }, { batch });
@@ -408,8 +411,8 @@ export class PlanScheduler {
 
   async #finishFeed(id: number, failure: Failure | null): Promise<void> {
     const runs = this.#options.store.get(id)?.shown.runs ?? [];
-    const reason = [failure?.message, failure?.hint].join(' ').trim();
-    const refused: PlanRun = { dueAt: this.#options.clock.wall(), state: 'refused', job: null, reason };
+    const reason = sentences(failure?.message, failure?.hint);
+    const refused: Unrendered<PlanRun> = { dueAt: this.#options.clock.wall(), state: 'refused', job: null, reason };
     await this.#updateAndPoll(id, { state: 'over', runs: failure === null ? runs : [refused, ...runs] });
   }
 
@@ -423,7 +426,7 @@ export class PlanScheduler {
     const plan = store.get(id);
     if (plan === null || plan.shown.nextAt !== due || this.#stopping.signal.aborted) return;
     const blocker = this.#blockerOf(id) ?? (isLate && plan.shown.missed === 'skip' ? missedReason : null);
-    const run: PlanRun = {
+    const run: Unrendered<PlanRun> = {
       dueAt: due,
       state: blocker === null ? 'submitting' : 'left-out',
       job: null,
@@ -463,7 +466,7 @@ export class PlanScheduler {
     });
     const { last } = tried;
     if (isDone === true || last === null || this.#stopping.signal.aborted) return null;
-    await this.#updateRun(id, due, { state: 'refused', reason: [last.message, last.hint].join(' ').trim() });
+    await this.#updateRun(id, due, { state: 'refused', reason: sentences(last.message, last.hint) });
     const plan = store.get(id);
     if (plan !== null) report(msg('schedule.submitFailed', { plan: nameOf(plan.shown), message: last.message }));
     logger.warn('a planned job could not be submitted', { plan: id, reason: last.message });
@@ -552,19 +555,19 @@ export class PlanScheduler {
     return fail('no-coordinator', msg('schedule.noCoordinator'), msg('schedule.startsWithMajority')).failure;
   }
 
-  #blockerOf(id: number): string | null {
+  #blockerOf(id: number): Text | null {
     const plan = this.#options.store.get(id);
     return plan === null ? null : blockerOf(this.#currentView(plan));
   }
 
-  #runOf(id: number, due: WallTime): PlanRun | undefined {
+  #runOf(id: number, due: WallTime): Unrendered<PlanRun> | undefined {
     return this.#options.store.get(id)?.shown.runs.find((run) => run.dueAt === due);
   }
 
   async #updateRun(
     id: number,
     due: WallTime,
-    change: Partial<PlanRun>,
+    change: Partial<Unrendered<PlanRun>>,
     more: Pick<StoredPlan, 'reused' | 'seen' | 'batch'> = {},
   ): Promise<void> {
     const { store } = this.#options;
@@ -577,7 +580,11 @@ export class PlanScheduler {
    * Updates a plan in memory immediately. If the disk is full, the change is written with the next one; no job is
    * submitted before that.
    */
-  async #update(id: number, shown: Partial<Plan>, more: Partial<Omit<StoredPlan, 'shown'>> = {}): Promise<void> {
+  async #update(
+    id: number,
+    shown: Partial<Unrendered<Plan>>,
+    more: Partial<Omit<StoredPlan, 'shown'>> = {},
+  ): Promise<void> {
     const { store, logger, changed } = this.#options;
     const written = store.change(id, { ...more, shown });
     changed();
@@ -586,7 +593,7 @@ export class PlanScheduler {
     );
   }
 
-  async #updateAndPoll(id: number, shown: Partial<Plan>): Promise<Plan> {
+  async #updateAndPoll(id: number, shown: Partial<Unrendered<Plan>>): Promise<Unrendered<Plan>> {
     await this.#options.store.change(id, { shown });
     this.#options.changed();
     this.#poll();
@@ -595,11 +602,11 @@ export class PlanScheduler {
 }
 
 /** A watched folder is listed anew instead of retrying, since one of the files may be gone. */
-const triesOf = ({ when }: Plan): number => (when.type === 'watch' ? 1 : submitBackoff.triesMax);
+const triesOf = ({ when }: Unrendered<Plan>): number => (when.type === 'watch' ? 1 : submitBackoff.triesMax);
 
 const never: DueTimes = { after: () => null };
 
 const timesOf = ({ shown, since }: StoredPlan): DueTimes =>
   shown.when.type === 'after' || shown.when.type === 'watch' ? never : unwrapResult(parseSchedule(shown.when, since));
 
-const nameOf = ({ id, name }: Plan): string => (name === '' ? msg('schedule.plan', { id }) : `“${name}”`);
+const nameOf = ({ id, name }: Unrendered<Plan>): Text => (name === '' ? msg('schedule.plan', { id }) : `“${name}”`);

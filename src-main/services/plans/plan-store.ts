@@ -1,5 +1,6 @@
 import type { Plan } from '../../../shared/contract/plans.ts';
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { StoredPlan } from '../../formats/job-records.ts';
 import { records } from '../../formats/records.ts';
@@ -9,7 +10,7 @@ import { parseSchedule } from './parse-schedule.ts';
 
 const plansMax = 1_000;
 
-type UnnumberedPlan = Omit<StoredPlan, 'shown'> & { readonly shown: Omit<Plan, 'id'> };
+type UnnumberedPlan = Omit<StoredPlan, 'shown'> & { readonly shown: Omit<Unrendered<Plan>, 'id'> };
 
 /** Stores this machine's plans, one file per plan id. A workflow's steps share one file, so they are stored atomically. */
 export class PlanStore {
@@ -82,7 +83,7 @@ export class PlanStore {
    */
   async change(
     id: number,
-    change: Partial<Omit<StoredPlan, 'shown'>> & { readonly shown?: Partial<Plan> },
+    change: Partial<Omit<StoredPlan, 'shown'>> & { readonly shown?: Partial<Unrendered<Plan>> },
   ): Promise<void> {
     const before = this.#plans.get(id);
     if (before === undefined) return;

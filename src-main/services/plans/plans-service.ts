@@ -4,6 +4,7 @@ import type { PlansView } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { FailureError, fail, toFailure, unwrapResult, usageError } from '../../../shared/domain/failure.ts';
 import type { WallTime, NodeId } from '../../../shared/domain/ids.ts';
+import { phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -42,7 +43,7 @@ export function createPlansService(
     sequence: changes.sequence,
     // Plans are local to this machine, so the view does not involve the coordinator.
     provenance: { consistency: 'local' as const, ageMs: 0, slot: 0 },
-    view: { plans: [...(holder.current?.plans.list() ?? [])] } satisfies PlansView,
+    view: { plans: [...(holder.current?.plans.list() ?? [])] } satisfies Unrendered<PlansView>,
   });
   const plans = () => requirePeer(holder).plans;
   return {
@@ -63,7 +64,7 @@ export function createPlansService(
     },
     follow: async (request, call) => {
       requireSubmitter(requirePeer(holder));
-      const warnings: string[] = [];
+      const warnings: Text[] = [];
       const workflow = { jobNames: request.steps.map((step) => jobNameOf(request.name, step)), upstream: [] };
       for (const { name, submission, after } of request.steps) {
         const { gather = [], ...alone } = submission;
@@ -74,7 +75,7 @@ export function createPlansService(
             ? []
             : await previewWarnings(preview, isFirst ? { ...alone, workflow } : alone, call, isFirst);
         // Later steps would only warn about files that have not been created yet.
-        if (isFirst) warnings.push(...found.map((text) => (name === '' ? text : `${name}: ${text}`)));
+        if (isFirst) warnings.push(...found.map((text) => (name === '' ? text : phrase`${name}: ${text}`)));
       }
       const { plans: added, going } = await plans().addWorkflow(request);
       return { plans: [...added], going, warnings };
@@ -110,7 +111,7 @@ async function previewWarnings(
   submission: CheckedSubmission,
   call: Call,
   isNow = false,
-): Promise<string[]> {
+): Promise<Text[]> {
   if (submission.stdin?.type === 'fed')
     throw new FailureError(fail('bad-input', msg('schedule.cannotReadPipe'), msg('schedule.giveStdinFile')).failure);
   try {

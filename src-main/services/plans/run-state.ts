@@ -1,6 +1,7 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import type { PlanRunState } from '../../../shared/domain/plan.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import type { Replica } from '../replica/replica.ts';
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -9,7 +10,7 @@ import { msg } from '../../../shared/language/msg.ts';
  * A run's state according to the log, or null if the log does not have its job. It can differ from the stored state if
  * failed tasks were retried since.
  */
-export function runStateInLog(replica: Replica, { job }: PlanRun): PlanRunState | null {
+export function runStateInLog(replica: Replica, { job }: Unrendered<PlanRun>): PlanRunState | null {
   const found = job === null ? null : replica.state().tasks.job(jobId(job));
   if (found === null) return null;
   if (found.endedAt === null) return 'going';
@@ -17,25 +18,25 @@ export function runStateInLog(replica: Replica, { job }: PlanRun): PlanRunState 
 }
 
 /** Whether a run is still being submitted or its job is still running. */
-export const isRunUnfinished = ({ state }: PlanRun): boolean => state === 'submitting' || state === 'going';
+export const isRunUnfinished = ({ state }: Unrendered<PlanRun>): boolean => state === 'submitting' || state === 'going';
 
 const runsRetained = 20;
 
 /** Prepends a run and trims the history. Unfinished runs are always retained, because others wait for them. */
-export const withRun = (runs: readonly PlanRun[], run: PlanRun): PlanRun[] => [
+export const withRun = (runs: readonly Unrendered<PlanRun>[], run: Unrendered<PlanRun>): Unrendered<PlanRun>[] => [
   run,
   ...runs.filter((earlier, at) => at < runsRetained - 1 || isRunUnfinished(earlier)),
 ];
 
 /** Why a plan cannot start another run now, or null if it can. */
-export function blockerOf({ runs, overlap }: Plan): string | null {
+export function blockerOf({ runs, overlap }: Unrendered<Plan>): Text | null {
   if (runs.some(({ state }) => state === 'submitting')) return msg('schedule.previousRunPending');
   const going = overlap ? undefined : runs.find(({ state }) => state === 'going');
   return going === undefined ? null : msg('schedule.previousRunActive', { job: going.job ?? '' });
 }
 
 /** A plan that was paused at its only time has not run. */
-export function planIsOver({ id, state }: Plan): FailureError {
+export function planIsOver({ id, state }: Unrendered<Plan>): FailureError {
   const [message, hint] =
     state === 'paused'
       ? [msg('schedule.timePassedWhilePaused', { id }), msg('schedule.runPlanNow', { id })]

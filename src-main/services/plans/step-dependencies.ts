@@ -4,6 +4,7 @@ import { returnsFiles } from '../../../shared/domain/created-files.ts';
 import { usageError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
 import type { StepDependency } from '../../../shared/domain/plan.ts';
+import { joined } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
 import { rangeLength } from '../jobs/submit/plan/submission-plan.ts';
@@ -103,6 +104,6 @@ export function resolveStepDependencies(
   }
   const stuck = steps.filter((_, index) => !runnable.has(index)).map(({ name }) => name);
   if (stuck.length > 0)
-    throw usageError(msg('schedule.cycle', { steps: stuck.join(' and ') }), msg('schedule.breakCycle'));
+    throw usageError(msg('schedule.cycle', { steps: joined(stuck, ' and ') }), msg('schedule.breakCycle'));
   return links;
 }

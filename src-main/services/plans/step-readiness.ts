@@ -1,11 +1,12 @@
 import type { StepDependency } from '../../../shared/domain/plan.ts';
+import { joined, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 /** The status of one dependency of a workflow step. */
 export interface DependencyStatus {
   readonly state: 'open' | 'succeeded' | 'failed';
   /** The name shown in messages, such as "shrink (job 81)". */
-  readonly name: string;
+  readonly name: Text;
   readonly job: number | null;
   /** The job has left the log, so it cannot be retried. */
   readonly isDropped?: boolean;
@@ -15,9 +16,9 @@ export interface DependencyStatus {
 
 export type StepReadiness =
   | { readonly type: 'come' }
-  | { readonly type: 'waits'; readonly reason: string; readonly isDelivering: boolean }
+  | { readonly type: 'waits'; readonly reason: Text; readonly isDelivering: boolean }
   /** A dependency ended the wrong way. The step may still run if the failed tasks are retried. */
-  | { readonly type: 'missed'; readonly reason: string; readonly hint: string };
+  | { readonly type: 'missed'; readonly reason: Text; readonly hint: Text };
 
 /** Decides from its dependencies whether a workflow step is ready (`come`), waiting or blocked (`missed`). */
 export function stepReadinessOf(
@@ -39,7 +40,7 @@ export function stepReadinessOf(
     isDelivering === true ? msg('schedule.resultsArrived', { name }) : msg('schedule.stepHasEnded', { name, end }),
   );
   return {
-    ...{ type: 'waits', reason: msg('schedule.waitsUntil', { conditions: conditions.join(' and ') }) },
+    ...{ type: 'waits', reason: msg('schedule.waitsUntil', { conditions: joined(conditions, ' and ') }) },
     isDelivering: open.some((each) => each.isDelivering),
   };
 }

@@ -4,6 +4,7 @@ import { returnsFiles } from '../../../shared/domain/created-files.ts';
 import { jobId, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { StepDependency } from '../../../shared/domain/plan.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { level34, level32 } from '../../core/levels/feature-levels.ts';
 import { firstLocalJob } from '../../core/machine/limits.ts';
@@ -308,7 +309,7 @@ export class WorkflowSteps {
     );
   }
 
-  #runStatus(run: PlanRun | undefined, name: string, end: StepDependency['end']): DependencyStatus {
+  #runStatus(run: Unrendered<PlanRun> | undefined, name: string, end: StepDependency['end']): DependencyStatus {
     if (run === undefined || run.state === 'submitting') return { state: 'open', name, job: null };
     if (run.job !== null)
       return this.#jobStatus(
@@ -321,7 +322,7 @@ export class WorkflowSteps {
   }
 
   /** A job that the log has forgotten is taken to have its recorded outcome or, if there is none, to have succeeded. */
-  #jobStatus(job: number, name: string, end: StepDependency['end'], succeeded = true): DependencyStatus {
+  #jobStatus(job: number, name: Text, end: StepDependency['end'], succeeded = true): DependencyStatus {
     const { replica, isDelivering } = this.#options;
     const state =
       runStateInLog(replica, { dueAt: 0, state: 'going', job, reason: '' }) ?? (succeeded ? 'succeeded' : 'failed');

@@ -1,6 +1,7 @@
 import type { Queue as QueueView, QueueMessage as MessageView } from '../../../shared/contract/queues.ts';
 import { FailureError, fail, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, ownerOf, queueName, type QueueName, type NodeId } from '../../../shared/domain/ids.ts';
+import { english, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MessageOutcome, NewMessage, QueueCommand } from '../../core/queues/commands.ts';
@@ -180,7 +181,8 @@ async function fetchFullBody(
   try {
     return await peer.largeBodies.fetch(large, body, hold, signal);
   } catch (error) {
-    if (!signal.aborted) await settle(peer, taken, { type: 'failed', reason: toFailure(error).message }, signal);
+    if (!signal.aborted)
+      await settle(peer, taken, { type: 'failed', reason: english(toFailure(error).message) }, signal);
     return null;
   }
 }
@@ -208,7 +210,11 @@ function firstInEachState(queue: Queue, limit: number): readonly QueueMessage[] 
 }
 
 /** `text` is the body of a small message that is stored outside the log. */
-function messageView({ membership }: QueuesDependencies, message: QueueMessage, text?: string): MessageView {
+function messageView(
+  { membership }: QueuesDependencies,
+  message: QueueMessage,
+  text?: string,
+): Unrendered<MessageView> {
   const { id, body, large, place, priority, key, tries, retries, reason, by, at } = message;
   return {
     ...{ id, body: text ?? body, priority, key, tries, reason: currentWording(reason), at },

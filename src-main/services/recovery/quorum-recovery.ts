@@ -1,5 +1,6 @@
 import { FailureError, fail, ok, type Result, unwrapResult } from '../../../shared/domain/failure.ts';
 import { wallTime, type NodeId } from '../../../shared/domain/ids.ts';
+import { phrase } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { NodeEvent, NodeInput } from '../../core/node/messages.ts';
 import type { SetAsideEntries } from '../../core/paxos/epochs.ts';
@@ -303,7 +304,7 @@ export class QuorumRecovery {
     if (verdict.ok) return verdict;
     const { message, hint } = verdict.failure;
     const { name } = nodeRef(this.#options.membership, node);
-    return fail('precondition-failed', `${name} ${refusals[ask]}: ${message}`, hint);
+    return fail('precondition-failed', phrase`${name} ${refusals[ask]}: ${message}`, hint);
   }
 
   async #answer({ ask, record }: RequestOf<typeof requests.recoveryOrder>, from: NodeId): Promise<OrderVerdict> {

@@ -1,5 +1,6 @@
 import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { phrase } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { NodeInput } from '../../core/node/messages.ts';
 import type { ReplicaPosition } from '../../core/paxos/journal-replay.ts';
@@ -86,6 +87,7 @@ export class RecoveryAcceptor {
  * signatures.
  */
 export function awaitingConfirmation(waitMs: number | null): { ok: false; failure: Failure } {
-  const otherwise = waitMs === null ? '' : `, ${msg('recovery.orWait', { hours: Math.ceil(waitMs / 3_600_000) })}`;
+  const otherwise =
+    waitMs === null ? '' : phrase`, ${msg('recovery.orWait', { hours: Math.ceil(waitMs / 3_600_000) })}`;
   return fail('precondition-failed', msg('recovery.needsSecondAdmin', { otherwise }), msg('recovery.runOnOtherAdmin'));
 }

@@ -1,5 +1,6 @@
 import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { phrase } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -48,7 +49,7 @@ function whyNotRecoverable(able: number, voters: readonly NodeId[], context: Pla
     return fail(
       'not-authorised',
       msg('recovery.onlyAdminForces'),
-      `${msg('recovery.runOnAdmin')} ${msg('recovery.orStartOver')}`,
+      phrase`${msg('recovery.runOnAdmin')} ${msg('recovery.orStartOver')}`,
     ).failure;
   const quorum = quorumOf({ ...config, voters: voters.map((node) => ({ node, incarnation: '', rank: 0 })) });
   if (able < quorum || voters.length === 0) return null;

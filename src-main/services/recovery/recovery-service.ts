@@ -1,5 +1,6 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import { ownerOf, type NodeId } from '../../../shared/domain/ids.ts';
+import { phrase, sentences, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -20,7 +21,7 @@ export interface RecoveryDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly network: Pick<PeerNetwork, 'peers'>;
-  readonly activity: { record(kind: 'config', text: string): void };
+  readonly activity: { record(kind: 'config', text: Text): void };
   readonly recovery: QuorumRecovery;
 }
 
@@ -31,7 +32,7 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
       const peer = requirePeer(holder);
       const { survivors, abandon, renewed, epoch, obstacle } = await peer.recovery.plan();
       return {
-        obstacle: obstacle === null ? null : [obstacle.message, obstacle.hint ?? ''].join(' ').trim(),
+        obstacle: obstacle === null ? null : sentences(obstacle.message, obstacle.hint),
         warning,
         epoch,
         abandon: abandon.map((node) => nodeRef(peer.membership, node)),
@@ -53,7 +54,7 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
       const shown = recoveryView(peer, order);
       if (config === null) return { opened: null, order: shown };
       const names = shown.abandon.map(({ name }) => name).join(', ');
-      const without = names === '' ? '' : ` ${msg('recovery.without', { names })}`;
+      const without = names === '' ? '' : phrase` ${msg('recovery.without', { names })}`;
       peer.activity.record('config', msg('recovery.forced', { without, epoch: config.epoch }));
       const voters = config.voters.map(({ node }) => nodeRef(peer.membership, node));
       return { opened: { epoch: config.epoch, from: config.firstSlot, voters }, order: shown };
@@ -65,7 +66,7 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
         epoch,
         by: nodeRef(peer.membership, ownerOf(request.client)),
         at,
-        what: `${request.command.type.replaceAll('-', ' ')}: ${formatLogCommand(request.command, peer.membership)}`,
+        what: phrase`${request.command.type.replaceAll('-', ' ')}: ${formatLogCommand(request.command, peer.membership)}`,
       }));
       if (done) peer.recovery.reviewed();
       return { items };

@@ -1,5 +1,6 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { SignedOrder } from '../../swarm/recovery-order.ts';
@@ -51,7 +52,7 @@ export function describeOrderChange(
   membership: MembershipSet,
   { order, record }: SignedOrder,
   before: SignedOrder | null,
-): string {
+): Text {
   const name = (node: NodeId): string => nodeRef(membership, node).name;
   const without = order.abandoned.map(name).join(' and ');
   const what = without === '' ? msg('recovery.formNewQuorum') : msg('recovery.continueWithout', { machines: without });

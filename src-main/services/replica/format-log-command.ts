@@ -1,4 +1,5 @@
 import { ownerOf, type SessionId } from '../../../shared/domain/ids.ts';
+import { english, phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { Command, CommandOf } from '../../core/state-machine/command.ts';
@@ -9,7 +10,7 @@ const charsMax = 300;
 const namesShown = 3;
 
 type Formatters = {
-  readonly [Type in Command['type']]?: (command: CommandOf<Type>, machineOf: (session: SessionId) => string) => string;
+  readonly [Type in Command['type']]?: (command: CommandOf<Type>, machineOf: (session: SessionId) => string) => Text;
 };
 
 /** Descriptions for the log view and the review after a recovery. Other commands use `formatFields`. */
@@ -22,9 +23,9 @@ const formatters: Formatters = {
     msg('log.sessionRenewal', { renewal, machine: machineOf(session) }),
   'session-closed': ({ session }, machineOf) => machineOf(session),
   'capacity-changed': ({ session, capacity }, machineOf) =>
-    `${machineOf(session)}: ${pluralize(capacity.slots, 'slot')}`,
+    phrase`${machineOf(session)}: ${pluralize(capacity.slots, 'slot')}`,
   'machine-described': ({ session, facts }, machineOf) =>
-    `${machineOf(session)}: ${pluralize(facts.cores, 'core')}${facts.tags.length === 0 ? '' : `, ${formatNames(facts.tags)}`}`,
+    phrase`${machineOf(session)}: ${pluralize(facts.cores, 'core')}${facts.tags.length === 0 ? '' : phrase`, ${formatNames(facts.tags)}`}`,
   'level-raised': ({ level }) => msg('log.toLevel', { level }),
   'ranks-changed': ({ moves }) => pluralize(moves.length, 'machine'),
   'rank-pinned': ({ node, pin, by }) => msg('log.pinned', { node, pin: pin ?? msg('log.automaticRank'), by }),
@@ -49,11 +50,12 @@ const formatters: Formatters = {
   'message-settled': ({ queue, message, outcome }) =>
     labelled(msg('log.queueMessage', { queue, message }), outcome.type === 'failed' ? outcome.reason : outcome.type),
   'queue-purged': ({ queue, failedOnly, by }) =>
-    msg('log.queuePurged', { queue, detail: failedOnly ? `, ${msg('log.failedOnly')}` : '', by }),
+    msg('log.queuePurged', { queue, detail: failedOnly ? phrase`, ${msg('log.failedOnly')}` : '', by }),
   'messages-retried': ({ queue, messages }) =>
-    `${queue}, ${messages === null ? msg('log.allFailed') : pluralize(messages.length, 'message')}`,
+    phrase`${queue}, ${messages === null ? msg('log.allFailed') : pluralize(messages.length, 'message')}`,
   'rest-ended': ({ queue, since }) => msg('log.sinceSlot', { queue, since }),
-  'job-submitted': ({ spec, taskCount }) => `“${spec.name}”, ${pluralize(taskCount, 'task')}: ${spec.argv.join(' ')}`,
+  'job-submitted': ({ spec, taskCount }) =>
+    phrase`“${spec.name}”, ${pluralize(taskCount, 'task')}: ${spec.argv.join(' ')}`,
   'tasks-assigned': ({ assignments }) => msg('log.assignedCount', { count: assignments.length }),
   'tasks-taken': ({ tasks }) => msg('log.takenCount', { count: tasks.length }),
   'attempts-progressed': ({ changes }) => msg('log.notedCount', { count: changes.length }),
@@ -72,12 +74,13 @@ const formatters: Formatters = {
     ),
 };
 
-const pluralize = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
-const labelled = (text: string, label: string): string => (label === '' ? text : `${text}: ${label}`);
+const pluralize = (count: number, what: 'core' | 'machine' | 'message' | 'slot' | 'task'): Text =>
+  msg(`term.${what}${count === 1 ? '' : 's'}Count`, { count });
+const labelled = (text: Text, label: Text): Text => (label === '' ? text : phrase`${text}: ${label}`);
 
-function formatNames(names: readonly string[]): string {
+function formatNames(names: readonly string[]): Text {
   const more = names.length - namesShown;
-  return `${names.slice(0, namesShown).join(', ')}${more > 0 ? ` ${msg('node.andMore', { count: more })}` : ''}`;
+  return phrase`${names.slice(0, namesShown).join(', ')}${more > 0 ? phrase` ${msg('node.andMore', { count: more })}` : ''}`;
 }
 
 /** Lists the command's strings, numbers and booleans by name, such as `job 81`. */
@@ -87,11 +90,11 @@ const formatFields = (command: Command): string =>
     .map((field) => field.join(' '))
     .join(', ');
 
-export function formatLogCommand(command: Command, membership: MembershipSet): string {
+export function formatLogCommand(command: Command, membership: MembershipSet): Text {
   const write = (formatters[command.type] ?? formatFields) as (
     command: Command,
     machineOf: (session: SessionId) => string,
-  ) => string;
+  ) => Text;
   const text = write(command, (session) => nodeRef(membership, ownerOf(session)).name);
-  return text.length <= charsMax ? text : `${text.slice(0, charsMax - 1)}…`;
+  return english(text).length <= charsMax ? text : `${english(text).slice(0, charsMax - 1)}…`;
 }

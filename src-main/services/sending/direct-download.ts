@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { fail, FailureError, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../shared/domain/task.ts';
@@ -37,7 +37,7 @@ export async function downloadDirectly(files: readonly StagedFile[], folder: str
   const partialBytes = 512 * ((await stat(partial).catch(() => null))?.blocks ?? 0);
   const { freeBytes, totalBytes } = unwrapResult(await options.spaceAt(folder));
   if (totalFileBytes(wanted) - partialBytes + Math.min(spareBytes, totalBytes / 10) > freeBytes) {
-    const message = msg('transfer.noSpace', { bytes: formatIecSize(totalFileBytes(wanted)) });
+    const message = msg('transfer.noSpace', { bytes: byteAmount(totalFileBytes(wanted)) });
     throw new FailureError(fail('disk-full', message, msg('transfer.freeSpaceAndAccept')).failure);
   }
   resumed(totalFileBytes(files) - totalFileBytes(wanted));

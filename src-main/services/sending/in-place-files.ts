@@ -2,6 +2,7 @@ import * as z from 'zod/mini';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
 import { parseJson } from '../../../shared/domain/json.ts';
+import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { sourceFileSchema } from '../../formats/job-inputs.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -18,7 +19,7 @@ interface Options {
   readonly hold: BlobPin;
   readonly signal: AbortSignal;
   /** Called with the reason while a disk is missing, and otherwise with an empty string. */
-  readonly waits: (reason: string) => Promise<void>;
+  readonly waits: (reason: Text) => Promise<void>;
 }
 
 /**
@@ -39,7 +40,7 @@ export async function serveInPlace(list: ContentHash, { store, clock, waits, ...
     } catch (error) {
       if (options.signal.aborted) return;
       if (!(error instanceof UnreadableInputError && error.isTemporary)) throw error;
-      await waits(`${error.failure.message}. ${msg('files.reconnectDisk')}`);
+      await waits(phrase`${error.failure.message}. ${msg('files.reconnectDisk')}`);
     }
     // A millisecond per file keeps the checks of a long list from taking much of the time.
   } while (await pause(clock, pollMs + sources.length, options.signal));

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
 import { FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { StagedEntry, StagedFile } from '../../../shared/domain/task.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
 import type { ContentStore, RetainedBlobs } from '../../ports/content-store.ts';
@@ -22,7 +23,7 @@ const concurrentFlushesMax = 16;
 export interface PlacedDownloads {
   readonly paths: readonly string[];
   /** Sentences for the user about files that were renamed, copied or skipped. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
 }
 
 interface Options {

@@ -1,5 +1,6 @@
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { foldPath, sanitizePath } from '../files/manifests/portable-paths.ts';
 import { withNameSuffix } from '../files/results/name-suffix.ts';
@@ -13,9 +14,9 @@ import { linkStaysInside } from '../files/results/result-folder.ts';
 export function sanitizeEntries(
   entries: readonly StagedEntry[],
   platform: NodeJS.Platform,
-): { readonly entries: readonly StagedEntry[]; readonly remarks: readonly string[] } {
+): { readonly entries: readonly StagedEntry[]; readonly remarks: readonly Text[] } {
   const taken = new Set<string>();
-  const remarks: string[] = [];
+  const remarks: Text[] = [];
   const sanitized = entries.flatMap((entry): StagedEntry[] => {
     if (entry.type === 'folder') return [{ ...entry, path: sanitizePath(entry.path, platform) }];
     if (entry.type === 'link' && !linkStaysInside(entry, platform)) {

@@ -4,6 +4,7 @@ import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { StoredTransfer } from '../../formats/job-records.ts';
@@ -89,12 +90,12 @@ export function createSendingService(
   };
 }
 
-const emptyView: SendingView = { parcels: [], always: [] };
+const emptyView: Unrendered<SendingView> = { parcels: [], always: [] };
 
-function viewOf({ membership, sending: { transfers } }: SendingDependencies): SendingView {
+function viewOf({ membership, sending: { transfers } }: SendingDependencies): Unrendered<SendingView> {
   const shown = transfers.list().filter(({ forgotten }) => !forgotten);
   return {
-    parcels: shown.map(({ shown: parcel }): UserTransfer => ({
+    parcels: shown.map(({ shown: parcel }): Unrendered<UserTransfer> => ({
       ...parcel,
       machine: nodeRef(membership, nodeId(parcel.machine.id)),
       names: parcel.names.map(readableName),

@@ -16,6 +16,7 @@ import {
   describeTransferContent,
   needsUserAttention,
 } from '../../../shared/domain/user-transfer.ts';
+import { joined, phrase, sentences, type Text } from '../../../shared/language/message.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
 import type { StoredTransfer } from '../../formats/job-records.ts';
 import type { RequestOf, ResponseOf } from '../../formats/request-type.ts';
@@ -30,7 +31,7 @@ import type { Exchange } from '../common/exchange.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
 import { expireSoon } from '../common/retention-periods.ts';
 import { memberRemoved } from '../common/member-removal.ts';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { BlobExchange } from '../files/transfer/blob-exchange.ts';
 import { DiskReservations } from '../files/transfer/disk-reservations.ts';
@@ -109,10 +110,10 @@ export class TransferInbox {
   }
 
   /** Describes each transfer that awaits the user's attention: “ada sends photo.jpg, 2.1 MiB”. */
-  waiting(): string[] {
+  waiting(): Text[] {
     const waiting = this.#options.transfers.list().filter(({ shown }) => needsUserAttention(shown));
     return waiting.map(({ shown }) => {
-      const size = shown.text === null ? `, ${formatIecSize(shown.bytes)}` : '';
+      const size = shown.text === null ? phrase`, ${byteAmount(shown.bytes)}` : '';
       return msg('transfer.incoming', { name: shown.machine.name, files: describeTransferContent(shown), size });
     });
   }
@@ -311,7 +312,7 @@ export class TransferInbox {
         isFromWindows && entry.type === 'folder' ? { ...entry, mode: posixMode(entry.mode, 'folder') } : entry;
       const { paths, remarks } =
         placed ?? (await placeDownloads(entries.map(withFolderModes), { key, store, kept, signal, download }));
-      const end = { arrived: totalFileBytes(entries), bytesPerSecond: 0, note: remarks.join(' ') };
+      const end = { arrived: totalFileBytes(entries), bytesPerSecond: 0, note: joined(remarks, ' ') };
       await transfers.change(id, { state: 'done', paths: [...paths], ...end });
       store.placed(hashes);
       await expireSoon(store, hashes);
@@ -331,7 +332,7 @@ export class TransferInbox {
     const { code, message, hint = '' } = toFailure(error);
     logger.warn('an incoming transfer failed', { id, reason: message });
     const isAway = code === 'peer-unreachable' || code === 'timed-out' || code === 'cancelled';
-    const change = isAway ? { note: message } : { state: 'asked' as const, note: `${message} ${hint}`.trim() };
+    const change = isAway ? { note: message } : { state: 'asked' as const, note: sentences(message, hint) };
     await transfers.change(id, { ...change, bytesPerSecond: 0 });
   }
 }

@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { fail, FailureError, toFailure, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
 import { nodeId, type ContentHash, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
+import { isSameText, joined, sentences, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { StoredTransfer } from '../../formats/job-records.ts';
 import type { ResponseOf, RequestOf } from '../../formats/request-type.ts';
@@ -81,7 +82,7 @@ export class TransferOutbox {
   /** Aborts the operation currently running for each transfer, by id. */
   readonly #work = new Map<number, AbortController>();
   /** Why transfers wait for a disk, by id. */
-  readonly #waits = new Map<number, string>();
+  readonly #waits = new Map<number, Text>();
 
   constructor(options: TransferOutboxOptions) {
     this.#options = options;
@@ -195,13 +196,14 @@ export class TransferOutbox {
       const sources = inPlace && unwrapResult(await store.putBytes(Buffer.from(JSON.stringify(inPlace.sources)), hold));
       const list = await storeSentFileList(entries, store, hold);
       if (transfers.get(id)?.shown.state !== 'reading') return;
-      const remark = [
-        ...(isCopied ? [] : [msg('files.readInPlace', { size: formatIecSize(bytes) })]),
-        ...[...unfinished].map(stillBeingWrittenWarning),
-        ...selection.remarks,
-      ]
-        .slice(0, remarksMax)
-        .join(' ');
+      const remark = joined(
+        [
+          ...(isCopied ? [] : [msg('files.readInPlace', { size: byteAmount(bytes) })]),
+          ...[...unfinished].map(stillBeingWrittenWarning),
+          ...selection.remarks,
+        ].slice(0, remarksMax),
+        ' ',
+      );
       const offered = { state: 'asked' as const, note: remark, arrived: 0 };
       await transfers.change(id, {
         ...measureSentFiles(entries),
@@ -246,8 +248,8 @@ export class TransferOutbox {
     const { sources, remark = '' } = transfers.get(id) ?? {};
     const isOver = (): boolean => isTransferFinished(transfers.get(id)?.shown.state ?? 'failed');
     if (sources === undefined || isOver()) return;
-    const waits = async (reason: string): Promise<void> => {
-      if (reason === (this.#waits.get(id) ?? '') || isOver()) return;
+    const waits = async (reason: Text): Promise<void> => {
+      if (isSameText(reason, this.#waits.get(id) ?? '') || isOver()) return;
       this.#waits.set(id, reason);
       await transfers.change(id, { note: reason || remark });
     };
@@ -321,11 +323,11 @@ export class TransferOutbox {
     if (failure !== undefined) return this.#fail(id, failure);
     const { shown, remark } = transfer;
     if (shown.state === 'failed') return transfers.change(id, { settled: isTransferFinished(state) });
-    const note = (!isTransferFinished(state) && this.#waits.get(id)) || `${remark} ${status.note}`.trim();
+    const note = (!isTransferFinished(state) && this.#waits.get(id)) || sentences(remark, status.note);
     // The transfer was just cancelled here, and the recipient did not know that when it sent this status.
     if (shown.state === 'cancelled' && !isTransferFinished(state)) return;
     if (state === 'coming') meter.setBytes(arrived);
-    if (shown.state === state && shown.note === note && !isTransferFinished(state)) return;
+    if (shown.state === state && isSameText(shown.note, note) && !isTransferFinished(state)) return;
     await transfers.change(id, {
       state,
       note,
@@ -342,7 +344,7 @@ export class TransferOutbox {
 
   #fail(id: number, { message, hint }: Failure): void {
     const { transfers } = this.#options;
-    const note = [message, hint ?? ''].join(' ').trim();
+    const note = sentences(message, hint);
     const ended = isTransferFinished(transfers.get(id)?.shown.state ?? 'failed');
     void transfers.change(id, { settled: true, bytesPerSecond: 0, ...(ended ? {} : { state: 'failed', note }) });
   }

@@ -1,6 +1,7 @@
 import type { UserTransfer } from '../../../shared/contract/sending.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
 import type { StoredTransfer } from '../../formats/job-records.ts';
 import { records } from '../../formats/records.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -12,7 +13,7 @@ export const transferMsMax = 7 * 24 * 3_600_000;
 /** How many ended transfers are remembered; the oldest are dropped first. */
 const endedMax = 200;
 
-type Change = Partial<Omit<UserTransfer, 'id'>> & Partial<Omit<StoredTransfer, 'shown' | 'key'>>;
+type Change = Partial<Omit<Unrendered<UserTransfer>, 'id'>> & Partial<Omit<StoredTransfer, 'shown' | 'key'>>;
 
 export interface TransferStoreOptions {
   /** The folder that holds `parcels.json`. */
@@ -73,7 +74,7 @@ export class TransferStore {
 
   /** The transfer is on disk when this resolves. */
   async add(
-    shown: Omit<UserTransfer, 'id' | 'at' | 'arrived' | 'bytesPerSecond' | 'note' | 'paths'>,
+    shown: Omit<Unrendered<UserTransfer>, 'id' | 'at' | 'arrived' | 'bytesPerSecond' | 'note' | 'paths'>,
     kept: Pick<StoredTransfer, 'key' | 'list'>,
   ): Promise<StoredTransfer> {
     const fresh = { id: this.#nextId++, at: this.#options.clock.wall(), arrived: 0, bytesPerSecond: 0, note: '' };

@@ -9,6 +9,7 @@ import {
 import type { AllowedCommand } from '../../../shared/domain/allowed-commands.ts';
 import { FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { level32 } from '../../core/levels/feature-levels.ts';
 import { checkFeatureLevel } from '../../core/node/level-gate.ts';
@@ -41,7 +42,7 @@ export function applyAcceptLimitsChange(
   peer: AcceptTermsDependencies | null,
 ): AcceptLimits | null {
   if ([only, saved, asks, answers, cores, memoryBytes].every((value) => value === undefined)) return null;
-  const checkLevel = (what: string, level: number): void => {
+  const checkLevel = (what: Text, level: number): void => {
     const tooEarly = peer === null ? null : checkFeatureLevel(what, level, levelViewOf(peer));
     if (tooEarly !== null) throw new FailureError(tooEarly);
   };

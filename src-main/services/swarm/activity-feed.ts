@@ -1,5 +1,6 @@
 import { assertNever } from '../../../shared/assert.ts';
 import { ownerOf, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
+import { joined, phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { RankPin } from '../../core/ranks/rank-table.ts';
@@ -15,7 +16,7 @@ export interface ActivityEntry {
   readonly id: number;
   readonly at: number;
   readonly kind: 'coordinator' | 'member' | 'task' | 'lock' | 'config' | 'refused' | 'policy';
-  readonly text: string;
+  readonly text: Text;
 }
 
 interface NewEntry extends Pick<ActivityEntry, 'kind' | 'text'> {
@@ -24,7 +25,7 @@ interface NewEntry extends Pick<ActivityEntry, 'kind' | 'text'> {
 }
 
 /** What each rank pin asks of a machine as coordinator. */
-const pinDescriptions: Readonly<Record<RankPin, string>> = {
+const pinDescriptions: Readonly<Record<RankPin, Text>> = {
   'home-base': msg('swarm.pinPreferred'),
   never: msg('swarm.pinLastResort'),
   none: msg('swarm.pinAutomatic'),
@@ -53,7 +54,7 @@ export class ActivityFeed {
     return this.#entries;
   }
 
-  record(kind: ActivityEntry['kind'], text: string): void {
+  record(kind: ActivityEntry['kind'], text: Text): void {
     this.#add({ kind, text });
   }
 
@@ -177,9 +178,10 @@ export class ActivityFeed {
           }),
         };
       case 'ranks-changed': {
-        const moved = change.moves
-          .map(({ node, band }) => msg('swarm.machineInBand', { machine: this.#name(node), band }))
-          .join(', ');
+        const moved = joined(
+          change.moves.map(({ node, band }) => msg('swarm.machineInBand', { machine: this.#name(node), band })),
+          ', ',
+        );
         return { kind: 'config', text: msg('swarm.ranksChanged', { moved }) };
       }
       case 'level-raised':
@@ -207,7 +209,8 @@ export class ActivityFeed {
     const job = this.#job(key.job);
     if (job !== null && job.endedAt !== null) {
       const { taskCount, counts } = job;
-      const done = taskCount === 1 ? '' : `, ${msg('swarm.tasksDone', { succeeded: counts.succeeded, taskCount })}`;
+      const done =
+        taskCount === 1 ? '' : phrase`, ${msg('swarm.tasksDone', { succeeded: counts.succeeded, taskCount })}`;
       return {
         kind: 'task',
         key: `job:${job.id}:${job.endedAt}`,
@@ -227,7 +230,7 @@ export class ActivityFeed {
     };
   }
 
-  #jobName(id: JobId): string {
+  #jobName(id: JobId): Text {
     const name = this.#job(id)?.spec.name;
     return name === undefined ? msg('node.job', { job: id }) : `“${name}”`;
   }

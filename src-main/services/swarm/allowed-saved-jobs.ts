@@ -5,6 +5,7 @@ import { allowedCharsMax, allowedCommandsMax, type AllowedCommand } from '../../
 import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { listSavedJobs } from '../job-files/saved-jobs.ts';
@@ -77,7 +78,7 @@ export async function listAllowedSavedJobs(
 }
 
 /** Lists all saved jobs, each with its commands or the reason why it cannot be allowed. */
-export async function listAllowableSavedJobs(peer: SavedChoicesDependencies): Promise<SavedJobOption[]> {
+export async function listAllowableSavedJobs(peer: SavedChoicesDependencies): Promise<Unrendered<SavedJobOption>[]> {
   return Promise.all(
     (await listSavedJobs(peer)).map(async ({ name, text, about }) => {
       try {

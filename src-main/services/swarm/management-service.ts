@@ -5,6 +5,7 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { level35 } from '../../core/levels/feature-levels.ts';
 import type { RequestOf } from '../../formats/request-type.ts';
+import { withTextsOf } from '../../formats/texts.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Signer } from '../../swarm/signature.ts';
 import type { MembershipSet, Member } from '../../swarm/membership-set.ts';
@@ -101,5 +102,5 @@ async function manage(
     throw new FailureError(failure);
   }
   if ('failure' in response) throw new FailureError(response.failure);
-  return response.output;
+  return withTextsOf(request.procedure, response.output);
 }

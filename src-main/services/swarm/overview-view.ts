@@ -2,6 +2,7 @@ import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { DiskUsage } from '../../../shared/contract/disk.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
+import { isSameText, joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { formatBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
@@ -47,19 +48,19 @@ export interface LocalNodeInfo {
    * Describes any problem with this machine's disk, depending on whether the machine is a voter; empty if there is
    * none.
    */
-  readonly diskNotice: (votes: boolean) => string;
+  readonly diskNotice: (votes: boolean) => Text;
   /** Whether a disk problem has halted this machine, so that it only shows its last known state. */
   readonly diskHalted: () => boolean;
-  readonly kept: DiskUsage;
+  readonly kept: Unrendered<DiskUsage>;
 }
 
 /**
  * The overview without the parts that come from other machines: pairing requests, nearby machines and approval
  * requests.
  */
-type MachineView = Omit<Overview, 'requests' | 'nearby' | 'questions'>;
+type MachineView = Omit<Unrendered<Overview>, 'requests' | 'nearby' | 'questions'>;
 
-type Health = Pick<Overview, 'state' | 'message' | 'localProblem' | 'routine'>;
+type Health = Pick<Unrendered<Overview>, 'state' | 'message' | 'localProblem' | 'routine'>;
 
 export interface OverviewDependencies extends JobViewDependencies {
   readonly network: PeerNetwork;
@@ -162,13 +163,13 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
   };
 }
 
-function latestJobs(peer: OverviewDependencies, jobs: readonly Job[]): NonNullable<Overview['latest']> {
+function latestJobs(peer: OverviewDependencies, jobs: readonly Job[]): NonNullable<Unrendered<Overview>['latest']> {
   const open = jobs.filter(({ endedAt }) => endedAt === null);
   const over = jobs.slice(0, latestMax).filter(({ endedAt }) => endedAt !== null);
   return [...open, ...over].slice(0, latestMax).map((job) => jobView(peer, job));
 }
 
-function quorumView(peer: OverviewDependencies, connected: ReadonlySet<string>): Overview['quorum'] {
+function quorumView(peer: OverviewDependencies, connected: ReadonlySet<string>): Unrendered<Overview>['quorum'] {
   const { config } = peer.replica.status();
   if (config === null) return { voters: [], reachable: 0, needed: 1, mayFail: 0 };
   const voters = config.voters.map((voter) => ({
@@ -181,7 +182,7 @@ function quorumView(peer: OverviewDependencies, connected: ReadonlySet<string>):
   return { voters, reachable, needed, mayFail: Math.max(0, reachable - needed) };
 }
 
-function swarmHealth(peer: OverviewDependencies, quorum: Overview['quorum'], memberCount: number): Health {
+function swarmHealth(peer: OverviewDependencies, quorum: Unrendered<Overview>['quorum'], memberCount: number): Health {
   const { coordinator, config, outdated } = peer.replica.status();
   if (outdated !== null) return { state: 'degraded', message: outdatedNotice, localProblem: 'outdated' };
   const seconds = Math.round(peer.hints.coordinatorSilentMs() / 1_000);
@@ -192,11 +193,13 @@ function swarmHealth(peer: OverviewDependencies, quorum: Overview['quorum'], mem
     const gone = quorum.voters.filter((voter) => !voter.reachable).map((voter) => voter.node.name);
     const { reachable, needed, voters } = quorum;
     const lost = msg('swarm.noMajority', { seconds, reachable, count: voters.length, needed });
-    const missing = msg(gone.length === 1 ? 'swarm.oneMissing' : 'swarm.severalMissing', { names: gone.join(' and ') });
+    const missing = msg(gone.length === 1 ? 'swarm.oneMissing' : 'swarm.severalMissing', {
+      names: joined(gone, ' and '),
+    });
     return {
       state: 'no-quorum',
       routine: peer.replica.state().levels.level >= level34 && pendingRecoveryText(peer) === '',
-      message: `${lost} ${missing} ${noMajorityMessage(peer.replica.state())}${pendingRecoveryText(peer)}`,
+      message: phrase`${lost} ${missing} ${noMajorityMessage(peer.replica.state())}${pendingRecoveryText(peer)}`,
     };
   }
   if (coordinator === null && seconds * 1_000 >= longElectionMs)
@@ -225,7 +228,10 @@ function swarmHealth(peer: OverviewDependencies, quorum: Overview['quorum'], mem
       state: 'degraded',
       routine: true,
       message: msg('swarm.votersUnreachable', {
-        missing: missing.map((voter) => voter.node.name).join(' and '),
+        missing: joined(
+          missing.map((voter) => voter.node.name),
+          ' and ',
+        ),
         spare,
       }),
     };
@@ -234,33 +240,38 @@ function swarmHealth(peer: OverviewDependencies, quorum: Overview['quorum'], mem
 }
 
 /** Mentions a pending request to recover without a majority: users should know of it, and any admin can stop it. */
-function pendingRecoveryText(peer: OverviewDependencies): string {
+function pendingRecoveryText(peer: OverviewDependencies): Text {
   const asked = recoveriesView(peer).find(({ waitMs }) => waitMs !== null);
   if (asked === undefined) return '';
   const names = asked.abandon.map(({ name }) => name).join(' and ');
-  return ` ${msg('swarm.recoveryRequested', { name: asked.by.name, request: names === '' ? msg('swarm.forThat') : msg('swarm.toContinueWithout', { names }) })}`;
+  return phrase` ${msg('swarm.recoveryRequested', { name: asked.by.name, request: names === '' ? msg('swarm.forThat') : msg('swarm.toContinueWithout', { names }) })}`;
 }
 
 /** Describes an unresolved divergence: two replicas differ, and a person must decide which is right. Normally null. */
-function disputeText(peer: OverviewDependencies): string | null {
+function disputeText(peer: OverviewDependencies): Text | null {
   const { committed } = peer.replica.status();
   const disputed = peer.coordination.divergences().find((one) => !one.settled && isRecentDivergence(one, committed));
   if (disputed === undefined) return null;
   const text = divergenceText(disputed, (node) => nodeRef(peer.membership, node).name);
-  return `${text}: ${divergenceReason(disputed)}.`;
+  return phrase`${text}: ${divergenceReason(disputed)}.`;
 }
 
 /** Puts this machine's own problem first, because that is what its user can fix. */
-function withDiskNotice(local: LocalNodeInfo, fault: string, shown: Health, role: Overview['self']['role']): Health {
+function withDiskNotice(
+  local: LocalNodeInfo,
+  fault: Text,
+  shown: Health,
+  role: Unrendered<Overview>['self']['role'],
+): Health {
   const notice = local.diskNotice(role !== 'learner') || fault;
   if (notice === '') return shown;
-  const localProblem = notice === fault ? 'fault' : 'disk';
+  const localProblem = isSameText(notice, fault) ? 'fault' : 'disk';
   if (local.diskHalted()) return { state: 'degraded', message: notice, localProblem };
   const state = shown.state === 'healthy' || shown.state === 'alone' ? 'degraded' : shown.state;
-  return { state, localProblem, message: shown.message === '' ? notice : `${notice} ${shown.message}` };
+  return { state, localProblem, message: shown.message === '' ? notice : phrase`${notice} ${shown.message}` };
 }
 
-function coordinatorView(peer: OverviewDependencies): Overview['coordinator'] {
+function coordinatorView(peer: OverviewDependencies): Unrendered<Overview>['coordinator'] {
   const { coordinator, ballot } = peer.replica.status();
   if (coordinator === null) return null;
   const since = peer.hints.coordinatorSince();
@@ -272,7 +283,7 @@ function coordinatorView(peer: OverviewDependencies): Overview['coordinator'] {
   };
 }
 
-function countTasks(peer: OverviewDependencies, jobs: readonly Job[]): Overview['tasks'] {
+function countTasks(peer: OverviewDependencies, jobs: readonly Job[]): Unrendered<Overview>['tasks'] {
   const { tasks } = peer.replica.state();
   const numbers = {
     waiting: 0,
@@ -303,7 +314,7 @@ function countTasks(peer: OverviewDependencies, jobs: readonly Job[]): Overview[
   return numbers;
 }
 
-function countLocks(peer: OverviewDependencies): Overview['locks'] {
+function countLocks(peer: OverviewDependencies): Unrendered<Overview>['locks'] {
   const locks = peer.replica.state().locks.list();
   return {
     held: locks.filter((lock) => lock.holders.length > 0).length,
@@ -312,7 +323,7 @@ function countLocks(peer: OverviewDependencies): Overview['locks'] {
 }
 
 /** Explains why work is waiting although machines have free slots; empty otherwise. */
-function explainIdleSlots(peer: OverviewDependencies, jobs: readonly Job[]): string {
+function explainIdleSlots(peer: OverviewDependencies, jobs: readonly Job[]): Text {
   const { tasks } = peer.replica.state();
   const idle = availableWorkers(peer).filter((worker) => worker.slots > tasks.takenOn(worker.node).slots);
   if (idle.length === 0) return '';
@@ -330,7 +341,10 @@ function explainIdleSlots(peer: OverviewDependencies, jobs: readonly Job[]): str
 }
 
 /** Reports a lost majority as a finding of `skein doctor`. */
-export const majorityFindings = ({ state, message }: Pick<Overview, 'state' | 'message'>): readonly Finding[] =>
+export const majorityFindings = ({
+  state,
+  message,
+}: Pick<Unrendered<Overview>, 'state' | 'message'>): readonly Unrendered<Finding>[] =>
   state === 'no-quorum'
     ? [
         {

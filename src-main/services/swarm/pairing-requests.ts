@@ -1,6 +1,7 @@
 import type { PairingRequest } from '../../../shared/contract/swarm.ts';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import type { Role, PairingAnswer } from '../../../shared/domain/member.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { WordComparison } from '../../swarm/pairing-protocol.ts';
 
@@ -35,7 +36,7 @@ export class PairingRequests {
     this.#changed = changed;
   }
 
-  list(): PairingRequest[] {
+  list(): Unrendered<PairingRequest>[] {
     return [...this.#open.values()].map(({ machine: { outcome: _, ...machine }, agreed }) => ({
       ...machine,
       words: [...machine.words],

@@ -1,6 +1,7 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
 import type { Absence } from '../../../shared/domain/member.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { SwarmState } from '../../core/state-machine/state.ts';
@@ -84,7 +85,7 @@ export class HintExchange implements PeerHints {
   #cancelPing: (() => void) | null = null;
   #coordinatorLostAt: Instant | null;
   #smoothedLoad = 0;
-  #coordinatorSince = { at: 0, reason: '' };
+  #coordinatorSince = { at: 0, reason: '' as Text };
 
   constructor(options: PeerHintsOptions) {
     this.#options = options;
@@ -179,7 +180,7 @@ export class HintExchange implements PeerHints {
   }
 
   /** Since when this machine has known the current coordinator, and why that one was elected. */
-  coordinatorSince(): { readonly at: number; readonly reason: string } {
+  coordinatorSince(): { readonly at: number; readonly reason: Text } {
     return this.#coordinatorSince;
   }
 

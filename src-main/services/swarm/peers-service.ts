@@ -3,6 +3,7 @@ import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure
 import { nodeId, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { parseTag, tagsMax } from '../../../shared/domain/machine-attributes.ts';
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { nextSwarm, type OwnerPolicy } from '../../formats/owner-policy.ts';
@@ -143,7 +144,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
       management: policy.current.managedBy === swarm(),
     };
   };
-  const applyChange = async (change: PolicyUpdate, what: string, isRemote = false): Promise<Policy> => {
+  const applyChange = async (change: PolicyUpdate, what: Text, isRemote = false): Promise<Policy> => {
     await policy.set(change, isRemote);
     await sharing.refresh();
     announce(what);
@@ -151,7 +152,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     return policyView();
   };
   // The policy is already enforced here; announcing it only saves the others useless assignments.
-  const announce = (what: string): void => {
+  const announce = (what: Text): void => {
     changes.changed();
     void holder.current?.sessionManager.announceCapacity();
     holder.current?.jobs.logs.announce();
@@ -181,7 +182,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     });
   };
   awaitPauseEnd();
-  const paused = async (pause: OwnerPolicy['paused'], what: string): Promise<Policy> => {
+  const paused = async (pause: OwnerPolicy['paused'], what: Text): Promise<Policy> => {
     const answer = await applyChange({ paused: pause }, what);
     awaitPauseEnd();
     return answer;
@@ -249,7 +250,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
   };
 }
 
-function describeChange({ keepBytes, filesPerSecond, tags: _tags, base: _base, ...rules }: PolicyChange): string {
+function describeChange({ keepBytes, filesPerSecond, tags: _tags, base: _base, ...rules }: PolicyChange): Text {
   if (Object.values(rules).some((value) => value !== undefined)) return msg('swarm.policyChanged');
   if (keepBytes !== undefined) return msg('swarm.storageLimitChanged');
   return filesPerSecond === undefined ? msg('swarm.tagsChanged') : msg('swarm.speedLimitChanged');

@@ -2,7 +2,8 @@ import { formatAllowlist, noLimits } from '../../../shared/domain/accept-limits.
 import type { Peer, PeersView } from '../../../shared/contract/peers.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
+import { joined, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Capacity } from '../../core/state-machine/command.ts';
 import { findVoter } from '../../core/paxos/voters.ts';
@@ -26,7 +27,7 @@ export interface PeersViewDependencies extends MachineWorkDependencies {
   readonly waker: Waker;
 }
 
-export async function peersView(peer: PeersViewDependencies): Promise<PeersView> {
+export async function peersView(peer: PeersViewDependencies): Promise<Unrendered<PeersView>> {
   const available = new Set(availableWorkers(peer).map(({ node }) => node));
   const peers = peer.membership.members().map(async (member) => ({
     ...peerView(peer, member),
@@ -36,7 +37,7 @@ export async function peersView(peer: PeersViewDependencies): Promise<PeersView>
   return { peers: await Promise.all(peers), versions: versionsView(peer) };
 }
 
-function peerView(peer: PeersViewDependencies, member: Member): Peer {
+function peerView(peer: PeersViewDependencies, member: Member): Unrendered<Peer> {
   const { id } = member;
   const self = id === peer.self;
   const status = peer.replica.status();
@@ -84,19 +85,19 @@ function peerView(peer: PeersViewDependencies, member: Member): Peer {
 }
 
 /** Omits the Wake-on-LAN hardware addresses, which only the machines that do the waking need. */
-function attributesView(facts: MachineAttributes | null): Pick<Peer, 'facts'> {
+function attributesView(facts: MachineAttributes | null): Pick<Unrendered<Peer>, 'facts'> {
   if (facts === null) return {};
   const { wake: _wake, graphics, tags, vram, ...others } = facts;
   return { facts: { ...others, graphics: [...graphics], tags: [...tags], vram: vram && [...vram] } };
 }
 
-function wakeableOf(peer: PeersViewDependencies, node: NodeId): Pick<Peer, 'wakeable'> {
+function wakeableOf(peer: PeersViewDependencies, node: NodeId): Pick<Unrendered<Peer>, 'wakeable'> {
   if (peer.waker.wakeableOf(node) === null) return {};
   const last = peer.waker.lastOf(node);
   return { wakeable: { wokenAgoMs: last?.agoMs ?? null, times: last?.times ?? 0 } };
 }
 
-function formatAcceptPolicy(peer: PeersViewDependencies, node: NodeId, capacity: Capacity): string {
+function formatAcceptPolicy(peer: PeersViewDependencies, node: NodeId, capacity: Capacity): Text {
   const { accepts, limits, slots } = capacity;
   if (slots === 0) return msg('placement.runsNoTasks');
   const unavailability = peer.hints.unavailabilityOf(node);
@@ -105,10 +106,13 @@ function formatAcceptPolicy(peer: PeersViewDependencies, node: NodeId, capacity:
   const names = accepts.from === 'everyone' ? [] : accepts.members.map((id) => nodeRef(peer.membership, id).name);
   const only = limits === undefined || limits.only.length === 0 ? 'work' : formatAllowlist(limits.only);
   const { cores, memoryBytes, asks } = limits ?? noLimits;
-  return [
-    msg('swarm.acceptsFrom', { what: only, members: names.join(', ') || msg('swarm.everyMember') }),
-    ...(cores === undefined ? [] : [cores === 1 ? msg('swarm.atMostOneCore') : msg('swarm.atMostCores', { cores })]),
-    ...(memoryBytes === undefined ? [] : [msg('swarm.atMostMemory', { memory: formatIecSize(memoryBytes) })]),
-    ...(asks ? [msg('swarm.afterApproval')] : []),
-  ].join(', ');
+  return joined(
+    [
+      msg('swarm.acceptsFrom', { what: only, members: names.join(', ') || msg('swarm.everyMember') }),
+      ...(cores === undefined ? [] : [cores === 1 ? msg('swarm.atMostOneCore') : msg('swarm.atMostCores', { cores })]),
+      ...(memoryBytes === undefined ? [] : [msg('swarm.atMostMemory', { memory: byteAmount(memoryBytes) })]),
+      ...(asks ? [msg('swarm.afterApproval')] : []),
+    ],
+    ', ',
+  );
 }

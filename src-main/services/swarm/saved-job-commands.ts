@@ -3,6 +3,7 @@ import { parseLocalExecutable } from '../../../shared/domain/accept-limits.ts';
 import { allowedCharsMax, resultsPlaceholder, type AllowedCommand } from '../../../shared/domain/allowed-commands.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { parseTemplateFields, fillTemplateFields } from '../job-files/template-fields.ts';
 import { parseJobFileEntries, lineLocatorFor, type JobFileEntry } from '../job-files/yaml-entries.ts';
@@ -114,6 +115,6 @@ function checkedArgv(name: string, step: readonly JobFileEntry[]): readonly stri
   return argv;
 }
 
-function refuse(name: string, why: string, hint: string): never {
+function refuse(name: string, why: Text, hint: Text): never {
   throw usageError(msg('swarm.cannotAllow', { name, why }), hint);
 }

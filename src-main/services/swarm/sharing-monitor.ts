@@ -4,6 +4,7 @@ import {
   type Unavailability,
 } from '../../../shared/domain/sharing-conditions.ts';
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { OwnerActivityProbe } from '../../ports/owner-activity.ts';
@@ -25,7 +26,7 @@ export interface SharingMonitorOptions {
   readonly slotsHeld: () => number;
 }
 
-const undetectableError = (what: string): FailureError =>
+const undetectableError = (what: Text): FailureError =>
   new FailureError(
     fail('precondition-failed', msg('swarm.cannotDetect', { what }), msg('swarm.needsDesktopApp')).failure,
   );

@@ -2,6 +2,7 @@ import { FailureError, fail, type Result, unwrapResult } from '../../../shared/d
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Invitation, JoinEvent, NearbyMachine } from '../../../shared/contract/swarm.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -186,7 +187,7 @@ async function* streamJoinEvents(
   membershipControl: MembershipControl,
   link: string,
   signal: AbortSignal,
-): AsyncGenerator<JoinEvent, void, void> {
+): AsyncGenerator<Unrendered<JoinEvent>, void, void> {
   const known = Promise.withResolvers<WordComparison>();
   const joined = membershipControl.join(link, signal, known.resolve);
   const compare = await Promise.race([known.promise, joined.then(() => null)]);

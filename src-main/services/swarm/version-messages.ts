@@ -1,5 +1,6 @@
 import type { VersionSkew } from '../../../shared/contract/peers.ts';
 import { fail, type Failure } from '../../../shared/domain/failure.ts';
+import { sentences, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { supportedLevel } from '../../core/levels/feature-levels.ts';
 import { membersBelow } from '../../core/node/level-gate.ts';
@@ -17,13 +18,13 @@ export const outdatedFailure: Failure = fail(
 ).failure;
 
 /** The same for the overview. */
-export const outdatedNotice = [outdatedFailure.message, msg('swarm.notParticipating'), outdatedFailure.hint].join(' ');
+export const outdatedNotice = sentences(outdatedFailure.message, msg('swarm.notParticipating'), outdatedFailure.hint);
 
 /** Describes which machines must be updated before the newest feature level can be used; null if none is held back. */
 export function versionsView(peer: {
   readonly membership: MembershipSet;
   readonly replica: Replica;
-}): VersionSkew | null {
+}): Unrendered<VersionSkew> | null {
   const { level } = peer.replica.state().levels;
   if (level >= supportedLevel || peer.replica.status().config === null) return null;
   const outdatedMembers = membersBelow(supportedLevel, levelViewOf(peer));

@@ -3,7 +3,7 @@
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { formatAgo, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 
   const { view }: { view: ConsensusView } = $props();
   const app = useApp();
@@ -30,7 +30,7 @@
     {:else}
       <ol class="ballot" aria-label={t('consensus.ballotParts')}>
         {#each parts as part (part.name)}<li title={part.about}>
-            <span class="value">{part.value}</span><span class="hint">{translated(part.name)}</span>
+            <span class="value">{part.value}</span><span class="hint">{translatedTerm(part.name)}</span>
           </li>{/each}
       </ol>
     {/if}

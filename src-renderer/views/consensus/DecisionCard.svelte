@@ -8,7 +8,7 @@
   import { formatAge, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ForceQuorum from './ForceQuorum.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import StartOver from '../peers/StartOver.svelte';
 
   const { view }: { view: ConsensusView } = $props();
@@ -26,7 +26,7 @@
 <section class="card" aria-labelledby="decision-title">
   <div class="card-head"><h2 id="decision-title">{t('consensus.whatMayFail')}</h2></div>
   <div class="card-body grid gap-4">
-    <div class="seats" role="img" aria-label={translated(view.quorum.words)}>
+    <div class="seats" role="img" aria-label={view.quorum.words}>
       {#each voters as voter (voter.node.id)}
         <div class="seat" class:away={!voter.reachable} class:lead={voter.coordinator}>
           <span class="mark" aria-hidden="true">
@@ -38,7 +38,7 @@
       {#if voters.length === 0}<p class="hint">{t('consensus.noVoters')}</p>{/if}
     </div>
     <p class="words" class:bad={!works} class:thin={works && view.quorum.mayFail === 0}>
-      {translated(view.quorum.words)}
+      {view.quorum.words}
     </p>
     {#if singleCopies}
       <p class="flex flex-wrap items-center gap-2">
@@ -56,7 +56,7 @@
         <TriangleAlert size={16} />
         <ul>
           {#each view.divergences as divergence (divergence.node.id)}<li>
-              {translated(divergence.text)}: {translated(divergence.reason)}.
+              {divergence.text}: {divergence.reason}.
             </li>{/each}
         </ul>
       </div>
@@ -65,7 +65,7 @@
       <div class="waits">
         <Hourglass size={16} />
         <ul>
-          {#each view.waits as wait (wait)}<li>{translated(wait)}</li>{/each}
+          {#each view.waits as wait (wait)}<li>{wait}</li>{/each}
         </ul>
       </div>
     {/if}
@@ -77,7 +77,7 @@
           <span class="hint">{t('consensus.since', { time: formatClock(lead.since, app.clock.wallTime) })}</span>
         </p>
         {#if lead.reason !== ''}<p class="hint">
-            {t('consensus.electionReason', { reason: translated(lead.reason) })}
+            {t('consensus.electionReason', { reason: lead.reason })}
           </p>{/if}
       {:else}<p><strong>{t('consensus.nobodyCoordinates')}</strong></p>
         <p class="hint">{t('consensus.noCoordinatorEffect')}</p>{/if}

@@ -8,7 +8,7 @@
   import type { CoordinationEvent } from '../../../shared/contract/consensus.ts';
   import { formatAgo, formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { events }: { events: readonly CoordinationEvent[] } = $props();
   const app = useApp();
@@ -31,15 +31,15 @@
         <span class="mark {look.tone}" aria-hidden="true"><look.icon size={15} /></span>
         <div class="said">
           <p>
-            <strong>{translated(event.text)}</strong>
+            <strong>{event.text}</strong>
             {#if event.silentMs !== null}<span class="chip"
                 >{t('consensus.afterGap', { duration: formatDuration(event.silentMs) })}</span
               >{/if}
           </p>
           <p class="hint">
             {event.ballot === ''
-              ? translated(event.reason)
-              : t('consensus.reasonAndBallot', { reason: translated(event.reason), ballot: event.ballot })}
+              ? event.reason
+              : t('consensus.reasonAndBallot', { reason: event.reason, ballot: event.ballot })}
           </p>
         </div>
         <span class="hint when" title={formatClock(event.at, app.clock.wallTime)}

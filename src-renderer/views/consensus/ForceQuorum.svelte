@@ -9,7 +9,7 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /**
    * The dialog to continue without a majority of the voters, or to confirm another admin's order (`asked`). The
@@ -75,7 +75,7 @@
   {#if failure}<FailureCard title={t('consensus.recoveryPreviewFailed')} {failure} onretry={() => void look()} />
   {:else if plan === null}<Skeleton rows={3} />
   {:else if !possible}<p>
-      {plan.obstacle == null ? t('consensus.noVoterMissing') : translated(plan.obstacle)}
+      {plan.obstacle == null ? t('consensus.noVoterMissing') : plan.obstacle}
     </p>
   {:else}
     {#if gone.length > 0}
@@ -105,7 +105,7 @@
           >{/each}
       </tbody>
     </table>
-    <p class="caution">{translated(plan.warning)}</p>
+    <p class="caution">{plan.warning}</p>
     {#if needsSecond}
       <p>
         {#if plan.otherAdmins.length === 0}{t('consensus.noSecondAdmin')}{:else}{t('consensus.secondAdminOn')}

@@ -4,7 +4,7 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   let renewals = $state(false);
@@ -48,11 +48,9 @@
           <tr>
             <td class="number">{formatNumber(entry.slot)}</td>
             <td class="nowrap"><code>{entry.type}</code></td>
-            <td class="about">{translated(entry.text)}</td>
+            <td class="about">{entry.text}</td>
             <td class="nowrap">{entry.node?.name ?? '—'}</td>
-            <td class:refused={entry.refused}
-              >{entry.outcome === '' ? t('consensus.done') : translated(entry.outcome)}</td
-            >
+            <td class:refused={entry.refused}>{entry.outcome === '' ? t('consensus.done') : entry.outcome}</td>
             <td class="nowrap hint">{formatAgo(entry.at, app.clock.wallTime)}</td>
           </tr>
         {:else}<tr><td colspan="6" class="hint">{t('consensus.noMatchingEntries')}</td></tr>{/each}

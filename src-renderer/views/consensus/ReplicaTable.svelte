@@ -6,7 +6,7 @@
   import { formatAge, formatAgo, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import PinChip from '../parts/PinChip.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { view }: { view: ConsensusView } = $props();
   const app = useApp();
@@ -18,7 +18,7 @@
   const differs = (replica: ReplicaView): string =>
     view.divergences
       .filter(({ node }) => node.id === replica.node.id)
-      .map(({ text, reason }) => `${translated(text)}: ${translated(reason)}.`)
+      .map(({ text, reason }) => `${text}: ${reason}.`)
       .join(' ');
   const lagWords = (replica: ReplicaView): string =>
     replica.lagEntries === null ? '—' : replica.lagEntries === 0 ? t('common.none') : formatNumber(replica.lagEntries);

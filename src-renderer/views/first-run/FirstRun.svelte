@@ -11,7 +11,7 @@
   import NearbyMachines from '../peers/NearbyMachines.svelte';
   import { findInvitation } from './find-invitation.ts';
   import JoinByAddress from './JoinByAddress.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
 
   const { overview }: { overview: Overview } = $props();
@@ -53,7 +53,7 @@
       app.notices.good(
         t('common.joined', { name: joined.name }),
         `${permission()} ${t('firstRun.joinedHint', { words: joined.words.join(' ') })}` +
-          (caution === undefined ? '' : ` ${translated(caution)}`),
+          (caution === undefined ? '' : ` ${caution}`),
       );
     });
   }
@@ -77,7 +77,7 @@
     {#if overview.removed}
       <h1>{t('firstRun.removedTitle')}</h1>
       <div class="grid gap-1" role="status">
-        <p class="lead">{translated(overview.message)}</p>
+        <p class="lead">{overview.message}</p>
         <p class="lead">{t('firstRun.removedHint')}</p>
       </div>
     {:else}

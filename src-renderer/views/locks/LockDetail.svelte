@@ -8,7 +8,7 @@
   import { formatLockUsage, formatLockMode, formatLockWait, type LockHolderView } from './format-lock.ts';
   import LeaseLeft from './LeaseLeft.svelte';
   import LockState from './LockState.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
   import WaitForLock from './WaitForLock.svelte';
 
   const { lock, onrelease }: { lock: Lock; onrelease: (holder: LockHolderView) => void } = $props();
@@ -148,9 +148,9 @@
             <span class="hint"
               >{past.endedAt === null
                 ? t('locks.holdsItNow')
-                : (causes[past.cause] ?? translated(past.cause))}{past.remark === ''
+                : (causes[past.cause] ?? translatedTerm(past.cause))}{past.remark === ''
                 ? ''
-                : `: ${translated(past.remark)}`}</span
+                : `: ${past.remark}`}</span
             ></span
           ><span class="hint when">{formatAgo(past.endedAt ?? past.grantedAt, now)}</span>
         </li>

@@ -2,7 +2,7 @@
   import type { OutgoingMessage } from '../../../shared/contract/mail.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { messages }: { messages: readonly OutgoingMessage[] } = $props();
   const app = useApp();
@@ -31,7 +31,7 @@
             <td>{to.name}</td>
             <td>{box}</td>
             <td>{formatAgo(at, app.clock.wallTime)}</td>
-            <td class:bad={isGivenUp}>{reason === '' ? t('mail.onItsWay') : translated(reason)}</td>
+            <td class:bad={isGivenUp}>{reason === '' ? t('mail.onItsWay') : reason}</td>
             <td class="number"
               ><button
                 type="button"

@@ -10,7 +10,7 @@
   import type { Icon } from '../../components/Icon.ts';
   import { formatAgo, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   type Activity = Overview['activity'][number];
   const { activity }: { activity: readonly Activity[] } = $props();
@@ -58,7 +58,7 @@
       {@const Picture = icons[entry.kind]}
       <li>
         <span class="icon {entry.kind}" aria-hidden="true"><Picture size={14} strokeWidth={2} /></span>
-        <p>{translated(entry.text)}</p>
+        <p>{entry.text}</p>
         <time datetime={new Date(entry.at).toISOString()} title={formatClock(entry.at, app.clock.wallTime)}
           >{formatAgo(entry.at, app.clock.wallTime)}</time
         >

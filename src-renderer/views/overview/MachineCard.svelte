@@ -2,7 +2,7 @@
   import Crown from '@lucide/svelte/icons/crown';
   import LockKeyhole from '@lucide/svelte/icons/lock-keyhole';
   import type { Peer } from '../../../shared/contract/peers.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
   import Meter from '../../components/Meter.svelte';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -39,7 +39,7 @@
       <p class="hint">{t('overview.lastSeen', { ago: formatAgo(peer.lastSeen, app.clock.wallTime) })}</p>
     {/if}
   {:else if peer.available === false}
-    <p class="hint">{t('overview.notForYourJobs', { reason: translated(peer.accepts) })}</p>
+    <p class="hint">{t('overview.notForYourJobs', { reason: peer.accepts })}</p>
   {:else if peer.slots !== null}
     <p class="hint flex items-center gap-2">
       <Meter share={peer.running / Math.max(1, peer.slots)} />
@@ -70,7 +70,7 @@
         <li class="min-w-0">
           <a class="chip lock {isOnline && state === 'held' ? 'tone-busy' : 'tone-warn'}" href={link('locks', name)}>
             <LockKeyhole size={12} /><span class="truncate">{name}</span>
-            {#if !isOnline || state === 'uncertain'}({translated('uncertain')}){/if}
+            {#if !isOnline || state === 'uncertain'}({translatedTerm('uncertain')}){/if}
           </a>
         </li>
       {/each}

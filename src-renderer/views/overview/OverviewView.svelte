@@ -11,7 +11,7 @@
   import NumberStrip from './NumberStrip.svelte';
   import PeersTable from './PeersTable.svelte';
   import SwarmRing from './SwarmRing.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import MachineCard from './MachineCard.svelte';
   import type { Peer } from '../../../shared/contract/peers.ts';
 
@@ -38,7 +38,7 @@
 
     <NumberStrip {overview} />
     {#if overview.insight !== ''}
-      <p class="insight"><Lightbulb size={16} />{translated(overview.insight)}</p>
+      <p class="insight"><Lightbulb size={16} />{overview.insight}</p>
     {/if}
 
     <section class="card" aria-labelledby="machines-title">

@@ -2,7 +2,7 @@
   import type { Peer } from '../../../shared/contract/peers.ts';
   import { formatDuration } from '../../format/time.ts';
   import PeerState from '../parts/PeerState.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 
   const { peers, onopen }: { peers: readonly Peer[]; onopen: (id: string) => void } = $props();
 </script>
@@ -27,7 +27,7 @@
             >{#if peer.self}<span class="hint"> {t('common.you')}</span>{/if}</td
           >
           <td><PeerState {peer} /></td>
-          <td>{peer.coordinator ? t('common.coordinator') : translated(peer.role)}</td>
+          <td>{peer.coordinator ? t('common.coordinator') : translatedTerm(peer.role)}</td>
           <td class="number">{peer.slots === null ? '—' : `${peer.running}/${peer.slots}`}</td>
           <td class="number">{peer.self ? t('common.here') : peer.rttMs === null ? '—' : formatDuration(peer.rttMs)}</td
           >

@@ -4,7 +4,7 @@
   import { formatDuration } from '../../format/time.ts';
   import { peerStateLabel } from '../parts/state-labels.ts';
   import { arcPath, ringViewBox, placeOnRing, type RingPosition } from './ring-layout.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 
   const { peers, onopen }: { peers: readonly Peer[]; onopen: (id: string) => void } = $props();
   const namesMax = 40;
@@ -16,7 +16,7 @@
   let pointed = $state<string | null>(null);
 
   function describe({ peer }: RingPosition): string {
-    const role = peer.coordinator ? t('common.coordinator') : translated(peer.role);
+    const role = peer.coordinator ? t('common.coordinator') : translatedTerm(peer.role);
     const slots =
       peer.slots === null
         ? t('overview.slotsUnknown')

@@ -4,7 +4,7 @@
   import X from '@lucide/svelte/icons/x';
   import type { Overview } from '../../../shared/contract/swarm.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import ReachMachine from '../peers/ReachMachine.svelte';
   import { formatNameSummary } from '../../format/names.ts';
   import { swarmConcern } from './swarm-health.ts';
@@ -21,7 +21,7 @@
     concern === 'away'
       ? t('app.awayBanner', { names: formatNameSummary(away), count: away.length })
       : overview.message !== ''
-        ? translated(overview.message)
+        ? overview.message
         : kind === 'serious'
           ? t('app.noMajorityBanner', { reachable: overview.quorum.reachable, count: overview.quorum.voters.length })
           : kind === 'plain'

@@ -5,7 +5,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { localizeKeys, shortcuts } from './shortcuts.ts';
   import { peerStateLabel } from './state-labels.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
   import { actionsOf } from './actions.ts';
   import { jobTitle } from '../tasks/job-title.ts';
 
@@ -52,7 +52,7 @@
   const locks = $derived(
     (app.locks.view?.locks ?? []).map((lock) => ({
       value: lock.name,
-      note: translated(lock.state),
+      note: translatedTerm(lock.state),
       run: () => app.router.go('locks', lock.name),
     })),
   );
@@ -94,7 +94,7 @@
     return (app.jobs.view?.jobs ?? []).map((job) => ({
       value: `${job.id} ${jobTitle(job)}`,
       folder: job.source?.folder.toLowerCase(),
-      note: translated(job.state),
+      note: translatedTerm(job.state),
       run: () => app.router.go('tasks', String(job.id)),
     }));
   }

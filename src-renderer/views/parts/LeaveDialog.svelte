@@ -1,7 +1,8 @@
 <script lang="ts">
+  import { msg } from '../../../shared/language/msg.ts';
   import { onDestroy, type Snippet } from 'svelte';
   import { failureOf } from '../../../shared/contract/client.ts';
-  import { t } from '../../../shared/language/i18n.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from './ConfirmDialog.svelte';
 
@@ -14,6 +15,7 @@
     children: Snippet;
   }
   const { title, action, leave, onclose, children }: Props = $props();
+  const hintsToForce = ['swarm.leaveLaterOrForce', 'swarm.repairFolderOrForce', 'swarm.waitOrStartOver'] as const;
   const app = useApp();
   const leaving = new AbortController();
   let force = $state(false);
@@ -23,7 +25,7 @@
 
   async function run(): Promise<void> {
     await leave(force, leaving.signal).catch((error: unknown) => {
-      force = failureOf(error).hint?.includes('--force') === true;
+      force = hintsToForce.some((id) => translated(msg(id)) === failureOf(error).hint);
       throw error;
     });
     app.router.go('overview');

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { translated } from '../../../shared/language/i18n.ts';
   /** The verification words that two machines show, for their users to compare. */
   const { words, caution }: { words: readonly string[]; caution?: string | undefined } = $props();
 </script>
@@ -7,7 +6,7 @@
 <p class="words">
   {#each words as word, at (at)}<span>{word}</span>{/each}
 </p>
-{#if caution !== undefined}<p class="caution">{translated(caution)}</p>{/if}
+{#if caution !== undefined}<p class="caution">{caution}</p>{/if}
 
 <style>
   .words {

@@ -6,7 +6,7 @@
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { swarmStateLabels } from './state-labels.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
   import { swarmConcern } from './swarm-health.ts';
 
   const { overview }: { overview: Overview } = $props();
@@ -24,7 +24,7 @@
 
 <footer class="status" aria-label={t('app.status')}>
   <span class="strong">{overview.self.name}</span>
-  {#if overview.self.role === 'coordinator'}<span>{translated(overview.self.role)}</span>{/if}
+  {#if overview.self.role === 'coordinator'}<span>{translatedTerm(overview.self.role)}</span>{/if}
   <span class="chip tone-{state.tone}"><span class="dot" aria-hidden="true"></span>{state.word}</span>
   <span class="roomy"
     >{t('app.statusMachines', { reachable: overview.members.reachable, count: overview.members.total })}</span
@@ -47,7 +47,7 @@
       >{t('common.resume')}</button
     >
   {:else if self && self.slots !== null}<span class="wide"
-      >{t('app.statusPolicy', { policy: translated(self.accepts) })}{t('app.statusSlots', {
+      >{t('app.statusPolicy', { policy: self.accepts })}{t('app.statusSlots', {
         running: self.running,
         slots: self.slots,
       })}</span

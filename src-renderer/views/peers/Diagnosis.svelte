@@ -7,7 +7,7 @@
   import CopyButton from '../../components/CopyButton.svelte';
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Runs network diagnostics for a user who expects a machine and does not see it. */
   const { startsAtOnce = false }: { startsAtOnce?: boolean } = $props();
@@ -54,10 +54,10 @@
             ]}
           />
           <div class="min-w-0">
-            <p>{translated(text)}</p>
-            {#if next !== ''}<p class="hint">{translated(next)}</p>{/if}
+            <p>{text}</p>
+            {#if next !== ''}<p class="hint">{next}</p>{/if}
             {#each rules.filter(({ applies }) => applies) as { firewall, commands, steps } (firewall)}
-              {#if steps !== undefined}<p class="wrap-anywhere">{translated(steps)}</p>{/if}
+              {#if steps !== undefined}<p class="wrap-anywhere">{steps}</p>{/if}
               <div class="rule">
                 <div class="min-w-0 grow">
                   <p class="hint">{steps === undefined ? firewall : t('machines.orInTerminal')}</p>

@@ -5,7 +5,7 @@
   import Meter from '../../components/Meter.svelte';
   import { formatAge, formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** The report of an outage drill on one machine, shown live and afterwards. */
   const {
@@ -49,7 +49,7 @@
   {/if}
   <ol aria-live="polite">
     {#each outage.steps as { afterMs, text }, at (at)}
-      <li><span class="after">{formatDuration(afterMs)}</span><span>{translated(text)}</span></li>
+      <li><span class="after">{formatDuration(afterMs)}</span><span>{text}</span></li>
     {:else}
       {#if outage.state === 'out'}<li class="hint">
           {isItself ? t('machines.drillReportPending') : t('machines.drillUnnoticed')}
@@ -61,7 +61,7 @@
       {#if outage.state === 'over'}{#if outage.result.good}<Check size={16} />{:else}<TriangleAlert
             size={16}
           />{/if}{/if}
-      <span>{translated(outage.result.text)}</span>
+      <span>{outage.result.text}</span>
     </p>
   {:else if outage.state === 'back'}<p class="hint">{t('machines.drillCollecting')}</p>{/if}
 </section>

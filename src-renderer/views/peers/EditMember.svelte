@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
   import type { Peer } from '../../../shared/contract/peers.ts';
   import { roles } from '../../../shared/domain/member.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -10,7 +10,7 @@
 
   const { peer, mayRename, onclose }: { peer: Peer; mayRename: boolean; onclose: () => void } = $props();
   const app = useApp();
-  const choices = roles.map((value) => ({ value, word: translated(value), about: roleHints[value] }));
+  const choices = roles.map((value) => ({ value, word: translatedTerm(value), about: roleHints[value] }));
   const draft = new FormDraft(() => ({ name: peer.name, role: peer.role }));
   const { fields } = $derived(draft);
 

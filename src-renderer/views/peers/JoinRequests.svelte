@@ -4,7 +4,7 @@
   import { systemName } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import PairingWords from '../parts/PairingWords.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
   import CheckBox from '../../components/CheckBox.svelte';
 
   /** Shows pending pairing requests, in either direction, on every page until they are decided. */
@@ -51,7 +51,7 @@
         <p>
           <strong>{request.name} {wish(request)}</strong>{t('machines.joinRequestDetail', {
             system: systemName(request.os),
-            role: translated(asAdmin[request.id] ? 'admin' : request.role),
+            role: translatedTerm(asAdmin[request.id] ? 'admin' : request.role),
           })}
         </p>
         <PairingWords words={request.words} caution={request.caution} />

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import { managedClient, restartMsMax, restartNode } from '../../../shared/contract/managed-client.ts';
   import type { Peer } from '../../../shared/contract/peers.ts';
@@ -49,7 +49,7 @@
       status = t('machines.draining', { count: now.assigned.count });
     }
     const { neededFor } = await client.swarm.handOver(undefined, { signal });
-    status = neededFor.map(translated).join(' ') || t('machines.drained', { name: peer.name });
+    status = neededFor.join(' ') || t('machines.drained', { name: peer.name });
   }
 
   async function free(client: SkeinClient): Promise<void> {

@@ -22,7 +22,7 @@
   import StartDrill from './StartDrill.svelte';
   import RemoveMember from './RemoveMember.svelte';
   import WakeMachine from './WakeMachine.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translated, translatedTerm } from '../../../shared/language/i18n.ts';
   import MachineAdmin from './MachineAdmin.svelte';
   import { versionOf } from './versions.ts';
 
@@ -74,7 +74,7 @@
   <dl class="facts">
     <dt>{t('machines.role')}</dt>
     <dd>
-      {translated(peer.role)}{peer.coordinator
+      {translatedTerm(peer.role)}{peer.coordinator
         ? t('machines.coordinatorSuffix')
         : peer.voter
           ? t('machines.voterSuffix')
@@ -109,7 +109,7 @@
       </dd>
     {/if}
     <dt>{t('machines.runsForOthers')}</dt>
-    <dd>{translated(peer.accepts)}</dd>
+    <dd>{peer.accepts}</dd>
     <dt>{t('common.slots')}</dt>
     <dd>
       {peer.slots === null

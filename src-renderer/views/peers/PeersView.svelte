@@ -24,7 +24,7 @@
   import PinMachine from './PinMachine.svelte';
   import SwarmTimeline from './SwarmTimeline.svelte';
   import { peerStateLabel } from '../parts/state-labels.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
   import StartOver from './StartOver.svelte';
   import { updateFor, versionOf } from './versions.ts';
   import { systemName } from '../../format/names.ts';
@@ -130,7 +130,7 @@
                       >{/if}</td
                   >
                   <td class="nowrap">
-                    {translated(peer.role)}
+                    {translatedTerm(peer.role)}
                     {#if peer.coordinator}<span
                         class="chip tone-warn"
                         role="img"
@@ -159,7 +159,7 @@
                         >{:else}{Math.round(peer.load * 100)} %{/if}</span
                     ></td
                   >
-                  <td class="spare wide soft">{peer.state === 'online' ? translated(peer.accepts) : '—'}</td>
+                  <td class="spare wide soft">{peer.state === 'online' ? peer.accepts : '—'}</td>
                   <td class="number nowrap spare minor"
                     >{peer.self ? t('common.here') : peer.rttMs === null ? '—' : formatDuration(peer.rttMs)}</td
                   >
@@ -168,7 +168,7 @@
             </tbody>
           </table>
         </div>
-        {#if app.peers.view?.versions}<p class="hint foot">{translated(app.peers.view.versions.words)}</p>{/if}
+        {#if app.peers.view?.versions}<p class="hint foot">{app.peers.view.versions.words}</p>{/if}
         {#if wantsHomeBase && wanted === ''}<p class="hint foot">
             {t('machines.homeBaseSuggestion', { name: self?.name ?? '' })}
             <button type="button" class="link" onclick={() => (pinning = true)}>{t('machines.makeHomeBase')}</button>{t(

@@ -37,13 +37,13 @@
       {/each}
     </div>
   </fieldset>
-  {#await preview then { stops }}{#if stops !== null}<p class="caution">{translated(stops)}</p>{/if}{/await}
+  {#await preview then { stops }}{#if stops !== null}<p class="caution">{stops}</p>{/if}{/await}
   <ul class="effects">
     <li>{t('machines.drillCutOff')}</li>
     <li>{t('machines.drillPrograms')}</li>
     <li>{t('machines.drillRecovery')}</li>
     {#await preview then { effects }}
-      {#each effects as effect (effect)}<li>{translated(effect)}</li>{/each}
+      {#each effects as effect (effect)}<li>{effect}</li>{/each}
     {:catch error}<li>{translated(failureOf(error).message)}</li>{/await}
   </ul>
 </ConfirmDialog>

@@ -7,7 +7,7 @@
   import { formatBytes } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     name: string;
@@ -102,7 +102,7 @@
                 : message.body.slice(0, 400)}</pre>
             <p class="hint">
               {#if message.bytes !== undefined}{formatBytes(message.bytes)}.{/if}
-              {#if message.reason !== ''}{translated(message.reason)}.{/if}
+              {#if message.reason !== ''}{message.reason}.{/if}
               {#if message.taker !== null}{t('queues.claimedBy', { name: message.taker.name })}{/if}
               {#if message.tries > 0}{t('queues.attemptOfMax', {
                   tries: message.tries,

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Check from '@lucide/svelte/icons/check';
   import type { SkeinClient } from '../../../shared/contract/client.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import { formatNameSummary, systemName } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -63,7 +63,7 @@
               {/if}
             </li>
           {:else}
-            <li>{peer.name}: {verdict === undefined ? peerStateLabel(peer) : translated(verdict.reason)}</li>
+            <li>{peer.name}: {verdict === undefined ? peerStateLabel(peer) : verdict.reason}</li>
           {/each}
         {/each}
       </ul>

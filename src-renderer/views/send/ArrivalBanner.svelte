@@ -6,7 +6,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import TransferActions from './TransferActions.svelte';
   import { formatTransferContent, isUnseenTransfer, formatTransferState } from './format-transfer.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Shows incoming transfers on every page until the user has seen them. */
   const app = useApp();
@@ -51,7 +51,7 @@
               />{/if}
             {formatTransferState(parcel)}
           </p>{/if}
-        {#if parcel.note !== ''}<p>{translated(parcel.note)}</p>{/if}
+        {#if parcel.note !== ''}<p>{parcel.note}</p>{/if}
       </div>
       <TransferActions {parcel} closes />
     </section>

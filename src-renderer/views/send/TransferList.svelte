@@ -7,7 +7,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import TransferActions from './TransferActions.svelte';
   import { formatTransferContent, isUnseenTransfer, formatTransferState } from './format-transfer.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   /** Lists recent and ongoing transfers, both sent and received. */
   const app = useApp();
@@ -43,7 +43,7 @@
                 />{/if}
               {formatTransferState(parcel)}
             </p>
-            {#if parcel.note !== ''}<p class="hint">{translated(parcel.note)}</p>{/if}
+            {#if parcel.note !== ''}<p class="hint">{parcel.note}</p>{/if}
           </div>
           <TransferActions {parcel} />
         </li>

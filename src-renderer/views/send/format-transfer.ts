@@ -2,7 +2,7 @@ import type { UserTransfer } from '../../../shared/contract/sending.ts';
 import { isTransferFinished, describeTransferContent } from '../../../shared/domain/user-transfer.ts';
 import { formatBytes } from '../../format/bytes.ts';
 import { formatBytesProgress } from '../../format/transfer-progress.ts';
-import { t } from '../../../shared/language/i18n.ts';
+import { t, translated } from '../../../shared/language/i18n.ts';
 
 /** Whether a transfer belongs in the banner: it is incoming, and is unfinished or has not been seen. */
 export const isUnseenTransfer = ({ incoming, seen, state }: UserTransfer): boolean =>
@@ -11,7 +11,7 @@ export const isUnseenTransfer = ({ incoming, seen, state }: UserTransfer): boole
 /** Describes what a transfer contains: “photo.jpg”, “photo.jpg and 3 more”, “a text”. */
 export function formatTransferContent(parcel: UserTransfer): string {
   if (parcel.text !== null) return t('send.aText');
-  const first = describeTransferContent({ ...parcel, nameCount: 1 });
+  const first = translated(describeTransferContent({ ...parcel, nameCount: 1 }));
   return parcel.nameCount <= 1 ? first : t('common.listWithMore', { shown: first, count: parcel.nameCount - 1 });
 }
 

@@ -5,7 +5,7 @@
   import QrCode from '../../components/QrCode.svelte';
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 
   const { invitation }: { invitation: Invitation } = $props();
   const app = useApp();
@@ -35,7 +35,7 @@
       />
     </div>
     <p class="hint">
-      {t('settings.asRole', { role: translated(invitation.role) })} ·
+      {t('settings.asRole', { role: translatedTerm(invitation.role) })} ·
       {#if isForOne && invitation.used === 0}{t('settings.worksOnce')}{:else}{t('settings.invitationUses', {
           used: invitation.used,
           total: invitation.machines,

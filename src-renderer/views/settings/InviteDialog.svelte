@@ -10,7 +10,7 @@
   import JoinRequests from '../peers/JoinRequests.svelte';
   import NearbyMachines from '../peers/NearbyMachines.svelte';
   import InvitationSheet from './InvitationSheet.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
   import { roleHints } from '../parts/state-labels.ts';
 
   const { onclose }: { onclose: () => void } = $props();
@@ -89,7 +89,7 @@
     <label
       ><span class="label">{t('settings.invitationRole')}</span>
       <select class="field" bind:value={role}
-        >{#each roles as entry (entry)}<option value={entry}>{translated(entry)}: {roleHints[entry]}</option
+        >{#each roles as entry (entry)}<option value={entry}>{translatedTerm(entry)}: {roleHints[entry]}</option
           >{/each}</select
       >
     </label>
@@ -117,7 +117,7 @@
         {#each open as { id, role: granted, used, machines: places } (id)}
           <div class="flex items-center gap-2">
             <span class="grow"
-              >{t('settings.invitationSummary', { role: translated(granted), used, total: places })}</span
+              >{t('settings.invitationSummary', { role: translatedTerm(granted), used, total: places })}</span
             >
             <button type="button" class="button" onclick={() => (shown = id)}>{t('common.show')}</button>
             <button type="button" class="button" disabled={busy} onclick={() => void takeBack(id)}

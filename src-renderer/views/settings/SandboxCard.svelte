@@ -1,7 +1,7 @@
 <script lang="ts">
   import CheckBox from '../../components/CheckBox.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
 
   const app = useApp();
@@ -39,7 +39,7 @@
       {#if sandbox.flaw !== null}
         <p class="hint">
           {sandbox.on ? t('settings.sandboxBroken') : ''}
-          {translated(sandbox.flaw)}
+          {sandbox.flaw}
         </p>
       {/if}
     </div>

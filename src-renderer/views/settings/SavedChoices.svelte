@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { SavedJobOption } from '../../../shared/contract/peers.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { newlyAllowedRow, type AllowedSavedJobRow } from './allowed-saved-jobs.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
 
@@ -52,7 +52,7 @@
       {#each others as { name } (name)}<option value={name}>{name}</option>{/each}
     </select></label
   >
-  {#if refused !== null}<p class="caution" role="alert">{translated(refused.refusal ?? '')}</p>{/if}
+  {#if refused !== null}<p class="caution" role="alert">{refused.refusal ?? ''}</p>{/if}
   {#if chosen.length > 0}
     <ul aria-label={t('settings.allowedSavedJobsList')}>
       {#each chosen as job (job.name)}

@@ -7,7 +7,7 @@
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { formatPackageNames } from '../../../shared/domain/environment.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { FormDraft } from '../../state/form-draft.svelte.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
 
@@ -87,7 +87,7 @@
         </div>
         {#if kept.stays.length > 0}
           <ul class="stays">
-            {#each kept.stays as sentence (sentence)}<li>{translated(sentence)}</li>{/each}
+            {#each kept.stays as sentence (sentence)}<li>{sentence}</li>{/each}
           </ul>
         {/if}
         <p class="hint path">{t('settings.in')} <code>{kept.folder}</code></p>

@@ -26,7 +26,7 @@
     {@const isTimed = explained.machines.some(({ doneInMs }) => doneInMs !== undefined)}
     {@const isFar = explained.machines.some(({ distance }) => distance !== undefined)}
     <div class="grid gap-4">
-      <p class="sentence">{translated(explained.sentence)}</p>
+      <p class="sentence">{explained.sentence}</p>
       <div class="grid gap-1">
         <h3>
           {isTimed ? t('jobs.explainByFinish') : isFar ? t('jobs.explainByDistance') : t('common.machines')}
@@ -42,7 +42,7 @@
                     : t('jobs.finishesIn', { duration: translated(formatApproximateDuration(machine.doneInMs)) })}</span
                 >{/if}{#if isFar}<span class="time"
                   >{machine.distance === undefined ? '' : formatNumber(machine.distance)}</span
-                >{/if}<span>{translated(machine.verdict)}</span>
+                >{/if}<span>{machine.verdict}</span>
             </li>
           {/each}
         </ul>
@@ -51,7 +51,7 @@
         <div class="grid gap-1">
           <h3>{t('common.whatHappened')}</h3>
           <ol class="history">
-            {#each explained.history as line, at (at)}<li>{translated(line)}</li>{/each}
+            {#each explained.history as line, at (at)}<li>{line}</li>{/each}
           </ol>
         </div>
       {/if}

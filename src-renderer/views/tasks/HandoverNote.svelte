@@ -3,7 +3,7 @@
   import LaptopCheck from '@lucide/svelte/icons/laptop-minimal-check';
   import type { Job } from '../../../shared/contract/tasks.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { handover }: { handover: NonNullable<Job['handover']> } = $props();
   const app = useApp();
@@ -20,7 +20,7 @@
   <p class="flex items-center gap-2">
     {#if handover.state === 'done'}<LaptopCheck size={17} class="shrink-0" color="var(--good-ink)" />
     {:else}<Laptop size={17} class="shrink-0" />{/if}
-    {translated(handover.words)}
+    {handover.words}
   </p>
   {#if handover.state === 'copying'}
     <button type="button" class="button button-small" disabled={isHurrying} onclick={() => void copyFirst()}

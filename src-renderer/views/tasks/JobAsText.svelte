@@ -122,7 +122,7 @@
         spellcheck="false"
         autocapitalize="off"></textarea>
       {#if failure}<p class="bad" role="alert">{translated(failure.message)} {translated(failure.hint ?? '')}</p>{/if}
-      {#each warnings as warning (warning)}<p class="caution" role="status">{translated(warning)}</p>{/each}
+      {#each warnings as warning (warning)}<p class="caution" role="status">{warning}</p>{/each}
     {:else}
       <pre class="code-block">{command}</pre>
       {#if list !== null}<p class="hint">{t('newJob.listKeptIn')} <code>{list}</code>.</p>{/if}

@@ -4,7 +4,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import { buildJobChain } from './job-chain.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { job }: { job: Job } = $props();
   const app = useApp();
@@ -21,7 +21,7 @@
         <li style:padding-inline-start="{Math.min(link.depth, 8) * 22}px" aria-current={link.job?.id === job.id}>
           {#if link.depth > 0}<CornerDownRight size={14} />{/if}
           {#if link.job === null}<span class="chip">{t('jobs.toCome')}</span><strong>{link.name}</strong><span
-              class="hint">{translated(link.waits)}</span
+              class="hint">{link.waits}</span
             >
           {:else}<TaskStateBadge state={link.job.state} />
             {#if link.job.id === job.id}<strong>{link.name}</strong>{:else}<a href="#/tasks/{link.job.id}"

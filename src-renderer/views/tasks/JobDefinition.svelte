@@ -5,7 +5,7 @@
   import { toSizeOption } from '../../../shared/domain/byte-sizes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { formatDuration } from '../../format/time.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 
   const { detail }: { detail: JobDetail } = $props();
   const command = $derived(quoteShellCommand(detail.argv));
@@ -40,11 +40,11 @@
     {#if detail.notOn !== undefined}<dt>{t('common.neverOn')}</dt>
       <dd>{detail.notOn.map((node) => node.name).join(', ')}</dd>{/if}
     <dt>{t('jobs.chosenBy')}</dt>
-    <dd>{translated(detail.job.assign ?? detail.job.policy)}</dd>
+    <dd>{translatedTerm(detail.job.assign ?? detail.job.policy)}</dd>
     {#if detail.job.after !== undefined}<dt>{t('jobs.beginsAfter')}</dt>
       <dd>{detail.job.after.join(', ')}</dd>{/if}
     <dt>{t('common.priority')}</dt>
-    <dd>{translated(detail.job.priority ?? 'normal')}</dd>
+    <dd>{translatedTerm(detail.job.priority ?? 'normal')}</dd>
     <dt>{t('common.filesAndOutput')}</dt>
     <dd>{detail.job.private === true ? t('jobs.private') : t('jobs.forEveryMachine')}</dd>
     <dt>{t('common.lock')}</dt>

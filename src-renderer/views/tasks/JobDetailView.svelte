@@ -37,7 +37,7 @@
   import TaskOutputPane from './TaskOutputPane.svelte';
   import UnreturnedFiles from './UnreturnedFiles.svelte';
   import TaskTable from './TaskTable.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { shownJobState } from '../parts/state-labels.ts';
   import TimeSaved from './TimeSaved.svelte';
   import ReachMachine from '../peers/ReachMachine.svelte';
@@ -233,7 +233,7 @@
         >
       </div>
       {#if detail.owner !== undefined}<OwnerSwitch {detail} owner={detail.owner} />
-      {:else if job.hint !== undefined}<p class="hint">{translated(job.hint)}</p>{/if}
+      {:else if job.hint !== undefined}<p class="hint">{job.hint}</p>{/if}
       {#if absent !== undefined && (absent.wakeable !== undefined || absent.away === undefined)}<div>
           <ReachMachine peer={absent} />
         </div>{/if}
@@ -246,13 +246,11 @@
           tookMs={job.endedAt - job.submittedAt}
         />{/if}
       {#each detail.notices ?? [] as notice (notice)}
-        <p class="flex items-start gap-2"><TriangleAlert size={17} class="mt-0.5 shrink-0" />{translated(notice)}</p>
+        <p class="flex items-start gap-2"><TriangleAlert size={17} class="mt-0.5 shrink-0" />{notice}</p>
       {/each}
       {#if detail.bottleneck !== undefined}
         <p class="flex items-start gap-2">
-          <Gauge size={17} class="mt-0.5 shrink-0" /><span
-            >{translated(detail.bottleneck)} {translated(detail.raceHint ?? '')}</span
-          >
+          <Gauge size={17} class="mt-0.5 shrink-0" /><span>{detail.bottleneck} {detail.raceHint ?? ''}</span>
         </p>
       {/if}
       {#if isAboutFiles}<FailedFiles {detail} onopen={openOutput} />{/if}
@@ -325,9 +323,9 @@
           {t('jobs.deliveredTo', { tasks: job.delivery.delivered })} <code>{job.delivery.folder}</code>{job.delivery
             .pending > 0
             ? t('jobs.deliveryPending', { pending: formatNumber(job.delivery.pending) })
-            : ''}.{#if job.delivery.error !== ''}<span class="bad"> {translated(job.delivery.error)}</span>{/if}
+            : ''}.{#if job.delivery.error !== ''}<span class="bad"> {job.delivery.error}</span>{/if}
         </p>
-        {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint">{translated(remark)}</p>{/each}
+        {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint">{remark}</p>{/each}
         <DeferredResults {job} />
       {:else if ended && isOwn && detail.outputs.length === 0 && detail.createdFiles !== true}<UnreturnedFiles
           {job}

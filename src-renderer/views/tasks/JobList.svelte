@@ -25,7 +25,7 @@
     jobTabLabels,
     sortJobs,
   } from './job-filters.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { shownJobState } from '../parts/state-labels.ts';
   import { rowBudget } from '../../state/row-budget.svelte.ts';
   import { jobTitle, jobStatus } from './job-title.ts';
@@ -157,9 +157,7 @@
                         : ''}</span
                     >
                   </td>
-                  <td class="why wide" title={translated(job.reason)}
-                    ><span class="line-clamp-3">{jobStatus(job, now)}</span></td
-                  >
+                  <td class="why wide" title={job.reason}><span class="line-clamp-3">{jobStatus(job, now)}</span></td>
                   <td class="where" class:minor={job.where.length === 0}
                     >{job.where.length === 0
                       ? '—'

@@ -59,7 +59,7 @@
     return state === 'going' || state === 'submitting' ? 'busy' : 'quiet';
   };
   const tellOf = (run: PlanRun): string =>
-    `${formatMoment(run.dueAt)}: ${translated(planRunLabels[run.state])}${run.reason === '' ? '' : `. ${translated(run.reason)}`}`;
+    `${formatMoment(run.dueAt)}: ${translated(planRunLabels[run.state])}${run.reason === '' ? '' : `. ${run.reason}`}`;
 </script>
 
 {#if app.plans.failure}<FailureCard title={t('jobs.plansLoadFailed')} failure={app.plans.failure} />{/if}
@@ -86,14 +86,13 @@
                   : plan.state === 'over'
                     ? t('jobs.over')
                     : plan.when.type === 'watch'
-                      ? translated(plan.watch?.error ?? '') || t('jobs.watching')
+                      ? (plan.watch?.error ?? '') || t('jobs.watching')
                       : t('jobs.planWaiting')}</span
               >
             {:else}<span class="hint">{t('jobs.next')}</span> {formatMoment(plan.nextAt)}{/if}
           </div>
           <div class="past">
-            {#if last === undefined}<span class="hint">{translated(plan.step?.waits ?? '') || t('jobs.noRunYet')}</span
-              >{:else}
+            {#if last === undefined}<span class="hint">{(plan.step?.waits ?? '') || t('jobs.noRunYet')}</span>{:else}
               <span class="runs">
                 {#each plan.runs.slice(0, runsShown).toReversed() as run (run.dueAt)}
                   {@const tone = toneOf(run)}
@@ -110,7 +109,7 @@
                 {/each}
               </span>
               <span class:bad={toneOf(last) === 'bad'}>{translated(planRunLabels[last.state])}</span>
-              {#if last.reason !== ''}<span class="hint">{translated(last.reason)}</span>{/if}
+              {#if last.reason !== ''}<span class="hint">{last.reason}</span>{/if}
             {/if}
           </div>
           <div class="acts">
@@ -147,7 +146,7 @@
             >
           </div>
           {#each failed.slice(-runsShown) as { file, job, reason } (file)}<a class="failure" href="#/tasks/{job}"
-              >{file}: {translated(reason)}</a
+              >{file}: {reason}</a
             >{/each}
         </li>
       {/each}

@@ -65,16 +65,15 @@
             : t('newJob.inputSize', { size: formatBytes(shown.preview.inputBytes) })}.
         </p>
         {#if shown.preview.obstacle !== undefined}<p class="caution">
-            {shown.preview.hopeless === true ? t('newJob.cannotRun') : t('newJob.itWouldWait')}: {translated(
-              shown.preview.obstacle,
-            )}.
+            {shown.preview.hopeless === true ? t('newJob.cannotRun') : t('newJob.itWouldWait')}: {shown.preview
+              .obstacle}.
           </p>{/if}
-        {#each shown.preview.warnings ?? [] as warning (warning)}<p class="hint">{translated(warning)}</p>{/each}
+        {#each shown.preview.warnings ?? [] as warning (warning)}<p class="hint">{warning}</p>{/each}
         <ul class="machines">
           {#each shown.preview.machines as machine (machine.node.id)}
             <li class:able={machine.able}>
               {#if machine.able}<Check size={14} />{:else}<Minus size={14} />{/if}<span>{machine.node.name}</span><span
-                class="hint">{translated(machine.reason)}</span
+                class="hint">{machine.reason}</span
               >
             </li>
           {/each}

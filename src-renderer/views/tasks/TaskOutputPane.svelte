@@ -8,7 +8,7 @@
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { findLines, linesMax, TaskOutput } from '../../state/task-output.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 
   interface Props {
     detail: JobDetail;
@@ -125,7 +125,7 @@
         <select class="field" value={String(index)} onchange={(event) => onpick(Number(event.currentTarget.value))}>
           {#if task === undefined}<option value={String(index)}>{detail.job.id}.{index}</option>{/if}
           {#each detail.tasks as entry (entry.index)}<option value={String(entry.index)}
-              >{detail.job.id}.{entry.index} {entry.label ?? ''} ({translated(entry.state)})</option
+              >{detail.job.id}.{entry.index} {entry.label ?? ''} ({translatedTerm(entry.state)})</option
             >{/each}
         </select>
       </label>
@@ -139,7 +139,7 @@
               >{t('jobs.attemptOption', {
                 number: entry.number,
                 name: entry.node.name,
-                state: translated(entry.state),
+                state: translatedTerm(entry.state),
               })}</option
             >{/each}
         </select>

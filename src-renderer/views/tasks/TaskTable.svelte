@@ -6,7 +6,7 @@
   import { formatDuration } from '../../format/time.ts';
   import { tasksPerPage, useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { rowBudget } from '../../state/row-budget.svelte.ts';
   import CheckBox from '../../components/CheckBox.svelte';
 
@@ -71,8 +71,8 @@
                 undefined &&
               attempt.outcome !== '' &&
               task.state !== 'succeeded'
-                ? translated(attempt.outcome)
-                : translated(task.reason)}{#if task.progress}<span class="far"
+                ? attempt.outcome
+                : task.reason}{#if task.progress}<span class="far"
                   ><Meter share={task.progress.percent / 100} widthPx={140} glides /></span
                 >{/if}</td
             >

@@ -30,7 +30,7 @@
     type TimelineRange,
   } from './timeline-rows.ts';
   import TimelineLegend from './TimelineLegend.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 
   interface Props {
     timeline: SwarmTimeline | null;
@@ -238,8 +238,8 @@
     const lasted = formatDuration(Math.min(bar.to, now) - (bar.ran ?? bar.from));
     const how =
       bar.kind === 'busy'
-        ? t('jobs.stateFor', { state: translated(bar.state), duration: lasted })
-        : t('jobs.stateAfter', { state: translated(bar.state), duration: lasted });
+        ? t('jobs.stateFor', { state: translatedTerm(bar.state), duration: lasted })
+        : t('jobs.stateAfter', { state: translatedTerm(bar.state), duration: lasted });
     const next = bars.find((each) => isSameTask(each, bar) && each.number === bar.number + 1);
     const what = t('jobs.attemptSummary', {
       job: bar.job,

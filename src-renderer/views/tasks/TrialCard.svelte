@@ -9,7 +9,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     draft: SubmitDraft;
@@ -53,7 +53,7 @@
       <p role="status">
         {#if task?.label && draft.each !== 'once'}<strong class="about">{task.label}:</strong>{/if}{job === undefined
           ? t('newJob.trialStarting')
-          : translated(job.reason)}
+          : job.reason}
       </p>
       {#if lines.length > 0}
         <pre class="code-block" aria-label={t('common.whatItWrote')}>{#each lines as line, at (at)}<span

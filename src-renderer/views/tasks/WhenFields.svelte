@@ -4,7 +4,7 @@
   import { formatMoment } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
-  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { t } from '../../../shared/language/i18n.ts';
 
   const { draft, invalid }: { draft: SubmitDraft; invalid: boolean } = $props();
   const app = useApp();
@@ -100,7 +100,7 @@
     </div>
     <p class="hint" class:bad={answer !== null && 'wrong' in answer} aria-live="polite">
       {#if answer === null}{t('newJob.scheduleFilesHint')}
-      {:else if 'wrong' in answer}{translated(answer.wrong)}
+      {:else if 'wrong' in answer}{answer.wrong}
       {:else}{t('newJob.nextRuns', { times: answer.next.map((at) => formatMoment(at)).join(' · ') })}{draft.when ===
         'every'
           ? ' · …'

@@ -43,7 +43,7 @@ export async function submitJobs(
       t('newJob.submitted', { job, tasks: taskCount }),
       [
         ...(inputBytes > 0 ? [t('newJob.submittedInputSize', { size: formatBytes(inputBytes) })] : []),
-        ...warnings.map(translated),
+        ...warnings,
       ].join(' '),
     );
     router.go('tasks', String(job), filters);
@@ -62,8 +62,5 @@ export async function addPlan(
     .catch(namingPlan(submission.name || submission.argv.join(' ')));
   const next =
     plan.nextAt === null ? t('newJob.itIsPlanned') : t('newJob.nextRunAt', { time: formatMoment(plan.nextAt) });
-  notices.good(
-    when.type === 'watch' ? t('newJob.watching', { folder: plan.folder }) : next,
-    warnings.map(translated).join(' '),
-  );
+  notices.good(when.type === 'watch' ? t('newJob.watching', { folder: plan.folder }) : next, warnings.join(' '));
 }

@@ -6,6 +6,7 @@ import '../../../src-renderer/styles/base.css';
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import { demoHandlers } from '../../renderer/fake/demo-handlers.ts';
 import type { RecoveryVariant, ActivityVariant, DemoVariant } from '../../renderer/fake/demo-swarm.ts';
+import { inWindowWording } from './in-window-wording.ts';
 
 /** Mounts the real UI on demo data. `?variant=` selects the data, and `down` simulates a node that is not running. */
 const variant = new URLSearchParams(window.location.search).get('variant') ?? 'full';
@@ -17,7 +18,9 @@ const connect = async () =>
   variant === 'down'
     ? fail('not-running', t('app.nodeNotAnswering'), t('app.nodeStatusHint'))
     : ok({
-        client: createFakeClient(demoHandlers(variant as DemoVariant | RecoveryVariant | ActivityVariant)),
+        client: createFakeClient(
+          inWindowWording(demoHandlers(variant as DemoVariant | RecoveryVariant | ActivityVariant)),
+        ),
         ended: never,
         close: () => undefined,
       });

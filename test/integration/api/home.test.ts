@@ -15,6 +15,7 @@ import { isNodeAnswering } from '../../../src-main/hosts/node/control-socket.ts'
 import { claimHome } from '../../../src-main/hosts/node/home-claim.ts';
 import { startNodeHost, type NodeHost } from '../../../src-main/hosts/node/node-host.ts';
 import { fakeServices, framed, overview, stayOpen } from '../../unit/api/fake-services.ts';
+import { failingInEnglish } from '../../unit/failing-in-english.ts';
 
 let home: string;
 beforeEach(async () => {
@@ -56,7 +57,7 @@ describe('claiming a home', () => {
   it('fails while another process holds the home, and succeeds once that process has exited', async () => {
     const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
     await writeFile(join(home, 'node.lock'), `${other.pid} abc\n`);
-    await expect(claimHome(home, async () => false)).rejects.toMatchObject({
+    await expect(failingInEnglish(claimHome(home, async () => false))).rejects.toMatchObject({
       failure: { code: 'already-exists', message: expect.stringContaining(String(other.pid)) },
     });
     other.kill('SIGKILL');
@@ -95,7 +96,7 @@ describe('claiming a home', () => {
 
   it('names a folder that cannot be written', async () => {
     await writeFile(join(home, 'file'), '');
-    await expect(claimHome(join(home, 'file', 'below'), async () => false)).rejects.toMatchObject({
+    await expect(failingInEnglish(claimHome(join(home, 'file', 'below'), async () => false))).rejects.toMatchObject({
       failure: { code: 'disk-failed', hint: expect.stringContaining('--home') },
     });
   });

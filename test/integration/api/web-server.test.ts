@@ -15,6 +15,7 @@ import { BrowserSessions } from '../../../src-main/hosts/node/browser-sessions.t
 import { readApiToken } from '../../../src-main/hosts/node/api-token.ts';
 import { startNodeHost, type NodeHost } from '../../../src-main/hosts/node/node-host.ts';
 import { fakeServices, framed, overview, stayOpen } from '../../unit/api/fake-services.ts';
+import { failingInEnglish } from '../../unit/failing-in-english.ts';
 
 let home: string;
 let host: NodeHost;
@@ -338,14 +339,16 @@ describe('the port', () => {
     const { port } = other.address() as AddressInfo;
     const second = await mkdtemp(join(tmpdir(), 'skein-web-'));
     await expect(
-      startNodeHost({
-        home: second,
-        services: fakeServices(),
-        webPort: port,
-        uiFolder: null,
-        requestStop: silent,
-        log,
-      }),
+      failingInEnglish(
+        startNodeHost({
+          home: second,
+          services: fakeServices(),
+          webPort: port,
+          uiFolder: null,
+          requestStop: silent,
+          log,
+        }),
+      ),
     ).rejects.toMatchObject({
       failure: { code: 'port-in-use', message: expect.stringContaining(String(port)) },
     });

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { english } from '../../../shared/language/message.ts';
 import fc from '../../seeded-check.ts';
 import { describe, expect, test } from 'vitest';
 import { quoteShellArgument, quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
@@ -9,7 +10,7 @@ const printable = fc.string({ unit: 'grapheme', maxLength: 24 }).filter((text) =
 
 describe('a command edited as one line', () => {
   test('is split by shell quoting rules, with no other shell expansion', () => {
-    expect(splitCommandLine(`ffmpeg -i {file} 'two words' "a \\"b\\"" one\\ word $HOME *.png ''`)).toEqual({
+    expect(english(splitCommandLine(`ffmpeg -i {file} 'two words' "a \\"b\\"" one\\ word $HOME *.png ''`))).toEqual({
       ok: true,
       argv: ['ffmpeg', '-i', '{file}', 'two words', 'a "b"', 'one word', '$HOME', '*.png', ''],
     });
@@ -42,9 +43,18 @@ describe('a command edited as one line', () => {
   });
 
   test('reports an unclosed quote instead of guessing', () => {
-    expect(splitCommandLine(`echo 'open`)).toEqual({ ok: false, message: `The ' at character 6 is never closed.` });
-    expect(splitCommandLine('echo "open')).toEqual({ ok: false, message: 'The " at character 6 is never closed.' });
-    expect(splitCommandLine('echo \\')).toEqual({ ok: false, message: 'The line ends with a lone backslash.' });
+    expect(english(splitCommandLine(`echo 'open`))).toEqual({
+      ok: false,
+      message: `The ' at character 6 is never closed.`,
+    });
+    expect(english(splitCommandLine('echo "open'))).toEqual({
+      ok: false,
+      message: 'The " at character 6 is never closed.',
+    });
+    expect(english(splitCommandLine('echo \\'))).toEqual({
+      ok: false,
+      message: 'The line ends with a lone backslash.',
+    });
   });
 
   test('survives a round trip of joining and splitting, whatever it contains', () => {

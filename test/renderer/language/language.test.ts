@@ -1,17 +1,17 @@
 import { afterEach, expect, test } from 'vitest';
 import { german } from '../../../shared/language/german/german.ts';
 import { readersLanguage } from '../../../shared/language/languages.ts';
+import { amount, english, sentences, storedText, type Text } from '../../../shared/language/message.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
 import { setLanguage, t, toEnglishTime, translated } from '../../../shared/language/i18n.ts';
-import { knownMessage, takeMessages, withMessages } from '../../../shared/language/message-table.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { parseSchedule } from '../../../src-main/services/plans/parse-schedule.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
 
-function inGerman(text: string): string {
+function inGerman(text: Text): string {
   setLanguage('de', german);
-  return translated(text);
+  return translated(storedText(text));
 }
 
 afterEach(() => setLanguage('en', null));
@@ -37,8 +37,8 @@ test.each([
     'There is no job 81. List the jobs with “skein ps”.',
     'Es gibt keinen Auftrag 81. Die Seite „Aufgaben“ zeigt alle Aufträge.',
   ],
-])('translates a message composed by the node process into German: %s', (english, text) => {
-  expect(inGerman(english)).toBe(text);
+])('translates a stored text into German: %s', (original, text) => {
+  expect(inGerman(original)).toBe(text);
 });
 
 const awkwardNames = [
@@ -50,37 +50,16 @@ const awkwardNames = [
 ];
 
 test.each(awkwardNames)('translates messages about %s, also in a list, and leaves the name as it is', (path) => {
-  const english = msg('results.largerThanInput', { path, size: '1.5 MiB', original: '1.0 MiB' });
+  const original = msg('results.largerThanInput', { path, size: amount('1.5', 'MiB'), original: amount('1.0', 'MiB') });
   const text = `${path} (1,5 MiB) ist größer als das Original (1,0 MiB).`;
-  expect(inGerman(english)).toBe(text);
-  expect(inGerman(`${english} ${english}`)).toBe(`${text} ${text}`);
+  expect(inGerman(original)).toBe(text);
+  expect(inGerman(sentences(original, original))).toBe(`${text} ${text}`);
 });
 
 test.each(awkwardNames.slice(0, 2))('translates a text of an older release about %s', (path) => {
   expect(inGerman(`${path} (2.5 MiB) is larger than its original (1.0 MiB).`)).toBe(
     `${path} (2,5 MiB) ist größer als das Original (1,0 MiB).`,
   );
-});
-
-test('a document carries the ids and values of the messages in its texts, also of nested and joined ones', () => {
-  const resource = msg('placement.load', { load: 5 });
-  const text = `${msg('placement.waitsFor', { resource })} ${msg('files.notAFolder', { path: 'a. b' })}`;
-  expect(withMessages({ rows: [{ text }] })).toEqual({
-    rows: [{ text }],
-    $messages: [
-      { id: 'placement.waitsFor', values: { resource } },
-      { id: 'placement.load', values: { load: 5 } },
-      { id: 'files.notAFolder', values: { path: 'a. b' } },
-    ],
-  });
-});
-
-test('a receiver learns valid messages only, and gets the document without them', () => {
-  const valid = { id: 'files.notAFolder', values: { path: 'x. y' } };
-  const invalid = [null, { id: 'toString', values: {} }, { id: valid.id }, { id: valid.id, values: { path: {} } }];
-  expect(takeMessages({ a: 1, $messages: [...invalid, valid] })).toEqual({ a: 1 });
-  expect(knownMessage('x. y is a file, not a folder.')).toEqual(valid);
-  expect(knownMessage('undefined is a file, not a folder.')).toBeUndefined();
 });
 
 test('leaves a sentence in English if it cannot be fully translated, and leaves names unchanged', () => {
@@ -120,13 +99,13 @@ test.each([
   ['every', 'newJob.exampleMonday'],
   ['every', 'newJob.exampleHourly'],
 ] as const)('parses a German time expression like its English equivalent: %s %s', (type, id) => {
-  const english = t(id);
+  const original = t(id);
   setLanguage('de', german);
   const since = wallTime(Date.UTC(2026, 0, 1));
   const next = (text: string): unknown =>
     unwrapResult(parseSchedule({ type, text, timeZone: 'Europe/Berlin' }, since)).after(since);
-  expect(t(id)).not.toBe(english);
-  expect(next(toEnglishTime(t(id)))).toBe(next(english));
+  expect(t(id)).not.toBe(original);
+  expect(next(toEnglishTime(t(id)))).toBe(next(original));
   expect(toEnglishTime('am 24.12.2026 um 18:00 Uhr')).toBe('2026-12-24 at 18:00');
 });
 
@@ -137,11 +116,11 @@ test('translates task output quickly, however many ways there are to split it', 
 
 test('shows a text of the replicated state in its current wording, in both languages', () => {
   const stored = 'lock deploy has others in line';
-  expect(currentWording(stored)).toBe('lock deploy has other requests waiting');
-  expect(currentWording('exit code 3; waits for another attempt, 1 of 2 retries left after it')).toBe(
+  expect(english(currentWording(stored))).toBe('lock deploy has other requests waiting');
+  expect(english(currentWording('exit code 3; waits for another attempt, 1 of 2 retries left after it'))).toBe(
     'exit code 3; will be retried, with 1 of 2 retries left after that',
   );
-  expect(currentWording('the {reason} of a user')).toBe('the {reason} of a user');
+  expect(english(currentWording('the {reason} of a user'))).toBe('the {reason} of a user');
   expect(inGerman(currentWording(stored))).toMatch(/Sperre deploy/);
   expect(inGerman(stored)).toBe(inGerman(currentWording(stored)));
 });

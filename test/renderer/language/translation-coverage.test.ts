@@ -1,11 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { IntlMessageFormat } from 'intl-messageformat';
 import { expect, onTestFinished, test } from 'vitest';
-import { messages as english, type MessageId } from '../../../shared/language/english/messages.ts';
+import { messages as labels, type MessageId } from '../../../shared/language/english/messages.ts';
 import { nodeMessages, type NodeMessageId } from '../../../shared/language/english/node/messages.ts';
 import { reworded } from '../../../shared/language/english/node/reworded.ts';
 import { setLanguage, translated } from '../../../shared/language/i18n.ts';
-import { fillTemplate } from '../../../shared/language/message-table.ts';
+import { fillTemplate, storedText } from '../../../shared/language/message.ts';
 import { german } from '../../../shared/language/german/german.ts';
 import { nodeTexts } from './node-texts.ts';
 import { windowTexts } from './window-texts.ts';
@@ -13,11 +13,12 @@ import { describeJobFile } from '../../../src-main/services/job-files/read-job.t
 import { withFieldLabels } from '../../../shared/language/field-labels.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
+const matched = (text: string): string => translated(storedText(text));
 const { uses, bare } = windowTexts();
 const node = nodeTexts();
 const nodeIds = Object.keys(nodeMessages);
 const placeholdersOf = (text: string): ReadonlySet<string> => new Set(text.match(/\{\w+\}/g));
-const ids = Object.keys(english) as MessageId[];
+const ids = Object.keys(labels) as MessageId[];
 
 type Elements = ReturnType<IntlMessageFormat['getAst']>;
 
@@ -38,13 +39,13 @@ test('every text of the window is translatable', () => {
 });
 
 test('every message has the same placeholders in English and German', () => {
-  for (const id of ids) expect(argumentsOf(german.messages[id]), id).toEqual(argumentsOf(english[id]));
+  for (const id of ids) expect(argumentsOf(german.messages[id]), id).toEqual(argumentsOf(labels[id]));
 });
 
 test('every call of t has a literal id and passes exactly the placeholders of that message', () => {
   for (const { file, id, values } of uses) {
-    expect(id in english, `${file}: ${id}`).toBe(true);
-    expect(values, `${file}: ${id}`).toEqual(argumentsOf(english[id as MessageId]));
+    expect(id in labels, `${file}: ${id}`).toBe(true);
+    expect(values, `${file}: ${id}`).toEqual(argumentsOf(labels[id as MessageId]));
   }
 });
 
@@ -80,7 +81,7 @@ test('every message of the node is recognised from its English text and shown in
     // Messages with the same English text cannot be told apart, so the translation of any of them is right.
     const expected = sameText.map(([id, text]) => inGerman(id, sampleValues(text)));
     const [id, text = ''] = sameText[0] ?? [];
-    const shown = translated(fillTemplate(text, (name) => sampleValues(text)[name] ?? ''));
+    const shown = matched(fillTemplate(text, (name) => sampleValues(text)[name] ?? ''));
     return expected.includes(shown) ? [] : [`${id}: ${shown}`];
   });
   expect(wrong).toEqual([]);
@@ -91,12 +92,12 @@ test.each(['en', 'de'])('no message in the window names a command or a flag (%s)
   onTestFinished(() => setLanguage('en', null));
   const flags: Record<string, string> = { flags: '--input a', remedy: '--exclude a' };
   const shown = Object.values({ ...nodeMessages, ...reworded }).map((text) =>
-    translated(fillTemplate(text, (name) => flags[name] ?? sampleValues(text)[name] ?? '')),
+    matched(fillTemplate(text, (name) => flags[name] ?? sampleValues(text)[name] ?? '')),
   );
   const namesCommand = (text: string): boolean => /skein [a-z]|--[a-z]/.test(text);
   expect(shown.filter(namesCommand)).toEqual([]);
   // Two name an alternative for machines without the app, and two follow the installation of the command line.
-  expect(ids.filter((id) => namesCommand(english[id] + german.messages[id])).sort()).toEqual([
+  expect(ids.filter((id) => namesCommand(labels[id] + german.messages[id])).sort()).toEqual([
     'app.keyInvalidHint',
     'app.signInHint',
     'desktop.cliAddToPath',
@@ -114,9 +115,9 @@ test('the window names an option by its field, and leaves the user’s text as i
   expect(translated(msg('submit.excludedFiles', { names: '--output' }))).toBe(
     'Left out by “Do not send” or an ignore file: --output.',
   );
-  expect(translated('sort: unknown option --output')).toBe('sort: unknown option --output');
-  expect(translated('3 waiting: it is on hold; to resume it: skein release 7')).toBe('3 waiting: it is on hold');
-  expect(translated('“skein notes 1.5 s.txt” is my file')).toBe('“skein notes 1.5 s.txt” is my file');
+  expect(matched('sort: unknown option --output')).toBe('sort: unknown option --output');
+  expect(matched('3 waiting: it is on hold; to resume it: skein release 7')).toBe('3 waiting: it is on hold');
+  expect(matched('“skein notes 1.5 s.txt” is my file')).toBe('“skein notes 1.5 s.txt” is my file');
 });
 
 test('every text of the shipped recipes has a German translation, and no translation is left over', () => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { Upload } from '../../../src-renderer/api/connect.ts';
 import { chosenFromPath, pickedFiles, type PickedEntry } from '../../../src-renderer/state/chosen-files.ts';
 import { SubmitDraft } from '../../../src-renderer/state/submit-draft.svelte.ts';
@@ -85,7 +86,7 @@ describe('files for a new job', () => {
   test('that cannot be used report why', async () => {
     const draft = draftAt('/home');
     await draft.takeFiles(nodeWith(null).node, pickedFiles([browserFile('a.txt', 'one')]));
-    expect(draft.files.failure?.message).toBe('These files are not stored on this machine.');
+    expect(english(draft.files.failure?.message)).toBe('These files are not stored on this machine.');
   });
 
   test('can be passed on to another job', async () => {

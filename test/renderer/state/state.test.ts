@@ -1,5 +1,6 @@
 import type { Lock } from '../../../shared/contract/locks.ts';
 import { describe, expect, test } from 'vitest';
+import { english } from '../../../shared/language/message.ts';
 import { createFakeClient, fakeFailure } from '../../../src-renderer/api/fake-transport.ts';
 import { LastErrors } from '../../../src-renderer/state/last-errors.svelte.ts';
 import { ReconnectingClient } from '../../../src-renderer/state/reconnecting-client.svelte.ts';
@@ -120,7 +121,7 @@ describe('the line to the node process', () => {
     await Promise.resolve();
     cut.resolve('The process stopped.');
     await new Promise((resolve) => setImmediate(resolve));
-    expect([line.state, line.failure?.message, line.client]).toEqual(['lost', 'The process stopped.', null]);
+    expect(english([line.state, line.failure?.message, line.client])).toEqual(['lost', 'The process stopped.', null]);
     line.tryNow();
     await second.promise;
     expect([line.state, line.failure]).toEqual(['open', null]);
@@ -143,7 +144,7 @@ describe('the fake client', () => {
       () => null,
       (error: unknown) => error,
     );
-    expect(failureOf(caught)).toEqual({ code: 'no-quorum', message: 'm', hint: 'h' });
+    expect(english(failureOf(caught))).toEqual({ code: 'no-quorum', message: 'm', hint: 'h' });
   });
 });
 

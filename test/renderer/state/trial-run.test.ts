@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
+import { english } from '../../../shared/language/message.ts';
 import { TrialRun } from '../../../src-renderer/state/trial-run.svelte.ts';
 
 const whole: Submission = {
@@ -66,5 +67,5 @@ test('a trial that cannot start reports why', async () => {
   const submit = () => Promise.reject(new Error('Nothing matches *.txt.'));
   const trial = new TrialRun();
   await trial.run(fakeNode({ state: 'waiting', submit }).client, 'Trial: pack', whole);
-  expect([trial.isOver, trial.failure?.message]).toEqual([true, 'Nothing matches *.txt.']);
+  expect(english([trial.isOver, trial.failure?.message])).toEqual([true, 'Nothing matches *.txt.']);
 });

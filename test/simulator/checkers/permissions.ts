@@ -1,5 +1,6 @@
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
 import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
 
@@ -62,7 +63,7 @@ export class PermissionChecker implements Checker {
       if (this.#isEnforced && result.type !== 'refused')
         this.#fail('rights', `slot ${slot}: ${command.type} of ${client} takes effect, which may only look on`);
     } else if (result.type === 'refused' && result.failure.code === 'not-authorised') {
-      this.#fail('rights', `slot ${slot}: ${command.type} of ${client} is refused: ${result.failure.message}`);
+      this.#fail('rights', `slot ${slot}: ${command.type} of ${client} is refused: ${english(result.failure.message)}`);
     }
   }
 }

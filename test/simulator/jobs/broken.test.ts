@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { describeSoleFailing } from '../../../src-main/core/tasks/describe-blame.ts';
 import { explainJob } from '../../../src-main/core/tasks/explain-placement.ts';
 import { equalTasks, simulateBroken, simulateRecovery } from './broken.ts';
@@ -65,7 +66,7 @@ describe('a job whose program is broken on ben', () => {
     const { ada, job, endWithin } = await start();
     await world.pass(8_000, () => job().counts.failed > 0);
     expect(job().counts.failed).toBe(0);
-    expect(explainJob(ada.jobs!.view.placement(), job()).machines[1]?.verdict).toContain('none succeeded');
+    expect(english(explainJob(ada.jobs!.view.placement(), job()).machines[1]?.verdict)).toContain('none succeeded');
     expect(await endWithin(60_000)).toBe('succeeded');
   });
 
@@ -107,7 +108,7 @@ describe('a job whose program is broken on ben', () => {
   it('stops at a limit below five failures, and names ben', async () => {
     const { job, endWithin } = await start({ spec: { stopAfter: '10%' } });
     expect(await endWithin(2_000)).toBe('failed');
-    expect(describeSoleFailing(job(), String).join()).toMatch(/only on ben.*without that machine/);
+    expect(english(describeSoleFailing(job(), String)).join()).toMatch(/only on ben.*without that machine/);
   });
 
   it.each([0, 1])('succeeds although machine %i restarts or loses its network meanwhile', async (at) => {

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { JobId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { explainJob } from '../../../src-main/core/tasks/explain-placement.ts';
 import { planGivingWay } from '../../../src-main/core/tasks/fairness/give-way.ts';
 import { mixes, simulateShares, simulateWideTask, startsWithin, tasksAround, worldWithCards } from './fairness.ts';
@@ -29,7 +30,7 @@ async function household(slotsOfBen = 0) {
       await world.pass(2_000);
       return id;
     };
-  const explain = (id: JobId): string => explainJob(ada.jobs!.view.placement(), ada.job(id)!).sentence;
+  const explain = (id: JobId): string => english(explainJob(ada.jobs!.view.placement(), ada.job(id)!).sentence);
   return { world, ada, explain, byAda: submitterAt(0), byBen: submitterAt(1) };
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { english } from '../../../shared/language/message.ts';
 import { findBottleneck } from '../../../src-main/core/tasks/bottleneck.ts';
 import type { JobWorld, SimHardware, SimTask } from './job-world.ts';
 import { assignedBy, finish, machineWith, simulateLoad } from './load.ts';
@@ -36,7 +37,7 @@ describe.each(assignmentModes)('memory, assigned by %s', (way) => {
     const id = await submitTasks(world, tasksOf(16, 0.5), assignedBy(way));
     await world.pass(15_000);
     const view = ada.jobs!.view.placement();
-    expect(findBottleneck(view, view.tasks.record(id)!, () => false).bottleneck).toBe(
+    expect(english(findBottleneck(view, view.tasks.record(id)!, () => false).bottleneck)).toBe(
       'Memory allows 4 at a time on ada.',
     );
     expect(ada.job(id)!.counts).toMatchObject({ running: 4, waiting: 12 });

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { lockName } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { findBottleneck } from '../../../src-main/core/tasks/bottleneck.ts';
 import { isRacing, type Job } from '../../../src-main/core/tasks/job.ts';
 import { spec } from '../../unit/core/state-machine/harness.ts';
@@ -66,7 +67,7 @@ describe('inputs', () => {
   it('arrive while the previous task runs', async () => {
     const { seconds, job } = await run([onWifi(100), desk, desk], tasksOf(48, 4, 9.4, 3));
     expect(seconds).toBeLessThan(37);
-    expect(explained(job)).toEqual({ bottleneck: 'The machines’ slots limit this job: it runs 6 at a time.' });
+    expect(english(explained(job))).toEqual({ bottleneck: 'The machines’ slots limit this job: it runs 6 at a time.' });
   });
 
   it.each([{}, { priority: 'high' }] as const)(
@@ -92,8 +93,8 @@ describe('inputs', () => {
 
   it('are named as the bottleneck with the measured rate', async () => {
     const { job } = await run([onWifi(50), desk, desk], tasksOf(10, 3, 84));
-    expect(explained(job, true).bottleneck).toBe('Your Wi-Fi, at 6 MB/s, limits this job.');
-    expect(explained(job).bottleneck).toBe('The network connection of ada, at 6 MB/s, limits this job.');
+    expect(english(explained(job, true).bottleneck)).toBe('Your Wi-Fi, at 6 MB/s, limits this job.');
+    expect(english(explained(job).bottleneck)).toBe('The network connection of ada, at 6 MB/s, limits this job.');
   });
 });
 
@@ -101,7 +102,7 @@ describe('a task that is much larger than the others', () => {
   const tasks = [...tasksOf(9, 2, 1), ...tasksOf(1, 20, 10)];
 
   it('is named as the bottleneck', async () => {
-    expect(explained((await run([desk], tasks)).job).bottleneck).toContain('longest task');
+    expect(english(explained((await run([desk], tasks)).job).bottleneck)).toContain('longest task');
   });
 
   it('starts first', async () => {
@@ -141,8 +142,8 @@ describe('a slow machine', () => {
 
   it('is waited for without --race, and the job says so', async () => {
     const { job } = await run([desk, desk, secretlySlow], tasksOf(12, 4));
-    expect(explained(job).bottleneck).toMatch(/^cleo limits this job/);
-    expect(explained(job).raceHint).toMatch(/--race .* about 6\d s/);
+    expect(english(explained(job).bottleneck)).toMatch(/^cleo limits this job/);
+    expect(english(explained(job).raceHint)).toMatch(/--race .* about 6\d s/);
   });
 });
 

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
+import { english } from '../../../shared/language/message.ts';
 import { withDescendants } from '../../../src-main/adapters/process/process-tree.ts';
 import { privacyHint } from '../../../src-main/os/privacy-hint.ts';
 
@@ -17,6 +18,6 @@ it.skipIf(process.platform === 'win32' || !existsSync('/bin/ps'))(
 );
 
 it('only a refusal by the privacy protection of macOS points to its settings', () => {
-  expect(privacyHint('EPERM', 'darwin')).toContain('Privacy & Security');
-  expect([privacyHint('EACCES', 'darwin'), privacyHint('EPERM', 'linux')]).toEqual([undefined, undefined]);
+  expect(english(privacyHint('EPERM', 'darwin'))).toContain('Privacy & Security');
+  expect(english([privacyHint('EACCES', 'darwin'), privacyHint('EPERM', 'linux')])).toEqual([undefined, undefined]);
 });

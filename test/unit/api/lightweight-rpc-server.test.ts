@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { english } from '../../../shared/language/message.ts';
 import { LightweightRpcServer, lightweightRpcCallsMax } from '../../../src-main/api/lightweight-rpc-server.ts';
 import type { BoundProcedure } from '../../../src-main/api/procedure-table.ts';
 import { createProcedureTable } from '../../../src-main/api/procedure-table.ts';
@@ -62,8 +63,8 @@ describe('the call table', () => {
     const line = connectTo(createProcedureTable(fakeServices()));
     const failure = failureOf(await ask(line, 'locks.forceRelease', { name: '', token: 1 }).catch((error) => error));
     expect(failure.code).toBe('bad-input');
-    expect(failure.message).toContain('name');
-    expect(failure.message).toContain('reason');
+    expect(english(failure.message)).toContain('name');
+    expect(english(failure.message)).toContain('reason');
   });
 });
 
@@ -169,7 +170,7 @@ describe('the lightweight RPC connection', () => {
 
   it('answers an unknown procedure with a failure', async () => {
     const failure = failureOf(await ask(connectTo(new Map()), 'a.b').catch((error) => error));
-    expect(failure).toMatchObject({ code: 'not-found', message: 'there is no procedure a.b' });
+    expect(english(failure)).toMatchObject({ code: 'not-found', message: 'there is no procedure a.b' });
   });
 
   it('rejects messages that are not a list of calls', () => {

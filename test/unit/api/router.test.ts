@@ -2,6 +2,7 @@ import { createRouterClient } from '@orpc/server';
 import { describe, expect, it } from 'vitest';
 import { failureOf } from '../../../shared/contract/client.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import { createRouter, newCaller, openCallsMax } from '../../../src-main/api/router.ts';
 import { fakeServices, framed, overview, stayOpen, type Fakes } from './fake-services.ts';
 
@@ -46,7 +47,7 @@ describe('the router', () => {
     const { client, defects } = start();
     const failure = failureOf(await thrownBy(client.swarm.create({ name: '' })));
     expect(failure.code).toBe('bad-input');
-    expect(failure.message).toContain('name');
+    expect(english(failure.message)).toContain('name');
     expect(defects).toEqual([]);
   });
 
@@ -77,7 +78,10 @@ describe('the router', () => {
     });
     const frames = await client.swarm.watch();
     expect(await frames.next()).toMatchObject({ value: { sequence: 1 } });
-    expect(failureOf(await thrownBy(frames.next()))).toMatchObject({ code: 'not-running', message: 'stopping' });
+    expect(english(failureOf(await thrownBy(frames.next())))).toMatchObject({
+      code: 'not-running',
+      message: 'stopping',
+    });
   });
 
   it('ends a subscription at its source when the caller aborts, even while it waits for a frame', async () => {

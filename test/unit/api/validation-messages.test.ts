@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod/mini';
 import { formatFieldPath } from '../../../shared/contract/input-errors.ts';
+import { english } from '../../../shared/language/message.ts';
 import { validationMessage } from '../../../src-main/api/validation-messages.ts';
 
 const schema = z.object({
@@ -12,9 +13,9 @@ const schema = z.object({
 });
 
 function complaint(input: unknown): string {
-  const { error } = schema.safeParse(input, { error: validationMessage });
+  const { error } = schema.safeParse(input, { error: (issue) => english(validationMessage(issue)) });
   const [issue] = error?.issues ?? [];
-  return issue === undefined ? '' : `${formatFieldPath(issue.path)}: ${issue.message}`;
+  return issue === undefined ? '' : `${english(formatFieldPath(issue.path))}: ${issue.message}`;
 }
 
 describe('validation messages for invalid input', () => {
@@ -44,6 +45,6 @@ describe('the display name of an input field', () => {
     [['env', 'HOME'], 'variable HOME'],
     [[], 'input'],
   ])('%j is called %s', (path, words) => {
-    expect(formatFieldPath(path)).toBe(words);
+    expect(english(formatFieldPath(path))).toBe(words);
   });
 });

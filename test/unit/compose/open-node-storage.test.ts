@@ -2,6 +2,7 @@ import { cp, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/pro
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ok, type Failure } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import { openSpaceReserve } from '../../../src-main/adapters/disk/space-reserve.ts';
 import { openNodeStorage, type NodeStorage } from '../../../src-main/compose/node-storage.ts';
 import { encodeDurableRecord } from '../../../src-main/wire/journal-records.ts';
@@ -9,6 +10,7 @@ import { folderFingerprint } from '../../../src-main/services/swarm/folder-finge
 import { DiskMonitor } from '../../../src-main/services/disk/disk-monitor.ts';
 import { swarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
 import type { SwarmHome } from '../../../src-main/services/common/home-paths.ts';
+import { failingInEnglish } from '../failing-in-english.ts';
 import { fact, HeldClock, silent } from '../runtime/fakes.ts';
 import { makeTemporaryFolder } from '../../../src-main/os/own-folders.ts';
 
@@ -22,7 +24,7 @@ await rmdir(probe);
 beforeEach(async () => {
   home = swarmHome(await makeTemporaryFolder('record'));
   const reserve = await openSpaceReserve(home.root, 0);
-  if (!reserve.ok) throw new Error(reserve.failure.message);
+  if (!reserve.ok) throw new Error(english(reserve.failure.message));
   care = new DiskMonitor({
     reserve: reserve.value,
     clock: new HeldClock(),
@@ -76,7 +78,7 @@ describe('opening the durable state of a node', () => {
     expect(record).toMatchObject({ incarnation, boot: 2 });
     expect(recovered.facts).toHaveLength(2);
     await opened.journal.close();
-    expect(care.notice(false)).toBe('');
+    expect(english(care.notice(false))).toBe('');
   });
 
   it('starts as a new voter when a synced record is corrupt, and keeps the journal for inspection', async () => {
@@ -88,7 +90,7 @@ describe('opening the durable state of a node', () => {
     await opened.journal.close();
     const [kept = ''] = await readdir(join(home.root, 'suspect'));
     expect(await readdir(join(home.root, 'suspect', kept))).toContain('journal-00000001-00000000.seg');
-    expect(care.notice(false)).toContain('is damaged at byte');
+    expect(english(care.notice(false))).toContain('is damaged at byte');
     const again = await open();
     expect(again.record).toMatchObject({ incarnation: record.incarnation, boot: 2 });
     await again.opened.journal.close();
@@ -104,13 +106,13 @@ describe('opening the durable state of a node', () => {
     const refused: unknown = await open().catch((error: unknown) => error);
     expect(refused).toMatchObject({ failure: { code: 'unsupported-version' } });
     expect(await readdir(home.root)).not.toContain('suspect');
-    expect(care.notice(false)).toBe('');
+    expect(english(care.notice(false))).toBe('');
   });
 
   it('leaves a corrupt journal untouched when no other machine has the log', async () => {
     const incarnation = await writeJournal();
     await damageFirstRecord();
-    await expect(open(null, true)).rejects.toMatchObject({
+    await expect(failingInEnglish(open(null, true))).rejects.toMatchObject({
       failure: { code: 'corrupt', hint: expect.stringContaining('from a backup') as string },
     });
     expect(await readFile(join(home.root, 'node.json'), 'utf8')).toContain(incarnation);
@@ -121,7 +123,7 @@ describe('opening the durable state of a node', () => {
     const backup = join(home.root, 'backup');
     await rename(home.journal, backup);
     for (const _ of ['first', 'second'])
-      await expect(open(null, true)).rejects.toMatchObject({
+      await expect(failingInEnglish(open(null, true))).rejects.toMatchObject({
         failure: { code: 'corrupt', hint: expect.stringContaining('from a backup') as string },
       });
     await rename(backup, home.journal);
@@ -136,7 +138,7 @@ describe('opening the durable state of a node', () => {
     await rm(home.journal, { recursive: true });
     const { record, opened } = await open();
     expect(record.incarnation).not.toBe(incarnation);
-    expect(care.notice(false)).toContain('was missing');
+    expect(english(care.notice(false))).toContain('was missing');
     await opened.journal.close();
   });
 
@@ -149,7 +151,7 @@ describe('opening the durable state of a node', () => {
       expect(record.incarnation).not.toBe(incarnation);
       expect(recovered.facts).toHaveLength(2);
       await opened.journal.close();
-      expect(care.notice(false)).toContain('is a copy, as from a backup');
+      expect(english(care.notice(false))).toContain('is a copy, as from a backup');
       const again = await open();
       expect(again.record).toMatchObject({ incarnation: record.incarnation, boot: 2 });
       expect(again.recovered.facts).toHaveLength(2);

@@ -8,6 +8,7 @@ import {
   type TaskInputSummary,
 } from '../../../shared/domain/accept-limits.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import fc from '../../seeded-check.ts';
 
 const thumbs: AllowedCommand = {
@@ -179,7 +180,7 @@ describe('a machine whose owner has allowed a saved job', () => {
   const limits: AcceptLimits = { ...noLimits, only: ['saved:thumbs', 'ffmpeg'], saved: [thumbs] };
   const submitter = nodeId('ada');
   const why = (argv: readonly string[], given?: TaskInputSummary, env = {}): string | null =>
-    whyLimited(limits, { submitter, spec: { argv, env }, given });
+    english(whyLimited(limits, { submitter, spec: { argv, env }, given }));
   const plain: TaskInputSummary = { values: [{ text: 'a.png', within: '{file}' }], hasInput: false, hasLinks: false };
 
   it('runs that command but no other use of its executable, and no environment variables', () => {
@@ -203,7 +204,9 @@ describe('a machine whose owner has allowed a saved job', () => {
 
   it('does not run it when the command is unknown, as in older versions, and does not allow probing its executable', () => {
     expect(
-      whyLimited({ ...limits, saved: undefined }, { submitter, spec: { argv: filled('800', 'box'), env: {} } }),
+      english(
+        whyLimited({ ...limits, saved: undefined }, { submitter, spec: { argv: filled('800', 'box'), env: {} } }),
+      ),
     ).toBe('runs only “thumbs” and ffmpeg for others');
     const alone = { ...limits, saved: [{ ...thumbs, argv: ['backup'] }] };
     expect([mayProbeVersion(alone, submitter, 'backup'), mayProbeVersion(alone, submitter, 'ffmpeg')]).toEqual([

@@ -7,6 +7,7 @@ import {
   parseRequirementList,
   executableRequirements,
 } from '../../../shared/domain/job-requirements.ts';
+import { english } from '../../../shared/language/message.ts';
 
 const gibibyte = 1_024 ** 3;
 const machine: MachineAttributes = {
@@ -15,7 +16,7 @@ const machine: MachineAttributes = {
 };
 const lacks = (typed: string): readonly string[] => {
   const needs = parseRequirementList(typed);
-  return needs.ok ? describeUnmetRequirements(needs.value, machine) : [needs.failure.message];
+  return needs.ok ? english(describeUnmetRequirements(needs.value, machine)) : [english(needs.failure.message)];
 };
 
 it('lists the job requirements that a machine does not meet', () => {
@@ -54,7 +55,7 @@ it('rejects an invalid requirement with a hint about the syntax', () => {
   ]) {
     const needs = parseRequirementList(typed);
     expect([typed, needs.ok]).toEqual([typed, false]);
-    if (!needs.ok) expect(needs.failure.hint).toMatch(/For example|A tag is/);
+    if (!needs.ok) expect(english(needs.failure.hint)).toMatch(/For example|A tag is/);
   }
 });
 

@@ -1,4 +1,5 @@
 import { nodeId, sessionId, slot, type NodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { foundingSnapshot } from '../../../src-main/core/node/founding-snapshot.ts';
 import type { NodeEvent, NodeMessage } from '../../../src-main/core/node/messages.ts';
@@ -61,7 +62,7 @@ class Machine {
           clock.setTimer(0, () => this.#onReply());
       },
       onFailed: (failure) => {
-        throw new Error(failure.message);
+        throw new Error(english(failure.message));
       },
     });
   }
@@ -174,7 +175,7 @@ export class DrivenSwarm {
 
   #carry(from: NodeId, to: NodeId, frame: Uint8Array): void {
     const decoded = decodeFrame(frame);
-    if (!decoded.ok) throw new Error(decoded.failure.message);
+    if (!decoded.ok) throw new Error(english(decoded.failure.message));
     if (this.shouldDeliver({ from, to, messages: decoded.value.messages }))
       this.#queue.after(1, () => this.at(to).transport.frame(from, frame));
   }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Failure } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { NodeEvent, NodeInput } from '../../../src-main/core/node/messages.ts';
 import { timerLateMs } from '../../../src-main/core/election/failure-detector.ts';
 import { clockTickMs } from '../../../src-main/runtime/clock-jump-detector.ts';
@@ -43,7 +44,7 @@ describe('the driver', () => {
   it('hands each message of a frame to the node, in order', () => {
     const { inputs, transport } = start();
     for (const frame of encodeFrames([message(1), message(2)])) transport.frame(peer, frame);
-    expect(inputs.slice(2)).toEqual([
+    expect(english(inputs.slice(2))).toEqual([
       { type: 'received', from: peer, message: message(1) },
       { type: 'received', from: peer, message: message(2) },
     ]);
@@ -63,7 +64,7 @@ describe('the driver', () => {
         ? [1, 2, 3].map((id): NodeEffect => ({ type: 'send', to: peer, message: message(id) }))
         : [],
     );
-    expect(transport.sent.map(({ to, frame }) => [to, decodeFrame(frame)])).toEqual([
+    expect(english(transport.sent.map(({ to, frame }) => [to, decodeFrame(frame)]))).toEqual([
       [peer, { ok: true, value: { messages: [message(1), message(2), message(3)], passedOver: 0 } }],
     ]);
   });
@@ -92,7 +93,7 @@ describe('the driver', () => {
     );
     expect(typesOf(inputs)).toEqual(['peer-connected', 'started']);
     journal.complete();
-    expect(inputs.slice(2)).toEqual([{ type: 'received', from: self, message: message(9) }]);
+    expect(english(inputs.slice(2))).toEqual([{ type: 'received', from: self, message: message(9) }]);
   });
 
   it('replaces a timer of the same name and cancels it on request', () => {
@@ -183,6 +184,6 @@ describe('the driver', () => {
       return [];
     });
     driver.input({ type: 'members-changed', members: [] });
-    expect(failures).toMatchObject([{ code: 'internal', message: 'Error: slot 3 chosen twice' }]);
+    expect(english(failures)).toMatchObject([{ code: 'internal', message: 'Error: slot 3 chosen twice' }]);
   });
 });

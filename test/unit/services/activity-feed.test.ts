@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { contentHash, lockName, sessionId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { ActivityFeed } from '../../../src-main/services/swarm/activity-feed.ts';
 import { LocalReplica, ManualClock, plainJob } from './fakes.ts';
 
@@ -25,7 +26,7 @@ it('lists only the latest grant of each lock, so that a busy lock does not crowd
   };
   take('rare', 'first');
   for (let use = 0; use < 300; use++) take('busy', `use ${use}`);
-  expect(activity.entries().map(({ text }) => text)).toEqual([
+  expect(english(activity.entries().map(({ text }) => text))).toEqual([
     'Lock busy granted to self with token 602',
     'Lock rare granted to self with token 2',
     'self is online',
@@ -49,7 +50,7 @@ it('refers to jobs by name and reports how each ended', () => {
     const result = { ...task, token, outcome: { type: 'exited', exitCode } as const, outputs: null };
     replica.apply({ type: 'attempts-finished', session, results: [result] });
   }
-  expect(activity.entries().map(({ text }) => text)).toEqual([
+  expect(english(activity.entries().map(({ text }) => text))).toEqual([
     `“${plainJob.name}” has ended: failed, 1 of 2 tasks done`,
     `Task 1.0 of “${plainJob.name}” on self: failed`,
     `self submitted “${plainJob.name}”`,

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
@@ -57,7 +58,7 @@ it('restores access to folders that a task made unreadable, and returns the othe
   const options = { store, hold: store.hold(), level: supportedLevel, inputs: [], complete: true };
   const { entries, remarks } = unwrapResult(await storeOutputs(folder, ['*'], options));
   expect(entries.map(({ path }) => path)).toEqual(['barred', 'closed', 'closed/inside', 'open']);
-  expect(remarks).toEqual(['The folder barred could not be read.']);
+  expect(english(remarks)).toEqual(['The folder barred could not be read.']);
 });
 
 it('returns the files that a task created or changed, and those requested by exact name', async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, slot } from '../../../shared/domain/ids.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { NodeEvent } from '../../../src-main/core/node/messages.ts';
 import { newChain } from '../../../src-main/core/paxos/hash-chain.ts';
 import type { Journal } from '../../../src-main/ports/journal.ts';
@@ -37,7 +38,7 @@ describe('the coordination history', () => {
     record.record(coordinates(null, 'still nobody'));
     await clock.advance(300);
     record.record(coordinates(bob, 'ada is gone'));
-    expect(record.events().map(({ text, reason, silentMs }) => [text, reason, silentMs])).toEqual([
+    expect(english(record.events().map(({ text, reason, silentMs }) => [text, reason, silentMs]))).toEqual([
       ['bob is the coordinator', 'ada is gone', 1_000],
       ['There is no coordinator', 'still nobody', null],
       ['Lost contact with the coordinator ada', 'its connection was closed', null],
@@ -55,7 +56,7 @@ describe('the coordination history', () => {
     record.record(found(1_000, false));
     record.record(found(2_000, true));
     expect(record.divergences().map((one) => [one.slot, one.settled])).toEqual([[2_000, true]]);
-    expect(record.events().map(({ kind, text, reason }) => [kind, text, reason])).toEqual([
+    expect(english(record.events().map(({ kind, text, reason }) => [kind, text, reason]))).toEqual([
       [
         'divergence',
         'ada has a different state than the others at slot 2000',
@@ -76,7 +77,7 @@ describe('the coordination history', () => {
       record.record(applied(at));
     }
     expect(record.events()).toHaveLength(100);
-    expect(record.events()[0]?.reason).toBe('1000');
+    expect(english(record.events()[0]?.reason)).toBe('1000');
     expect(record.entries(3).map((entry) => entry.slot)).toEqual([1_000, 999, 998]);
     expect(record.entries(10_000)).toHaveLength(recentEntriesMax);
     expect(record.snapshot).toEqual({ slot: 7, at: null });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import { DiskMonitor } from '../../../src-main/services/disk/disk-monitor.ts';
 import type { DiskSpace, SpaceReserve } from '../../../src-main/ports/space-reserve.ts';
 import { HeldClock, silent } from '../runtime/fakes.ts';
@@ -74,7 +75,7 @@ describe('handling a full disk', () => {
     expect(await care.freeSpace()).toBe(true);
     expect(await care.freeSpace()).toBe(false);
     expect(states).toEqual(['low']);
-    expect(care.notice(true)).toContain('/home/of/skein is full: 3.0 MiB free, 128.0 MiB needed');
+    expect(english(care.notice(true))).toContain('/home/of/skein is full: 3.0 MiB free, 128.0 MiB needed');
     expect(care.refusal()?.code).toBe('disk-full');
   });
 
@@ -88,7 +89,7 @@ describe('handling a full disk', () => {
     await pass(35_000);
     expect(states).toEqual(['low', 'ready']);
     expect(reserve.held).toBe(true);
-    expect(care.notice(true)).toBe('');
+    expect(english(care.notice(true))).toBe('');
     expect(care.refusal()).toBeNull();
   });
 
@@ -98,7 +99,7 @@ describe('handling a full disk', () => {
     care.halted(full, false);
     await pass(5_000);
     expect(restarts).toEqual([]);
-    expect(care.notice(true)).toContain('does not participate');
+    expect(english(care.notice(true))).toContain('does not participate');
     reserve.freeBytes = 500 * mebibyte;
     await pass(5_000);
     expect(restarts).toEqual([null]);
@@ -165,14 +166,14 @@ describe('handling a failed disk', () => {
   it('restarts the engine without trusting the disk, and shows a notice until the machine is a voter again', async () => {
     const { care, restarts, pass } = start();
     care.halted(failed, false);
-    expect(care.notice(true)).toContain('the disk answered EIO');
+    expect(english(care.notice(true))).toContain('the disk answered EIO');
     expect(care.refusal()?.code).toBe('disk-failed');
     care.restartedAsSuspect(failed);
     await pass(1_000);
     expect(restarts).toEqual([failed]);
     expect(care.state).toBe('ready');
-    expect(care.notice(false)).toContain('without its copy of the log');
-    expect(care.notice(true)).toBe('');
+    expect(english(care.notice(false))).toContain('without its copy of the log');
+    expect(english(care.notice(true))).toBe('');
   });
 
   it('never discards the only copy of the log: the machine restarts from its disk or not at all', async () => {
@@ -189,7 +190,7 @@ describe('handling a failed disk', () => {
     await pass(60_000);
     expect(restarts.length).toBeGreaterThan(4);
     expect(restarts.length).toBeLessThan(12);
-    expect(care.notice(false)).toContain('read-only file system');
+    expect(english(care.notice(false))).toContain('read-only file system');
   });
 
   it('restarts the engine without trusting the disk when its state has diverged, and reports why', async () => {
@@ -199,7 +200,9 @@ describe('handling a failed disk', () => {
       message: 'this machine has a different state than the others at slot 5000',
     };
     care.halted(differs, false);
-    expect(care.notice(false)).toContain('cannot be trusted: this machine has a different state than the others');
+    expect(english(care.notice(false))).toContain(
+      'cannot be trusted: this machine has a different state than the others',
+    );
     await pass(400);
     expect(restarts).toEqual([differs]);
     expect(care.state).toBe('ready');

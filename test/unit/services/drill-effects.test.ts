@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { english } from '../../../shared/language/message.ts';
 import {
   previewDrillEffects,
   type OutageEffectsDependencies,
@@ -25,14 +26,14 @@ function fakePeer(log: Log, voters: readonly string[], away: readonly string[] =
 it('warns when too few voters would be left, and predicts a new coordinator only if there is a quorum', () => {
   const log = new Log();
   const berta = machine('berta');
-  expect(previewDrillEffects(fakePeer(log, ['berta', 'anna', 'clara']), berta)).toEqual({
+  expect(english(previewDrillEffects(fakePeer(log, ['berta', 'anna', 'clara']), berta))).toEqual({
     stops: null,
     effects: ['berta is the coordinator: another machine takes over within seconds.'],
   });
   const alone = previewDrillEffects(fakePeer(log, ['berta']), berta);
   expect(alone.effects).toEqual([]);
-  expect(alone.stops).toContain('0 of 1 voters would be left, and 1 must agree');
-  expect(previewDrillEffects(fakePeer(log, ['anna', 'berta', 'clara'], ['clara']), berta).stops).toContain(
+  expect(english(alone.stops)).toContain('0 of 1 voters would be left, and 1 must agree');
+  expect(english(previewDrillEffects(fakePeer(log, ['anna', 'berta', 'clara'], ['clara']), berta).stops)).toContain(
     '1 of 3 voters',
   );
   expect(previewDrillEffects(fakePeer(log, ['anna']), berta)).toEqual({ stops: null, effects: [] });
@@ -44,12 +45,12 @@ it('lists the tasks and locks of the machine, with the time until others take th
   log.submit(2);
   log.assignAll();
   log.lock('deploy', 'berta');
-  expect(previewDrillEffects(fakePeer(log, ['anna']), machine('berta')).effects).toEqual([
+  expect(english(previewDrillEffects(fakePeer(log, ['anna']), machine('berta')).effects)).toEqual([
     'Tasks running there now: 2. They keep running, and others start them too after 30 s at the earliest.',
     'Locks that it holds: “deploy”. Other machines can acquire them after about 35 s.',
   ]);
   // Without a quorum, the tasks and locks cannot be reassigned.
-  expect(previewDrillEffects(fakePeer(log, ['berta']), machine('berta')).effects).toEqual([
+  expect(english(previewDrillEffects(fakePeer(log, ['berta']), machine('berta')).effects)).toEqual([
     expect.stringContaining('They keep running'),
     'Locks that it holds: “deploy”.',
   ]);

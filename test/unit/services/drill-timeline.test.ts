@@ -1,5 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { lockName, nodeId, slot, type NodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { ApplyResult } from '../../../src-main/core/state-machine/apply-result.ts';
 import { DrillTimeline } from '../../../src-main/services/drills/drill-timeline.ts';
 import { computeDrillVerdict } from '../../../src-main/services/drills/drill-verdict.ts';
@@ -34,7 +35,7 @@ function watch(): DrillTimeline {
 const recordApplied = (record: DrillTimeline, { result, events }: ApplyResult): void =>
   record.onEvent({ type: 'applied', slot: slot(log.slot), request: null, result, events });
 const timelineSteps = (record: DrillTimeline): readonly string[] =>
-  record.view().steps.map(({ afterMs, text }) => `${afterMs / 1_000} ${text}`);
+  record.view().steps.map(({ afterMs, text }) => `${afterMs / 1_000} ${english(text)}`);
 
 it('records who noticed when, who took over, where tasks and locks went, and that each task was done once', async () => {
   log.lock('deploy', 'berta');
@@ -57,7 +58,7 @@ it('records who noticed when, who took over, where tasks and locks went, and tha
   await clock.advance(1_000);
   connected.add(machine('berta'));
   await clock.advance(500);
-  expect(record.view()).toMatchObject({ state: 'back', result: { text: '0 of 2 tasks are done so far.' } });
+  expect(english(record.view())).toMatchObject({ state: 'back', result: { text: '0 of 2 tasks are done so far.' } });
   for (const { key } of log.state.tasks.runningOn(nodeId('anna'))) log.finish('anna', key);
   await clock.advance(500);
   expect(timelineSteps(record)).toEqual([
@@ -68,7 +69,7 @@ it('records who noticed when, who took over, where tasks and locks went, and tha
     '31 Lock “deploy” is free for others',
     '32.25 berta is back',
   ]);
-  expect(record.view()).toMatchObject({
+  expect(english(record.view())).toMatchObject({
     state: 'over',
     result: { good: true, text: 'All 2 tasks are done, each once: nothing was lost.' },
   });
@@ -101,7 +102,7 @@ it('a closed timeline has its verdict and ignores further events', async () => {
   record.close();
   connected.clear();
   await clock.advance(60_000);
-  expect(record.view()).toMatchObject({
+  expect(english(record.view())).toMatchObject({
     state: 'over',
     steps: [],
     result: { text: expect.stringContaining('0 of 2') },
@@ -113,7 +114,7 @@ it('the timeline ends and names the machine if it does not come back', async () 
   connected.clear();
   await clock.advance(11 * 60_000);
   expect(record.view()).toMatchObject({ state: 'over', result: { good: false } });
-  expect(record.view().result?.text).toContain('berta has not come back');
+  expect(english(record.view().result?.text)).toContain('berta has not come back');
 });
 
 it('the verdict says which tasks failed and why, which are missing, and which count twice', () => {
@@ -121,21 +122,21 @@ it('the verdict says which tasks failed and why, which are missing, and which co
   const [first, second] = tasks.runningOn(nodeId('berta')).map(({ key }) => key);
   if (first === undefined || second === undefined) throw new Error('two tasks run');
   log.finish('berta', first);
-  expect(computeDrillVerdict(tasks, [first.job])).toEqual({
+  expect(english(computeDrillVerdict(tasks, [first.job]))).toEqual({
     good: true,
     text: '1 of 2 tasks are done, each once. None is missing.',
   });
   log.finish('berta', second, { type: 'exited', exitCode: 3 });
   const failed = computeDrillVerdict(tasks, [first.job]);
   expect(failed.good).toBe(false);
-  expect(failed.text).toMatch(/^1 of 2 tasks of job 1 failed, such as 1\.1: .*3/);
+  expect(english(failed.text)).toMatch(/^1 of 2 tasks of job 1 failed, such as 1\.1: .*3/);
   const job = log.job(1);
   const done = log.task(1, 0);
   const twice = { ...done, attempts: [...done.attempts, ...done.attempts] };
   const broken = { job: () => job, tasksPage: () => ({ tasks: [twice], total: 1 }) };
-  expect(computeDrillVerdict(broken, [job.id])).toEqual({
+  expect(english(computeDrillVerdict(broken, [job.id]))).toEqual({
     good: false,
     text: 'Job 1 has 1 of its 2 tasks. Task 1.0 counts as done more than once.',
   });
-  expect(computeDrillVerdict(tasks, []).text).toContain('No job ran');
+  expect(english(computeDrillVerdict(tasks, []).text)).toContain('No job ran');
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ok, type Result } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId, nodeId, sessionId, slot, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { apply } from '../../../src-main/core/state-machine/apply.ts';
 import type { Command, CommandResult } from '../../../src-main/core/state-machine/command.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
@@ -137,7 +138,7 @@ describe('the time left for a job', () => {
 
   it('is rounded to match its precision', () => {
     const texts = [4_000, 33_000, 200_000, 22 * 60_000, 80 * 60_000, 26 * 3_600_000].map(formatJobTimeLeft);
-    expect(texts).toEqual([
+    expect(english(texts)).toEqual([
       'a few seconds left',
       'about 40 s left',
       'about 4 min left',

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import { selectFiles } from '../../../src-main/services/files/inputs/file-selection.ts';
 import type { SelectedEntry } from '../../../src-main/services/files/inputs/folder-walk.ts';
 import { toPlainFiles } from '../../../src-main/services/files/manifests/symlink-fallback.ts';
@@ -62,7 +63,7 @@ describe('a selection of files', () => {
     await symlink('../..', join(cwd, 'in', 'up'));
     const { entries, remarks } = await whole('in');
     expect(describeEntries(entries)).toEqual(['folder in', 'folder in/d', 'file in/d/real', 'in/dangling -> nowhere']);
-    expect(remarks).toEqual([
+    expect(english(remarks)).toEqual([
       'in/dangling points to nowhere, which does not exist.',
       'in/gone points to /nowhere/at/all, which does not exist, and is left out.',
       'in/up points to one of its parent folders and is left out.',

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { english } from '../../../shared/language/message.ts';
 import { deriveFindings, type DoctorObservations } from '../../../src-main/services/doctor/findings.ts';
 
 const healthy: DoctorObservations = {
@@ -15,7 +16,7 @@ const healthy: DoctorObservations = {
 const problems = (change: Partial<DoctorObservations>) =>
   deriveFindings({ ...healthy, ...change })
     .filter(({ state }) => state !== 'good')
-    .map(({ about, state, text, next }) => `${about} ${state}: ${text} ${next}`);
+    .map(({ about, state, text, next }) => `${about} ${state}: ${english(text)} ${english(next)}`);
 
 describe('network diagnostics', () => {
   it('report no problems on a healthy network', () => {
@@ -84,7 +85,7 @@ describe('network diagnostics', () => {
   it('list the rules for each firewall, those of this system first', () => {
     const rules = deriveFindings({ ...healthy, reached: [] }).flatMap((finding) => finding.rules ?? []);
     expect(rules.map(({ applies }) => applies)).toEqual([true, false, false, false]);
-    expect(rules[0]?.steps).toMatch(/^In System Settings .* “\/Users\/o'neil\/node”/);
+    expect(english(rules[0]?.steps)).toMatch(/^In System Settings .* “\/Users\/o'neil\/node”/);
     expect(rules.flatMap(({ commands }) => commands)).toEqual([
       "sudo /usr/libexec/ApplicationFirewall/socketfilterfw --add '/Users/o'\\''neil/node'",
       "sudo /usr/libexec/ApplicationFirewall/socketfilterfw --unblockapp '/Users/o'\\''neil/node'",

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { toFailure } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import { level34, level35 } from '../../../src-main/core/levels/feature-levels.ts';
 import type { LevelView } from '../../../src-main/core/node/level-gate.ts';
 import { chooseInputStorage } from '../../../src-main/services/jobs/submit/store/input-storage.ts';
@@ -35,7 +36,7 @@ describe('the inputs of a submission', () => {
   });
 
   it('are refused if they do not fit, with the flag that helps', async () => {
-    expect(await choose(11, {})).toMatchObject({
+    expect(english(await choose(11, {}))).toMatchObject({
       code: 'disk-full',
       hint: expect.stringContaining('--no-copy') as string,
     });

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
 import { describeJobFile, parseJobFile } from '../../../src-main/services/job-files/read-job.ts';
 import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
+import { failingInEnglish } from '../failing-in-english.ts';
 
 const read = (text: string) => parseJobFile({ text, folder: '/home/ada/jobs', name: 'thumbs.yaml' });
 
@@ -70,7 +71,7 @@ missed: skip`;
     ['steps: {a: {command: x}}\ncommand: x', 'thumbs.yaml, line 2: command belongs in a step.', ''],
     ['- x', 'thumbs.yaml, line 1: this is not a job definition.', ''],
   ])('names what is wrong in %j', async (text, message, hint) => {
-    await expect(read(text)).rejects.toMatchObject({
+    await expect(failingInEnglish(read(text))).rejects.toMatchObject({
       failure: { code: 'bad-input', message: expect.stringContaining(message), hint: expect.stringContaining(hint) },
     });
   });
@@ -110,7 +111,7 @@ each-file: '{names}'`;
       each: { type: 'files', globs: ['*.png'] },
     });
     await expect(read(text)).rejects.toThrow('The field “title” needs a value');
-    await expect(parseJobFile({ text, folder: '/', values: { witdh: '3' } })).rejects.toMatchObject({
+    await expect(failingInEnglish(parseJobFile({ text, folder: '/', values: { witdh: '3' } }))).rejects.toMatchObject({
       failure: { hint: 'Did you mean “width”?' },
     });
     await expect(read('fields: { file: 3 }\ncommand: x')).rejects.toThrow('a field cannot be called “file”');

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
@@ -49,7 +50,7 @@ const plan = (change: Change, using: FileStatReader = testFileStats) =>
 
 const sent = async (change: Change): Promise<readonly string[]> =>
   (await plan(change)).shared.flatMap(({ type, path }) => (type === 'folder' ? [] : [path])).sort();
-const remarks = async (change: Change): Promise<readonly string[]> => (await plan(change)).remarks;
+const remarks = async (change: Change): Promise<readonly string[]> => english((await plan(change)).remarks);
 const tasks = async (globs: string[], change: Change = {}) =>
   (await plan({ each: { type: 'files', globs }, ...change })).items.map(({ file }) => file?.path);
 
@@ -98,7 +99,7 @@ describe('files that a command names', () => {
 
   it('are reported, and are not sent for a caller that did not ask for it', async () => {
     const planned = await plan({ argv: ['cat', 'f.h', 'in.txt', 'out.txt'], inputs: ['out.txt'] });
-    expect(planned.remarks).toEqual(['Sending 2 B that the command names: f.h, in.txt.']);
+    expect(english(planned.remarks)).toEqual(['Sending 2 B that the command names: f.h, in.txt.']);
     expect([...planned.namedPaths]).toEqual(['f.h', 'in.txt']);
     expect(planned.inputBytes).toBe(3);
     expect(await sent({ argv: ['cat', 'f.h'], namedFiles: undefined })).toEqual([]);
@@ -145,7 +146,7 @@ describe('files that a command names', () => {
     await symlink('..', join(cwd, 'up'));
     const planned = await plan({ argv: ['sh', '-c', `cat ${word}`], ...change });
     expect(planned.shared).toEqual([]);
-    expect(planned.remarks).toEqual([expect.stringContaining(hint)]);
+    expect(english(planned.remarks)).toEqual([expect.stringContaining(hint)]);
   });
 
   it('get a hint for an absolute path into the folder, but none for system paths or files that are sent anyway', async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Job } from '../../../shared/contract/tasks.ts';
 import { contentHash, jobId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { accumulateJobs } from '../../../src-renderer/state/accumulate-jobs.ts';
 import {
   JobListCache,
@@ -48,7 +49,7 @@ describe('the job list cached by a window', () => {
     const provenance = { consistency: 'quorum', ageMs: 0, slot: 0 } as const;
     let jobs: readonly Job[] = [];
     const frames = (async function* () {
-      for (const [sequence, view] of heard.entries()) yield { sequence, provenance, view };
+      for (const [sequence, view] of heard.entries()) yield { sequence, provenance, view: english(view) };
     })();
     for await (const { view } of accumulateJobs(frames)) ({ jobs } = view);
     return jobs;
@@ -62,7 +63,7 @@ describe('the job list cached by a window', () => {
       [500, jobsInAll - 100],
       [100, 100],
     ]);
-    expect(await kept()).toEqual(jobsView(peer).jobs);
+    expect(await kept()).toEqual(english(jobsView(peer).jobs));
   });
 
   it('receives only the changed jobs, immediately', async () => {
@@ -76,7 +77,7 @@ describe('the job list cached by a window', () => {
       ],
     ]);
     heard.push(...changes);
-    expect(await kept()).toEqual(jobsView(peer).jobs);
+    expect(await kept()).toEqual(english(jobsView(peer).jobs));
     expect(look()).toEqual([{ jobs: [], gone: [] }]);
   });
 
@@ -85,6 +86,6 @@ describe('the job list cached by a window', () => {
     const changes = look();
     expect(changes.flatMap(({ gone }) => gone)).toEqual([3]);
     heard.push(...changes);
-    expect(await kept()).toEqual(jobsView(peer).jobs);
+    expect(await kept()).toEqual(english(jobsView(peer).jobs));
   });
 });

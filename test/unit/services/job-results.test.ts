@@ -8,6 +8,7 @@ import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
 import { nodeId, sessionId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { AttemptOutcome, StagedEntry, TaskItem } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
@@ -217,9 +218,9 @@ describe('results', () => {
   it('that wait for disk space are reported on their job', async () => {
     const job = await deliver([[await file('a.txt', 'a')]]);
     delivery.waits(job, 'no room');
-    expect(delivery.stateOf(job)?.error).toBe('no room');
+    expect(english(delivery.stateOf(job)?.error)).toBe('no room');
     delivery.waits(job, '');
-    expect(delivery.stateOf(job)?.error).toBe('');
+    expect(english(delivery.stateOf(job)?.error)).toBe('');
   });
 
   it('replace unchanged inputs, and keep files that the user wrote meanwhile', async () => {
@@ -232,7 +233,7 @@ describe('results', () => {
     expect(await Promise.all(['a.txt', 'b.txt', 'c.txt'].map(readResult))).toEqual(['made', 'edited', 'mine']);
     expect(await readResult(`b (from job ${job}).txt`)).toBe('made');
     expect(await readResult(`c (from job ${job}).txt`)).toBe('made');
-    expect(delivery.stateOf(job)?.remarks).toEqual([
+    expect(english(delivery.stateOf(job)?.remarks)).toEqual([
       `b.txt already exists and was kept; the result is b (from job ${job}).txt.`,
       `c.txt already exists and was kept; the result is c (from job ${job}).txt.`,
     ]);
@@ -409,7 +410,9 @@ describe('results', () => {
     expect(await readResult(`way (from job ${job})/f`)).toBe('kept in');
     expect(await readResult(`near (from job ${job})/f`)).toBe('kept out');
     expect([await readResult('file'), await readResult(`file (from job ${job})`)]).toEqual(['mine', 'theirs']);
-    expect(delivery.stateOf(job)?.remarks).toContain(`near is in the way; the results are in near (from job ${job}).`);
+    expect(english(delivery.stateOf(job)?.remarks)).toContain(
+      `near is in the way; the results are in near (from job ${job}).`,
+    );
     await deliver([[await file('file', 'new')]], { overwrite: true });
     expect([await readResult('file'), await readFile(join(root, 'elsewhere', 'mine'), 'utf8')]).toEqual([
       'new',

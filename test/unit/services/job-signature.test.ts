@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId, slot, swarmId, wallTime } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { apply } from '../../../src-main/core/state-machine/apply.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
@@ -14,7 +15,7 @@ const swarm = swarmId('5'.repeat(64));
 const job = { submitter: alice.id, spec: plainJob, taskCount: 3, manifest: contentHash('ab'.repeat(32)) };
 const signature = signJob(alice, swarm, job);
 const refusalOf = (given: Parameters<JobSignatures['refusalOf']>[0], of = swarm): string | null =>
-  new JobSignatures(of, () => []).refusalOf(given, jobId(1));
+  english(new JobSignatures(of, () => []).refusalOf(given, jobId(1)));
 
 it('the signature of the submitter covers everything that determines what runs, and is valid in one swarm only', () => {
   expect(refusalOf({ ...job, signature })).toBeNull();

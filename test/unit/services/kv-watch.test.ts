@@ -4,6 +4,7 @@ import type { KvWatchFrame } from '../../../shared/contract/kv.ts';
 import { prefixRange } from '../../../src-main/core/kv/sorted-keys.ts';
 import { kvChangesKeptMax } from '../../../src-main/core/machine/limits.ts';
 import { KvWatches } from '../../../src-main/services/kv/kv-watch.ts';
+import { failingInEnglish } from '../failing-in-english.ts';
 import { LocalReplica, settled } from './fakes.ts';
 
 const leaving: AbortController[] = [];
@@ -71,7 +72,7 @@ describe('a watch', () => {
     const replica = new LocalReplica();
     for (let at = 0; at < kvChangesKeptMax + 10; at++) put(replica, 'k');
     const { frames } = watch(replica, '', 5);
-    await expect(frames.next()).rejects.toMatchObject({
+    await expect(failingInEnglish(frames.next())).rejects.toMatchObject({
       failure: { code: 'precondition-failed', message: expect.stringContaining('11 is the oldest') as string },
     });
   });

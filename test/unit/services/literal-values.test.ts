@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
 import { parseArrayOption } from '../../../shared/contract/each-options.ts';
 import { fail } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { LevelView } from '../../../src-main/core/node/level-gate.ts';
 import { manifestSchema } from '../../../src-main/formats/manifest.ts';
 import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
@@ -73,14 +74,14 @@ it('passes the element as "$1" to a script without a placeholder, or warns that 
   expect(await commands(withScript(`awk '{print $0}' "$@"`))).toEqual([`-c|awk '{print $0}' "$@"|sh|a b`]);
   expect(await commands(withScript('wc "$0"'))).toEqual(['-c|wc "$0"|a b']);
   expect(await commands({ argv: ['sh', '-c'], each: lines('a | b') })).toEqual(['-c|a | b']);
-  expect((await plan(withScript('wc'))).remarks).toEqual([expect.stringContaining('neither {line} nor "$1"')]);
+  expect(english((await plan(withScript('wc'))).remarks)).toEqual([expect.stringContaining('neither {line} nor "$1"')]);
 });
 
 describe('a table without a header', () => {
   const each = { type: 'rows', text: 'lake.png,640\nhill.png,800\n' } as const;
 
   it('is warned of when no column is used by its name', async () => {
-    expect((await plan({ argv: ['x', '{1}'], each })).remarks).toEqual([
+    expect(english((await plan({ argv: ['x', '{1}'], each })).remarks)).toEqual([
       expect.stringMatching(/lake.png.*--no-header/),
     ]);
     expect((await plan({ argv: ['x', '{1}', '{640}'], each })).remarks).toEqual([]);

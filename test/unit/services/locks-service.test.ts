@@ -4,6 +4,7 @@ import { ChangeNotifier } from '../../../src-main/services/common/live-view.ts';
 import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
 import { ExclusiveLocks } from '../../../src-main/services/locks/exclusive-locks.ts';
 import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
+import { failingInEnglish } from '../failing-in-english.ts';
 import { FakeMembership } from './fake-membership.ts';
 import { holderOf, LocalReplica, ManualClock, settled, silentLogger } from './fakes.ts';
 
@@ -114,7 +115,9 @@ describe('a lock held through an API call', () => {
       .hold({ ...holdRequest, wait: false }, { signal: leaving.signal })
       [Symbol.asyncIterator]()
       .next();
-    await expect(tried).rejects.toMatchObject({ failure: { message: 'The lock store is held by self for “make”.' } });
+    await expect(failingInEnglish(tried)).rejects.toMatchObject({
+      failure: { message: 'The lock store is held by self for “make”.' },
+    });
     const shared = { ...holdRequest, wait: false, mode: 'permit', permits: 2 } as const;
     const other = locks.hold(shared, { signal: leaving.signal })[Symbol.asyncIterator]().next();
     await expect(other).rejects.toThrow('is in use as a lock for readers and writers');

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { requests } from '../../../src-main/formats/requests.ts';
 import fc from '../../seeded-check.ts';
 import { ada, ben, MailMachines, type MailMachine } from './mail-machines.ts';
@@ -37,7 +38,7 @@ describe('a message to another machine', () => {
 
   it('is queued while the recipient is offline, survives a restart, and is delivered in order', async () => {
     machines.network.cut.add(ben);
-    expect(await here.send(ben, 'one')).toMatchObject({ arrived: false, reason: 'ben is away.' });
+    expect(english(await here.send(ben, 'one'))).toMatchObject({ arrived: false, reason: 'ben is away.' });
     await here.send(ben, 'two');
     await here.restart();
     machines.network.cut.clear();
@@ -90,7 +91,7 @@ describe('a message to another machine', () => {
   it('waits for an update when the recipient runs an older version, and the sender gets the reason', async () => {
     machines.network.of(ben).handle('mail', async (stream) => stream.abort('no such service'));
     const { arrived: isThere, reason } = await here.send(ben, 'hello');
-    expect([isThere, reason]).toEqual([false, 'ben runs a version of Skein without mailboxes.']);
+    expect(english([isThere, reason])).toEqual([false, 'ben runs a version of Skein without mailboxes.']);
     await there.restart();
     await machines.until('it to arrive', () => there.bodies().length === 1);
     expect(there.bodies()).toEqual(['hello']);
@@ -124,7 +125,7 @@ describe('rejected messages', () => {
   it('a full mailbox rejects a message and names the limit, and nothing stays queued', async () => {
     const letter = { type: 'came', key: '', from: ada, box: 'box', body: 'x'.repeat(65_536), at: wallTime(0) } as const;
     for (let id = 1; id <= 128; id++) there.store.state.apply({ ...letter, id });
-    expect(await failureOf(here.send(ben, 'more'))).toMatchObject({
+    expect(english(await failureOf(here.send(ben, 'more')))).toMatchObject({
       code: 'limit-reached',
       message: 'There is no space for it: its mailboxes hold 5,000 messages or 8.0 MiB from one machine.',
     });

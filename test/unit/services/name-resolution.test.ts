@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { resolveMember } from '../../../src-main/services/common/name-resolution.ts';
 import type { MembershipSet } from '../../../src-main/swarm/membership-set.ts';
 
@@ -27,12 +28,14 @@ describe('a machine', () => {
     const slyer = { id: nodeId('12D3KooWuvwuvw'), name: 'ghijkl' };
     const among = { members: () => [sly, slyer, ...members] } as unknown as MembershipSet;
     expect(resolveMember(among, '12D3KooWabcdef')).toEqual({ ok: true, value: first?.id });
-    expect(resolveMember(among, 'ghijkl')).toMatchObject({ failure: { hint: 'Use the id of the one you mean.' } });
+    expect(english(resolveMember(among, 'ghijkl'))).toMatchObject({
+      failure: { hint: 'Use the id of the one you mean.' },
+    });
     expect(resolveMember(among, '12D3KooWghijkl')).toEqual({ ok: true, value: second?.id });
   });
 
   it('is not resolved when several members match, or none', () => {
-    expect(resolveMember(membership, 'STUDIO')).toMatchObject({
+    expect(english(resolveMember(membership, 'STUDIO'))).toMatchObject({
       failure: { message: 'Several members are called STUDIO.' },
     });
     expect(resolveMember(membership, 'cellar')).toMatchObject({ failure: { code: 'not-found' } });

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { kvKey, nodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
 import { NodeReplica, type NodeReplicaOptions } from '../../../src-main/services/replica/node-replica.ts';
 
@@ -24,7 +25,7 @@ it('rejects a command that the role of this machine does not allow without sendi
     refusal: () => null,
     role: () => role,
   } as unknown as NodeReplicaOptions);
-  expect(await replica.propose(command('put'))).toEqual({
+  expect(english(await replica.propose(command('put')))).toEqual({
     ok: false,
     failure: {
       code: 'not-authorised',

@@ -6,6 +6,7 @@ import type { Plan } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
 import { FailureError, fail, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId, sessionId, type JobId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { AllUpToDateError } from '../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';
 import { PlanStore } from '../../../src-main/services/plans/plan-store.ts';
 import { similarScheduleWarnings } from '../../../src-main/services/plans/duplicate-schedules.ts';
@@ -80,7 +81,7 @@ afterEach(async () => {
 });
 
 const add = async (more: Partial<Parameters<PlanScheduler['add']>[0]> = {}): Promise<Plan> =>
-  (await plans.add({ submission, when: nightly, missed: 'run', overlap: false, ...more })).plan;
+  english(await plans.add({ submission, when: nightly, missed: 'run', overlap: false, ...more })).plan;
 
 /**
  * Jumps the wall clock to just before the given time, then runs timers through it, so that the machine is awake at that
@@ -93,11 +94,9 @@ async function until(text: string): Promise<void> {
 
 /** The due time, state and reason of each run, newest first. */
 const runs = () =>
-  plans
-    .list()
-    .flatMap((plan) =>
-      plan.runs.map(({ dueAt, state, reason }) => [new Date(dueAt).toISOString().slice(5, 16), state, reason]),
-    );
+  english(plans.list()).flatMap((plan) =>
+    plan.runs.map(({ dueAt, state, reason }) => [new Date(dueAt).toISOString().slice(5, 16), state, reason]),
+  );
 const jobs = () => replica.state().tasks.jobs();
 
 /** Waits until a run is recorded as started, then cancels its job. */
@@ -135,7 +134,7 @@ describe('a schedule', () => {
       ['12-22T01:00', 'going', ''],
       ['12-21T01:00', 'cancelled', ''],
     ]);
-    expect(plans.list()[0]?.nextAt).toBe(Date.parse('2026-12-23T01:00Z'));
+    expect(english(plans.list())[0]?.nextAt).toBe(Date.parse('2026-12-23T01:00Z'));
   });
 
   it('skips a run while the previous one is running, unless overlap is allowed', async () => {
@@ -161,7 +160,7 @@ describe('a schedule', () => {
     await clock.advance(5_000);
     expect([await add(), await add({ submission: unnamed, when: later })]).toEqual(first);
     const moved = await add({ when: { ...nightly, text: 'day at 03:00' } });
-    expect(similarScheduleWarnings(moved, plans.list())).toEqual([
+    expect(english(similarScheduleWarnings(moved, plans.list()))).toEqual([
       'Plan 1 already has this name and was kept. To remove it: skein plan remove 1',
       'Plan 2 already runs this command and was kept. To remove it: skein plan remove 2',
     ]);
@@ -188,7 +187,7 @@ describe('a schedule', () => {
       ['12-21T01:00', 'going', off],
       ['12-21T01:00', 'left-out', off],
     ]);
-    expect(plans.list().map(({ nextAt }) => nextAt)).toEqual([
+    expect(english(plans.list()).map(({ nextAt }) => nextAt)).toEqual([
       Date.parse('2026-12-24T01:00Z'),
       Date.parse('2026-12-24T01:00Z'),
     ]);
@@ -201,16 +200,16 @@ describe('a schedule', () => {
     await add({ when: { ...nightly, type: 'at', text: 'tomorrow 7:00' } });
     await until('2026-12-21T06:00Z');
     await endJob();
-    expect(plans.list()).toMatchObject([{ state: 'over', nextAt: null, runs: [{ state: 'cancelled' }] }]);
+    expect(english(plans.list())).toMatchObject([{ state: 'over', nextAt: null, runs: [{ state: 'cancelled' }] }]);
     await expect(plans.resume('1')).rejects.toMatchObject({ failure: { code: 'precondition-failed' } });
     await until('2026-12-29T06:00Z');
-    expect(plans.list()).toEqual([]);
+    expect(english(plans.list())).toEqual([]);
   });
 
   it('retries a refused submission and finally reports that it gave up', async () => {
     const laterRun = async (): Promise<string | undefined> => {
       await clock.advance(600_000);
-      return runs()[0]?.join(' ');
+      return english(runs()[0])?.join(' ');
     };
     await add();
     refusal = full;
@@ -265,7 +264,7 @@ describe('workflow steps', () => {
     ...{ name, after, submission: { ...submission, name: undefined, outputs: ['*'], ...more } },
   });
   const film = { name: 'film', overlap: false, steps: [step('shrink'), step('sheet', [], { gather: ['shrink'] })] };
-  const stepStates = () => plans.list().map(({ runs: [run], step: own }) => run?.state ?? own?.waits);
+  const stepStates = () => english(plans.list()).map(({ runs: [run], step: own }) => run?.state ?? own?.waits);
   const end = async (job: number, exitCode: number): Promise<void> => {
     finish(jobId(job), exitCode);
     await clock.advance(200);
@@ -276,7 +275,10 @@ describe('workflow steps', () => {
     await expect.poll(stepStates).toEqual(['going', 'It waits until film/shrink (job 1) has succeeded.']);
     arriving.add(1);
     await end(1, 0);
-    expect(stepStates()).toEqual(['succeeded', 'It waits until the results of film/shrink (job 1) have arrived.']);
+    expect(english(stepStates())).toEqual([
+      'succeeded',
+      'It waits until the results of film/shrink (job 1) have arrived.',
+    ]);
     arriving.clear();
     await clock.advance(200);
     await expect.poll(stepStates).toEqual(['succeeded', 'going']);
@@ -302,7 +304,7 @@ describe('workflow steps', () => {
     deferred.set(1, fail('not-found', 'ben no longer has the results.').failure);
     await end(1, 1);
     await expect.poll(stepStates).toEqual(['failed', 'refused', 'going']);
-    expect(plans.find('film/pack').plan.runs[0]?.reason).toBe('ben no longer has the results.');
+    expect(english(plans.find('film/pack').plan.runs[0]?.reason)).toBe('ben no longer has the results.');
   });
 
   it('are skipped after a failed dependency, and start when its retry succeeds', async () => {
@@ -310,7 +312,7 @@ describe('workflow steps', () => {
     await expect.poll(() => stepStates()[0]).toBe('going');
     await end(1, 1);
     await expect.poll(stepStates).toEqual(['failed', 'left-out', 'going']);
-    expect(plans.find('film/sheet').plan).toMatchObject({
+    expect(english(plans.find('film/sheet').plan)).toMatchObject({
       runs: [{ reason: 'It follows film/shrink (job 1), which has failed.' }],
       step: { waits: 'It follows film/shrink (job 1), which has failed. It starts when “skein retry 1” succeeds.' },
     });
@@ -325,9 +327,9 @@ describe('workflow steps', () => {
     await plans.stop();
     await start();
     expect(await plans.addWorkflow(film)).toMatchObject({ going: true, plans: made.map(({ id }) => ({ id })) });
-    expect(plans.list()).toHaveLength(2);
+    expect(english(plans.list())).toHaveLength(2);
     expect(await plans.addWorkflow({ ...film, overlap: true })).toMatchObject({ going: false });
-    expect(plans.list()).toHaveLength(4);
+    expect(english(plans.list())).toHaveLength(4);
   });
 
   it('that gather a job are not added twice, unless “last” is another job by now', async () => {

@@ -3,6 +3,7 @@ import { wallTime, type NodeId, type SwarmId } from '../../../shared/domain/ids.
 import { decodePosts, encodePost, parseSignedPosts, signPosts } from '../../../src-main/services/topics/post-codec.ts';
 import { Topics, type TopicsOptions } from '../../../src-main/services/topics/topics.ts';
 import type { Signer } from '../../../src-main/swarm/signature.ts';
+import { failingInEnglish } from '../failing-in-english.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { LocalReplica, ManualClock, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
@@ -91,7 +92,7 @@ describe('among machines', () => {
     'an observer cannot publish with the order %s',
     async (order) => {
       const topics = await machine(guest);
-      await expect(topics.publish('news', 'psst', order, never)).rejects.toMatchObject({
+      await expect(failingInEnglish(topics.publish('news', 'psst', order, never))).rejects.toMatchObject({
         failure: { code: 'not-authorised', message: 'Observers can read topics but cannot publish.' },
       });
       expect(receivedBodies(topics)).toEqual([]);

@@ -1,5 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { wallTime } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { requests } from '../../../src-main/formats/requests.ts';
 import { confirmRecovery, signRecovery } from '../../../src-main/swarm/recovery-order.ts';
 import { StreamReader, writeMessage } from './raw-messages.ts';
@@ -118,7 +119,7 @@ it('no machine promises on a single signature, whatever the requester has checke
   // The request of an older version that does not know about second signatures.
   const old = { text: record.text, signature: record.signature };
   for (const { id } of [dora, emil])
-    expect(await rpc.ask(requests.recoveryOrder, id, { ask: 'promise', record: old })).toMatchObject({
+    expect(english(await rpc.ask(requests.recoveryOrder, id, { ask: 'promise', record: old }))).toMatchObject({
       promised: false,
       message: 'A second admin must confirm it, or 24 h must pass.',
     });
@@ -202,7 +203,7 @@ it('an order lapses when a majority is back', async () => {
     ask: 'promise',
     record: signRecovery(anna.signer, order),
   });
-  expect(answer).toMatchObject({
+  expect(english(answer)).toMatchObject({
     promised: false,
     message: 'This machine is in contact with a coordinator: the swarm is working.',
   });

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { slot, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { NodeInput } from '../../../src-main/core/node/messages.ts';
 import type { VoterConfig } from '../../../src-main/core/paxos/voters.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
@@ -61,7 +62,7 @@ export class RecoveryTestSwarm {
     const [[founderName, founder] = []] = signers;
     if (founder === undefined || founderName === undefined) throw new Error('somebody must found the swarm');
     const founded = foundSwarm(founder, { name: 'home', founderName, now: wallTime(1) });
-    if (!founded.ok) throw new Error(founded.failure.message);
+    if (!founded.ok) throw new Error(english(founded.failure.message));
     for (const [name, { id }] of [...signers].slice(1))
       founded.value.grant(founder, { member: id, name, role: roles[name] ?? 'worker', now: wallTime(2) });
     const folder = await mkdtemp(join(tmpdir(), 'skein-household-'));

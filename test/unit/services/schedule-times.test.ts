@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import fc from '../../seeded-check.ts';
 import { parseSchedule, parseFutureSchedule } from '../../../src-main/services/plans/parse-schedule.ts';
 
@@ -75,7 +76,7 @@ describe('schedule expressions', () => {
     ['at', 'today 7:00'],
     ['at', '0 2 * * *'],
   ] as const)('refuses %s “%s” with examples', (type, text) => {
-    expect(parseFutureSchedule({ type, text, timeZone: berlin }, at('2026-12-16T12:00Z'))).toMatchObject({
+    expect(english(parseFutureSchedule({ type, text, timeZone: berlin }, at('2026-12-16T12:00Z')))).toMatchObject({
       ok: false,
       failure: { code: 'bad-input', hint: expect.stringContaining('such as') as string },
     });

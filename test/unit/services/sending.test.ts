@@ -9,6 +9,7 @@ import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import { describeTransferContent } from '../../../shared/domain/user-transfer.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
@@ -99,8 +100,8 @@ it('keeps each browser upload in its own folder for an hour', async () => {
 
 it('neutralises direction overrides in a displayed file name', () => {
   const names = ['photo\u202Egpj.exe'];
-  expect(describeTransferContent({ text: null, names, nameCount: 1 })).toBe('photo\uFFFDgpj.exe');
-  expect(describeTransferContent({ text: null, names, nameCount: 3 })).toBe('photo\uFFFDgpj.exe and 2 more');
+  expect(english(describeTransferContent({ text: null, names, nameCount: 1 }))).toBe('photo\uFFFDgpj.exe');
+  expect(english(describeTransferContent({ text: null, names, nameCount: 3 }))).toBe('photo\uFFFDgpj.exe and 2 more');
 });
 
 it('gives files unique names that are valid on the platform, and omits symlinks that lead outside', () => {
@@ -108,7 +109,7 @@ it('gives files unique names that are valid on the platform, and omits symlinks 
   const sent = [link('a', 'NUL'), link('A', 'b'), link('c:d', 'b'), link('up', '../../.ssh'), link('in/up', '../b')];
   const { entries, remarks } = sanitizeEntries(sent, 'win32');
   expect(entries.map(({ path }) => path)).toEqual(['a', 'A (2)', 'c_d', 'in/up']);
-  expect(remarks).toEqual([
+  expect(english(remarks)).toEqual([
     'A is called A (2) here.',
     'c:d is called c_d here.',
     'up is a link that points outside its folder and was skipped.',
@@ -191,8 +192,8 @@ describe('between two machines', () => {
   const waitForState = (transfers: TransferStore, state: UserTransfer['state'], id = 1): Promise<UserTransfer> =>
     waitFor(() => {
       const shown = transfers.get(id)?.shown;
-      if (shown?.state !== state) throw new Error(`it is ${shown?.state}: ${shown?.note}`);
-      return shown;
+      if (shown?.state !== state) throw new Error(`it is ${shown?.state}: ${english(shown?.note)}`);
+      return english(shown);
     });
 
   describe('with files that fit neither home', () => {
@@ -216,7 +217,7 @@ describe('between two machines', () => {
       const { there, restarted } = await offered();
       await rename(join(root, 'disk'), join(root, 'away'));
       restarted.outbox.start();
-      await waitFor(() => expect(restarted.transfers.get(1)?.shown.note).toContain('Connect the disk'));
+      await waitFor(() => expect(english(restarted.transfers.get(1)?.shown.note)).toContain('Connect the disk'));
       await rename(join(root, 'away'), join(root, 'disk'));
       await there.inbox.accept(1, false);
       await waitForState(restarted.transfers, 'done');
@@ -242,7 +243,7 @@ describe('between two machines', () => {
     await here.outbox.send(ben, await note());
     await waitForState(there.transfers, 'asked');
     await there.inbox.accept(1, false);
-    await waitFor(() => expect(there.transfers.get(1)?.shown.note).toContain('not enough disk space for 6 B'));
+    await waitFor(() => expect(english(there.transfers.get(1)?.shown.note)).toContain('not enough disk space for 6 B'));
     expect(there.transfers.get(1)?.shown.state).toBe('asked');
     hasRoom = true;
     await there.inbox.accept(1, false);

@@ -4,6 +4,7 @@ import { toFailure } from '../../../shared/domain/failure.ts';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import { localSockets } from '../../../src-main/adapters/system/local-sockets.ts';
 import { ServiceConnector, type ServiceConnectorOptions } from '../../../src-main/services/calls/service-connector.ts';
+import { failingInEnglish } from '../failing-in-english.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 const [ada, ben, cleo, guest] = [nodeId('ada'), nodeId('ben'), nodeId('cleo'), nodeId('guest')];
@@ -23,7 +24,7 @@ const connectorOf = (
 it('a call to an unreachable machine reports its display name', async () => {
   const lines = connectorOf(ada, new StreamSwitch());
   for (const isBulk of [false, true])
-    await expect(lines.open({ id: 'echo', node: ben }, isBulk)).rejects.toMatchObject({
+    await expect(failingInEnglish(lines.open({ id: 'echo', node: ben }, isBulk))).rejects.toMatchObject({
       failure: { code: 'peer-unreachable', message: 'desk cannot be reached.' },
     });
 });

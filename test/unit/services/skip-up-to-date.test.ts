@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId, nodeId, sessionId } from '../../../shared/domain/ids.ts';
 import type { JobManifest, CompactElementList } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { ResultDelivery } from '../../../src-main/services/files/results/result-delivery.ts';
@@ -118,7 +119,7 @@ it('runs only the new tasks of a large job, even when smaller jobs did some of t
   const first = await remainingPlan({ long: range(200_000) });
   // 16 is the number of the task that failed.
   expect([first.taskCount, ...elements(first)]).toEqual([199_997, 14, 16, 18, 22]);
-  expect(first.remarks).toEqual(['3 tasks have succeeded before, and are left out.']);
+  expect(english(first.remarks)).toEqual(['3 tasks have succeeded before, and are left out.']);
 
   await recordFinishedJob({ items: numbers(14, 1).map(({ index }) => ({ index, inputs: [] })) }, 1, [0]);
   const second = await remainingPlan({ long: range(200_000) });

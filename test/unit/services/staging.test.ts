@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { contentHash, jobId, nodeId, sessionId, type ContentHash, type NodeId } from '../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { readOutput, readTail } from '../../../src-main/adapters/disk/output-reader.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
@@ -31,6 +32,7 @@ import { openLedger } from '../../../src-main/services/files/ledger/ledger.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
 import { serializeEntries, stagedFile } from '../../../src-main/formats/staged-entries.ts';
 import { remarksMax, SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
+import { failingInEnglish } from '../failing-in-english.ts';
 import {
   pacing,
   emptyTable,
@@ -267,7 +269,7 @@ describe('files between submitter and worker', () => {
     });
     await placed(delivery, work.key);
     expect(await readFile(join(folder, 'deep', 'one.txt'), 'utf8')).toBe('one');
-    expect(delivery.stateOf(work.key.job)?.remarks).toEqual(['one is no file']);
+    expect(english(delivery.stateOf(work.key.job)?.remarks)).toEqual(['one is no file']);
     await delivery.stop();
     await rm(folder, { recursive: true });
     await records.write(work.manifest, { folder, perTask: false });
@@ -283,7 +285,7 @@ describe('files between submitter and worker', () => {
     await records.write(manifest, { folder: root, perTask: false });
     for (let task = 0; task < 30; task++) await records.recordRemarks(manifest, ['the same', `of ${task}`]);
     const { remarks = [] } = (await records.read(manifest)) ?? {};
-    expect(remarks.slice(0, 3)).toEqual(['the same', 'of 0', 'of 1']);
+    expect(english(remarks.slice(0, 3))).toEqual(['the same', 'of 0', 'of 1']);
     expect(remarks).toHaveLength(remarksMax);
   });
 
@@ -301,7 +303,9 @@ describe('files between submitter and worker', () => {
     });
     expect(await stranger.offer(work, { entries, remarks: [] }, never)).toBeNull();
     replica.apply({ type: 'tasks-cancelled', job: work.key.job, indices: null, by: 'me', reason: '' });
-    await expect(uploader().deliver(work, { entries, remarks: [] }, theirs.hold(), never)).rejects.toMatchObject({
+    await expect(
+      failingInEnglish(uploader().deliver(work, { entries, remarks: [] }, theirs.hold(), never)),
+    ).rejects.toMatchObject({
       failure: { message: expect.stringContaining('the attempt has ended') },
     });
     expect(await own.has(entries[0]?.hash ?? work.manifest)).toBe(false);
@@ -315,7 +319,7 @@ describe('files between submitter and worker', () => {
     const outputs = await uploader().deliver(asked, { entries, remarks: ['all is well'] }, theirs.hold(), never);
     expect(outputs).toMatchObject({ fileCount: 1, bytes: 1 });
     expect(await own.has(entries[1]?.hash ?? asked.manifest)).toBe(false);
-    expect((await records.read(asked.manifest))?.remarks).toEqual([
+    expect(english((await records.read(asked.manifest))?.remarks)).toEqual([
       `Task ${asked.key.job}.0 returned files that the job did not ask for, which were left out: .profile, .ssh/rc.`,
       'all is well',
     ]);
@@ -369,7 +373,7 @@ describe('files between submitter and worker', () => {
     collector({
       takes: (bytes) => Promise.resolve(bytes <= free),
       waits: (job, reason) => {
-        said.push(`${job}: ${reason}`);
+        said.push(`${job}: ${english(reason)}`);
         free = 150_000;
       },
     });
@@ -496,7 +500,7 @@ describe('files between submitter and worker', () => {
     const ask = { stream: 'stdout', offset: 0, bytesMax: 100, waitMs: 0, hold: false } as const;
     const { bytes } = await logsOf(replica.self).readPiece(key, worker, ask, never);
     expect(Buffer.from(bytes).toString()).toBe('dear diary');
-    await expect(logsOf(nodeId('other')).readPiece(key, worker, ask, never)).rejects.toMatchObject({
+    await expect(failingInEnglish(logsOf(nodeId('other')).readPiece(key, worker, ask, never))).rejects.toMatchObject({
       failure: { message: 'the request was refused' },
     });
   });

@@ -7,6 +7,7 @@ import { readOutput, readTail } from '../../../src-main/adapters/disk/output-rea
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
 import { StdinStreams } from '../../../src-main/services/jobs/stdin-streams.ts';
+import { failingInEnglish } from '../failing-in-english.ts';
 import { LocalReplica, ManualClock, plainJob, settled, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 import { writeMessage, StreamReader } from './raw-messages.ts';
@@ -111,5 +112,7 @@ it('only the machine that runs a task is given its input', async () => {
     return new StreamReader(stream).message(1_000);
   };
   expect(await answerTo(worker)).toMatchObject({ bytes: 6, ended: true });
-  await expect(answerTo(nodeId('other'))).rejects.toMatchObject({ failure: { message: 'the request was refused' } });
+  await expect(failingInEnglish(answerTo(nodeId('other')))).rejects.toMatchObject({
+    failure: { message: 'the request was refused' },
+  });
 });

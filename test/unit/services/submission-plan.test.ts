@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { fail, FailureError, ok, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { filesOf } from '../../../src-main/formats/staged-entries.ts';
 import { expandPlaceholders } from '../../../src-main/services/common/placeholders.ts';
@@ -53,7 +54,7 @@ describe('a submission', () => {
       await plan(change);
       return null;
     } catch (error) {
-      if (error instanceof FailureError) return `${error.failure.code}: ${error.failure.message}`;
+      if (error instanceof FailureError) return `${error.failure.code}: ${english(error.failure.message)}`;
       throw error;
     }
   };
@@ -140,7 +141,7 @@ describe('a submission', () => {
       { name: 'Bob', 'full city': 'a;b', 2: 'a;b' },
     ]);
     expect((await commands({ argv, each }))[0]).toBe('echo Anna $(rm) {name} $(rm) {name} ${name} {nmae}');
-    expect(planned.remarks.join()).toContain(
+    expect(english(planned.remarks).join()).toContain(
       '{nmae} is not a column and is left unchanged. Columns are: {name}, {full city}.',
     );
     expect(await refusal({ argv: ['echo'], each })).toContain('bad-input: The command uses no column');
@@ -148,12 +149,12 @@ describe('a submission', () => {
 
   it('warns about spaces around a line', async () => {
     const { remarks } = await plan({ each: { type: 'lines', lines: ['two words', 'host '] } });
-    expect(remarks).toEqual(['Line 2 has spaces before or after a value: its task gets them, too.']);
+    expect(english(remarks)).toEqual(['Line 2 has spaces before or after a value: its task gets them, too.']);
   });
 
   it('warns about empty lines', async () => {
     const each: CheckedSubmission['each'] = { type: 'lines', lines: ['a', '', 'b'] };
-    expect((await plan({ each })).remarks).toEqual(['Line 2 is empty but still gets a task.']);
+    expect(english((await plan({ each })).remarks)).toEqual(['Line 2 is empty but still gets a task.']);
   });
 
   it('may ask for one of several machines', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { english } from '../../../shared/language/message.ts';
 import { findColumn, readTable } from '../../../src-main/services/jobs/submit/parse/table-parser.ts';
 
 const names = ['name', 'city'];
@@ -47,13 +48,13 @@ describe('a table', () => {
   });
 
   it('reports a line that it treated as a title', () => {
-    expect(readTable('Report\nname,city\nAnna,Bonn\n').remarks).toEqual([
+    expect(english(readTable('Report\nname,city\nAnna,Bonn\n').remarks)).toEqual([
       'Taken as a title above the table, not as a row: “Report”.',
     ]);
   });
 
   it('reports a row that is too short, such as a footnote', () => {
-    expect(readTable('name,city\nAnna,\nBob,Bern\n(2 rows)\n').remarks).toEqual([
+    expect(english(readTable('name,city\nAnna,\nBob,Bern\n(2 rows)\n').remarks)).toEqual([
       'Line 4 has too few cells: it still gets a task, with empty values.',
     ]);
   });
@@ -65,7 +66,7 @@ describe('a table', () => {
     ['name,city\nAnna,Bonn\nBob ,Bern\n', 'Line 3 has spaces before or after a value', 2],
   ])('keeps a suspicious row and warns about it: %j', (text, remark, count) => {
     const { rows, remarks } = readTable(text);
-    expect([rows.length, remarks]).toEqual([count, [expect.stringContaining(remark)]]);
+    expect(english([rows.length, remarks])).toEqual([count, [expect.stringContaining(remark)]]);
   });
 
   it.each([
@@ -81,7 +82,11 @@ describe('a table', () => {
     '```\r\nname;city\r\nAnna;Bonn\r\n```',
     '```json\n{"name": "Anna", "city": "Bonn"}\n```\n\n',
   ])('reads a table inside a Markdown code fence: %j', (text) => {
-    expect(readTable(text)).toMatchObject({ columns: ['name', 'city'], rows: [['Anna', 'Bonn']], remarks: [] });
+    expect(english(readTable(text))).toMatchObject({
+      columns: ['name', 'city'],
+      rows: [['Anna', 'Bonn']],
+      remarks: [],
+    });
   });
 
   it.each([

@@ -17,6 +17,7 @@ import { SubmissionRecords } from '../../../src-main/services/files/results/subm
 import { BrowserUploads } from '../../../src-main/services/files/inputs/browser-uploads.ts';
 import { signJob } from '../../../src-main/services/jobs/job-signature.ts';
 import { createTasksService, type TasksDependencies } from '../../../src-main/services/jobs/tasks-service.ts';
+import { failingInEnglish } from '../failing-in-english.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { jobsOver } from './fake-jobs.ts';
 import { holderOf, LocalReplica, ManualClock, silentLogger, nothingRetained } from './fakes.ts';
@@ -167,7 +168,7 @@ describe('a submission', () => {
     expect(await tasks.retry({ selector: String(job) }, call)).toEqual({ retried: 1 });
     await tasks.cancel({ selector: String(job), reason: '' }, call);
     await store.prune(1_000_000, nothingRetained);
-    await expect(tasks.retry({ selector: String(job) }, call)).rejects.toMatchObject({
+    await expect(failingInEnglish(tasks.retry({ selector: String(job) }, call))).rejects.toMatchObject({
       failure: { code: 'not-found', hint: 'Submit it again.' },
     });
   });

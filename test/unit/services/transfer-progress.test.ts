@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { jobId, nodeId, type NodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { TransferProgressTracker, transferText } from '../../../src-main/services/files/transfer/transfer-progress.ts';
 import { ManualClock } from './fakes.ts';
 
@@ -34,7 +35,7 @@ describe('files on their way', () => {
       bytesPerSecond: 10 * mebibyte,
     });
     expect(submitter.progressOf(job, null)).toEqual(worker.progressOf(job, 3));
-    expect(transferText(submitter.progressOf(job, 3) ?? { bytes: 0, total: 0, bytesPerSecond: 0 })).toBe(
+    expect(english(transferText(submitter.progressOf(job, 3) ?? { bytes: 0, total: 0, bytesPerSecond: 0 }))).toBe(
       '30.0 MiB of 100.0 MiB, 10.0 MiB/s, 7 s left',
     );
     transfer.end();

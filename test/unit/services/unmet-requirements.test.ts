@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { executableRequirements } from '../../../shared/domain/job-requirements.ts';
+import { english } from '../../../shared/language/message.ts';
 import {
   findMissingExecutable,
   probeRequiredExecutables,
@@ -13,11 +14,11 @@ const machine = (name: string, isHere: boolean, lacks: readonly string[] | null)
 it('distinguishes a job that can never run from one that waits for an offline machine, and names the closest match', () => {
   const ada = machine('ada', true, ['has no graphics card', 'has 8 of 32 GiB memory']);
   const ben = machine('ben', true, ['has no graphics card']);
-  expect(unmetRequirementsAmong([ada, ben])).toEqual({
+  expect(english(unmetRequirementsAmong([ada, ben]))).toEqual({
     words: 'no machine meets its requirements; ben comes closest, but has no graphics card',
     isHopeless: true,
   });
-  expect(unmetRequirementsAmong([ada, machine('cleo', false, [])])).toEqual({
+  expect(english(unmetRequirementsAmong([ada, machine('cleo', false, [])]))).toEqual({
     words: 'cleo meets its requirements but is offline',
     isHopeless: false,
   });
@@ -29,7 +30,7 @@ it('distinguishes a job that can never run from one that waits for an offline ma
 it('a machine has the executables of a job only if their versions match the requirements', async () => {
   const needs = ['gpu', 'ffmpeg>=6', 'sox'];
   const programs = { hasProgram: async () => true, versionOf: async () => '5.1.2' };
-  expect(await findMissingExecutable({ ...plainJob, needs }, programs)).toBe(
+  expect(english(await findMissingExecutable({ ...plainJob, needs }, programs))).toBe(
     'ffmpeg 5.1.2 is installed, but the job needs >=6',
   );
   expect(await findMissingExecutable({ ...plainJob, needs: ['ffmpeg>=5'] }, programs)).toBeNull();

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { noLimits } from '../../../shared/domain/accept-limits.ts';
 import { nodeId, sessionId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { Worker } from '../../../src-main/core/tasks/placement.ts';
 import { unschedulableReason } from '../../../src-main/services/jobs/views/unschedulable-reason.ts';
 import { plainJob } from './fakes.ts';
@@ -21,31 +22,34 @@ const why = (workers: readonly Worker[], on: typeof ada | null = null) =>
   );
 
 it('reports why the requested machine cannot run a job, and whose owner can change that', () => {
-  expect(why([worker(ada), worker(ben), worker(carla, closed)], carla)).toEqual({
+  expect(english(why([worker(ada), worker(ben), worker(carla, closed)], carla))).toEqual({
     reason: 'carla may not run it: its owner does not accept work from the submitting machine',
     owner: carla,
   });
-  expect(why([worker(ben), worker(carla, { slots: 0 })])).toEqual({
+  expect(english(why([worker(ben), worker(carla, { slots: 0 })]))).toEqual({
     reason: 'no machine may run it (carla: runs no tasks; ben: refused: no GPU)',
     owner: carla,
   });
-  expect(why([worker(ada)], carla)).toEqual({ reason: 'it requires carla, currently offline', owner: null });
+  expect(english(why([worker(ada)], carla))).toEqual({ reason: 'it requires carla, currently offline', owner: null });
   expect(why([worker(ben), worker(ada)])).toBeNull();
 });
 
 it('reports a pending approval in preference to the rejections of other machines', () => {
   const asks = { limits: { ...noLimits, asks: true } };
-  expect(why([worker(ben), worker(carla, asks)])).toEqual({
+  expect(english(why([worker(ben), worker(carla, asks)]))).toEqual({
     reason: 'it waits for approval from the owner of carla',
     owner: null,
   });
   const answered = { limits: { ...asks.limits, answers: [{ about: 'machine', value: ada, yes: false }] } } as const;
-  expect(why([worker(carla, answered)])?.reason).toBe('carla may not run it: its owner declined');
+  expect(english(why([worker(carla, answered)])?.reason)).toBe('carla may not run it: its owner declined');
 });
 
 it('reports an unavailable machine without referring the user to its owner', () => {
   unavailable.add(carla);
-  expect(why([worker(carla, closed)])).toEqual({ reason: 'carla may not run it: runs on battery', owner: null });
-  expect(why([worker(carla, { ...closed, slots: 0 })])?.reason).toBe('carla may not run it: runs no tasks');
+  expect(english(why([worker(carla, closed)]))).toEqual({
+    reason: 'carla may not run it: runs on battery',
+    owner: null,
+  });
+  expect(english(why([worker(carla, { ...closed, slots: 0 })])?.reason)).toBe('carla may not run it: runs no tasks');
   unavailable.clear();
 });

@@ -1,3 +1,4 @@
+import { english } from '../../../shared/language/message.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { expect, it } from 'vitest';
 import { nodeId, sessionId } from '../../../shared/domain/ids.ts';
@@ -30,7 +31,7 @@ it('a swarm with mixed versions lists the machines that need an update, until th
   const swarm = swarmOf('anna', 'mini', 'studio');
   swarm.open('anna', supportedLevel);
   swarm.open('mini', 1);
-  expect(versionsView(swarm)).toEqual({
+  expect(english(versionsView(swarm))).toEqual({
     level: 1,
     supports: supportedLevel,
     waitsFor: ['mini', 'studio'],
@@ -42,7 +43,7 @@ it('a swarm with mixed versions lists the machines that need an update, until th
 
 it('an outdated machine reports its version and what to do', () => {
   const notice = outdatedNotice;
-  expect(notice).toContain('This machine runs Skein');
-  expect(notice).toContain('is too old for the swarm');
-  expect(notice).toContain('Update Skein on this machine');
+  expect(english(notice)).toContain('This machine runs Skein');
+  expect(english(notice)).toContain('is too old for the swarm');
+  expect(english(notice)).toContain('Update Skein on this machine');
 });

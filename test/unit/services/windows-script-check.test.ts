@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { english } from '../../../shared/language/message.ts';
 import { windowsScriptFailure } from '../../../src-main/services/jobs/run/windows-script-check.ts';
 
 async function problem(argv: readonly string[], content: string | Buffer, platform: NodeJS.Platform = 'linux') {
@@ -21,7 +22,7 @@ it.each([
   [['./a'], '\uFEFF#!/bin/sh\nls\n', 'byte order mark'],
   [['sh', 'a'], Buffer.from('\uFEFFls\r\n', 'utf16le'), 'UTF-16'],
 ])('names what is wrong with a script from Windows: %j %j', async (argv, content, cause) => {
-  expect(await problem(argv, content)).toContain(cause);
+  expect(english(await problem(argv, content))).toContain(cause);
   expect(await problem(argv, content, 'win32')).toBeUndefined();
 });
 

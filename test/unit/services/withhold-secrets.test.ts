@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { english } from '../../../shared/language/message.ts';
 import { parseJobFile } from '../../../src-main/services/job-files/read-job.ts';
 import { withholdSecrets } from '../../../src-main/services/job-files/withhold-secrets.ts';
 
@@ -14,8 +15,8 @@ it.each([
   `${command}on-end: curl -d done chat.invalid/s3cret`,
 ])('shares %j as a job that runs without its secret', async (text) => {
   const { shared, warnings } = withholdSecrets(text);
-  expect(shared + warnings.join()).not.toContain('s3cret');
-  expect(warnings[0]).toContain('--share-secrets');
+  expect(shared + english(warnings).join()).not.toContain('s3cret');
+  expect(english(warnings[0])).toContain('--share-secrets');
   const { steps } = await parseJobFile({ text: shared, folder: import.meta.dirname });
   expect(steps[0]?.submission.argv).toEqual(['echo', '1.10']);
 });
@@ -27,7 +28,7 @@ it.each([
   ...['API_KEY', 'MYSQL_PWD', 'SECRET_KEY_BASE', 'GITHUB_TOKEN_RO'].map((name) => [`${name}=s3cret`, name]),
 ])('others cannot run a job with the variables %s until they give the secret one a value', async (env, name) => {
   const { shared, warnings } = withholdSecrets(`${command}env: ${env}`);
-  expect(shared + warnings.join()).not.toContain('s3cret');
+  expect(shared + english(warnings).join()).not.toContain('s3cret');
   const file = { text: shared, folder: import.meta.dirname };
   await expect(parseJobFile(file)).rejects.toThrow(name);
   const { steps } = await parseJobFile({ ...file, values: { [`env-${name}`]: 'mine' } });

@@ -1,4 +1,5 @@
 import { encode } from 'uqr';
+import { english } from '../../../shared/language/message.ts';
 import fc from '../../seeded-check.ts';
 import { expect, test } from 'vitest';
 import { swarmId, wallTime } from '../../../shared/domain/ids.ts';
@@ -104,5 +105,8 @@ test('released versions report a current link as newer, as this version does for
       expect(parseReleasedInvitation(formatInvitation(invitation))).toMatchObject({ ok: false, failure: advice });
     }),
   );
-  expect(parseInvitation(encodeInvitationLink(Uint8Array.of(3, 1, 4)))).toMatchObject({ ok: false, failure: advice });
+  expect(english(parseInvitation(encodeInvitationLink(Uint8Array.of(3, 1, 4))))).toMatchObject({
+    ok: false,
+    failure: advice,
+  });
 });

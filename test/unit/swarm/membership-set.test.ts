@@ -1,3 +1,4 @@
+import { english } from '../../../shared/language/message.ts';
 import fc from '../../seeded-check.ts';
 import { expect, test } from 'vitest';
 import type { Result } from '../../../shared/domain/failure.ts';
@@ -13,7 +14,7 @@ import { foundSwarm } from '../../../src-main/swarm/membership-file.ts';
 import { createSigner } from './signers.ts';
 
 function must<Value>(result: Result<Value>): Value {
-  if (!result.ok) throw new Error(`${result.failure.code}: ${result.failure.message}`);
+  if (!result.ok) throw new Error(`${result.failure.code}: ${english(result.failure.message)}`);
   return result.value;
 }
 

@@ -1,3 +1,4 @@
+import { english } from '../../../shared/language/message.ts';
 import fc from '../../seeded-check.ts';
 import { expect, test } from 'vitest';
 import { nodeId, swarmId, wallTime } from '../../../shared/domain/ids.ts';
@@ -70,7 +71,7 @@ test('messages survive the wire, and nothing else makes the decoder throw', () =
     },
     { type: 'refused', failure: { code: 'invitation-used', message: 'used', hint: undefined } },
   ];
-  expect(messages.map((message) => decodePairing(encodePairing(message)))).toEqual(messages);
+  expect(english(messages.map((message) => decodePairing(encodePairing(message))))).toEqual(messages);
   const hostile = fc.oneof(
     fc.uint8Array(),
     fc.json().map((text) => new Uint8Array(Buffer.from(text))),

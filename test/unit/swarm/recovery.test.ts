@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { swarmId, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import {
   confirmRecovery,
   mergeRecovery,
@@ -22,7 +23,7 @@ const record = signRecovery(anna, order);
 
 function parsed(value: unknown): SignedOrder {
   const result = parseRecovery(swarm, value);
-  if (!result.ok) throw new Error(result.failure.message);
+  if (!result.ok) throw new Error(english(result.failure.message));
   return result.value;
 }
 

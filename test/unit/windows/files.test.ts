@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { copyLinkTargets, withLinkFallback } from '../../../src-main/services/files/manifests/symlink-fallback.ts';
 import { posixMode, withPosixModes } from '../../../src-main/services/files/manifests/windows-modes.ts';
 import fc from '../../seeded-check.ts';
@@ -91,6 +92,6 @@ test('links to folders cannot multiply without bound', () => {
 
 test('links stay links where they can be created, and the probe leaves nothing behind', async () => {
   const [entries, into] = [[file('a'), link('b', 'a')], await temporaryFolder()];
-  expect(await withLinkFallback(entries, into)).toEqual({ entries, remarks: [] });
+  expect(english(await withLinkFallback(entries, into))).toEqual({ entries, remarks: [] });
   expect(await readdir(into)).toEqual([]);
 });

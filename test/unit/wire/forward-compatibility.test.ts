@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
+import { english } from '../../../shared/language/message.ts';
 import { bool, double, encode, text, uint53, type Codec } from '../../../src-main/wire/codec.ts';
 import { list, message, required, union } from '../../../src-main/wire/composite-codecs.ts';
 import { decodeJournal } from '../../../src-main/wire/journal-records.ts';
@@ -70,7 +71,10 @@ const known = (): Uint8Array => (encodeFrames([heartbeat])[0] ?? new Uint8Array(
 describe('a message from a newer version', () => {
   it('is decoded without its new fields if it is never stored', () => {
     const frame = frameOf(encode(newer, newHeartbeat(3)), known());
-    expect(decodeFrame(frame)).toEqual({ ok: true, value: { messages: [heartbeat, heartbeat], passedOver: 0 } });
+    expect(english(decodeFrame(frame))).toEqual({
+      ok: true,
+      value: { messages: [heartbeat, heartbeat], passedOver: 0 },
+    });
   });
 
   it('is refused if it consists mostly of unknown fields', () => {
@@ -82,7 +86,7 @@ describe('a message from a newer version', () => {
 
   it('is skipped and counted if its type is unknown, and the rest of the frame is decoded', () => {
     const frame = frameOf(encode(newer, gossip), known(), encode(newer, gossip));
-    expect(decodeFrame(frame)).toEqual({ ok: true, value: { messages: [heartbeat], passedOver: 2 } });
+    expect(english(decodeFrame(frame))).toEqual({ ok: true, value: { messages: [heartbeat], passedOver: 2 } });
   });
 
   it('is skipped entirely if an unknown part would be voted on or stored', () => {
@@ -90,7 +94,7 @@ describe('a message from a newer version', () => {
     const reply = encode(newer, { type: 'learn-reply', firstSlot: 1, entries, committed: 2 } as never);
     const accepted = { type: 'accepted', ballot: lead, firstSlot: 1, lastSlot: 2, conditional: true };
     const frame = frameOf(reply, encode(newer, accepted as never), known());
-    expect(decodeFrame(frame)).toEqual({ ok: true, value: { messages: [heartbeat], passedOver: 2 } });
+    expect(english(decodeFrame(frame))).toEqual({ ok: true, value: { messages: [heartbeat], passedOver: 2 } });
   });
 
   it('counts towards the limit on messages per frame', () => {
@@ -144,7 +148,7 @@ describe('a journal written by a newer version', () => {
   it('is refused as an unsupported version, because its records must not be skipped', () => {
     expect(decodeJournal([record(entry, { type: 'no-op' })])).toMatchObject({ ok: true });
     const merge = union('Entry', 'type', { merge: [9, message('Merge', { into: required(1, uint53()) })] });
-    expect(decodeJournal([record(merge, { type: 'merge', into: 4 })])).toMatchObject({
+    expect(english(decodeJournal([record(merge, { type: 'merge', into: 4 })]))).toMatchObject({
       ok: false,
       failure: { code: 'unsupported-version', hint: 'It was written by a newer Skein: start that one.' },
     });
@@ -161,7 +165,7 @@ const relayFrames = {
 it.each(Object.entries(relayFrames))(
   'drops the %s message of an older version and reads the rest of its frame',
   (_, frame) => {
-    expect(decodeFrame(Buffer.from(frame, 'base64'))).toEqual({
+    expect(english(decodeFrame(Buffer.from(frame, 'base64')))).toEqual({
       ok: true,
       value: { messages: [heartbeat], passedOver: 0 },
     });

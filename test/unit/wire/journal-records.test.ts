@@ -1,3 +1,4 @@
+import { english } from '../../../shared/language/message.ts';
 import fc from '../../seeded-check.ts';
 import { describe, expect, it } from 'vitest';
 import type { NodeDurableRecord } from '../../../src-main/core/node/messages.ts';
@@ -35,7 +36,7 @@ describe('journal records', () => {
       fc.property(arbitraryMessage, (message) => {
         const [frame = new Uint8Array()] = encodeFrames([message]);
         const received = decodeFrame(frame);
-        if (!received.ok) throw new Error(received.failure.message);
+        if (!received.ok) throw new Error(english(received.failure.message));
         if (message.type !== 'accept') return;
         const [came] = received.value.messages;
         if (came?.type !== 'accept') throw new Error('an accept came as something else');

@@ -1,3 +1,4 @@
+import { english } from '../../../shared/language/message.ts';
 import fc from '../../seeded-check.ts';
 import { describe as group, expect, it } from 'vitest';
 import { lockName, nodeId, sessionId } from '../../../shared/domain/ids.ts';
@@ -24,7 +25,7 @@ group('messages on the wire', () => {
     fc.assert(
       fc.property(fc.array(arbitraryMessage, { maxLength: 5 }), (messages) => {
         const back = encodeFrames(messages).map((frame) => decodeFrame(frame));
-        expect(back).toEqual(messages.length === 0 ? [] : [{ ok: true, value: { messages, passedOver: 0 } }]);
+        expect(english(back)).toEqual(messages.length === 0 ? [] : [{ ok: true, value: { messages, passedOver: 0 } }]);
       }),
       { numRuns: 300 },
     );
@@ -123,7 +124,7 @@ group('messages on the wire', () => {
     expect(frames.length).toBeGreaterThan(2);
     expect(frames.length).toBeLessThan(10);
     expect(
-      frames.map((frame) => decodeFrame(frame)).flatMap((frame) => (frame.ok ? frame.value.messages : [])),
+      english(frames.map((frame) => decodeFrame(frame)).flatMap((frame) => (frame.ok ? frame.value.messages : []))),
     ).toEqual(messages);
   });
 

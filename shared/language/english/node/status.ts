@@ -21,7 +21,7 @@ export const status = {
   'status.secondsLeft': 'about {seconds} s left',
   'status.minutesLeft': 'about {minutes} min left',
   'status.hoursLeft': 'about {hours} h left',
-  'status.waitsBecause': 'It waits: {reason}. {hint}',
+  'status.waitsBecause': 'It waits: {reason}.',
   'status.continuesWithout': '{name} is offline, and the others continue without it.',
   'status.isOffline': 'is offline',
   'status.asleep': 'is asleep: it is woken when no other machine has capacity',

@@ -71,7 +71,7 @@ export const submit = {
     'Run it again with “skein retry {id}”, or follow it however it ended: --after {id}:ended',
   'submit.useGather': 'Files are sent as they are now. To work on results of a job: --gather JOB',
   'submit.duplicateFollower': 'Job {id} already waits to run the same command. To run it only once: skein cancel {id}',
-  'submit.selectByAttribute': 'To select machines by attribute, use for example tag:studio, gpu or ram>=32G. {hint}',
+  'submit.selectByAttribute': 'To select machines by attribute, use for example tag:studio, gpu or ram>=32G.',
   'submit.tooManyArguments': 'The command would have {count} arguments, more than {max}.',
   'submit.listFilesInShell': "Have a shell list the files, such as: -- sh -c 'cat *.txt'",
   'submit.textAmongNumbers': 'Line {line} has text where all others have numbers: it still gets a task.',

@@ -23,7 +23,7 @@ export const status: Record<keyof typeof english, string> = {
   'status.secondsLeft': 'noch etwa {seconds} s',
   'status.minutesLeft': 'noch etwa {minutes} min',
   'status.hoursLeft': 'noch etwa {hours} h',
-  'status.waitsBecause': 'Wartet: {reason}. <t>{hint}</t>',
+  'status.waitsBecause': 'Wartet: <t>{reason}</t>.',
   'status.continuesWithout': '{name} ist weg, und die anderen machen ohne ihn weiter.',
   'status.isOffline': 'ist offline',
   'status.asleep': 'schläft: Er wird geweckt, wenn kein anderer Rechner Platz hat',

@@ -86,7 +86,7 @@ export const submit: Record<keyof typeof english, string> = {
     'Dateien werden so geschickt, wie sie jetzt sind. Um mit Ergebnissen eines Auftrags zu arbeiten, trag ihn unter --gather ein.',
   'submit.duplicateFollower':
     'Auftrag {id} wartet schon mit demselben Befehl. Brich ihn ab, damit der Befehl nur einmal läuft.',
-  'submit.selectByAttribute': 'Für das, was Rechner haben, schreib tag:studio, gpu oder ram>=32G. <t>{hint}</t>',
+  'submit.selectByAttribute': 'Für das, was Rechner haben, schreib tag:studio, gpu oder ram>=32G.',
   'submit.tooManyArguments': 'Der Befehl hätte {count} Wörter, mehr als {max}.',
   'submit.listFilesInShell': 'Lass eine Shell die Dateien auflisten, etwa: sh -c "cat *.txt"',
   'submit.textAmongNumbers':

@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { access, copyFile, open } from 'node:fs/promises';
 import { fail, FailureError, type Failure } from '../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { StoredBlob } from '../../../ports/content-store.ts';
@@ -18,7 +19,7 @@ const chunkBytes = 128 * 1_024;
  * Converts an error from storing a blob into a Failure. A FailureError keeps its own failure and an error with a system
  * code is a disk failure; any other error of a stream is blamed on the sender.
  */
-export function blobStoreFailure(error: unknown, fromStream: boolean, what: string): Failure {
+export function blobStoreFailure(error: unknown, fromStream: boolean, what: Text): Failure {
   if (error instanceof FailureError) return error.failure;
   if (!fromStream || errorCode(error).startsWith('E')) return diskFailure(error, 'storing', what);
   const reason = error instanceof Error ? error.message : String(error);

@@ -1,3 +1,4 @@
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Job } from '../job.ts';
 import { describeMemoryShortage } from '../memory/describe-memory.ts';
@@ -16,7 +17,7 @@ export const reservationAgainst = (view: PlacementView, job: Job, worker: Worker
     );
 
 /** Says which reservation the job waits for or behind; null if none is the reason. */
-export function describeReservation(view: PlacementView, job: Job): string | null {
+export function describeReservation(view: PlacementView, job: Job): Text | null {
   const free = view.workers.filter(
     (worker) => whyIneligible(job, worker) === null && hasCapacityFor(job, worker, view.tasks.takenOn(worker.node)),
   );

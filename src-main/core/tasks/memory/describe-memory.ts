@@ -1,4 +1,5 @@
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
+import { isSameText, joined, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { RunningWork } from '../cost-model.ts';
 import type { Job } from '../job.ts';
@@ -25,7 +26,7 @@ function tasksAllowed(job: Job, worker: Worker): number | null {
 }
 
 /** Such as "4 at a time on anna"; null if memory does not limit the job on any of these machines. */
-export function describeMemoryLimits(job: Job, workers: readonly Worker[]): string | null {
+export function describeMemoryLimits(job: Job, workers: readonly Worker[]): Text | null {
   const limits = workers
     .flatMap((worker) => {
       const count = tasksAllowed(job, worker);
@@ -39,24 +40,21 @@ export function describeMemoryLimits(job: Job, workers: readonly Worker[]): stri
         : msg(count === 0 ? 'placement.noneOn' : 'placement.mayNotFitOn', { machine }),
     );
   if (limits.length === 0 || job.spec.lock !== null) return null;
-  return [...limits.slice(0, machinesNamed), ...(limits.length > machinesNamed ? ['…'] : [])].join(', ');
+  return joined([...limits.slice(0, machinesNamed), ...(limits.length > machinesNamed ? ['…'] : [])], ', ');
 }
 
 /** Gives the figures for a machine that has no memory for another task of the job; null if it has. */
-export function describeMemoryShortage(job: Job, { memory }: Worker, neededBytes = 0): string | null {
+export function describeMemoryShortage(job: Job, { memory }: Worker, neededBytes = 0): Text | null {
   if (memory === undefined) return null;
   const [needed, free] = [Math.max(neededBytes, memory.peakOf(job)), memory.budgetBytes - memory.takenBytes()];
   if (needed === 0 || (memory.isPlaceFor(job, neededBytes) && Math.min(needed, memory.budgetBytes) <= free))
     return null;
-  const figures = { needed: formatIecSize(needed), free: formatIecSize(Math.max(0, free - 1)) };
-  return msg(figures.needed === figures.free ? 'placement.memoryJustShort' : 'placement.memoryShort', figures);
+  const figures = { needed: byteAmount(needed), free: byteAmount(Math.max(0, free - 1)) };
+  return msg(isSameText(figures.needed, figures.free) ? 'placement.memoryJustShort' : 'placement.memoryShort', figures);
 }
 
 /** If none of the job's tasks runs because the one that is assigned waits for its machine's memory, says so. */
-export function describeMemoryWait(
-  { workers, tasks }: Pick<RunningWork, 'workers' | 'tasks'>,
-  job: Job,
-): string | null {
+export function describeMemoryWait({ workers, tasks }: Pick<RunningWork, 'workers' | 'tasks'>, job: Job): Text | null {
   if (job.counts.running > 0) return null;
   for (const { node, name, memory } of workers) {
     const attempt = tasks.runningOn(node).find((each) => each.key.job === job.id && isUnstarted(each));
@@ -66,8 +64,8 @@ export function describeMemoryWait(
     const free = Math.max(0, memory.budgetBytes - 1);
     if (needed > memory.budgetBytes)
       return msg('placement.waitsForMemoryOn', {
-        needed: formatIecSize(needed),
-        free: formatIecSize(free),
+        needed: byteAmount(needed),
+        free: byteAmount(free),
         machine: name,
       });
   }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Command } from 'commander';
 import { FailureError } from '../../../../shared/domain/failure.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
@@ -138,7 +139,7 @@ class Barrier {
     const { client } = await this.#context.node();
     await client.kv.delete({ key: this.#ownKey }).catch((error: unknown) => {
       this.#context.note(
-        `skein: ${this.#context.failureOf(error).message}; this participant leaves the barrier when the node stops`,
+        `skein: ${english(this.#context.failureOf(error).message)}; this participant leaves the barrier when the node stops`,
       );
     });
   }

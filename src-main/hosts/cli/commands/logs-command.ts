@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { Task } from '../../../../shared/contract/tasks.ts';
 import type { TaskState } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { writeAndFlush, usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodeOf, exitCodes } from '../exit-codes.ts';
@@ -65,7 +66,7 @@ async function printOneOfMany(
     return null;
   } catch (error) {
     const failure = context.failureOf(error);
-    context.note(`skein: ${failure.message}`);
+    context.note(`skein: ${english(failure.message)}`);
     return exitCodeOf(failure);
   }
 }

@@ -4,6 +4,7 @@ import { namingPlan } from '../../../../shared/contract/submit-job.ts';
 import type { Submission } from '../../../../shared/contract/tasks.ts';
 import { planFlags, planRunLabels, describePlanTrigger, type JobSchedule } from '../../../../shared/domain/plan.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { localTimeZone, timeZoneFailure } from '../../../os/local-time-zone.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -98,7 +99,7 @@ async function list(context: CliContext): Promise<number> {
     rows: plans.map((plan) => [
       String(plan.id),
       plan.name === '' ? plan.command : plan.name,
-      describePlanTrigger(plan.when),
+      english(describePlanTrigger(plan.when)),
       plan.nextAt === null ? (formatWatch(plan) ?? displayState(plan)) : formatLocalTime(plan.nextAt),
       plan.runs[0] === undefined ? plan.step?.waits || '—' : formatLastRun(plan.runs[0], context.paint),
     ]),
@@ -118,7 +119,7 @@ async function show(context: CliContext, selector: string): Promise<number> {
       'when',
       plan.when.type === 'after' || plan.when.type === 'watch'
         ? describePlanTrigger(plan.when)
-        : `${describePlanTrigger(plan.when)}, ${plan.when.timeZone}`,
+        : `${english(describePlanTrigger(plan.when))}, ${plan.when.timeZone}`,
     ],
     ['next', plan.nextAt === null ? formatNextRun(plan) : formatLocalTime(plan.nextAt)],
     ['command', plan.command],
@@ -129,7 +130,7 @@ async function show(context: CliContext, selector: string): Promise<number> {
       ['missed', plan.missed === 'run' ? 'runs once when this machine is back' : 'skipped'],
       ['overlap', plan.overlap ? 'runs may overlap' : 'skipped while the previous run is active'],
     );
-  for (const line of formatTable(['', ''], rows, { paint: context.paint, headers: false, columns: null }))
+  for (const line of formatTable(['', ''], english(rows), { paint: context.paint, headers: false, columns: null }))
     context.out(line);
   if (plan.runs.length > 0) context.out('');
   context.table(
@@ -210,7 +211,7 @@ function formatNextRun(plan: Plan): string {
 const formatRunState = ({ state }: PlanRun, paint: Paint): string =>
   paint(
     state === 'succeeded' ? 'good' : state === 'failed' || state === 'refused' ? 'bad' : 'quiet',
-    planRunLabels[state],
+    english(planRunLabels[state]),
   );
 
 const formatLastRun = (run: PlanRun, paint: Paint): string =>

@@ -4,6 +4,7 @@ import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { MessageOutcome, TakenMessage } from '../../../../shared/contract/queues.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { withConfirmedOutput, type ConfirmedOutput } from '../confirmed-output.ts';
 import { exitCodes, isRetryable } from '../exit-codes.ts';
@@ -122,7 +123,7 @@ async function runOne(consumer: Consumer, message: TakenMessage, timeoutMs: numb
   } catch (error) {
     const failure = context.failureOf(error);
     if (failure.code !== 'precondition-failed') throw error;
-    context.note(failure.message);
+    context.note(english(failure.message));
   }
 }
 

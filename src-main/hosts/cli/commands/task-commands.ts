@@ -4,6 +4,7 @@ import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { describePlanTrigger } from '../../../../shared/domain/plan.ts';
 import { jobFields } from '../../../../shared/domain/job-fields.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { warnIfStale, usage, type CliContext } from '../cli-context.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -190,7 +191,7 @@ async function submitNew(context: CliContext, submission: Submission): Promise<S
   } catch (error) {
     const { code, message } = context.failureOf(error);
     if (submission.newOnly !== true || code !== 'already-exists') throw error;
-    context.note(message);
+    context.note(english(message));
     return null;
   }
 }
@@ -368,7 +369,7 @@ async function explain(context: CliContext, selector: string): Promise<number> {
   if (!/^(last|\d+)(\.|$)/.test(selector)) {
     const { plan } = await client.plans.show({ selector });
     const [run] = plan.runs;
-    const sentence = plan.step?.waits || run?.reason || `It runs ${describePlanTrigger(plan.when)}.`;
+    const sentence = plan.step?.waits || run?.reason || `It runs ${english(describePlanTrigger(plan.when))}.`;
     if (!context.outJson('Explanation', { selector, sentence, machines: [], history: [] })) context.out(sentence);
     return exitCodes.done;
   }
@@ -383,7 +384,7 @@ async function explain(context: CliContext, selector: string): Promise<number> {
     ...(isFar ? [distance?.toFixed(3) ?? ''] : []),
     verdict,
   ]);
-  context.table(['MACHINE', ...(isTimed ? ['DONE IN'] : []), ...(isFar ? ['DISTANCE'] : []), 'VERDICT'], rows);
+  context.table(['MACHINE', ...(isTimed ? ['DONE IN'] : []), ...(isFar ? ['DISTANCE'] : []), 'VERDICT'], english(rows));
   for (const line of explanation.history) context.out(`· ${line}`);
   return exitCodes.done;
 }

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { TopicEvent } from '../../../../shared/contract/topics.ts';
 import { topicOrders, topicOrderLabels } from '../../../../shared/domain/topic-order.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
@@ -17,7 +18,7 @@ const bodyBytesMax = 12_000;
 
 const help = `
 Ordering guarantees:
-${topicOrders.map((order) => `  ${order.padEnd(8)}${topicOrderLabels[order]}${order === 'total' ? ', which needs a majority' : ''}`).join('\n')}
+${topicOrders.map((order) => `  ${order.padEnd(8)}${english(topicOrderLabels[order])}${order === 'total' ? ', which needs a majority' : ''}`).join('\n')}
 `;
 
 /** Adds `skein topic`, for publishing and subscribing to text messages. */

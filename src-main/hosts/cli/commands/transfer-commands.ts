@@ -9,6 +9,7 @@ import {
   needsUserAttention,
   type UserTransferState,
 } from '../../../../shared/domain/user-transfer.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -102,8 +103,8 @@ async function follow(context: CliContext, id: number): Promise<number> {
     const transfer = await waitForState(context, id, isTransferFinished);
     const what = describeTransferContent(transfer);
     if (!context.outJson('Sent', transfer) && transfer.state === 'done')
-      context.note(transfer.text === null ? `${transfer.machine.name} received ${what}.` : 'Delivered.');
-    if (transfer.state === 'declined') context.note(`${transfer.machine.name} declined ${what}.`);
+      context.note(transfer.text === null ? `${transfer.machine.name} received ${english(what)}.` : 'Delivered.');
+    if (transfer.state === 'declined') context.note(`${transfer.machine.name} declined ${english(what)}.`);
     if (transfer.state === 'cancelled') context.note('Transfer cancelled.');
     if (transfer.note !== '') context.note(transfer.note);
     return exitCodeByState[transfer.state] ?? exitCodes.error;
@@ -166,7 +167,7 @@ function formatSendStatus(transfer: UserTransfer): string {
       return `${machine.name} is offline. The transfer continues when it returns; Ctrl+C cancels it.`;
     case 'asked':
       if (transfer.text !== null) return `Sending it to ${machine.name}…`;
-      return `Waiting for ${machine.name} to accept ${describeTransferContent(transfer)}, ${formatIecSize(bytes)}. ${note}`.trim();
+      return `Waiting for ${machine.name} to accept ${english(describeTransferContent(transfer))}, ${formatIecSize(bytes)}. ${note}`.trim();
     default:
       return formatTransferProgress({ bytes: arrived, total: bytes, bytesPerSecond });
   }
@@ -182,7 +183,7 @@ async function list(context: CliContext): Promise<number> {
     rows: incoming.map((transfer) => [
       String(transfer.id),
       transfer.machine.name,
-      transfer.text ?? describeTransferContent(transfer),
+      transfer.text ?? english(describeTransferContent(transfer)),
       formatIecSize(transfer.bytes),
       formatTimeAgo(transfer.at, now),
       formatInboxState(transfer),

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Option, type Command } from 'commander';
 import { FailureError, type Failure } from '../../../../shared/domain/failure.ts';
 import { installationAt, type Installation } from '../../../../shared/domain/installation.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { desktopAutostartEntry, homeFiles } from '../../home-folder.ts';
 import { createAutostart } from '../autostart.ts';
 import type { CliContext } from '../cli-context.ts';
@@ -67,7 +68,7 @@ async function uninstall(context: CliContext, flags: UninstallFlags): Promise<nu
   if (deletes) context.note(await describeDeletion(home));
   else if (failure?.code === 'precondition-failed')
     context.note(
-      `Its data stays in ${home}, and the swarm still needs it. ${failure.message} ${whileStopped(failure)}`,
+      `Its data stays in ${home}, and the swarm still needs it. ${english(failure.message)} ${whileStopped(failure)}`,
     );
   else if (existsSync(home)) context.note(`Its data stays in ${home}. To delete it: skein uninstall --delete-data`);
   if (deletes && running === null)
@@ -100,17 +101,18 @@ async function depart(
       )
     : await actOnHome(context, 'checkDeparture');
   if (failure === null || failure.code === 'not-a-member') return;
-  if (force) return context.note(`Could not leave the swarm: ${failure.message}`);
+  if (force) return context.note(`Could not leave the swarm: ${english(failure.message)}`);
   const hint = !isRunning && failure.code === 'precondition-failed' ? whileStopped(failure) : (failure.hint ?? '');
-  throw new FailureError({ ...failure, hint: `${hint} To uninstall anyway, add --force.`.trim() });
+  throw new FailureError({ ...failure, hint: `${english(hint)} To uninstall anyway, add --force.`.trim() });
 }
 
-const whileStopped = ({ hint = '' }: Failure): string => `${hint} For that, start it with “skein daemon start”.`;
+const whileStopped = ({ hint = '' }: Failure): string =>
+  `${english(hint)} For that, start it with “skein daemon start”.`;
 
 async function describeDeletion(home: string): Promise<string> {
   const rest = await readdir(home).catch(() => []);
   if (rest.length === 0) return 'Its data is deleted.';
-  return `Its data is deleted. Other files, links and mounted folders stay in ${home}: ${formatNameList(rest)}`;
+  return `Its data is deleted. Other files, links and mounted folders stay in ${home}: ${english(formatNameList(rest))}`;
 }
 
 /** A node that does not answer may still be running tasks. */

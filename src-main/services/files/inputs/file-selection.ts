@@ -3,6 +3,7 @@ import { basename, dirname, join, posix, resolve, sep } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { fail, FailureError, ok, type Result } from '../../../../shared/domain/failure.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
+import { joined, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { FileStatReader, FileStat } from '../../../ports/file-stats.ts';
 import { readFailure } from '../../common/file-failure.ts';
@@ -45,7 +46,7 @@ export interface FileSelection {
   /** In pattern order, sorted within each pattern, without duplicates. */
   readonly entries: readonly SelectedEntry[];
   /** Sentences for the user about what was skipped or will not work. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
 }
 
 /** A path that a pattern matched. */
@@ -67,7 +68,7 @@ export async function selectFiles(
 ): Promise<Result<FileSelection>> {
   const { statReader, cwd, foldersWhole, filesMax, inputs } = options;
   const entries = new Map<string, SelectedEntry>();
-  const remarks: string[] = [];
+  const remarks: Text[] = [];
   let reading = cwd;
   try {
     const matches = new Map<string, readonly string[]>();
@@ -123,7 +124,8 @@ export async function selectFiles(
     const why = await explainNoMatch(unmatched, matches.get(unmatched) ?? [], options);
     return fail(
       'not-found',
-      [msg('files.noMatch', { pattern: readableName(unmatched), folder: readableName(cwd) }), ...why, ...remarks].join(
+      joined(
+        [msg('files.noMatch', { pattern: readableName(unmatched), folder: readableName(cwd) }), ...why, ...remarks],
         ' ',
       ),
       msg('files.checkPattern'),
@@ -162,7 +164,7 @@ async function explainNoMatch(
   pattern: string,
   matches: readonly string[],
   { cwd, foldersWhole, inputs }: FileSelectionOptions,
-): Promise<readonly string[]> {
+): Promise<readonly Text[]> {
   const excluded = inputs?.exampleExcludedFrom(pattern);
   if (excluded !== undefined)
     return [msg('files.excluded', { path: readableName(pathWithin(cwd, excluded) ?? excluded) })];

@@ -2,6 +2,7 @@ import { readlink, realpath } from 'node:fs/promises';
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { nameFromBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedFolder, StagedLink } from '../../../../shared/domain/task.ts';
+import { phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { PlannedPiece } from '../../../formats/job-inputs.ts';
 import type { FileStatReader, FileStat, FileStamp } from '../../../ports/file-stats.ts';
@@ -38,7 +39,7 @@ export interface WalkOptions {
   readonly besides: ReadonlyMap<string, string>;
   readonly take: (entry: SelectedEntry) => void;
   /** Called with a sentence for the user about something that is skipped or will not work. */
-  readonly remark: (text: string) => void;
+  readonly remark: (text: Text) => void;
   /** How many more entries may be selected. */
   readonly remaining: () => number;
   /** How many entries of one folder to list: all of them where some may be ignored. */
@@ -177,7 +178,7 @@ export async function selectLink(
   if (target === null) {
     const [name, lost] = [readableName(path), readableName(text)];
     options.remark(
-      msg('files.brokenLink', { name, target: lost, detail: stays ? '' : `, ${msg('files.andLeftOut')}` }),
+      msg('files.brokenLink', { name, target: lost, detail: stays ? '' : phrase`, ${msg('files.andLeftOut')}` }),
     );
     if (stays) options.take({ type: 'link', path, target: text });
     return;

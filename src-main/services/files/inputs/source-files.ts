@@ -5,6 +5,7 @@ import * as z from 'zod/mini';
 import { FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { sourceFileSchema, type SourceFile } from '../../../formats/job-inputs.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -20,7 +21,7 @@ import { describeFolders, isAway, statOrMissing } from './source-folders.ts';
 export class UnreadableInputError extends FailureError {
   readonly isTemporary: boolean;
 
-  constructor(message: string, isTemporary: boolean) {
+  constructor(message: Text, isTemporary: boolean) {
     super({ code: 'precondition-failed', message });
     this.isTemporary = isTemporary;
   }

@@ -3,6 +3,7 @@ import { join, posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, JobSpec, StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toCanonicalJson } from '../../../core/state-machine/canonical-json.ts';
 import type { Job } from '../../../core/tasks/job.ts';
@@ -49,7 +50,7 @@ export const realFolder = async (folder: string): Promise<string> =>
 export const targetOf = ({ run, entry }: TaskResult): string => join(run.folder, entry.path);
 
 /** Returns `job 81` for a single-task job, otherwise `task 81.3`. */
-export const formatProducer = ({ job, taskCount }: Pick<Run, 'job' | 'taskCount'>, index: number): string =>
+export const formatProducer = ({ job, taskCount }: Pick<Run, 'job' | 'taskCount'>, index: number): Text =>
   taskCount === 1 ? msg('node.job', { job }) : msg('node.task', { id: job, index });
 
 /** Whether a file is the result as delivered, by size and modification time. Results keep the time that they had on the worker. */

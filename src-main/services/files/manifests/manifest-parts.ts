@@ -1,6 +1,7 @@
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { mayReadJob, type Job } from '../../../core/tasks/job.ts';
 import type { SignedPart } from '../../../formats/fields.ts';
@@ -134,7 +135,7 @@ export class ManifestParts {
       return { part: job.endedAt === null ? await read(job, task) : null };
     } catch (error) {
       if (error instanceof UnreadableInputError)
-        return { unreadable: error.failure.message, isTemporary: error.isTemporary };
+        return { unreadable: english(error.failure.message), isTemporary: error.isTemporary };
       throw error;
     }
   }

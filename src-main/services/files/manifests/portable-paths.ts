@@ -1,5 +1,6 @@
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 
 /** Names that Windows reserves for devices, with any extension and any spaces before it. */
@@ -14,10 +15,11 @@ export function findUnsupportedPath(
   const known = new Map<string, string>();
   for (const { path } of entries) {
     const name = readableName(path);
-    if (sanitizePath(path, platform) !== path) return msg('files.nameNotAllowed', { name });
+    if (sanitizePath(path, platform) !== path) return english(msg('files.nameNotAllowed', { name }));
     const folded = foldPath(path, platform);
     const twin = known.get(folded);
-    if (twin !== undefined && twin !== path) return msg('files.namesCollide', { path: readableName(twin), name });
+    if (twin !== undefined && twin !== path)
+      return english(msg('files.namesCollide', { path: readableName(twin), name }));
     known.set(folded, path);
   }
   return null;

@@ -4,6 +4,7 @@ import { lstat, mkdir, symlink } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry, StagedLink } from '../../../../shared/domain/task.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -63,7 +64,7 @@ export async function withLinkFallback(
   entries: readonly StagedEntry[],
   folder: string,
   { needsFolder = false } = {},
-): Promise<{ readonly entries: readonly StagedEntry[]; readonly remarks: readonly string[] }> {
+): Promise<{ readonly entries: readonly StagedEntry[]; readonly remarks: readonly Text[] }> {
   const links = entries.filter((entry) => entry.type === 'link');
   if (links.length === 0 || (await canCreateLinks(folder, needsFolder))) return { entries, remarks: [] };
   // Links go last, so that the entry limit only ever drops copies.

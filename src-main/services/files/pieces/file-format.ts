@@ -1,5 +1,6 @@
 import { usageError } from '../../../../shared/domain/failure.ts';
 import type { PieceSize } from '../../../../shared/domain/piece-size.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { SplitFile, PlannedPiece } from '../../../formats/job-inputs.ts';
 
@@ -11,7 +12,7 @@ export interface FormatContext {
   readonly folder: string;
   /** Runs a program in that folder. Throws a FailureError. */
   readonly run: (argv: readonly string[]) => Promise<string>;
-  readonly remark: (text: string) => void;
+  readonly remark: (text: Text) => void;
   readonly signal: AbortSignal;
 }
 
@@ -30,10 +31,10 @@ export interface Cut<Piece> extends Pick<SplitFile, 'header' | 'lines' | 'starts
   /** With fewer than two, the file is used whole. */
   readonly pieces: readonly Piece[];
   /** Why pieces would give another result than the whole file. */
-  readonly whyWhole?: string;
+  readonly whyWhole?: Text;
 }
 
-export const uncut = (whyWhole: string): Cut<never> => ({ pieces: [], whyWhole });
+export const uncut = (whyWhole: Text): Cut<never> => ({ pieces: [], whyWhole });
 
 export interface FileFormat {
   readonly units: readonly CutRequest['size']['unit'][];

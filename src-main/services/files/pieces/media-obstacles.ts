@@ -1,3 +1,4 @@
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { programName } from '../../common/shell-scripts.ts';
 import type { CutRequest } from './file-format.ts';
@@ -26,7 +27,7 @@ function ffmpegOptions(command: readonly string[]): readonly Option[] | null {
 }
 
 /** Why the pieces of a video or recording are known to give another result than the whole; null if they are not. */
-export function whyMediaWhole(source: string, media: Media, { results, command }: CutRequest): string | null {
+export function whyMediaWhole(source: string, media: Media, { results, command }: CutRequest): Text | null {
   const options = ffmpegOptions(command);
   const joinable = isVideo(source) ? /\.(mp4|m4v|mov|mkv|webm)$/i : /\.(wav|flac|aiff?)$/i;
   const other = results.find((path) => !joinable.test(path) && (options !== null || isVideo(path) || isAudio(path)));

@@ -2,6 +2,7 @@
 import { deferredMs } from '../../../../shared/domain/created-files.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
 import type { DeliveryProblem, OwnJob } from './own-job.ts';
@@ -11,9 +12,9 @@ export interface ResultDeliveryState {
   readonly delivered: number;
   readonly pending: number;
   readonly folder: string;
-  readonly error: string;
+  readonly error: Text;
   /** Sentences for the user about where results were placed. */
-  readonly remarks: string[];
+  readonly remarks: Text[];
   /** Large results that wait on their workers until they are fetched. */
   readonly deferred?: {
     readonly tasks: number;

@@ -1,3 +1,4 @@
+import type { Text } from '../../../../shared/language/message.ts';
 import type { JobDelivery } from '../../../core/delivery/job-delivery.ts';
 import type { priorityOf, Task } from '../../../core/tasks/job.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
@@ -5,8 +6,8 @@ import type { ResultsJob } from './result-placer.ts';
 import type { SubmissionHistory } from './submission-records.ts';
 
 export interface DeliveryProblem {
-  readonly reason: string;
-  readonly hint: string;
+  readonly reason: Text;
+  readonly hint: Text;
 }
 
 /** A job of this machine that returns files. The states of its results are in `machine` and nowhere else. */
@@ -14,7 +15,7 @@ export interface OwnJob extends Omit<ResultsJob, 'record'> {
   readonly machine: JobDelivery<DeliveryProblem>;
   record: SubmissionHistory | null;
   /** Why this machine accepts no further results of the job; empty if it does. */
-  waits: string;
+  waits: Text;
   /** The job's progress when it was last compared with the log. */
   caughtUpTo?: string;
   /** Tells a user's hold from a change of priority, which repeats the current hold. */

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Task } from '../../../core/tasks/job.ts';
 import type { SplitFile } from '../../../formats/job-inputs.ts';
@@ -77,7 +78,13 @@ export class PieceResults {
       return;
     const reason = msg('split.cannotJoin');
     await records.recordRemarks(job.manifest, [reason, msg('split.runWhole')]);
-    await replica.propose({ type: 'tasks-cancelled', job: job.id, indices: null, by: 'Skein', reason });
+    await replica.propose({
+      type: 'tasks-cancelled',
+      job: job.id,
+      indices: null,
+      by: 'Skein',
+      reason: english(reason),
+    });
   }
 
   async #spill(job: ResultsJob, split: SplitFile, name: string): Promise<void> {
@@ -124,7 +131,7 @@ export class PieceResults {
       );
     const isOutside =
       isJoined || names.some((name) => record.spilled.has(name)) || !(await takes(2 * totalFileBytes(results)));
-    const [hold, remarks] = [store.hold(), new Array<string>()];
+    const [hold, remarks] = [store.hold(), new Array<Text>()];
     try {
       const joined = await pieces.join(
         results,

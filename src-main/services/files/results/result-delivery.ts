@@ -2,6 +2,7 @@ import type { JobSource } from '../../../../shared/contract/tasks.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
+import { isSameText, type Text } from '../../../../shared/language/message.ts';
 import { JobDelivery } from '../../../core/delivery/job-delivery.ts';
 import type { DeliveryEffect, DeliveryInput } from '../../../core/delivery/messages.ts';
 import { pendingStates, unplacedStates, type ResultState } from '../../../core/delivery/result-states.ts';
@@ -151,9 +152,9 @@ export class ResultDelivery {
   }
 
   /** Sets the reason why a job's results cannot be accepted yet; an empty string clears it. */
-  waits(job: JobId, reason: string): void {
+  waits(job: JobId, reason: Text): void {
     const state = this.#jobs.get(job);
-    if (state === undefined || state.waits === reason) return;
+    if (state === undefined || isSameText(state.waits, reason)) return;
     state.waits = reason;
     this.#options.changed();
   }

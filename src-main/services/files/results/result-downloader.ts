@@ -3,6 +3,7 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { toFailure, fallbackOnFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry, StagedFile, TaskItem } from '../../../../shared/domain/task.ts';
+import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { attemptName } from '../../../core/delivery/attempt-map.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import type { RequestOf, ResponseOf } from '../../../formats/request-type.ts';
@@ -19,7 +20,7 @@ import type { ManifestStore } from '../manifests/manifest-store.ts';
 import type { RateLimit } from '../transfer/rate-limit.ts';
 import { totalFileBytes, filesOf, summarizeEntries } from '../../../formats/staged-entries.ts';
 import { inlineResultBytesMax, resultListHash, singleBlobOf, recordReceivedResults } from './result-uploader.ts';
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { findAttemptByKey, isOpen, type Job } from '../../../core/tasks/job.ts';
 import type { TransferProgressTracker } from '../transfer/transfer-progress.ts';
@@ -58,7 +59,7 @@ export interface ResultDownloaderOptions {
   /** Whether the disk has space for `bytes` from other machines. */
   readonly takes: (bytes: number) => Promise<boolean>;
   /** Called with the reason why a job's results cannot be accepted yet, and with an empty string once they can. */
-  readonly waits: (job: JobId, reason: string) => void;
+  readonly waits: (job: JobId, reason: Text) => void;
   /** Called once an attempt's results are stored on this machine. */
   readonly received?: (key: AttemptKey) => void;
 }
@@ -70,7 +71,7 @@ type Verdict =
    */
   | ({ readonly type: 'ours'; readonly list: ContentHash | null } & Pick<Job, 'manifest' | 'spec'>)
   | { readonly type: 'again' }
-  | { readonly type: 'refused'; readonly reason: string };
+  | { readonly type: 'refused'; readonly reason: Text };
 
 /**
  * Receives the results of attempts of this machine's own jobs. An open attempt's results must come from its worker. If
@@ -97,7 +98,8 @@ export class ResultDownloader {
     await this.#waitForLog(key);
     const validated = this.#verifyListHash(this.#validate(key, exchange.peer, true), offered);
     const verdict = await this.#withItem(validated, key, exchange.peer);
-    if (verdict.type !== 'ours') return verdict.type === 'again' ? { again: true } : { refused: verdict.reason };
+    if (verdict.type !== 'ours')
+      return verdict.type === 'again' ? { again: true } : { refused: english(verdict.reason) };
     const { manifest, spec, item, list } = verdict;
     const name = attemptName(key.index, storedAttemptNumber(this.#options.replica.state().tasks, key));
     if (list !== null && (await this.#options.records.read(manifest))?.received.has(name) === true) {
@@ -267,14 +269,15 @@ export class ResultDownloader {
 }
 
 /** The submitter writes this remark itself, so that a worker cannot return unrequested files unnoticed. */
-function formatUnrequestedOutputs({ job, index }: AttemptKey, strange: readonly StagedEntry[]): readonly string[] {
+function formatUnrequestedOutputs({ job, index }: AttemptKey, strange: readonly StagedEntry[]): readonly Text[] {
   if (strange.length === 0) return [];
   const names = strange
     .slice(0, unrequestedNamesMax)
     .map(({ path }) => readableName(path).slice(0, unrequestedNameCharsMax));
-  const more = strange.length > names.length ? ` ${msg('node.andMore', { count: strange.length - names.length })}` : '';
+  const more =
+    strange.length > names.length ? phrase` ${msg('node.andMore', { count: strange.length - names.length })}` : '';
   return [msg('results.unrequestedFiles', { job, index, names: names.join(', '), more })];
 }
 
-const formatDiskSpaceNeeded = ({ job, index }: AttemptKey, files: readonly StagedEntry[]): string =>
-  msg('results.needSpace', { job, index, size: formatIecSize(totalFileBytes(files)) });
+const formatDiskSpaceNeeded = ({ job, index }: AttemptKey, files: readonly StagedEntry[]): Text =>
+  msg('results.needSpace', { job, index, size: byteAmount(totalFileBytes(files)) });

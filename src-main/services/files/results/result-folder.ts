@@ -5,6 +5,7 @@ import { basename, dirname, join, posix } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import type { StagedEntry, StagedFile, StagedFolder, StagedLink } from '../../../../shared/domain/task.ts';
+import { english, storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
@@ -98,7 +99,7 @@ export class ResultFolder {
   readonly #root: string;
   readonly #source: ResultSource;
   /** Sentences for the user about results that are not where one would expect them. */
-  readonly remarks: string[] = [];
+  readonly remarks: Text[] = [];
   readonly #folders = new Map<string, string>();
   /** The first result placed at each path, keyed by the path as this platform compares it. */
   readonly #taken = new Map<string, string>();
@@ -246,7 +247,11 @@ export class ResultFolder {
       const aside = await findFreeName(wanted, owner);
       await renameFile(toFsPath(wanted), toFsPath(aside), { retry: true });
       this.remarks.push(
-        msg('results.renamed', { path: readableName(held), owner, other: readableName(basename(aside)) }),
+        msg('results.renamed', {
+          path: readableName(held),
+          owner: storedText(owner),
+          other: readableName(basename(aside)),
+        }),
       );
       return wanted;
     }
@@ -402,5 +407,5 @@ async function findFreeName(
 }
 
 /** The name of a result written beside an existing file of the same name: `report (from job 81).pdf`. */
-export const conflictName = (path: string, from: string, count = 1): string =>
-  withNameSuffix(path, ` (from ${from}${count === 1 ? '' : `, ${count}`})`);
+export const conflictName = (path: string, from: Text, count = 1): string =>
+  withNameSuffix(path, ` (from ${english(from)}${count === 1 ? '' : `, ${count}`})`);

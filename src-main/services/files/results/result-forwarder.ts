@@ -1,5 +1,6 @@
 import { toFailure } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import type { OutputSummary } from '../../../core/tasks/commands.ts';
 import { sendRequestFor } from '../../../formats/blob-requests.ts';
 import { concurrentResultUploadsMax } from '../../../formats/job-requests.ts';
@@ -36,7 +37,7 @@ interface Options extends Pick<
  */
 export class ResultForwarder {
   /** What waits here, and why the last offer to a returned submitter failed (empty if none did). */
-  readonly waiting = { tasks: 0, bytes: 0, deferredBytes: 0, lastError: '' };
+  readonly waiting = { tasks: 0, bytes: 0, deferredBytes: 0, lastError: '' as Text };
   readonly #options: Options;
   readonly #timer: EarliestTimer;
   readonly #flushing = new ConcurrencyLimiter(1);

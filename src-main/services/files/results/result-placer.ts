@@ -1,9 +1,10 @@
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { outputPatterns } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { ContentHash, JobId, WallTime } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, JobSpec, StagedEntry } from '../../../../shared/domain/task.ts';
+import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
@@ -40,7 +41,7 @@ export interface ResultsJob {
 export interface PlacedResults {
   readonly contents: readonly ContentHash[];
   /** Sentences for the user about where the results were placed. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
 }
 
 export interface ResultPlacerOptions {
@@ -100,7 +101,7 @@ export class ResultPlacer {
     const folder = new ResultFolder(job.record.folder, {
       store: this.#store,
       mutex: this.#locks,
-      from,
+      from: english(from),
       overwrite: job.record.overwrite === true,
       isUnnamed: job.spec.createdFiles === true,
       project: named === null ? undefined : { namedOutputs: new Set(named.map(({ path }) => path)) },
@@ -118,7 +119,7 @@ export class ResultPlacer {
         const result = await this.#ledger.files.producerOf(path);
         if (result === null) return null;
         const isThisTask = result.run.id === runIdOf(job.manifest) && result.task === task.index;
-        return { name: formatProducer(result.run, result.task), isThisTask };
+        return { name: english(formatProducer(result.run, result.task)), isThisTask };
       },
     });
     await folder.place(entries, own);
@@ -142,7 +143,7 @@ export class ResultPlacer {
     return new Map(sent.map((entry) => [entry.path, entry]));
   }
 
-  async #largerThanInput(job: ResultsJob, index: number, results: readonly StagedEntry[]): Promise<readonly string[]> {
+  async #largerThanInput(job: ResultsJob, index: number, results: readonly StagedEntry[]): Promise<readonly Text[]> {
     const original =
       splitFileOf(job.record.splits, index)?.source.bytes ??
       totalFileBytes([...(await this.#sent(job, index)).values()]);
@@ -151,8 +152,8 @@ export class ResultPlacer {
       .map(({ path, bytes }) =>
         msg('results.largerThanInput', {
           path: readableName(path),
-          size: formatIecSize(bytes),
-          original: formatIecSize(original),
+          size: byteAmount(bytes),
+          original: byteAmount(original),
         }),
       );
   }
@@ -169,8 +170,8 @@ export class ResultPlacer {
     const own = record.perTask ? (named ?? String(index)) : null;
     // A formatter or a shell that exits with an error has still made its edits.
     if (own === null && (!failed || record.isProject === true)) return null;
-    const name = failed ? `${own ?? formatProducer({ job: id, taskCount }, index)} (failed)` : (own ?? '');
-    return sanitizePath(name, process.platform);
+    const name = failed ? phrase`${own ?? formatProducer({ job: id, taskCount }, index)} (failed)` : (own ?? '');
+    return sanitizePath(english(name), process.platform);
   }
 
   /**

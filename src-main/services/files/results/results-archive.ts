@@ -2,6 +2,7 @@ import { readlink } from 'node:fs/promises';
 import { makeZip } from 'client-zip';
 import { nameToBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
+import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { openResultFile, resolveWithinResults, type JobResults } from './job-results.ts';
@@ -60,16 +61,16 @@ async function* zipEntries(results: JobResults, changed: boolean): AsyncGenerato
 }
 
 class OmittedFiles {
-  readonly #lines: string[] = [];
+  readonly #lines: Text[] = [];
   count = 0;
 
-  add(name: string, why: string): void {
-    if (this.count++ < omittedNamesMax) this.#lines.push(`${readableName(name)}: ${why}`);
+  add(name: string, why: Text): void {
+    if (this.count++ < omittedNamesMax) this.#lines.push(phrase`${readableName(name)}: ${why}`);
   }
 
   text(): Uint8Array {
     const more = this.count - this.#lines.length;
-    return Buffer.from([...this.#lines, ...(more > 0 ? [`and ${more} more`] : []), ''].join('\n'));
+    return Buffer.from([...english(this.#lines), ...(more > 0 ? [`and ${more} more`] : []), ''].join('\n'));
   }
 }
 

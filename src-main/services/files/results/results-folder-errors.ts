@@ -3,6 +3,7 @@ import { access, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { fail, type Failure } from '../../../../shared/domain/failure.ts';
+import { joined, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { privacyHint } from '../../../os/privacy-hint.ts';
@@ -27,11 +28,11 @@ export async function checkResultsFolder(folder: string): Promise<Failure | null
 }
 
 /** Turns a file system error from writing a result into a sentence for the user. */
-export function formatPlacementError(error: unknown): string {
+export function formatPlacementError(error: unknown): Text {
   const { code = '', path, message } = error as NodeJS.ErrnoException;
   const what = path === undefined ? msg('results.folder') : readableName(path);
   if (code === 'EACCES' || code === 'EPERM' || code === 'EROFS')
-    return [msg('results.notWritable', { what }), privacyHint(code) ?? []].flat().join(' ');
+    return joined([msg('results.notWritable', { what }), privacyHint(code) ?? []].flat(), ' ');
   if (code === 'ENOTDIR' || code === 'EEXIST') return msg('results.blockedByFile', { what });
   if (code === 'ENOSPC' || code === 'EDQUOT') return msg('files.diskFull', { path: what });
   return message;

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
 import { parseJson } from '../../../../shared/domain/json.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
+import { english, isSameText, storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { AttemptNumberMap } from '../../../core/delivery/attempt-map.ts';
 import type { Job } from '../../../core/tasks/job.ts';
@@ -42,7 +43,7 @@ export interface SubmissionHistory extends SubmissionRecord {
   /** The missing input for which Skein holds the job. */
   readonly absent?: AbsentInput | undefined;
   /** Sentences for the user about where outputs were placed. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
   /** Whether the job had ended when the log was last checked. Failed tasks may still be rerun. */
   readonly ended: boolean;
   /** The job's progress when it was last copied into the ledger. */
@@ -60,7 +61,7 @@ export interface RecordedAttempt {
 interface Received {
   readonly list: ResultList;
   /** Sentences for the user about the outputs. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
 }
 
 interface LiveHistory extends SubmissionRecord {
@@ -73,7 +74,7 @@ interface LiveHistory extends SubmissionRecord {
   readonly joined: Set<string>;
   readonly spilled: Set<string>;
   absent?: AbsentInput | undefined;
-  readonly remarks: string[];
+  readonly remarks: Text[];
   existing?: string | undefined;
   ownsHold?: boolean;
   ended: boolean;
@@ -137,7 +138,7 @@ export class SubmissionRecords {
   ): Promise<void> {
     return this.#recovering.run(manifest, async () => {
       if ((await this.read(manifest)) !== null) return;
-      const folder = join(await downloadsFolder(), 'Skein', msg('node.job', { job: id }));
+      const folder = join(await downloadsFolder(), 'Skein', english(msg('node.job', { job: id })));
       const splits = submissionRecordSchema.shape.splits.parse(tasks.splits);
       // The pieces of one file have the same outputs, which are joined.
       const files = items.filter((_, at) => (splitFileOf(splits, at)?.first ?? at) === at);
@@ -237,11 +238,11 @@ export class SubmissionRecords {
   }
 
   /** Records each remark once, up to `remarksMax`: a hundred thousand tasks may all make the same remark. */
-  async recordRemarks(manifest: ContentHash, remarks: readonly string[]): Promise<void> {
+  async recordRemarks(manifest: ContentHash, remarks: readonly Text[]): Promise<void> {
     if (remarks.length === 0) return;
     const recorded = (await this.#historyOf(manifest))?.remarks ?? [];
     for (const remark of remarks) {
-      if (recorded.includes(remark) || recorded.length >= remarksMax) continue;
+      if (recorded.some((other) => isSameText(other, remark)) || recorded.length >= remarksMax) continue;
       recorded.push(remark);
       await this.#append(manifest, remarkPrefix + JSON.stringify(remark), false);
     }
@@ -347,7 +348,7 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
     history.waiting.delete(delivered);
   }
   const remark = event.startsWith(remarkPrefix) ? parseJson(event.slice(remarkPrefix.length)) : null;
-  if (typeof remark === 'string') history.remarks.push(remark);
+  if (typeof remark === 'string') history.remarks.push(storedText(remark));
   if (event.startsWith(publishedPrefix))
     for (const name of event.slice(publishedPrefix.length).split(' ')) history.published.add(name);
   if (event.startsWith(spilledPrefix)) history.spilled.add(event.slice(spilledPrefix.length));

@@ -4,6 +4,7 @@ import { join, relative, sep } from 'node:path';
 import { fail, ok, type Result } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { level32 } from '../../../core/levels/feature-levels.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
@@ -67,7 +68,7 @@ export interface StoreOutputsOptions {
 export interface StoredOutputs {
   readonly entries: readonly StagedEntry[];
   /** Sentences for the user about files that were skipped. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
 }
 
 /**
@@ -99,7 +100,7 @@ export async function storeOutputs(
       ? fail(
           'not-found',
           msg('files.outputMissing', {
-            message: message.replace(` ${msg('files.inFolder', { folder: folder.work })}`, ''),
+            message: english(message).replace(` ${english(msg('files.inFolder', { folder: folder.work }))}`, ''),
           }),
         )
       : selected;
@@ -184,8 +185,8 @@ const makeReadable = (path: string, mode: number): Promise<void> =>
 /** A process may make its outputs unreadable, or create them as another user, for example in a container. */
 async function filterReadable(
   entries: readonly SelectedEntry[],
-): Promise<{ readonly readable: readonly SelectedEntry[]; readonly remarks: readonly string[] }> {
-  const [readable, remarks]: [SelectedEntry[], string[]] = [[], []];
+): Promise<{ readonly readable: readonly SelectedEntry[]; readonly remarks: readonly Text[] }> {
+  const [readable, remarks]: [SelectedEntry[], Text[]] = [[], []];
   for (const entry of entries) {
     const filePath = entry.type === 'file' && (entry.mode & 0o444) !== 0o444 ? entry.absolute : null;
     const mayRead =

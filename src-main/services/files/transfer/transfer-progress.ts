@@ -1,5 +1,6 @@
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { TaskKey } from '../../../../shared/domain/task.ts';
 import type { TransferState } from '../../../core/tasks/measurements.ts';
@@ -29,12 +30,12 @@ export interface TaskTransferProgress {
 /**
  * Formats progress as “1.2 GiB of 3.0 GiB, 30.1 MiB/s, 60 s left”. A transfer that has just started has no rate yet.
  */
-export function transferText({ bytes, total, bytesPerSecond }: TaskTransferProgress): string {
-  const far = msg('files.bytesOfTotal', { bytes: formatIecSize(bytes), total: formatIecSize(total) });
+export function transferText({ bytes, total, bytesPerSecond }: TaskTransferProgress): Text {
+  const far = msg('files.bytesOfTotal', { bytes: byteAmount(bytes), total: byteAmount(total) });
   if (bytesPerSecond === 0) return far;
   const seconds = Math.ceil((total - bytes) / bytesPerSecond);
   const left = seconds < 120 ? `${String(seconds)} s` : `${String(Math.ceil(seconds / 60))} min`;
-  return msg('files.transferProgress', { progress: far, rate: formatIecSize(Math.round(bytesPerSecond)), left });
+  return msg('files.transferProgress', { progress: far, rate: byteAmount(Math.round(bytesPerSecond)), left });
 }
 
 /** A byte counter whose rate is recomputed periodically by `updateTransferRate`. */

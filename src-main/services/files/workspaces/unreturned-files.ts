@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { SelectedEntry } from '../inputs/folder-walk.ts';
@@ -53,7 +54,7 @@ export class UnreturnedFiles {
         isInGitFolder(path) || record.installed.includes(path) ? false : paths.has(path) || undefined;
       for (const [path, { type, changedMs }] of (await scanTree(folder, { ...this.#scanning, override })).found) {
         if (type !== 'file' || changedMs < ctimeMs) continue;
-        const target = join(this.#rescued, msg('results.unfinishedFolder', { job: earlier }), path);
+        const target = join(this.#rescued, english(msg('results.unfinishedFolder', { job: earlier })), path);
         await mkdir(toFsPath(dirname(target)), { recursive: true });
         await copyFile(toFsPath(join(folder, path)), toFsPath(target), constants.COPYFILE_FICLONE);
       }

@@ -1,4 +1,5 @@
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Command } from '../../../core/state-machine/command.ts';
 import { pendingBlame } from '../../../core/state-machine/settle-blame.ts';
@@ -123,10 +124,10 @@ export class JobReconciler {
 export const cancelAbandonedCommand = (id: JobId): Command =>
   cancelCommand({ id }, null, msg('placement.attachedCommandExited'));
 
-const cancelCommand = ({ id }: Pick<Job, 'id'>, indices: readonly number[] | null, reason: string): Command => ({
+const cancelCommand = ({ id }: Pick<Job, 'id'>, indices: readonly number[] | null, reason: Text): Command => ({
   type: 'tasks-cancelled',
   job: id,
   indices,
   by: 'Skein',
-  reason,
+  reason: english(reason),
 });

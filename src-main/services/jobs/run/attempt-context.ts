@@ -7,6 +7,7 @@ import {
   type StagedEntry,
   type TaskItem,
 } from '../../../../shared/domain/task.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import type { AttemptProgress, OutputSummary } from '../../../core/tasks/commands.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -33,9 +34,9 @@ export interface AttemptContext {
   /** Whether the process helper kills the process when this machine's lease runs out. */
   readonly isLeased: boolean;
   /** Why the machine owner's current policy rejects this task and its inputs; null if it may run. */
-  refusal(manifest: JobManifest, item: TaskItem): string | null;
+  refusal(manifest: JobManifest, item: TaskItem): Text | null;
   /** Why the machine is currently unavailable for other members' tasks; null if the task may start. */
-  rest(): Promise<string | null>;
+  rest(): Promise<Text | null>;
   /**
    * Tracks a process's progress, and suspends it when the machine's owner needs the machine. Returns a function that
    * ends the tracking.

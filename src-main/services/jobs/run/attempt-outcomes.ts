@@ -1,6 +1,7 @@
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { fail, type Failure } from '../../../../shared/domain/failure.ts';
 import { type AttemptOutcome, type JobSpec, type TaskItem } from '../../../../shared/domain/task.ts';
+import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { level32, firstJobLogLevel } from '../../../core/levels/feature-levels.ts';
 import type { ProcessExit } from '../../../ports/process-runner.ts';
@@ -26,22 +27,22 @@ export function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal,
     case 'killed':
       return {
         type: 'broken',
-        reason: msg('run.attemptStopped', { reason: exit.reason ?? String(signal.reason) }),
+        reason: english(msg('run.attemptStopped', { reason: exit.reason ?? String(signal.reason) })),
         retryable: true,
       };
   }
 }
 
 export const broken = (
-  reason: string,
+  reason: Text,
   retryable: boolean,
 ): AttemptEnd & { readonly outcome: { readonly type: 'broken' } } => ({
-  outcome: { type: 'broken', reason: reason.slice(0, 400), retryable },
+  outcome: { type: 'broken', reason: english(reason).slice(0, 400), retryable },
   outputs: null,
 });
 
 /** The outcome when this machine lacks a required executable. It is retryable, because other machines may have it. */
-export const missingRequirement = (reason: string): AttemptEnd => ({
+export const missingRequirement = (reason: Text): AttemptEnd => ({
   outcome: { ...broken(reason, true).outcome, exitCode: 127 },
   outputs: null,
 });
@@ -60,7 +61,10 @@ export function notStarted(
   if (exitCode === undefined) return broken(message, true);
   const isElsewhere =
     code !== 'bad-input' && namesInstalledExecutable(spec.argv, item) && context.level() >= firstJobLogLevel;
-  const { outcome } = broken(`${message}${exitCode === 127 ? missingExecutableHint(spec.argv) : ''}`, isElsewhere);
+  const { outcome } = broken(
+    phrase`${message}${exitCode === 127 ? missingExecutableHint(spec.argv) : ''}`,
+    isElsewhere,
+  );
   return { outcome: { ...outcome, exitCode }, outputs: null };
 }
 
@@ -74,5 +78,5 @@ export function lostOutputOf({ type, dropped }: ProcessExit, isFollowed: boolean
   const bytes = dropped.stdout + (isFollowed ? dropped.stderr : 0);
   return type !== 'exited' || bytes === 0
     ? null
-    : fail('disk-full', msg('run.outputLost', { size: formatIecSize(bytes) })).failure;
+    : fail('disk-full', msg('run.outputLost', { size: byteAmount(bytes) })).failure;
 }

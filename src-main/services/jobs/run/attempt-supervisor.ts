@@ -1,5 +1,6 @@
 import type { JobId, NodeId, SessionId } from '../../../../shared/domain/ids.ts';
 import type { Attempt, AttemptOutcome } from '../../../../shared/domain/task.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { stageOf } from '../../../core/tasks/attempts.ts';
 import type { AttemptKey, AttemptProgress } from '../../../core/tasks/commands.ts';
@@ -104,7 +105,7 @@ export class AttemptSupervisor {
   }
 
   /** Stops the attempts that can continue elsewhere, giving them time to save. */
-  moveTasks(why: string): readonly AttemptWork[] {
+  moveTasks(why: Text): readonly AttemptWork[] {
     const movable = [...this.#running.values()].filter(
       ({ work, state }) => traitsOf(work.spec).mayMove && state !== 'uploading',
     );
@@ -159,17 +160,17 @@ export class AttemptSupervisor {
     if (!this.#sessions.has(attempt.session)) return decline({ type: 'lost' });
     const { submitter, spec, taskCount, manifest, signature } = job;
     const work = { key, session: attempt.session, submitter, spec, taskCount, manifest, signature, round: task.round };
-    if (stores.of(job.id) !== store) return decline({ type: 'rejected', reason: msg('run.jobNumberReused') });
+    if (stores.of(job.id) !== store) return decline({ type: 'rejected', reason: english(msg('run.jobNumberReused')) });
     // An attempt that was unreachable no longer counts towards `atOnce`, so another may have taken its place.
     if (lacksLease(store, work) || (traitsOf(spec).isExclusive && attempt.state === 'unknown'))
-      return decline({ type: 'returned', reason: leaseLost });
-    if (mayBeInterrupted(store, work)) return decline({ type: 'returned', reason: callerAway });
+      return decline({ type: 'returned', reason: english(leaseLost) });
+    if (mayBeInterrupted(store, work)) return decline({ type: 'returned', reason: english(callerAway) });
     const isRival = (other: Attempt): boolean =>
       other !== attempt &&
       isOpen(other) &&
       (other.node === self || (attempt.state === 'unknown' && other.state !== 'unknown'));
     if (attempt.startedAt !== null || task.attempts.some(isRival))
-      return decline({ type: 'returned', reason: msg('run.attemptReplaced') });
+      return decline({ type: 'returned', reason: english(msg('run.attemptReplaced')) });
     if (attempt.state === 'unknown') this.#reporterFor(store).progressed(key, 'fetching');
     const done = this.#run({ work, store, stop: new AbortController(), state: 'fetching' });
     this.#unfinished.add(done);
@@ -258,7 +259,7 @@ function refineOutcome(outcome: AttemptOutcome, { state, stop, work }: RunningAt
   if (outcome.type !== 'broken' || (isOnce && state !== 'fetching')) return outcome;
   if (
     (stop.signal.reason instanceof PlannedMove && outcome.retryable) ||
-    [leaseLost, callerAway, msg('run.attemptReplaced')].includes(String(stop.signal.reason))
+    english([leaseLost, callerAway, msg('run.attemptReplaced')]).includes(String(stop.signal.reason))
   )
     return { type: 'returned', reason: outcome.reason };
   return isOnce ? { ...outcome, unstarted: true } : outcome;

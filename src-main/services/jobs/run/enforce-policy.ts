@@ -1,4 +1,5 @@
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -20,8 +21,8 @@ interface PolicySource {
 export function enforcePolicy(
   spec: JobSpec,
   { clock, confinement, policy }: PolicySource,
-  refusal: () => string | null,
-  stop: (why: string) => void,
+  refusal: () => Text | null,
+  stop: (why: Text) => void,
 ): () => void {
   const { isOpenEnded, mayMove } = traitsOf(spec);
   if (!isOpenEnded && !mayMove) return () => undefined;

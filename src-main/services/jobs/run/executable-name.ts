@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path';
 import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
+import { phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
 
@@ -14,10 +15,10 @@ export function namesInstalledExecutable(argv: readonly string[], values: Placeh
 }
 
 /** A hint at what the user probably meant when an executable does not exist. */
-export function missingExecutableHint(argv: readonly string[]): string {
+export function missingExecutableHint(argv: readonly string[]): Text {
   const [program = ''] = argv;
-  if (isShellLine(argv)) return `; ${msg('run.useShell', { program: quoteShellArgument(program) })}`;
-  return program.includes('/') ? `; ${msg('run.useInputFlag', { program: quoteShellArgument(program) })}` : '';
+  if (isShellLine(argv)) return phrase`; ${msg('run.useShell', { program: quoteShellArgument(program) })}`;
+  return program.includes('/') ? phrase`; ${msg('run.useInputFlag', { program: quoteShellArgument(program) })}` : '';
 }
 
 const isShellLine = ([program = '', ...others]: readonly string[]): boolean =>

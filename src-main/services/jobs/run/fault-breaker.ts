@@ -1,4 +1,5 @@
 import { backoffMs } from '../../../../shared/domain/backoff.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import type { Clock } from '../../../ports/clock.ts';
 
@@ -10,7 +11,7 @@ const shownMs = 10 * 60_000;
 export class LocalFaultBreaker {
   readonly #clock: Clock;
   readonly #changed: () => void;
-  #last: { readonly message: string; readonly at: Instant } | null = null;
+  #last: { readonly message: Text; readonly at: Instant } | null = null;
   #pauses = 0;
   #cancelPause: (() => void) | null = null;
 
@@ -24,11 +25,11 @@ export class LocalFaultBreaker {
   }
 
   /** The last fault's message; null once a task has run to completion again. */
-  get message(): string | null {
+  get message(): Text | null {
     return this.#last !== null && this.#clock.now() - this.#last.at < shownMs ? this.#last.message : null;
   }
 
-  record(message: string): void {
+  record(message: Text): void {
     this.#last = { message, at: this.#clock.now() };
     if (this.isPaused) return;
     this.#cancelPause = this.#clock.setTimer(backoffMs(faultPause, ++this.#pauses), () => {

@@ -2,6 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { hasRequiredVram } from '../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { isGpuFree, type GpuMemory } from '../../../core/tasks/memory/gpu-memory.ts';
 import type { Gpu } from '../../../ports/gpu.ts';
@@ -108,7 +109,7 @@ export class GpuAllocator {
       const usable = suitable.filter((gpu) =>
         isGpuFree(this.#memory?.get(gpu) ?? { totalBytes: 0, usedBytes: 0 }, needs),
       );
-      if (usable.length < count) throw new GpusFilledError(msg('placement.gpusFilled'));
+      if (usable.length < count) throw new GpusFilledError(english(msg('placement.gpusFilled')));
       own = usable.filter((gpu) => !this.#taken.has(gpu)).slice(0, count);
       if (own.length === count) break;
       await once(this.#events, 'freed', { signal });

@@ -1,7 +1,8 @@
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { MachineMemory } from '../../../../shared/domain/machine-memory.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { upcomingLevel } from '../../../core/levels/feature-levels.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
@@ -266,9 +267,9 @@ export class MemoryGovernor {
     const { totalBytes } = this.#budget.machine;
     const { neededBytes, isHopeless } = local.fit.ranOut(claim, this.#options.clock.now());
     const figures = {
-      used: formatIecSize(peakBytes),
-      total: formatIecSize(totalBytes),
-      others: formatIecSize(Math.max(0, totalBytes - peakBytes - this.#budget.machine.availableBytes)),
+      used: byteAmount(peakBytes),
+      total: byteAmount(totalBytes),
+      others: byteAmount(Math.max(0, totalBytes - peakBytes - this.#budget.machine.availableBytes)),
     };
     this.#report();
     const fails = !traitsOf(work.spec).mayPreempt || (isHopeless && this.#isPlaceFor(claim, neededBytes));
@@ -276,7 +277,7 @@ export class MemoryGovernor {
     claim.verdict = fails
       ? {
           type: 'broken',
-          reason,
+          reason: english(reason),
           // An older scheduler has not looked for the largest machine, but moves on to another after each failure.
           retryable:
             traitsOf(work.spec).mayPreempt &&
@@ -284,7 +285,7 @@ export class MemoryGovernor {
             work.key.attempt < 2 * this.#options.view.workers().length,
           ...(traitsOf(work.spec).mayPreempt && this.#isUnderstood(work) && { fitsNowhere: true }),
         }
-      : { type: 'returned', reason, ...(this.#isUnderstood(work) && { neededBytes }) };
+      : { type: 'returned', reason: english(reason), ...(this.#isUnderstood(work) && { neededBytes }) };
     if (traitsOf(work.spec).mayPreempt) claim.stop.abort(new PlannedMove(reason, { isUrgent: true }));
   }
 
@@ -356,7 +357,7 @@ export class MemoryGovernor {
       const isSurplus = shareOf(claim) > 0 && taken + shareOf(claim) > (traitsOf(work.spec).mayPrefetch ? 2 : 1);
       const mayGo = clock.now() - since >= settleMs && this.#isUnderstood(work);
       if (mayGo && (isSurplus || !this.#isPlaceFor(claim, neededBytes))) {
-        claim.verdict = { type: 'returned', reason: msg('run.noMemoryYet') };
+        claim.verdict = { type: 'returned', reason: english(msg('run.noMemoryYet')) };
         stop.abort(new PlannedMove(msg('run.noMemoryYet')));
       } else taken += shareOf(claim);
     }

@@ -1,16 +1,18 @@
+import { english, type Text } from '../../../../shared/language/message.ts';
+
 /** The reason for stopping an attempt that has done nothing wrong and should continue on another machine. */
 export class PlannedMove {
   /** The process gets no time to exit, unless it has state to save. */
   readonly isUrgent: boolean;
-  readonly #why: string;
+  readonly #why: Text;
 
-  constructor(why: string, { isUrgent = false } = {}) {
+  constructor(why: Text, { isUrgent = false } = {}) {
     this.isUrgent = isUrgent;
     this.#why = why;
   }
 
   toString(): string {
-    return this.#why;
+    return english(this.#why);
   }
 }
 

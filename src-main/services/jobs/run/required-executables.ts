@@ -5,6 +5,7 @@ import {
   type ExecutableRequirement,
 } from '../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { ExecutableCheck } from '../../../ports/executable-lookup.ts';
 import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
@@ -29,7 +30,7 @@ export interface ExecutableLookup {
 export async function findMissingExecutable(
   { needs = [] }: JobSpec,
   { hasProgram, versionOf }: ExecutableLookup,
-): Promise<string | null> {
+): Promise<Text | null> {
   for (const { program, wanted } of executableRequirements(needs)) {
     if (!(await hasProgram(program, process.env['PATH']))) return msg('run.programMissing', { program });
     const version = wanted === null ? null : await versionOf(program);

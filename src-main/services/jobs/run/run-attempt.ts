@@ -2,6 +2,7 @@ import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError, toFailure, type Failure } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { type JobSpec, type StagedEntry, type TaskItem } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes, reasonCharsMax } from '../../../core/machine/limits.ts';
 import { executableNameOf } from '../../../core/tasks/job.ts';
@@ -129,7 +130,7 @@ async function prepareFolder(work: AttemptWork, files: TaskInputs, context: Atte
 
 const unreadableInput = ({ key }: AttemptWork, { isTemporary, failure }: UnreadableInputError): AttemptEnd =>
   isTemporary
-    ? { outcome: { type: 'returned', reason: failure.message.slice(0, reasonCharsMax) }, outputs: null }
+    ? { outcome: { type: 'returned', reason: english(failure.message).slice(0, reasonCharsMax) }, outputs: null }
     : broken(msg('run.inputUnreadable', { reason: failure.message, job: key.job }), false);
 
 /** Windows searches the task's folder for an executable first, with or without its extension. */

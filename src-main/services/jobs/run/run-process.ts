@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { saveStateMs, type JobManifest, type TaskItem } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { BlobPin } from '../../../ports/content-store.ts';
@@ -48,7 +49,7 @@ export async function runProcess(
   stop.throwIfAborted();
   // Waiting for files, a lock or a slot may have taken hours, so the owner's policy is checked again.
   const refusal = context.refusal(manifest, item);
-  if (refusal !== null) return { outcome: { type: 'rejected', reason: refusal }, outputs: null };
+  if (refusal !== null) return { outcome: { type: 'rejected', reason: english(refusal) }, outputs: null };
   const rest = await context.rest();
   if (rest !== null) return broken(rest, true);
   const input = new StdinSource((reading) => context.streamedStdin(work, reading));
@@ -120,7 +121,7 @@ export async function runProcess(
   const isDone = !traitsOf(spec).isService && exit.type === 'exited' && exit.exitCode === 0;
   const mayContinue = stop.aborted ? maySave() : !isDone;
   if (mayContinue && (await checkpoints?.finish(exit, AbortSignal.timeout(saveStateMs))) === true)
-    return { outcome: { type: 'returned', reason: msg('run.tryingPreviousCheckpoint') }, outputs: null };
+    return { outcome: { type: 'returned', reason: english(msg('run.tryingPreviousCheckpoint')) }, outputs: null };
   if (stdoutTo !== undefined && exit.dropped.stdout === 0)
     await moveStdoutTo(folder, expandPlaceholders(stdoutTo, item));
   if (lock?.lost.aborted === true) return broken(msg('run.lockRevoked', { lock: spec.lock ?? '' }), true);

@@ -2,6 +2,7 @@ import { appendFile, mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { SandboxConfig, SandboxState } from '../../../../shared/contract/sandbox.ts';
 import { fail, FailureError, ok } from '../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { records } from '../../../formats/records.ts';
@@ -53,7 +54,7 @@ export class SandboxPolicy {
   }
 
   /** Why other members' tasks cannot run here now; null if they can. */
-  refusal(): string | null {
+  refusal(): Text | null {
     return this.#choice.on && this.#problem !== null ? msg('run.sandboxBroken', { problem: this.#problem }) : null;
   }
 

@@ -1,4 +1,4 @@
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -17,7 +17,7 @@ const lastLooks = 4;
 /** The task does not fit on this machine's disk. That is no fault of the machine. */
 export class NoDiskSpaceError extends FailureError {
   constructor(bytes: number) {
-    super({ code: 'limit-reached', message: msg('run.noRoom', { size: formatIecSize(bytes) }) });
+    super({ code: 'limit-reached', message: msg('run.noRoom', { size: byteAmount(bytes) }) });
   }
 }
 

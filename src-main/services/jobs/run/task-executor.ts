@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { specOn } from '../../../../shared/domain/environment.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
 import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
 import { isPoolWorker } from '../../../core/tasks/fairness/shares.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
@@ -202,7 +203,7 @@ export class TaskExecutor {
   }
 
   /** Starts to move the tasks that can continue elsewhere. */
-  moveTasks(why: string): readonly AttemptWork[] {
+  moveTasks(why: Text): readonly AttemptWork[] {
     return this.#supervisor.moveTasks(why);
   }
 
@@ -227,14 +228,14 @@ export class TaskExecutor {
     const { work, stop, isLegacy } = attempt;
     const { logger, faults, rest } = this.#options;
     const endWith = (outcome: AttemptOutcome): AttemptEnd => ({ outcome, outputs: null });
-    const fault = (reason: string): void => {
+    const fault = (reason: Text): void => {
       logger.error('unexpected error while running a task', { attempt: attemptFolderName(work.key), reason });
       faults.record(reason);
     };
     const refusal = this.#rejectionReason(work);
-    if (refusal !== null) return endWith({ type: 'rejected', reason: refusal });
+    if (refusal !== null) return endWith({ type: 'rejected', reason: english(refusal) });
     const unavailable = this.#unavailableReason(work, rest());
-    if (unavailable !== null) return endWith({ type: 'broken', reason: unavailable, retryable: true });
+    if (unavailable !== null) return endWith({ type: 'broken', reason: english(unavailable), retryable: true });
     this.#unstarted.add(attempt);
     try {
       const memory = this.#memory.forAttempt(attempt);
@@ -245,13 +246,13 @@ export class TaskExecutor {
         this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
       if (failure !== undefined && isDiskFailure(failure)) fault(failure.message);
       else if (failure !== undefined && !isLegacy && traitsOf(work.spec).mayRepeat && this.#isSubmitterAway(work))
-        return endWith({ type: 'returned', reason: msg('run.filesUnreachable') });
+        return endWith({ type: 'returned', reason: english(msg('run.filesUnreachable')) });
       return { ...end, outcome: memory.outcome(outcome) };
     } catch (error) {
       fault(String(error));
       return endWith({
         type: 'broken',
-        reason: msg('run.unexpectedError'),
+        reason: english(msg('run.unexpectedError')),
         retryable: true,
       });
     } finally {
@@ -287,7 +288,7 @@ export class TaskExecutor {
   }
 
   /** Why this machine rejects a task under the current policy and membership; null if it accepts it. */
-  #rejectionReason(work: AttemptWork, given?: TaskInputSummary, policy = this.#options.policy()): string | null {
+  #rejectionReason(work: AttemptWork, given?: TaskInputSummary, policy = this.#options.policy()): Text | null {
     const { roleOf, self, confinement } = this.#options;
     const submitter = { id: work.submitter, role: roleOf(work.submitter) };
     // A port could lead to any program of the owner, which is more than a restricted machine allows.
@@ -318,7 +319,7 @@ export class TaskExecutor {
    * Why the machine is unavailable for a task. Owners can reserve their machine at times, but their own tasks always
    * run.
    */
-  #unavailableReason({ submitter }: AttemptWork, rest: Unavailability | null): string | null {
+  #unavailableReason({ submitter }: AttemptWork, rest: Unavailability | null): Text | null {
     const { self, clock } = this.#options;
     return rest === null || submitter === self ? null : unavailableMessage(rest, clock.wall());
   }
@@ -364,7 +365,7 @@ export class TaskExecutor {
         const onWritten = isPoolWorker(work.spec) ? memory.callEnded : undefined;
         const endFollowing = progress.follow({ key: work.key, folder, argv, isPrivate, onWritten });
         if (isOwn) return endFollowing;
-        const leave = (why: string): void => stop.abort(traitsOf(work.spec).mayMove ? new PlannedMove(why) : why);
+        const leave = (why: Text): void => stop.abort(traitsOf(work.spec).mayMove ? new PlannedMove(why) : why);
         const untrack = this.#suspender.track(work, program, leave);
         // A paused machine has no slots, but lets its tasks go on.
         const refusal = () => this.#rejectionReason(work, undefined, { ...this.#options.policy(), slots: 1 });
@@ -518,7 +519,7 @@ export function policyRejectionReason(
   policy: { readonly accepts: AcceptPolicy; readonly slots: number },
   submitter: { readonly id: NodeId; readonly role: Role | null },
   self: NodeId,
-): string | null {
+): Text | null {
   if (policy.slots === 0) return msg('run.ownerRunsNothing');
   if (submitter.role === null) return msg('run.submitterNoMember');
   if (submitter.role === 'observer') return msg('run.submitterIsObserver');

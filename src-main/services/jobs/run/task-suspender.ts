@@ -1,4 +1,5 @@
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { resourcesPerTask, type TaskResources } from '../../../core/tasks/task-resources.ts';
@@ -23,7 +24,7 @@ export interface TaskSuspenderOptions {
 interface TrackedTask {
   readonly work: AttemptWork;
   readonly program: RunningProcess;
-  readonly leave: (reason: string) => void;
+  readonly leave: (reason: Text) => void;
   /** When the process was suspended; null while it runs. */
   heldAt: Instant | null;
 }
@@ -54,7 +55,7 @@ export class TaskSuspender {
   }
 
   /** Starts tracking a process. Returns a function to call when the process has ended. */
-  track(work: AttemptWork, program: RunningProcess, leave: (reason: string) => void): () => void {
+  track(work: AttemptWork, program: RunningProcess, leave: (reason: Text) => void): () => void {
     const task: TrackedTask = { work, program, leave, heldAt: null };
     this.#tasks.add(task);
     this.update();

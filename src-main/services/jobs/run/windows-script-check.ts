@@ -6,6 +6,7 @@ import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { fail, type Failure } from '../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { isPosixShell, shellOperand, shellScriptsIn } from '../../common/shell-scripts.ts';
 
@@ -64,7 +65,7 @@ function scriptOf(argv: readonly string[]): Script | null {
 
 const isOwn = ({ path }: Script): boolean => path !== '' && !isAbsolute(path) && !path.split('/').includes('..');
 
-function problemOf({ path, isForShell }: Script, head: string): string | null {
+function problemOf({ path, isForShell }: Script, head: string): Text | null {
   if (/^(?:\xff\xfe|\xfe\xff|#\0!\0)/.test(head)) return msg('run.utf16Script', { path });
   if (head.startsWith('\xef\xbb\xbf')) return msg('run.scriptWithBom', { path });
   if (head.includes('\0') || !/^[^\n]*\r\n/.test(head)) return null;

@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
 import { namingJob } from '../../../../shared/contract/submit-job.ts';
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { assumedPeakBytes } from '../../../../shared/domain/known-programs.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
@@ -236,7 +237,7 @@ async function submit(
   if (number === undefined) await numbered?.(answer.job);
   const { taskCount, inputBytes } = plan;
   const remarks = isInPlace
-    ? [input.noCopy === true ? msg('submit.notCopied') : msg('files.readInPlace', { size: formatIecSize(inputBytes) })]
+    ? [input.noCopy === true ? msg('submit.notCopied') : msg('files.readInPlace', { size: byteAmount(inputBytes) })]
     : [];
   // The caller may delete its files once this returns, so it waits for the copy while the first tasks run.
   if (storage.own === 'copy-meanwhile')
@@ -289,7 +290,7 @@ async function cancelUncopied(
     job,
     indices: null,
     by: 'Skein',
-    reason: msg('submit.notReadToEnd'),
+    reason: english(msg('submit.notReadToEnd')),
   });
   // The user may retry the job.
   if (cancelled.ok) await succeeds(clearUnannounced(peer, manifest));
@@ -382,7 +383,7 @@ function withImpliedOptions(submission: CheckedSubmission): CheckedSubmission {
 }
 
 /** Throws a FailureError that names the machines that still need an update. */
-function requireLevel(peer: SubmissionPlanDependencies, what: string, level: number): void {
+function requireLevel(peer: SubmissionPlanDependencies, what: Text, level: number): void {
   const failure = checkFeatureLevel(what, level, levelViewOf(peer));
   if (failure !== null) throw new FailureError(failure);
 }
@@ -431,7 +432,7 @@ async function storeSubmission(
   return manifest;
 }
 
-export function planWarnings(plan: SubmissionPlan): string[] {
+export function planWarnings(plan: SubmissionPlan): Text[] {
   const { remarks } = plan;
   const more = remarks.length - warningsShown;
   const warnings = [

@@ -1,6 +1,7 @@
 import type { JobDetail } from '../../../../shared/contract/tasks.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { Text, Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { mayReadJob, type Job } from '../../../core/tasks/job.ts';
 import type { TaskFiles } from '../../files/copies/task-files.ts';
@@ -12,9 +13,9 @@ const tasksMax = 10;
 export async function checkpointNotices(
   { held, self }: { readonly held: Pick<TaskFiles, 'findCheckpoints'>; readonly self: NodeId },
   job: Job,
-  tasks: JobDetail['tasks'],
+  tasks: Unrendered<JobDetail>['tasks'],
   now: number,
-): Promise<string[]> {
+): Promise<Text[]> {
   if (job.spec.state === undefined || !mayReadJob(job, self)) return [];
   const begun = tasks.filter(({ state, attempts }) => state !== 'succeeded' && attempts.length > 0).slice(0, tasksMax);
   return Promise.all(

@@ -1,9 +1,10 @@
+import type { Text } from '../../../../shared/language/message.ts';
 import type { TaskTable } from '../../../core/tasks/task-table.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
-import { msg } from '../../../../shared/language/msg.ts';
+import { msg, msgToStore } from '../../../../shared/language/msg.ts';
 
 /** The most tasks sampled, evenly across the job. */
 const samplesMax = 64;
@@ -47,7 +48,7 @@ export class EtaEstimator {
   }
 
   /** The time left as text, such as “about 4 min left”; empty if there is no estimate. */
-  format(job: Job): string {
+  format(job: Job): Text {
     const endsAt = this.endOf(job);
     return endsAt === null ? '' : formatJobTimeLeft(endsAt - this.#options.clock.wall());
   }
@@ -95,14 +96,14 @@ export class EtaEstimator {
   }
 }
 
-const isPrefetched = ({ reason }: Attempt): boolean => reason === msg('placement.prefetched');
+const isPrefetched = ({ reason }: Attempt): boolean => reason === msgToStore('placement.prefetched');
 const slotTakenAt = (attempt: Attempt): number =>
   (isPrefetched(attempt) ? attempt.startedAt : null) ?? attempt.assignedAt;
 
 const [secondMs, minuteMs, hourMs] = [1_000, 60_000, 3_600_000];
 
 /** Formats a remaining time, rounded to match the precision of an estimate: “about 4 min left”. */
-export function formatJobTimeLeft(leftMs: number): string {
+export function formatJobTimeLeft(leftMs: number): Text {
   if (leftMs < 10 * secondMs) return msg('status.fewSecondsLeft');
   if (leftMs < minuteMs) return msg('status.secondsLeft', { seconds: 10 * Math.ceil(leftMs / (10 * secondMs)) });
   const minutes = Math.ceil(leftMs / minuteMs);

@@ -1,7 +1,8 @@
+import { joined, phrase, sentences, storedText, type Text } from '../../../../shared/language/message.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
-import { msg } from '../../../../shared/language/msg.ts';
+import { msg, msgToStore } from '../../../../shared/language/msg.ts';
 import { explainJob, explainTask } from '../../../core/tasks/explain-placement.ts';
 import { narrowJobToTask, type Job, type Task } from '../../../core/tasks/job.ts';
 import { whyIneligible, type Worker } from '../../../core/tasks/placement.ts';
@@ -12,7 +13,7 @@ import { unreachableReason, type AbsenceDependencies } from './unreachable-reaso
 import { asFirstWaiting, placementOf, workersOf } from './jobs-view.ts';
 import { probePlacementOutlook, type OutlookDependencies } from '../executable-probe.ts';
 import { findUnmetRequirements, toSentence } from './unmet-requirements.ts';
-import { formatAttemptOutcome } from './format-task-status.ts';
+import { formatAttemptOutcome, stateName } from './format-task-status.ts';
 import { formatTaskSuspension, workerUnavailableReason } from './unavailable-reason.ts';
 import { bottleneckOf } from './job-bottleneck.ts';
 
@@ -43,9 +44,9 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
   const unreachable = unreachableReason(peer, job, single ? task : null);
   const why =
     unreachable !== null
-      ? msg('status.waitsBecause', { reason: unreachable.reason, hint: unreachable.hint }).trimEnd()
-      : `${formatDeputyNote(peer, job)}${unschedulable === null ? '' : `${toSentence(unschedulable.words)} `}${sentence}`;
-  const unavailableReason = (node: NodeId): string | null => {
+      ? sentences(msg('status.waitsBecause', { reason: unreachable.reason }), unreachable.hint)
+      : phrase`${formatDeputyNote(peer, job)}${unschedulable === null ? '' : phrase`${toSentence(unschedulable.words)} `}${sentence}`;
+  const unavailableReason = (node: NodeId): Text | null => {
     const worker = view.workers.find((each) => each.node === node);
     return worker === undefined ? null : workerUnavailableReason(asking, worker, peer.hints.unavailabilityOf(node));
   };
@@ -53,13 +54,11 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
   const { bottleneck, raceHint } = index === null ? bottleneckOf(peer, job) : {};
   const absent = [...olderMachines(peer, job), ...sleepingMachines(peer, asking)];
   return {
-    sentence: [why, suspension && msg('placement.jobStatus', { state: suspension }), bottleneck, raceHint]
-      .filter(Boolean)
-      .join(' '),
+    sentence: sentences(why, suspension && msg('placement.jobStatus', { state: suspension }), bottleneck, raceHint),
     machines: [
       ...machines.map((machine) => ({
         node: nodeRef(peer.membership, machine.node),
-        verdict: `${unavailableReason(machine.node) ?? machine.verdict}${formatUnsignedNote(peer, job, machine.node)}`,
+        verdict: phrase`${unavailableReason(machine.node) ?? machine.verdict}${formatUnsignedNote(peer, job, machine.node)}`,
         eligible: machine.eligible,
         doneInMs: machine.doneInMs ?? undefined,
         distance: machine.distance ?? undefined,
@@ -75,10 +74,10 @@ export async function explain(peer: ExplainDependencies, known: Job, index: numb
   };
 }
 
-const formatDeputyNote = (peer: ExplainDependencies, job: Job): string =>
+const formatDeputyNote = (peer: ExplainDependencies, job: Job): Text =>
   job.endedAt !== null || peer.jobs.view.isSubmitterPresent(job)
     ? ''
-    : `${msg('status.continuesWithout', { name: nodeRef(peer.membership, job.submitter).name })} `;
+    : phrase`${msg('status.continuesWithout', { name: nodeRef(peer.membership, job.submitter).name })} `;
 
 /** The sleeping machines that could run the job, and whether they were woken. */
 function sleepingMachines(peer: ExplainDependencies, job: Job): Explanation['machines'] {
@@ -104,10 +103,10 @@ function offlineMachines(
     .map(({ id }) => ({ node: nodeRef(peer.membership, id), verdict: msg('status.isOffline'), eligible: false }));
 }
 
-function formatWakeStatus(peer: ExplainDependencies, node: NodeId): string {
+function formatWakeStatus(peer: ExplainDependencies, node: NodeId): Text {
   const last = peer.waker.lastOf(node);
   if (last === null) return msg('status.asleep');
-  const again = last.times === 1 ? '' : `, ${msg('status.timesSoFar', { times: last.times })}`;
+  const again = last.times === 1 ? '' : phrase`, ${msg('status.timesSoFar', { times: last.times })}`;
   return msg('status.wokenNotOnline', { duration: formatApproximateDuration(last.agoMs), again });
 }
 
@@ -136,28 +135,28 @@ async function withProbedExecutables(peer: ExplainDependencies, job: Job): Promi
  * A note for a machine whose owner lists the submitter as allowed: the job is unsigned, so nothing proves who submitted
  * it.
  */
-function formatUnsignedNote(peer: ExplainDependencies, job: Job, node: NodeId): string {
+function formatUnsignedNote(peer: ExplainDependencies, job: Job, node: NodeId): Text {
   const isNamed = workersOf(peer).some(
     (worker) =>
       worker.node === node && worker.accepts.from === 'listed' && worker.accepts.members.includes(job.submitter),
   );
   if (job.signature !== undefined || !isNamed || job.submitter === node) return '';
-  return `; ${msg('status.unsignedJob', { name: nodeRef(peer.membership, job.submitter).name })}`;
+  return phrase`; ${msg('status.unsignedJob', { name: nodeRef(peer.membership, job.submitter).name })}`;
 }
 
 /** A heavy job begins with many tasks that are handed back before they start. */
 const isNotable = ({ outcome }: Task['attempts'][number]): boolean =>
-  outcome?.type !== 'returned' || outcome.reason !== msg('run.noMemoryYet');
+  outcome?.type !== 'returned' || outcome.reason !== msgToStore('run.noMemoryYet');
 
-function taskHistory(peer: ExplainDependencies, task: Task): string[] {
+function taskHistory(peer: ExplainDependencies, task: Task): Text[] {
   return task.attempts.map((attempt) => {
     const where = nodeRef(peer.membership, attempt.node).name;
     const end =
       attempt.endedAt === null
         ? attempt.state
         : attempt.outcome?.type === 'returned'
-          ? attempt.outcome.reason
-          : `${attempt.state}${attempt.outcome === null ? '' : ` (${formatAttemptOutcome(attempt.outcome)})`}`;
+          ? storedText(attempt.outcome.reason)
+          : phrase`${stateName(attempt)}${attempt.outcome === null ? '' : phrase` (${formatAttemptOutcome(attempt.outcome)})`}`;
     const what = msg('status.attemptHistory', {
       job: task.job,
       index: task.index,
@@ -166,7 +165,8 @@ function taskHistory(peer: ExplainDependencies, task: Task): string[] {
       token: attempt.token,
       end,
     });
-    return [what, ...(attempt.reason === '' ? [] : [msg('status.chosenBecause', { reason: attempt.reason })])].join(
+    return joined(
+      [what, ...(attempt.reason === '' ? [] : [msg('status.chosenBecause', { reason: storedText(attempt.reason) })])],
       ' ',
     );
   });

@@ -1,4 +1,5 @@
 import { formatPackageNames } from '../../../../shared/domain/environment.ts';
+import { joined, phrase, storedText, type Text } from '../../../../shared/language/message.ts';
 import { describeDoubt } from '../../../core/tasks/describe-blame.ts';
 import { pendingEnvironment } from '../../../core/tasks/job-requirements.ts';
 import { transferText, type TaskTransferProgress } from '../../files/transfer/transfer-progress.ts';
@@ -11,42 +12,48 @@ import { metStopCondition } from '../../../core/tasks/stop-condition.ts';
 import type { ProgressReport } from '../output/task-progress.ts';
 import { currentWording } from '../../../../shared/language/stored-text.ts';
 
-const exitCodeMeanings: Readonly<Record<number, string>> = {
+const exitCodeMeanings: Readonly<Record<number, Text>> = {
   126: msg('status.exitNotExecutable'),
   127: msg('status.exitNotFound'),
-  130: 'interrupted',
+  130: msg('term.interrupted'),
   137: msg('status.exitKilled'),
   139: msg('status.exitSegfault'),
   143: msg('status.exitTerminated'),
 };
 
 /** Describes how an attempt ended. */
-export function formatAttemptOutcome(outcome: AttemptOutcome | null): string {
+export function formatAttemptOutcome(outcome: AttemptOutcome | null): Text {
   if (outcome === null) return '';
   switch (outcome.type) {
     case 'exited': {
       const meaning = exitCodeMeanings[outcome.exitCode];
       return outcome.exitCode === 0
         ? msg('status.exitZero')
-        : msg('status.exitCode', { exitCode: outcome.exitCode, detail: meaning === undefined ? '' : `: ${meaning}` });
+        : msg('status.exitCode', {
+            exitCode: outcome.exitCode,
+            detail: meaning === undefined ? '' : phrase`: ${meaning}`,
+          });
     }
     case 'signalled':
       return msg('status.signalled', { signal: outcome.signal });
     case 'timed-out':
       return msg('status.overTimeLimit');
     case 'cancelled':
-      return 'cancelled';
+      return msg('term.cancelled');
     case 'rejected':
-      return msg('log.refused', { message: outcome.reason });
+      return msg('log.refused', { message: storedText(outcome.reason) });
     case 'lost':
       return msg('status.machineLost');
     case 'returned':
     case 'broken':
-      return outcome.reason;
+      return storedText(outcome.reason);
     default:
       return assertNever(outcome);
   }
 }
+
+export const stateName = ({ state }: Pick<Task | Task['attempts'][number], 'state'>): Text =>
+  msg(state === 'timed-out' ? 'term.timedOut' : `term.${state}`);
 
 /** Describes a task's state in one sentence; empty if the state needs no explanation. */
 export function formatTaskStatus(
@@ -55,11 +62,11 @@ export function formatTaskStatus(
   name: (node: NodeId) => string,
   transfer: TaskTransferProgress | null,
   progress: ProgressReport | null,
-): string {
+): Text {
   const latest = task.attempts.at(-1);
   if (progress !== null && latest !== undefined && task.state === 'running') {
     const far = msg('status.runningWithProgress', { machine: name(latest.node), percent: progress.percent });
-    return progress.text === '' ? far : `${far}: ${progress.text}`;
+    return progress.text === '' ? far : phrase`${far}: ${progress.text}`;
   }
   if (transfer !== null && latest !== undefined && (task.state === 'fetching' || task.state === 'uploading'))
     return msg('status.stateOnMachine', {
@@ -77,7 +84,11 @@ export function formatTaskStatus(
     case 'uploading':
       return latest === undefined
         ? currentWording(task.reason)
-        : msg('status.stateOnMachine', { state: task.state, machine: name(latest.node), detail: latest.reason });
+        : msg('status.stateOnMachine', {
+            state: task.state,
+            machine: name(latest.node),
+            detail: storedText(latest.reason),
+          });
     case 'succeeded':
       return latest === undefined ? '' : msg('status.succeededOn', { machine: name(latest.node) });
     default:
@@ -94,36 +105,36 @@ export function formatTaskStatus(
  */
 export function formatJobStatus(
   job: Job,
-  waiting: string,
+  waiting: Text,
   transfer: TaskTransferProgress | null,
-  left: string,
+  left: Text,
   unconfirmed = 0,
-): string {
+): Text {
   const { counts, taskCount } = job;
   const done = counts.succeeded + counts.failed + counts.cancelled + counts['timed-out'];
   if (job.endedAt !== null) {
     if (counts.succeeded === taskCount)
-      return taskCount === 1 ? 'succeeded' : msg('status.allSucceeded', { taskCount });
+      return taskCount === 1 ? msg('term.succeeded') : msg('status.allSucceeded', { taskCount });
     const parts = [
-      [counts.failed, 'failed'],
+      [counts.failed, msg('term.failed')],
       [counts['timed-out'], msg('status.timedOut')],
-      [counts.cancelled, 'cancelled'],
-      [counts.succeeded, 'succeeded'],
+      [counts.cancelled, msg('term.cancelled')],
+      [counts.succeeded, msg('term.succeeded')],
     ] as const;
     const isStopped = counts.cancelled > 0 && metStopCondition(job.spec, counts, taskCount) !== null;
-    const ended = parts
-      .filter(([count]) => count > 0)
-      .map(([count, word]) => (taskCount === 1 ? word : `${count} ${word}`))
-      .join(', ');
+    const ended = joined(
+      parts.filter(([count]) => count > 0).map(([count, word]) => (taskCount === 1 ? word : phrase`${count} ${word}`)),
+      ', ',
+    );
     return isStopped ? msg('status.stoppedAfter', { condition: job.spec.stopAfter ?? '', counts: ended }) : ended;
   }
   const live = counts.assigned + counts.fetching + counts.running + counts.uploading - unconfirmed;
   if (live === 0 && counts.waiting > 0) return waiting || msg('status.waitingForMachine');
-  const moving = transfer === null ? '' : `, ${msg('status.transferring', { transfer: transferText(transfer) })}`;
-  const soon = left === '' ? '' : `, ${left}`;
+  const moving = transfer === null ? '' : phrase`, ${msg('status.transferring', { transfer: transferText(transfer) })}`;
+  const soon = left === '' ? '' : phrase`, ${left}`;
   const progress =
     taskCount === 1
-      ? job.state
+      ? stateName(job)
       : msg('status.jobProgress', { done, taskCount, live, timeLeft: soon, transfer: moving });
   return waiting === '' || counts.waiting === 0 ? progress : msg('status.othersWait', { progress, waiting });
 }

@@ -1,6 +1,7 @@
 import type { Job as JobView } from '../../../../shared/contract/tasks.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
+import { storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { quorumOf, findVoter } from '../../../core/paxos/voters.ts';
 import { jobDependenciesOf } from '../../../core/tasks/job-dependencies.ts';
@@ -19,11 +20,18 @@ export interface HandoverDependencies {
   readonly jobs: JobManager;
 }
 
-const needed = (why: string): JobView['handover'] => ({ state: 'needed', words: msg('status.keepMachineOn', { why }) });
-const done = (): JobView['handover'] => ({ state: 'done', words: msg('status.mayCloseMachine') });
+const needed = (why: Text): Unrendered<JobView>['handover'] => ({
+  state: 'needed',
+  words: msg('status.keepMachineOn', { why }),
+});
+const done = (): Unrendered<JobView>['handover'] => ({ state: 'done', words: msg('status.mayCloseMachine') });
 
 /** Whether an unfinished local job would continue if this machine were shut down now. */
-export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new Set<JobId>()): JobView['handover'] {
+export function handoverStatus(
+  peer: HandoverDependencies,
+  job: Job,
+  seen = new Set<JobId>(),
+): Unrendered<JobView>['handover'] {
   if (
     job.submitter !== peer.self ||
     job.endedAt !== null ||
@@ -51,7 +59,7 @@ export function handoverStatus(peer: HandoverDependencies, job: Job, seen = new 
 }
 
 /** Whether another machine's job, whose submitter is away, would continue without this machine's copy of its inputs. */
-export function holderStatus(peer: HandoverDependencies, job: Job): JobView['handover'] {
+export function holderStatus(peer: HandoverDependencies, job: Job): Unrendered<JobView>['handover'] {
   const tasks = job.copies.get(peer.self)?.tasks ?? 0;
   return tasks === 0 || peer.jobs.view.isSubmitterPresent(job) ? undefined : copyStatus(peer, job, tasks);
 }
@@ -60,7 +68,7 @@ function copyStatus(
   { self, jobs: { view }, replica, membership }: HandoverDependencies,
   job: Job,
   tasks: number,
-): JobView['handover'] {
+): Unrendered<JobView>['handover'] {
   const candidate = inputReplicaCandidates(job, view, replica.state()).find((node) => node !== self);
   if (candidate === undefined) return needed(msg('status.noDeputy'));
   if (view.copiesOf(job).some((copy) => copy.node !== self && copy.tasks >= tasks)) return done();
@@ -69,12 +77,13 @@ function copyStatus(
   const { files } = job.spec;
   const bytesLeft = copy?.bytesLeft ?? (files && files.sharedBytes + files.ownBytes * job.taskCount);
   if (bytesLeft === undefined) return { state: 'copying', words: msg('status.inputsNotCopied', { name }) };
-  if (copy?.error) return { state: 'needed', words: msg('status.inputCopyFailed', { name, error: copy.error }) };
+  if (copy?.error)
+    return { state: 'needed', words: msg('status.inputCopyFailed', { name, error: storedText(copy.error) }) };
 
   return {
     state: 'copying',
     bytesLeft,
-    words: msg('status.inputsLeftToCopy', { size: formatIecSize(bytesLeft), name }),
+    words: msg('status.inputsLeftToCopy', { size: byteAmount(bytesLeft), name }),
   };
 }
 

@@ -1,18 +1,13 @@
 import type { Finding } from '../../../../shared/contract/diagnosis.ts';
-import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
+import type { Text, Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { ResultForwarder } from '../../files/results/result-forwarder.ts';
 import type { JobManager } from '../job-manager.ts';
 import type { LocalFaultBreaker } from '../run/fault-breaker.ts';
 
 /** Describes this machine's problem as a worker or submitter in one sentence; empty if there is none. */
-export function faultNotice({
-  faults,
-  jobs,
-}: {
-  readonly jobs: JobManager;
-  readonly faults: LocalFaultBreaker;
-}): string {
+export function faultNotice({ faults, jobs }: { readonly jobs: JobManager; readonly faults: LocalFaultBreaker }): Text {
   if (faults.message !== null) return msg('status.localFault', { message: faults.message });
   const failure = jobs.logs.all.find((log) => log.failure !== null)?.failure;
   return failure ? msg('status.cannotStoreJobs', { message: failure.message }) : '';
@@ -25,7 +20,7 @@ export interface JobFindingsDependencies {
 }
 
 /** The part of `skein doctor` that is about jobs. */
-export function* jobFindings(peer: JobFindingsDependencies): Generator<Finding> {
+export function* jobFindings(peer: JobFindingsDependencies): Generator<Unrendered<Finding>> {
   const fault = faultNotice(peer);
   if (fault !== '')
     yield {
@@ -39,7 +34,7 @@ export function* jobFindings(peer: JobFindingsDependencies): Generator<Finding> 
     yield {
       about: 'swarm',
       state: 'notice',
-      text: msg('status.resultsWaitHere', { bytes: formatIecSize(bytes) }),
+      text: msg('status.resultsWaitHere', { bytes: byteAmount(bytes) }),
       next: lastError === '' ? '' : msg('status.lastDeliveryFailed', { lastError }),
     };
 }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Job as JobView } from '../../../../shared/contract/tasks.ts';
+import type { Unrendered } from '../../../../shared/language/message.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { jobView, type JobViewDependencies } from './jobs-view.ts';
 import { listedJobs } from '../../common/name-resolution.ts';
@@ -14,7 +15,7 @@ const firstFrameJobs = 100;
 const jobsPerFrame = 500;
 
 export interface JobChanges {
-  readonly jobs: JobView[];
+  readonly jobs: Unrendered<JobView>[];
   readonly gone: number[];
 }
 
@@ -24,11 +25,11 @@ export interface JobChanges {
  */
 export class JobListCache {
   #peer: JobViewDependencies | null = null;
-  readonly #views = new Map<number, JobView>();
+  readonly #views = new Map<number, Unrendered<JobView>>();
   #cursor = 0;
 
   /** The current views, newest first. */
-  refresh(peer: JobViewDependencies): readonly JobView[] {
+  refresh(peer: JobViewDependencies): readonly Unrendered<JobView>[] {
     if (peer !== this.#peer) this.#views.clear();
     this.#peer = peer;
     const jobs = listedJobs(peer.replica.state());
@@ -48,7 +49,7 @@ export class JobListCache {
 }
 
 /** Removes the entries that are no longer among `views`, and returns their ids. */
-function pruneMissing(known: Map<number, JobView>, views: readonly JobView[]): number[] {
+function pruneMissing(known: Map<number, Unrendered<JobView>>, views: readonly Unrendered<JobView>[]): number[] {
   const there = new Set(views.map(({ id }) => id));
   const gone = [...known.keys()].filter((id) => !there.has(id));
   for (const id of gone) known.delete(id);
@@ -56,7 +57,7 @@ function pruneMissing(known: Map<number, JobView>, views: readonly JobView[]): n
 }
 
 /** Whether the job had ended when its view was built, and has neither restarted nor received results since. */
-const isSettled = (known: JobView, { endedAt, refusedResults }: Job): boolean =>
+const isSettled = (known: Unrendered<JobView>, { endedAt, refusedResults }: Job): boolean =>
   known.endedAt !== null &&
   known.endedAt === endedAt &&
   known.refusedResults === refusedResults &&
@@ -65,10 +66,10 @@ const isSettled = (known: JobView, { endedAt, refusedResults }: Job): boolean =>
 
 /** Tracks the job views sent to one watcher, so that it only receives changes. */
 export class JobChangeTracker {
-  readonly #sent = new Map<number, JobView>();
+  readonly #sent = new Map<number, Unrendered<JobView>>();
 
   /** Yields the changes in batches. Always yields at least one, so that the watcher knows that it is up to date. */
-  *changes(views: readonly JobView[]): Generator<JobChanges> {
+  *changes(views: readonly Unrendered<JobView>[]): Generator<JobChanges> {
     const isFirst = this.#sent.size === 0;
     const changed = views.filter((view) => this.#sent.get(view.id) !== view);
     for (const view of changed) this.#sent.set(view.id, view);

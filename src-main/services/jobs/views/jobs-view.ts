@@ -1,6 +1,7 @@
 import type { AttemptView, Job as JobView, JobDetail, Task as TaskView } from '../../../../shared/contract/tasks.ts';
 import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
 import type { Attempt, AttemptOutcome, JobManifest, TaskState } from '../../../../shared/domain/task.ts';
+import { phrase, storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { lockBlockerIn } from '../../../core/state-machine/state.ts';
 import { describeAwaitedBlame } from '../../../core/tasks/describe-blame.ts';
@@ -61,11 +62,11 @@ export interface JobViewDependencies extends WaitReasonDependencies {
   readonly isOnWifi: () => boolean;
 }
 
-export const jobsView = (peer: JobViewDependencies): { jobs: JobView[] } => ({
+export const jobsView = (peer: JobViewDependencies): { jobs: Unrendered<JobView>[] } => ({
   jobs: listedJobs(peer.replica.state()).map((job) => jobView(peer, job)),
 });
 
-export function jobView(peer: JobViewDependencies, job: Job): JobView {
+export function jobView(peer: JobViewDependencies, job: Job): Unrendered<JobView> {
   const { counts } = job;
   const unreachable = unreachableReason(peer, job);
   const unconfirmed = unconfirmedAttempts(peer, job);
@@ -111,7 +112,7 @@ export function jobView(peer: JobViewDependencies, job: Job): JobView {
   };
 }
 
-function deliveryOf({ delivery, membership }: JobViewDependencies, job: Job): JobView['delivery'] {
+function deliveryOf({ delivery, membership }: JobViewDependencies, job: Job): Unrendered<JobView>['delivery'] {
   const state = delivery.stateOf(job.id);
   if (state === null) return null;
   const { deferred, ...rest } = state;
@@ -121,7 +122,7 @@ function deliveryOf({ delivery, membership }: JobViewDependencies, job: Job): Jo
 }
 
 /** The job's status line. A job with a single task shows that task's status. */
-function reasonOf(peer: JobViewDependencies, job: Job, unconfirmed: readonly LiveAttempt[]): string {
+function reasonOf(peer: JobViewDependencies, job: Job, unconfirmed: readonly LiveAttempt[]): Text {
   if (unconfirmed[0] !== undefined && unconfirmed.length === liveCount(job.counts))
     return msg('status.workerUnreachable', { name: nodeRef(peer.membership, unconfirmed[0].node).name });
   const isUnstarted = job.counts.running === 0 && job.counts.assigned + job.counts.fetching > 0;
@@ -137,7 +138,7 @@ function reasonOf(peer: JobViewDependencies, job: Job, unconfirmed: readonly Liv
       : formatTaskSuspension(peer, job, only) ||
         formatTaskStatus(job, only, name, transfer, peer.progress.of(job.id, 0));
   if (text === '') return formatJobStatus(job, whyWaiting(peer, job), transfer, left, unconfirmed.length);
-  return left === '' ? text : `${text}, ${left}`;
+  return left === '' ? text : phrase`${text}, ${left}`;
 }
 
 /** `manifest` is null if this machine does not have it; the tasks then have no labels. */
@@ -146,7 +147,7 @@ export function jobDetail(
   job: Job,
   page: TaskPage,
   manifest: JobManifest | null,
-): JobDetail {
+): Unrendered<JobDetail> {
   const { tasks } = peer.replica.state();
   const one = page.index === null ? null : tasks.task(job.id, page.index);
   const isSorted = page.failedFirst && page.state === null;
@@ -180,7 +181,7 @@ export function jobDetail(
 }
 
 /** The machine whose owner's settings keep the job's tasks waiting. */
-function blockingOwner(peer: JobViewDependencies, job: Job): JobDetail['owner'] {
+function blockingOwner(peer: JobViewDependencies, job: Job): Unrendered<JobDetail>['owner'] {
   if (job.counts.waiting === 0) return undefined;
   const owner =
     unschedulableReason(
@@ -193,12 +194,12 @@ function blockingOwner(peer: JobViewDependencies, job: Job): JobDetail['owner'] 
 }
 
 /** A hint at what would let a waiting job start. */
-function hintFor(peer: JobViewDependencies, job: Job): string {
+function hintFor(peer: JobViewDependencies, job: Job): Text {
   if (job.state !== 'waiting') return '';
   const [first] = peer.replica.state().tasks.tasksPage(job.id, 0, 1, 'waiting').tasks;
   const { outcome, node: last } = first?.attempts.at(-1) ?? {};
   if (outcome?.type === 'broken' && last !== undefined)
-    return msg('status.lastError', { name: nodeRef(peer.membership, last).name, reason: outcome.reason });
+    return msg('status.lastError', { name: nodeRef(peer.membership, last).name, reason: storedText(outcome.reason) });
   const owner = blockingOwner(peer, job);
   if (owner !== undefined) return msg('status.ownerCanAllow', { name: owner.name });
   const asked = boundTo(asFirstWaiting(peer, job).spec) ?? [];
@@ -230,7 +231,7 @@ export interface WaitReasonDependencies extends AbsenceDependencies {
 }
 
 /** Explains in one sentence why a job's waiting tasks are unassigned; empty if none is waiting. */
-export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
+export function whyWaiting(peer: WaitReasonDependencies, whole: Job): Text {
   if (whole.counts.waiting === 0) return '';
   const job = asFirstWaiting(peer, whole);
   const state = peer.replica.state();
@@ -281,7 +282,7 @@ export function whyWaiting(peer: WaitReasonDependencies, whole: Job): string {
     : msg('status.resourcesTaken', { machines });
 }
 
-function formatFasterMachine(peer: WaitReasonDependencies, job: Job): string {
+function formatFasterMachine(peer: WaitReasonDependencies, job: Job): Text {
   const sooner = findAwaitedFasterWorker(placementOf(peer, job), job);
   return sooner === null ? '' : msg('status.fasterMachineExpected', { machine: sooner });
 }
@@ -291,8 +292,8 @@ function taskView(
   job: Job,
   task: Task,
   manifest: JobManifest | null,
-  waitReason?: string,
-): TaskView {
+  waitReason?: Text,
+): Unrendered<TaskView> {
   const item = manifest === null ? undefined : taskItemAt(manifest, task.index);
   const name = (node: Attempt['node']): string => nodeRef(peer.membership, node).name;
   const progress = peer.progress.of(job.id, task.index);
@@ -323,7 +324,7 @@ function taskView(
   };
 }
 
-function attemptView(peer: JobViewDependencies, job: Job, attempt: Attempt): AttemptView {
+function attemptView(peer: JobViewDependencies, job: Job, attempt: Attempt): Unrendered<AttemptView> {
   return {
     number: attempt.number,
     node: nodeRef(peer.membership, attempt.node),
@@ -339,7 +340,7 @@ function attemptView(peer: JobViewDependencies, job: Job, attempt: Attempt): Att
     exitCode: exitCodeOf(attempt.outcome),
     signal: attempt.outcome?.type === 'signalled' ? attempt.outcome.signal : null,
     peakBytes: attempt.outcome !== null && 'peakBytes' in attempt.outcome ? attempt.outcome.peakBytes : undefined,
-    reason: attempt.reason,
+    reason: storedText(attempt.reason),
   };
 }
 

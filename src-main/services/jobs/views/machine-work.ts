@@ -1,5 +1,6 @@
 import type { Peer } from '../../../../shared/contract/peers.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { Unrendered } from '../../../../shared/language/message.ts';
 import type { Job, LiveAttempt } from '../../../core/tasks/job.ts';
 import { isAccepted, type Worker } from '../../../core/tasks/placement.ts';
 import { labelOf } from '../../common/placeholders.ts';
@@ -37,7 +38,10 @@ export function unconfirmedAttempts({ replica, jobs: { view } }: WorkSources, jo
 }
 
 /** The tasks assigned to a machine, running ones first. */
-export async function assignedTasks(peer: MachineWorkDependencies, node: NodeId): Promise<Peer['assigned']> {
+export async function assignedTasks(
+  peer: MachineWorkDependencies,
+  node: NodeId,
+): Promise<Unrendered<Peer>['assigned']> {
   const { tasks } = peer.replica.state();
   const isReachable = peer.jobs.view.isConnected(node);
   const open = tasks.openOn(node).toSorted((a, b) => Number(b.state === 'running') - Number(a.state === 'running'));

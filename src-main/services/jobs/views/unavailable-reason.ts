@@ -1,5 +1,6 @@
 import { awaitingConsentReason } from '../../../../shared/domain/accept-limits.ts';
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
+import { isSameText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { whyIneligible, type Worker } from '../../../core/tasks/placement.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
@@ -16,10 +17,10 @@ export function workerUnavailableReason(
   job: Parameters<typeof whyIneligible>[0],
   worker: Worker,
   unavailability: Unavailability | null,
-): string | null {
+): Text | null {
   const why = whyIneligible(job, worker);
   const whyElse = whyIneligible(job, { ...worker, accepts: { from: 'everyone' } });
-  const isOtherwiseEligible = whyElse === null || whyElse === awaitingConsentReason;
+  const isOtherwiseEligible = whyElse === null || isSameText(whyElse, awaitingConsentReason);
   return why !== null && unavailability !== null && isOtherwiseEligible
     ? formatUnavailability(unavailability, Date.now())
     : why;
@@ -30,7 +31,7 @@ export function formatTaskSuspension(
   peer: { readonly membership: MembershipSet; readonly hints: PeerHints },
   { submitter }: Pick<Job, 'submitter'>,
   task: Task,
-): string {
+): Text {
   const node = task.state === 'running' ? task.attempts.at(-1)?.node : undefined;
   const unavailability = node === undefined || node === submitter ? null : peer.hints.unavailabilityOf(node);
   if (node === undefined || unavailability === null) return '';

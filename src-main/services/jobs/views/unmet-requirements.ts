@@ -1,4 +1,5 @@
 import { specOn } from '../../../../shared/domain/environment.ts';
+import { capitalized, joined, phrase, storedText, type Text } from '../../../../shared/language/message.ts';
 import { unmetJobRequirements, describeMissingExecutables } from '../../../core/tasks/job-requirements.ts';
 import { isJobAllowedOn, type Job } from '../../../core/tasks/job.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
@@ -9,7 +10,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 
 export interface UnmetRequirements {
   /** The reason as text, such as “no machine has what it needs; …”. */
-  readonly words: string;
+  readonly words: Text;
   /** True if no member, online or offline, meets the job's requirements. Otherwise the job waits for an offline one. */
   readonly isHopeless: boolean;
 }
@@ -18,7 +19,7 @@ interface Candidate {
   readonly name: string;
   readonly isHere: boolean;
   /** The requirements that the machine does not meet; null if it has never reported its attributes. */
-  readonly lacks: readonly string[] | null;
+  readonly lacks: readonly Text[] | null;
 }
 
 export interface ProspectDependencies {
@@ -42,7 +43,7 @@ export function findUnmetRequirements(
     .filter(({ id, role }) => isJobAllowedOn(spec, id) && role !== 'observer')
     .map(({ id }): Candidate => {
       const attributes = inventory.attributesOf(id);
-      const programs = job.lacking.has(id) ? [describeMissingExecutables(spec)] : [];
+      const programs = job.lacking.has(id) ? [storedText(describeMissingExecutables(spec))] : [];
       return {
         name: nodeRef(peer.membership, id).name,
         isHere: online.has(id),
@@ -68,9 +69,9 @@ export function unmetRequirementsAmong(candidates: readonly Candidate[]): UnmetR
     words:
       closest === undefined
         ? msg('status.allExcluded')
-        : msg('status.requirementsUnmet', { name: closest.name, lacks: (closest.lacks ?? []).join(' and ') }),
+        : msg('status.requirementsUnmet', { name: closest.name, lacks: joined(closest.lacks ?? [], ' and ') }),
     isHopeless: true,
   };
 }
 
-export const toSentence = (words: string): string => `${words.slice(0, 1).toUpperCase()}${words.slice(1)}.`;
+export const toSentence = (words: Text): Text => phrase`${capitalized(words)}.`;

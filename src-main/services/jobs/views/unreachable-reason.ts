@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
+import { phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { waitingTasks } from '../../../core/tasks/job-record.ts';
@@ -14,8 +15,8 @@ import type { AbsentInputs } from '../submit/store/absent-inputs.ts';
 
 /** Why a job or task waits, and a hint at what would end the wait. */
 interface WaitReason {
-  readonly reason: string;
-  readonly hint: string;
+  readonly reason: Text;
+  readonly hint: Text;
 }
 
 export interface AbsenceDependencies {
@@ -109,7 +110,7 @@ function silentWorker(peer: AbsenceDependencies, job: Job, task: Task, node: Nod
     delayMs === 0
       ? msg('status.secondAttemptWhenIdle')
       : msg('status.secondAttemptIn', { delay: formatApproximateDuration(delayMs) });
-  return { reason: `${silence}; ${next}`, hint: msg('status.turnOnOrWait', { name }) };
+  return { reason: phrase`${silence}; ${next}`, hint: msg('status.turnOnOrWait', { name }) };
 }
 
 function missingResults(peer: AbsenceDependencies, job: Job): WaitReason | null {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { english } from '../../../../shared/language/message.ts';
 import { unreadableFailure } from '../../../../src-main/adapters/disk/disk-failure.ts';
 
 describe('a file without read permission', () => {
@@ -6,7 +7,7 @@ describe('a file without read permission', () => {
   const files = [{ absolute: '/home/anna/secret' }];
 
   it('is reported by name, not as a disk failure', () => {
-    expect(unreadableFailure(denied('/home/anna/secret'), files)).toMatchObject({
+    expect(english(unreadableFailure(denied('/home/anna/secret'), files))).toMatchObject({
       code: 'not-authorised',
       message: 'You do not have permission to read /home/anna/secret.',
     });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Failure } from '../../../../shared/domain/failure.ts';
+import { english } from '../../../../shared/language/message.ts';
 import type { Journal } from '../../../../src-main/ports/journal.ts';
 import { openJournal } from '../../../../src-main/adapters/disk/segment-journal.ts';
 import { journalSuite } from '../../../acceptance/journal.suite.ts';
@@ -60,7 +61,7 @@ async function runSteps(journal: Journal, onDone: (certain: number) => void): Pr
 async function recordedRun(): Promise<MemoryDisk> {
   const disk = new MemoryDisk();
   const opened = await open(disk);
-  if (!opened.ok) throw new Error(opened.failure.message);
+  if (!opened.ok) throw new Error(english(opened.failure.message));
   const failure = await runSteps(opened.value.journal, () => undefined);
   expect(failure).toBeNull();
   await opened.value.journal.close();
@@ -92,7 +93,7 @@ describe('a segment journal after a power cut', () => {
       for (const image of images.images({ sectorBytes: 512, imagesMax: 40, random })) {
         const disk = new MemoryDisk(image);
         const first = await open(disk);
-        if (!first.ok) throw new Error(first.failure.message);
+        if (!first.ok) throw new Error(english(first.failure.message));
         await new Promise<void>((resolve) =>
           first.value.journal.append([bytesOf('next')], { sync: true }, () => resolve()),
         );
@@ -138,7 +139,7 @@ describe('a segment journal on a full disk', () => {
       return { code: 'ENOSPC', bytesTaken: 500 };
     };
     const opened = await openJournal(dir, { files: disk, lockPath: null });
-    if (!opened.ok) throw new Error(opened.failure.message);
+    if (!opened.ok) throw new Error(english(opened.failure.message));
     expect(await runSteps(opened.value.journal, () => undefined)).toBeNull();
     // There are two files, because one of the steps replaces the head.
     expect(refused).toBe(2);
@@ -150,7 +151,7 @@ describe('a segment journal on a full disk', () => {
     const disk = new MemoryDisk();
     let syncs = 0;
     const opened = await openJournal(dir, { files: disk, lockPath: null, freeSpace: () => Promise.resolve(true) });
-    if (!opened.ok) throw new Error(opened.failure.message);
+    if (!opened.ok) throw new Error(english(opened.failure.message));
     disk.fault = (change) => {
       if (change.type !== 'sync') return null;
       syncs += 1;
@@ -166,7 +167,7 @@ describe('a torn tail', () => {
   it('is counted, and none of it reappears after the journal is reopened', async () => {
     const disk = new MemoryDisk();
     const first = await open(disk);
-    if (!first.ok) throw new Error(first.failure.message);
+    if (!first.ok) throw new Error(english(first.failure.message));
     // The first frame is as long as the marker that will replace it, so the second one would follow that marker.
     const torn = ['8 bytes.', 'undead'];
     await new Promise<void>((resolve) =>
@@ -178,7 +179,7 @@ describe('a torn tail', () => {
     changed[at] = 0;
     const after = new MemoryDisk(new Map([[path, changed]]));
     const second = await open(after);
-    if (!second.ok) throw new Error(second.failure.message);
+    if (!second.ok) throw new Error(english(second.failure.message));
     expect(second.value.records).toEqual([]);
     // The zeros after the records are preallocated space and do not count as torn bytes.
     const end = Buffer.from(bytes).indexOf('undead') + 'undead'.length;
@@ -213,7 +214,7 @@ describe('a segment journal with a changed byte', () => {
   it('detects corruption in a last record that was being written while the journal closed', async () => {
     const disk = new MemoryDisk();
     const opened = await open(disk);
-    if (!opened.ok) throw new Error(opened.failure.message);
+    if (!opened.ok) throw new Error(english(opened.failure.message));
     const written = new Promise<void>((resolve) =>
       opened.value.journal.append([bytesOf('the last one')], { sync: true }, () => resolve()),
     );
@@ -231,7 +232,7 @@ describe('a segment journal with a changed byte', () => {
     changed[40] = (changed[40] ?? 0) ^ 1;
     const result = await open(new MemoryDisk(new Map(whole).set(path, changed)));
     expect(!result.ok && result.failure).toMatchObject({ code: 'corrupt' });
-    expect(!result.ok && result.failure.message).toMatch(/journal-\d{8}-\d{8}\.seg is damaged at byte \d+/);
+    expect(english(!result.ok && result.failure.message)).toMatch(/journal-\d{8}-\d{8}\.seg is damaged at byte \d+/);
   });
 });
 

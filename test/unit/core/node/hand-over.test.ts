@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, sessionId, type NodeId } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { handOverTimeoutMs, preferredSuccessor } from '../../../../src-main/core/node/hand-over.ts';
 import { Cluster } from './cluster.ts';
 
@@ -25,7 +26,7 @@ describe('a hand-over', () => {
     // The best of the other voters is the one with the highest rank.
     expect(next).toBe([...cluster.others(old)].sort().at(-1));
     const reasons = cluster.events(next, 'role-changed').map(({ reason }) => reason);
-    expect(reasons).toContain('handed over: it goes to sleep');
+    expect(english(reasons)).toContain('handed over: it goes to sleep');
   });
 
   it('goes to the named voter', () => {
@@ -162,6 +163,6 @@ describe('a voter that is preferred as coordinator', () => {
     expect(coordinatesAt(cluster, old)).toBe(true);
     cluster.until(() => coordinatesAt(cluster, wanted), 25 * 60_000);
     const reasons = cluster.events(wanted, 'role-changed').map(({ reason }) => reason);
-    expect(reasons).toContain('handed over: it is the preferred coordinator');
+    expect(english(reasons)).toContain('handed over: it is the preferred coordinator');
   });
 });

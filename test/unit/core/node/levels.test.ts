@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { contentHash, nodeId, queueName, sessionId, type NodeId } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { instant } from '../../../../src-main/core/machine/time.ts';
 import { supportedLevel, level32, firstJobLogLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../../src-main/core/machine/limits.ts';
@@ -181,7 +182,7 @@ describe('a command above the feature level', () => {
     const sequence = swarm.ask(c, urgent(c));
     const [refused] = swarm.events(c, 'request-refused');
     expect(refused).toMatchObject({ sequence, failure: { code: 'unsupported-version' } });
-    expect(refused?.failure.message).toContain('machine node-b, node-c');
+    expect(english(refused?.failure.message)).toContain('machine node-b, node-c');
     expect(swarm.at(c).outstandingCount).toBe(0);
   });
 

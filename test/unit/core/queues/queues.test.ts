@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { contentHash, queueName, type FencingToken, type SessionId } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { level34 } from '../../../../src-main/core/levels/feature-levels.ts';
 import type { ApplyResult } from '../../../../src-main/core/state-machine/apply-result.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
@@ -140,8 +141,8 @@ describe('a queue', () => {
       const restored = restoreSnapshot(takeSnapshot(letters.log.state));
       return restored.ok ? restored.value.queues.get(queue)?.toSnapshot() : restored.failure;
     });
-    expect(snapshots.at(-1)).toEqual(letters.log.state.queues.get(queue)?.toSnapshot());
-    expect(snapshots.map((snapshot) => 'messages' in (snapshot ?? {}) && snapshot)).toMatchObject(
+    expect(english(snapshots.at(-1))).toEqual(letters.log.state.queues.get(queue)?.toSnapshot());
+    expect(english(snapshots.map((snapshot) => 'messages' in (snapshot ?? {}) && snapshot))).toMatchObject(
       [11, 22, 33].map((length) => ({ messages: { length } })),
     );
   });
@@ -210,7 +211,7 @@ describe('a queue', () => {
     letters.put('first line', { large });
     letters.put('small');
     const restored = restoreSnapshot(takeSnapshot(letters.log.state));
-    if (!restored.ok) throw new Error(restored.failure.message);
+    if (!restored.ok) throw new Error(english(restored.failure.message));
     letters.log.state = restored.value;
     expect([...letters.log.state.queues.tickets()]).toEqual([large.ticket]);
     expect(letters.log.state.queues.get(queue)).toMatchObject({ largeBytes: 5_000_000, bytes: 15 });
@@ -232,7 +233,7 @@ describe('a queue', () => {
       delayMs: 0,
     }));
     letters.log.full({ type: 'messages-put', queue, by: machine('a'), messages });
-    expect(letters.put('one more').result).toMatchObject({
+    expect(english(letters.put('one more').result)).toMatchObject({
       failure: { message: expect.stringContaining('100000 messages') },
     });
     expect(letters.log.do({ type: 'queue-purged', queue, failedOnly: false, by: 'ann' })).toMatchObject({
@@ -290,7 +291,7 @@ describe('a queue', () => {
               note(letters.log.full({ type: 'rest-ended', queue, since, delayMs }));
           } else {
             const restored = restoreSnapshot(takeSnapshot(letters.log.state));
-            if (!restored.ok) throw new Error(restored.failure.message);
+            if (!restored.ok) throw new Error(english(restored.failure.message));
             const [there, live] = [restored.value, letters.log.state].map(({ queues }) =>
               queues.get(queue)?.toSnapshot(),
             );

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { nodeId, slot, wallTime } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { bandMoveCooldownMs, withLoggedRanks, RankTable, topBand } from '../../../../src-main/core/ranks/rank-table.ts';
 import { apply } from '../../../../src-main/core/state-machine/apply.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
@@ -51,7 +52,7 @@ describe('the rank of a machine', () => {
     });
     const text = takeSnapshot(state);
     const restored = restoreSnapshot(text);
-    if (!restored.ok) throw new Error(restored.failure.message);
+    if (!restored.ok) throw new Error(english(restored.failure.message));
     expect(restored.value.ranks.rankOf(anna)).toBe(200);
     expect(restored.value.ranks.rankOf(boris)).toBe(50);
     expect(takeSnapshot(restored.value)).toBe(text);

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { jobId, queueName } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { Log, machine, run } from './harness.ts';
 
@@ -26,7 +27,7 @@ describe('a job over queue messages', () => {
     expect(log.submit(3, { messages }).type).toBe('job-accepted');
     log.full({ type: 'session-closed', session: run('a') });
     const restored = restoreSnapshot(takeSnapshot(log.state));
-    if (!restored.ok) throw new Error(restored.failure.message);
+    if (!restored.ok) throw new Error(english(restored.failure.message));
     log.state = restored.value;
     expect(counts()).toMatchObject({ taken: 3, ready: 0 });
     for (const key of log.assignAll()) log.finish('b', key);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { english } from '../../../../shared/language/message.ts';
 import { membersMax } from '../../../../src-main/core/machine/limits.ts';
 import { nodeId } from '../../../../shared/domain/ids.ts';
 import { LevelTable } from '../../../../src-main/core/levels/level-table.ts';
@@ -51,7 +52,7 @@ describe('the feature level in the log', () => {
     raise(log, 2);
     log.do({ type: 'session-closed', session: run('a') });
     const restored = restoreSnapshot(takeSnapshot(log.state));
-    if (!restored.ok) throw new Error(restored.failure.message);
+    if (!restored.ok) throw new Error(english(restored.failure.message));
     expect(restored.value.levels.toSnapshot()).toEqual({
       level: 2,
       machines: [{ node: 'a', name: 'a', version: '0.2', supports: 2 }],

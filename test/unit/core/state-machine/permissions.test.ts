@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fencingToken, kvKey, lockName, nodeId, slot, wallTime, type JobId } from '../../../../shared/domain/ids.ts';
 import { roles, type Role } from '../../../../shared/domain/member.ts';
+import { english } from '../../../../shared/language/message.ts';
 import type { KvOperation } from '../../../../src-main/core/kv/commands.ts';
 import { apply } from '../../../../src-main/core/state-machine/apply.ts';
 import type { Command, CommandResult } from '../../../../src-main/core/state-machine/command.ts';
@@ -44,7 +45,7 @@ describe('role permissions', () => {
     const known = { clients: [] };
     expect({ ...JSON.parse(takeSnapshot(log.state)), ...known }).toEqual({ ...JSON.parse(before), ...known });
     for (const command of commands) expect(ask(log, 'submitter', command).type).not.toBe('refused');
-    expect(checkPermission('observer', commandTable['tasks-cancelled'].right)).toEqual({
+    expect(english(checkPermission('observer', commandTable['tasks-cancelled'].right))).toEqual({
       code: 'not-authorised',
       message: 'This machine was admitted as an observer and may not cancel tasks.',
       hint: 'Ask an admin for another role.',

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { jobId } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { Log, machine, run } from './harness.ts';
 
 /** Returns a second log that continues from a snapshot of the first. */
 function copyOf(log: Log): Log {
   const restored = restoreSnapshot(takeSnapshot(log.state));
-  if (!restored.ok) throw new Error(restored.failure.message);
+  if (!restored.ok) throw new Error(english(restored.failure.message));
   const copy = new Log(restored.value);
   copy.slot = log.slot;
   return copy;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { kvKey } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { digestVersion } from '../../../../src-main/core/machine/digest.ts';
 import { recordsPerCheckpoint } from '../../../../src-main/core/machine/limits.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
@@ -31,7 +32,7 @@ function busy(): Log {
 
 function restored(state: SwarmState): SwarmState {
   const again = restoreSnapshot(takeSnapshot(state));
-  if (!again.ok) throw new Error(again.failure.message);
+  if (!again.ok) throw new Error(english(again.failure.message));
   return again.value;
 }
 

@@ -7,6 +7,7 @@ import {
 } from '../../../../shared/domain/accept-limits.ts';
 import { isCommandLauncher } from '../../../../shared/domain/command-launchers.ts';
 import { contentHash } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { machineAttributeFields } from '../../../../src-main/core/state-machine/inventory-schema.ts';
 import { requiredLevelIn } from '../../../../src-main/core/state-machine/schema.ts';
@@ -36,7 +37,7 @@ it('a machine gets only the executables that its owner allowed, named exactly as
   log.submit(1, { argv: ['lame'], env: { LD_PRELOAD: './evil.so' } }, 'ada');
   log.submit(1, { argv: ['sh'] }, 'ben');
   expect(placed(log)).toEqual([1, 5]);
-  expect(explainJob(placementViewOf(log.state), log.job(3)).machines[1]?.verdict).toBe(
+  expect(english(explainJob(placementViewOf(log.state), log.job(3)).machines[1]?.verdict)).toBe(
     'runs only ffmpeg and lame for others',
   );
 });
@@ -45,7 +46,7 @@ it('a machine that requires consent gets nothing until its owner approves, and t
   const log = limited(asks);
   log.submit(2, {}, 'ada');
   expect(placed(log)).toEqual([]);
-  expect(explainJob(placementViewOf(log.state), log.job(1)).sentence).toBe(
+  expect(english(explainJob(placementViewOf(log.state), log.job(1)).sentence)).toBe(
     '2 waiting. It waits for approval from the owner of ben.',
   );
   log.open('carla', 1);
@@ -64,7 +65,7 @@ it('an answer about a job overrides standing answers, among which any refusal wi
   ] as const;
   set(log, { ...asks, answers: general });
   expect(placed(log)).toEqual([]);
-  expect(explainJob(placementViewOf(log.state), log.job(1)).machines[1]?.verdict).toBe('its owner declined');
+  expect(english(explainJob(placementViewOf(log.state), log.job(1)).machines[1]?.verdict)).toBe('its owner declined');
   set(log, { ...asks, answers: [...general, { about: 'job', value: contentHash('ff'), yes: true }] });
   expect(placed(log)).toEqual([]);
   set(log, { ...asks, answers: [...general, { about: 'job', value: manifest, yes: true }] });
@@ -80,7 +81,7 @@ it('an approval after a refusal takes effect, and the limits survive a snapshot'
   log.finish('ben', key, { type: 'rejected', reason: 'waits for approval from its owner' });
   set(log, { ...asks, answers: [{ about: 'machine', value: machine('ada'), yes: true }] });
   const restored = restoreSnapshot(takeSnapshot(log.state));
-  if (!restored.ok) throw new Error(restored.failure.message);
+  if (!restored.ok) throw new Error(english(restored.failure.message));
   expect(placed(new Log(restored.value))).toEqual([1]);
 });
 
@@ -110,9 +111,9 @@ it('other members get no more of a machine than its owner shares, while the owne
   log.submit(3, {}, 'ben');
   expect(placed(log)).toEqual([1, 4, 4, 4]);
   const verdict = (job: number) => explainJob(placementViewOf(log.state), log.job(job)).machines[1]?.verdict;
-  expect(verdict(2)).toBe('shares only 2 of its cores, a task of this job takes 3');
+  expect(english(verdict(2))).toBe('shares only 2 of its cores, a task of this job takes 3');
   const { submitter, spec } = log.job(3);
-  expect(whyLimited({ ...noLimits, memoryBytes: 8 * 1_024 ** 3 }, { submitter, spec })).toBe(
+  expect(english(whyLimited({ ...noLimits, memoryBytes: 8 * 1_024 ** 3 }, { submitter, spec }))).toBe(
     'shares only 8.0 GiB of memory, a task of this job takes 9.0 GiB',
   );
 });

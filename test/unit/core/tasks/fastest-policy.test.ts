@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { wallTime } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainTask } from '../../../../src-main/core/tasks/explain-placement.ts';
@@ -94,13 +95,15 @@ describe('the policy fastest', () => {
     log.submit(1, render);
     log.now = 84_000;
     const explained = explainTask(viewOf(log), log.job(3), log.task(3, 0));
-    expect(explained.sentence).toBe('It waits for fast, which is expected to finish it sooner than the free machines.');
-    expect(explained.machines.map(({ name, doneInMs, verdict }) => [name, doneInMs, verdict])).toEqual([
+    expect(english(explained.sentence)).toBe(
+      'It waits for fast, which is expected to finish it sooner than the free machines.',
+    );
+    expect(english(explained.machines.map(({ name, doneInMs, verdict }) => [name, doneInMs, verdict]))).toEqual([
       ['fast', 16_000, 'full: 2 of 2 slots used'],
       ['slow', 40_000, 'free, but others would finish sooner: 0 of 2 slots used'],
     ]);
     const running = explainTask(viewOf(log), log.job(2), log.task(2, 0));
-    expect(running.machines.map(({ doneInMs, verdict }) => [doneInMs, verdict])).toEqual([
+    expect(english(running.machines.map(({ doneInMs, verdict }) => [doneInMs, verdict]))).toEqual([
       [6_000, 'runs it: 2 of 2 slots used'],
       [40_000, 'free: 0 of 2 slots used'],
     ]);
@@ -149,7 +152,7 @@ describe('the policy fastest', () => {
   it('keeps its learned run times through a snapshot', () => {
     const log = logWithHistory({ fast: 10, slow: 40 });
     const restored = restoreSnapshot(takeSnapshot(log.state));
-    if (!restored.ok) throw new Error(restored.failure.message);
+    if (!restored.ok) throw new Error(english(restored.failure.message));
     for (const { tasks } of [log.state, restored.value]) {
       const expected = tasks.expected(log.job(1));
       expect([expected.msOn(machine('fast')), expected.msOn(machine('slow'))]).toEqual([10_000, 40_000]);

@@ -1,6 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { parseAfterOption } from '../../../../shared/domain/job-dependencies.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import { Log, run } from '../state-machine/harness.ts';
@@ -19,7 +20,7 @@ function end(exitCode: number): void {
   log.finish('a', key, { type: 'exited', exitCode });
 }
 
-const sentence = (job: number): string => explainJob(placementViewOf(log.state), log.job(job)).sentence;
+const sentence = (job: number): string => english(explainJob(placementViewOf(log.state), log.job(job)).sentence);
 
 it('a job starts once its dependency has succeeded, and explains the wait', () => {
   log.submit(1, { after: ['1:succeeded'] });

@@ -1,5 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { jobId } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import type { JobOverrides } from '../../../../src-main/core/tasks/commands.ts';
@@ -22,7 +23,7 @@ it('a held job starts nothing until it is released, even if a coordinator has no
   const late = { job: jobId(1), index: 0, attempt: 1, node: log.job(1).submitter, session: run('a'), reason: '' };
   expect(log.do({ type: 'tasks-assigned', assignments: [late] })).toMatchObject({ count: 0 });
   const view = placementViewOf(log.state);
-  expect(explainJob(view, log.job(1)).sentence).toContain('It is on hold; to resume it: skein release 1.');
+  expect(english(explainJob(view, log.job(1)).sentence)).toContain('It is on hold; to resume it: skein release 1.');
   arrange(1, {});
   expect(placed()).toEqual([1]);
 });

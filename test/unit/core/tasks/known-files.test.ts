@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { jobId, wallTime } from '../../../../shared/domain/ids.ts';
 import type { JobFiles } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
@@ -40,7 +41,7 @@ it('tasks go to the machine that already has their large files, while it has fre
   log.submit(3, { ...cut, argv: ['grade'] }, 'dan');
   expect(placements(log).map(({ node }) => node)).toEqual(['ben', 'ben', 'ada']);
   expect(placements(log)[0]?.reason).toMatch(/, has 3\.0 GiB of its files already$/);
-  expect(explainJob(viewOf(log), log.job(2)).machines.map(({ verdict }) => verdict)).toEqual([
+  expect(english(explainJob(viewOf(log), log.job(2)).machines.map(({ verdict }) => verdict))).toEqual([
     'free: 0 of 2 slots used',
     'free: 0 of 2 slots used, has 3.0 GiB of its files already',
     'free: 0 of 2 slots used',
@@ -60,7 +61,7 @@ it('a task waits for a machine that has the files if that is faster than transfe
   expect(log.assignAll()).toHaveLength(2);
   log.submit(1, cut, 'dan');
   expect(placements(log)).toEqual([]);
-  expect(explainJob(viewOf(log), log.job(3)).sentence).toContain('It waits for ben');
+  expect(english(explainJob(viewOf(log), log.job(3)).sentence)).toContain('It waits for ben');
   log.submit(60, cut, 'dan');
   expect(placements(log).length).toBeGreaterThan(0);
 });
@@ -93,7 +94,7 @@ it('which machine has which files survives a snapshot', () => {
   const log = household();
   runOn(log, 'ben', cut, 100, 10);
   const restored = restoreSnapshot(takeSnapshot(log.state));
-  if (!restored.ok) throw new Error(restored.failure.message);
+  if (!restored.ok) throw new Error(english(restored.failure.message));
   expect(restored.value.tasks.filesOf(log.job(1))?.missingSharedBytes(machine('ben'))).toBe(0);
 });
 
@@ -115,7 +116,7 @@ it('a short job does not wait for an installation, a long one does, and a platfo
   runOn(log, 'ben', encode, 0, 2);
   log.submit(6, encode, 'dan');
   expect(new Set(placements(log).map(({ node }) => node))).toEqual(new Set(['ben']));
-  expect(explainJob(viewOf(log), log.job(2)).machines[2]?.verdict).toContain(
+  expect(english(explainJob(viewOf(log), log.job(2)).machines[2]?.verdict)).toContain(
     'runs macOS x64, for which the job has no build of ffmpeg',
   );
   log.submit(600, encode, 'dan');

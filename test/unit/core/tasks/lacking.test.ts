@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { contentHash, jobId } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome, JobSpec } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { firstJobLogLevel, level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
@@ -92,7 +93,7 @@ describe('a job whose executable is missing on some machines', () => {
     log.do({ type: 'session-closed', session: run('cleo') });
     for (const key of keys) log.finish(log.task(1, key.index).attempts.at(-1)?.node ?? '', key, noProgram);
     expect(log.job(1)).toMatchObject({ state: 'waiting', counts: { waiting: 6 } });
-    expect(explained().sentence).toContain('needs ffmpeg: not on ada, ben');
+    expect(english(explained().sentence)).toContain('needs ffmpeg: not on ada, ben');
     const program = { version: '', supports: firstJobLogLevel };
     const before = log.state.sessions.get(run('ada'));
     if (before === null) throw new Error('no session');
@@ -109,11 +110,11 @@ describe('a job whose executable is missing on some machines', () => {
       if (node !== 'cleo') log.finish(node, key, noProgram);
     }
     const copy = restoreSnapshot(takeSnapshot(log.state));
-    if (!copy.ok) throw new Error(copy.failure.message);
+    if (!copy.ok) throw new Error(english(copy.failure.message));
     log.state = copy.value;
     const { sentence, machines } = explained();
-    expect(sentence).toContain('It needs ffmpeg: only on cleo. It waits for a free slot.');
-    expect(machines.map(({ verdict }) => verdict)).toEqual([
+    expect(english(sentence)).toContain('It needs ffmpeg: only on cleo. It waits for a free slot.');
+    expect(english(machines.map(({ verdict }) => verdict))).toEqual([
       'has no ffmpeg',
       'has no ffmpeg',
       'full: 2 of 2 slots used',

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { contentHash, jobId } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { tasksPerLongJobMax } from '../../../../src-main/core/machine/limits.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { stateDigest } from '../../../../src-main/core/state-machine/state-digest.ts';
@@ -22,7 +23,7 @@ function numbers(seed: number): (below: number) => number {
 
 function copyOf(log: Log): Log {
   const restored = restoreSnapshot(takeSnapshot(log.state));
-  if (!restored.ok) throw new Error(restored.failure.message);
+  if (!restored.ok) throw new Error(english(restored.failure.message));
   const copy = new Log(restored.value);
   copy.slot = log.slot;
   return copy;

@@ -1,5 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { firstJobLogLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
@@ -72,7 +73,7 @@ it('a job does not fail for a missing executable while a machine has not yet rep
 it('explains what each machine lacks', () => {
   log.submit(1, { needs: ['gpu', 'ram>=32G'] });
   const view = placementViewOf(log.state);
-  expect(explainJob(view, log.job(1)).machines.map(({ verdict }) => verdict)).toEqual([
+  expect(english(explainJob(view, log.job(1)).machines.map(({ verdict }) => verdict))).toEqual([
     'has 8 of 32 GiB memory',
     'has no graphics card',
     'has no graphics card, has 8 of 32 GiB memory',

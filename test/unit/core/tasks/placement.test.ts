@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { jobId, lockName, nodeId, wallTime } from '../../../../shared/domain/ids.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { firstJobLogLevel, level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob, explainTask } from '../../../../src-main/core/tasks/explain-placement.ts';
@@ -40,7 +41,7 @@ describe('place', () => {
     const absent = swarm({ a: 2 });
     absent.submit(1, { among: [nodeId('x'), nodeId('y')] });
     expect(nodes(absent)).toEqual([]);
-    expect(explainJob(viewOf(absent), absent.job(1)).sentence).toContain('all of them are offline');
+    expect(english(explainJob(viewOf(absent), absent.job(1)).sentence)).toContain('all of them are offline');
   });
 
   it('rotates for round-robin jobs, and continues the rotation in the next call', () => {
@@ -82,7 +83,9 @@ describe('place', () => {
     const other = { job: jobId(2), index: 0, attempt: 1, node: machine('b'), session: run('b'), reason: '' };
     log.do({ type: 'tasks-assigned', assignments: [other] });
     expect(nodes(log)).toEqual([]);
-    expect(explainTask(viewOf(log), log.job(1), log.task(1, 0)).machines[0]?.verdict).toContain('failed there before');
+    expect(english(explainTask(viewOf(log), log.job(1), log.task(1, 0)).machines[0]?.verdict)).toContain(
+      'failed there before',
+    );
     log.do({ type: 'session-closed', session: run('b') });
     expect(log.place().assignments.find(({ job }) => job === 1)?.node).toBe('a');
   });
@@ -107,7 +110,7 @@ describe('place', () => {
     other.lock('x', 'a');
     other.submit(1, { lock: lockName('x') });
     expect(nodes(other)).toEqual([]);
-    expect(explainJob(viewOf(other), other.job(1)).sentence).toContain('lock x is held');
+    expect(english(explainJob(viewOf(other), other.job(1)).sentence)).toContain('lock x is held');
   });
 
   it('does not let a large job hold up a small one', () => {
@@ -145,7 +148,7 @@ describe('place', () => {
     log.do({ type: 'tasks-assigned', assignments: brief() });
     expect(log.state.tasks.takenOn(machine('a')).slots).toBe(4);
     expect(brief()).toEqual([]);
-    expect(explainJob(viewOf(log), log.job(1)).machines[0]?.verdict).toBe('full: 2 of 2 slots used');
+    expect(english(explainJob(viewOf(log), log.job(1)).machines[0]?.verdict)).toBe('full: 2 of 2 slots used');
   });
 
   it('queues more tasks of a job whose last task finished before it was reported as running', () => {
@@ -249,7 +252,7 @@ describe('place', () => {
       "refused by a machine's owner: not today",
     ]);
     expect(log.place().assignments.map(({ index, node }) => [index, node])).toEqual([[1, 'a']]);
-    expect(explainTask(viewOf(log), log.job(1), log.task(1, 2)).sentence).toContain('which is offline');
+    expect(english(explainTask(viewOf(log), log.job(1), log.task(1, 2)).sentence)).toContain('which is offline');
     expect(log.submit(2, { among, eachMachine: true })).toMatchObject({ type: 'refused' });
   });
 
@@ -277,16 +280,18 @@ describe('explain', () => {
   it('reports that no machine is online, that none may run the job, or that all are full', () => {
     const log = new Log();
     log.submit(2);
-    expect(explainJob(viewOf(log), log.job(1)).sentence).toContain('no machine has an open session');
+    expect(english(explainJob(viewOf(log), log.job(1)).sentence)).toContain('no machine has an open session');
     log.open('a', 0);
-    expect(explainJob(viewOf(log), log.job(1))).toMatchObject({
+    expect(english(explainJob(viewOf(log), log.job(1)))).toMatchObject({
       machines: [{ eligible: false, verdict: 'runs no tasks' }],
     });
     log.open('b', 1);
     log.assignAll();
-    expect(explainTask(viewOf(log), log.job(1), log.task(1, 1)).sentence).toBe('It waits for a free slot.');
-    expect(explainTask(viewOf(log), log.job(1), log.task(1, 0)).sentence).toContain('Attempt 1 is assigned on b');
-    expect(explainJob(viewOf(log), log.job(1)).sentence).toContain('1 waiting.');
+    expect(english(explainTask(viewOf(log), log.job(1), log.task(1, 1)).sentence)).toBe('It waits for a free slot.');
+    expect(english(explainTask(viewOf(log), log.job(1), log.task(1, 0)).sentence)).toContain(
+      'Attempt 1 is assigned on b',
+    );
+    expect(english(explainJob(viewOf(log), log.job(1)).sentence)).toContain('1 waiting.');
   });
 
   it('names a worker that has just become unreachable', () => {
@@ -295,6 +300,8 @@ describe('explain', () => {
     log.open('b', 1);
     log.assignAll();
     const view = { ...viewOf(log), workers: [] };
-    expect(explainTask(view, log.job(1), log.task(1, 0), () => 'laptop').sentence).toContain('assigned on laptop');
+    expect(english(explainTask(view, log.job(1), log.task(1, 0), () => 'laptop').sentence)).toContain(
+      'assigned on laptop',
+    );
   });
 });

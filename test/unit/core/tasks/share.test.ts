@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { firstJobLogLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
@@ -25,7 +26,7 @@ function swarm(machines: Readonly<Record<string, readonly [cores: number, memory
 
 const placesOf = (log: Log): readonly string[] => log.place().assignments.map(({ node }) => node);
 const verdictsOf = (log: Log, job: number): readonly string[] =>
-  explainJob(placementViewOf(log.state), log.job(job)).machines.map(({ verdict }) => verdict);
+  english(explainJob(placementViewOf(log.state), log.job(job)).machines.map(({ verdict }) => verdict));
 
 it.each<Partial<JobSpec>>([
   { policy: 'fastest' },

@@ -1,6 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import { parseStopAfter } from '../../../../shared/domain/stop-after.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { formatJobStatus } from '../../../../src-main/services/jobs/views/format-task-status.ts';
 import { Log } from '../state-machine/harness.ts';
@@ -35,7 +36,7 @@ it.each([
   expect(job).toMatchObject({ state: 'failed', counts: { failed: count, cancelled: 50 - count } });
   expect(job.endedAt).not.toBeNull();
   expect(log.state.tasks.takenOn(job.submitter).slots).toBe(0);
-  expect(formatJobStatus(job, '', null, '')).toBe(
+  expect(english(formatJobStatus(job, '', null, ''))).toBe(
     `stopped after ${stopAfter}: ${count} failed, ${50 - count} cancelled`,
   );
 });
@@ -46,7 +47,7 @@ it('a job that stops after its first success has succeeded, also after a snapsho
   const expected = { state: 'succeeded', counts: { succeeded: 1, failed: 4, cancelled: 45 } };
   expect(log.job(1)).toMatchObject(expected);
   const copy = restoreSnapshot(takeSnapshot(log.state));
-  if (!copy.ok) throw new Error(copy.failure.message);
+  if (!copy.ok) throw new Error(english(copy.failure.message));
   log.state = copy.value;
   expect(log.job(1)).toMatchObject(expected);
 });

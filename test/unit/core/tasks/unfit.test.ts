@@ -2,6 +2,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
@@ -30,7 +31,9 @@ function work(fails: (on: string, index: number) => boolean): void {
 }
 
 const reasonAt = (name: string): string | undefined =>
-  explainJob(placementViewOf(log.state), log.job(1)).machines.find((machine) => machine.name === name)?.verdict;
+  english(
+    explainJob(placementViewOf(log.state), log.job(1)).machines.find((machine) => machine.name === name)?.verdict,
+  );
 
 it.each<Partial<JobSpec>>([{}, { retries: 1 }, { policy: 'round-robin' }])(
   'a machine that fails tasks that others can run is excluded, and its failed tasks rerun elsewhere: %o',

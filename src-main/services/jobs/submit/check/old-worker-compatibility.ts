@@ -1,4 +1,5 @@
 import { FailureError } from '../../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { level34 } from '../../../../core/levels/feature-levels.ts';
 import { checkFeatureLevel, type LevelView } from '../../../../core/node/level-gate.ts';
@@ -22,7 +23,7 @@ export function checkOlderWorkers(plan: Plan, view: LevelView): void {
   if (failure !== null) throw new FailureError(failure);
 }
 
-function misreadPart(plan: Plan): string | null {
+function misreadPart(plan: Plan): Text | null {
   const { argv, outputs, env } = plan.spec;
   const list = plan.long?.type === 'some' ? plan.long.of : plan.long;
   if (list?.type === 'range' && list.digits !== undefined) return msg('feature.longPaddedRange');

@@ -16,6 +16,7 @@ import {
   type ProgramUse,
 } from '../../../../../shared/domain/known-programs.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { isSameText } from '../../../../../shared/language/message.ts';
 import { level35 } from '../../../../core/levels/feature-levels.ts';
 import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts';
 import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
@@ -70,7 +71,7 @@ export const membersOf = ({ membership, self }: OutlookDependencies): readonly N
 
 function wouldRun({ self }: OutlookDependencies, spec: JobSpec, worker: Worker): boolean {
   const why = whyIneligible({ spec, submitter: self, rejectedBy: new Map(), lacking: new Set() }, worker);
-  return why === null || why === awaitingConsentReason;
+  return why === null || isSameText(why, awaitingConsentReason);
 }
 
 /** Asks the machines about the programs that a job uses. Downloads nothing. Throws `bad-input`. */

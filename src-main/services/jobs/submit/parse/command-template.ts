@@ -1,5 +1,6 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import {
   missingPlaceholders,
@@ -26,7 +27,7 @@ export interface CommandTemplate {
     readonly file?: string;
     readonly row?: readonly string[];
   }): Readonly<Record<string, string>> | undefined;
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
 }
 
 type TemplateInput = Pick<CheckedSubmission, 'argv' | 'outputs' | 'env' | 'each' | 'isFollowed' | 'split' | 'matrix'>;
@@ -112,7 +113,7 @@ function templateForRows({ argv, outputs, env, matrix }: TemplateInput, table: P
   const known = table.columns.filter((column) => column !== '').map((column) => `{${column}}`);
   const columns = msg('submit.columnList', {
     columns: known.slice(0, columnsShown).join(', '),
-    more: known.length > columnsShown ? ` ${msg('submit.andMore')}` : '',
+    more: known.length > columnsShown ? phrase` ${msg('submit.andMore')}` : '',
   });
   const columnIndicesOf = (texts: readonly string[]): ReadonlyMap<string, number> =>
     new Map(
@@ -144,7 +145,7 @@ function templateForRows({ argv, outputs, env, matrix }: TemplateInput, table: P
 }
 
 /** Warns if the command uses columns only by number, since nothing then suggests that the first row is a header. */
-function headerRemarks({ columns, hasHeader }: ParsedTable, used: readonly string[]): readonly string[] {
+function headerRemarks({ columns, hasHeader }: ParsedTable, used: readonly string[]): readonly Text[] {
   if (!hasHeader || !used.every((word) => /^\d+$/.test(word) && Number(word) <= columns.length)) return [];
   const row = columns.join(', ').slice(0, 100);
   return [msg('submit.firstRowIsHeader', { row })];
@@ -168,6 +169,6 @@ function checkMissing({ each, argv, outputs, env }: TemplateInput): void {
   );
 }
 
-function refuse(message: string, hint: string): never {
+function refuse(message: Text, hint: Text): never {
   throw new FailureError(fail('bad-input', message, hint).failure);
 }

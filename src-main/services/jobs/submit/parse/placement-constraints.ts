@@ -3,6 +3,7 @@ import { fail, FailureError, unwrapResult, type Result } from '../../../../../sh
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { parseRequirement, parseRequirementList } from '../../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { sentences, type Unrendered } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../../../swarm/membership-set.ts';
 import { nodeRef } from '../../../common/name-resolution.ts';
@@ -37,7 +38,7 @@ function parsePreference(preference: string, memberNamed: MemberNamed): string {
   const read = need === undefined || second !== undefined ? null : parseRequirement(need);
   if (need !== undefined && read?.ok === true && read.value.type !== 'program') return need;
   const { message } = member.failure;
-  const hint = msg('submit.selectByAttribute', { hint: member.failure.hint ?? '' }).trim();
+  const hint = sentences(msg('submit.selectByAttribute'), member.failure.hint);
   throw new FailureError(fail('bad-input', message, hint).failure);
 }
 
@@ -45,7 +46,7 @@ function parsePreference(preference: string, memberNamed: MemberNamed): string {
 export const placementConstraintsView = (
   { membership }: { readonly membership: MembershipSet },
   { needs, notOn, prefer }: JobSpec,
-): Pick<JobDetail, 'needs' | 'notOn' | 'prefer'> => ({
+): Pick<Unrendered<JobDetail>, 'needs' | 'notOn' | 'prefer'> => ({
   needs: needs?.join(', '),
   notOn: notOn?.map((node) => nodeRef(membership, node)),
   prefer: prefer?.map((preference) => membership.members().find(({ id }) => id === preference)?.name ?? preference),

@@ -1,3 +1,4 @@
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 
 /** A row of a table, with its line number in the file. */
@@ -13,12 +14,12 @@ const number = /^[-+]?\d[\d.,]*$/;
  * Warns of rows that may not be meant as data. Only the user can know, so each still becomes a task. `width` is the
  * number of header columns.
  */
-export function rowWarnings(rows: readonly TableFileRow[], width: number): readonly string[] {
+export function rowWarnings(rows: readonly TableFileRow[], width: number): readonly Text[] {
   const [first, last] = [rows[0], rows.at(-1)];
   // A short row may be a note below the table.
   const short = rows.find(({ cells }) => cells.length < width);
   const spaced = rows.find(({ cells }) => cells.some(hasSpacesAround));
-  const remarks: string[] = [];
+  const remarks: Text[] = [];
   if (first !== undefined && looksLikeUnitsRow(first, rows.slice(1)))
     remarks.push(msg('submit.textAmongNumbers', { line: first.line }));
   if (short !== undefined) remarks.push(msg('submit.tooFewCells', { line: short.line }));
@@ -30,7 +31,7 @@ export function rowWarnings(rows: readonly TableFileRow[], width: number): reado
 
 export const hasSpacesAround = (text: string): boolean => text !== text.trim() && text.trim() !== '';
 
-export const spacesRemark = (line: number): string => msg('submit.paddedCell', { line });
+export const spacesRemark = (line: number): Text => msg('submit.paddedCell', { line });
 
 const isSum = ({ cells }: TableFileRow): boolean =>
   sumWord.test(cells.find((cell) => cell.trim() !== '')?.trim() ?? '');

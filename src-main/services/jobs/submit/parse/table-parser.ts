@@ -1,6 +1,7 @@
 import { CsvError, parse } from 'csv-parse/sync';
 import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
 import { isObject } from '../../../../../shared/domain/json.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import { rowWarnings, type TableFileRow } from './row-warnings.ts';
@@ -12,7 +13,7 @@ export interface ParsedTable {
   /** Whether the first row was used as the column names. */
   readonly hasHeader: boolean;
   /** Warnings about lines that were skipped or may not be data. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
 }
 
 /** Separators that spreadsheets and databases write. */
@@ -85,7 +86,7 @@ function csvTable(text: string, hasHeader: boolean): ParsedTable {
       msg('submit.quoteSeparators'),
     );
   const above = rows.slice(0, Math.max(0, title)).map(({ cells }) => `“${cells[0] ?? ''}”`);
-  const remarks: string[] = [];
+  const remarks: Text[] = [];
   if (above.length > 0) remarks.push(msg('submit.titleSkipped', { title: above.slice(0, 3).join(', ') }));
   remarks.push(...rowWarnings(others, filledWidth(columns)));
   return { columns, rows: others.map(({ cells }) => columns.map((_, at) => cells[at] ?? '')), hasHeader, remarks };
@@ -199,16 +200,16 @@ function jsonArray(text: string): readonly Readonly<Record<string, unknown>>[] {
   );
 }
 
-const jsonObject = (text: string, where: string): Readonly<Record<string, unknown>> =>
+const jsonObject = (text: string, where: Text): Readonly<Record<string, unknown>> =>
   objectOf(jsonValue(text, where), where);
 
-function objectOf(value: unknown, where: string): Readonly<Record<string, unknown>> {
+function objectOf(value: unknown, where: Text): Readonly<Record<string, unknown>> {
   return isObject(value) && !rawJson.isRawJSON(value)
     ? value
     : refuse(msg('submit.notJsonObject', { where }), msg('submit.oneObjectPerLine', { example: '{"name":"Anna"}' }));
 }
 
-function jsonValue(text: string, where: string): unknown {
+function jsonValue(text: string, where: Text): unknown {
   try {
     return JSON.parse(text, preserveNumbers) as unknown;
   } catch {
@@ -221,6 +222,6 @@ function cellText(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-function refuse(message: string, hint: string): never {
+function refuse(message: Text, hint: Text): never {
   throw new FailureError(fail('bad-input', message, hint).failure);
 }

@@ -2,6 +2,7 @@ import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts'
 import { awaitingConsentReason } from '../../../../../shared/domain/accept-limits.ts';
 import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../../../shared/domain/ids.ts';
+import { isSameText, joined, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
@@ -52,12 +53,12 @@ export function forEachMachine(
   const job = { spec: { ...spec, on: null }, submitter: peer.self, rejectedBy: new Map(), lacking: new Set<never>() };
   const isNamed = namesInBraces([...spec.argv, ...spec.outputs, ...Object.values(spec.env)]).includes('machine');
   const { inventory } = peer.replica.state();
-  const unmetNeedsOffline = (id: NodeId): string | null => {
+  const unmetNeedsOffline = (id: NodeId): Text | null => {
     const attributes = inventory.attributesOf(id);
     const lacks = attributes === null ? [] : unmetJobRequirements(plan.spec, attributes);
-    return lacks.length === 0 ? null : lacks.join(', ');
+    return lacks.length === 0 ? null : joined(lacks, ', ');
   };
-  const remarks: string[] = [];
+  const remarks: Text[] = [];
   const machines = peer.membership
     .members()
     .filter(({ id, role }) => (requested === null ? role !== 'observer' : requested.includes(id)))
@@ -74,7 +75,7 @@ export function forEachMachine(
               memory: undefined,
               ...(rest !== null && { accepts: { from: 'everyone' } }),
             });
-      const needsApproval = reason === awaitingConsentReason;
+      const needsApproval = isSameText(reason, awaitingConsentReason);
       if (needsApproval) remarks.push(msg('submit.ownerAskedFirst', { name }));
       else if (reason !== null) remarks.push(msg('submit.machineLeftOut', { name, reason }));
       else if (rest !== null)
@@ -84,7 +85,7 @@ export function forEachMachine(
     });
   if (machines.length === 0)
     throw new FailureError(
-      fail('precondition-failed', [msg('submit.noEligibleMachine'), ...remarks].join(' '), msg('submit.listPeers'))
+      fail('precondition-failed', joined([msg('submit.noEligibleMachine'), ...remarks], ' '), msg('submit.listPeers'))
         .failure,
     );
   return {

@@ -1,4 +1,5 @@
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
+import { isSameText } from '../../../../../shared/language/message.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isSameFile } from '../../../files/manifests/compare-files.ts';
@@ -28,7 +29,7 @@ export function withFiles(
     ...changed,
     taskCount: plan.long?.count ?? changed.items.length,
     inputBytes: all.reduce((sum, { bytes }) => sum + bytes, 0),
-    remarks: plan.remarks.flatMap((remark) => (remark === outdated ? remarkOn(changed) : remark)),
+    remarks: plan.remarks.flatMap((remark) => (isSameText(remark, outdated) ? remarkOn(changed) : remark)),
   };
 }
 

@@ -3,6 +3,7 @@ import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts'
 import { toFailure, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { parsePieceSize } from '../../../../../shared/domain/piece-size.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
 import type { SplitFile, PlannedPiece } from '../../../../formats/job-inputs.ts';
@@ -66,7 +67,7 @@ export async function withPieces(
     !isAuto && !placeholdersIn(plan.spec.argv).some((name) => ['file', 'name', 'ext', '/'].includes(name));
   const [items, splits, remarks] = [new Array<PlannedItem>(), new Array<SplitFile>(), [...plan.remarks]];
   const words = tokenizeCommand(plan.spec.argv);
-  const remark = (text: string): void => void remarks.push(text);
+  const remark = (text: Text): void => void remarks.push(text);
   for (const item of plan.items) {
     const { file } = item;
     if (file === null || file.stored !== undefined || item.more !== undefined || (isAuto && !isVideo(file.path))) {

@@ -15,6 +15,7 @@ import type {
   TaskItem,
   WorkspaceDetails,
 } from '../../../../../shared/domain/task.ts';
+import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../../core/machine/limits.ts';
 import { mayBeLongJob } from '../../../../core/tasks/long-jobs.ts';
@@ -83,7 +84,7 @@ export interface SubmissionPlan {
   /** The names of those folders, if they depend on tasks that were left out. */
   readonly taskFolders?: readonly string[] | undefined;
   /** Warnings for the user about what is left out or will not work. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
 }
 
 /** Throws `bad-input` for an `--assign balanced` job that uses a feature which needs consensus. */
@@ -243,9 +244,9 @@ function longListOf(each: CheckedSubmission['each']): CompactElementList | undef
 function checkLong({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: CompactElementList): void {
   const isPlain = resultsTo === undefined && mayBeLongJob(spec);
   if (isPlain && count <= tasksPerLongJobMax) return;
-  const why = isPlain ? '' : ` ${msg('submit.largeJobConditions')}`;
+  const why = isPlain ? '' : phrase` ${msg('submit.largeJobConditions')}`;
   const message = msg('submit.tooManyTasks', { count, max: isPlain ? tasksPerLongJobMax : tasksPerJobMax });
-  refuse(fail('limit-reached', `${message}${why}`, msg('submit.splitJob')));
+  refuse(fail('limit-reached', phrase`${message}${why}`, msg('submit.splitJob')));
 }
 
 export const rangeLength = ({
@@ -280,7 +281,7 @@ async function planItems(
   return { items: mapped.items, remarks: [...selected.remarks, ...skipped, ...mapped.remarks] };
 }
 
-function lineWarnings(each: CheckedSubmission['each']): readonly string[] {
+function lineWarnings(each: CheckedSubmission['each']): readonly Text[] {
   if (each.type !== 'lines') return [];
   const empty = each.lines.findIndex((line) => line.trim() === '');
   const spaced = each.lines.findIndex(hasSpacesAround);

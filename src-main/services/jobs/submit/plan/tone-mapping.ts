@@ -1,6 +1,7 @@
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { TaskItem } from '../../../../../shared/domain/task.ts';
 import { toneMapFilters } from '../../../../../shared/domain/tone-mapping.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { placeholdersIn } from '../../../common/placeholders.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -14,7 +15,7 @@ interface FileItem {
 export async function withToneMapping<Item extends FileItem>(
   items: readonly Item[],
   argv: readonly string[],
-): Promise<{ readonly items: readonly Item[]; readonly remarks: readonly string[] }> {
+): Promise<{ readonly items: readonly Item[]; readonly remarks: readonly Text[] }> {
   if (!placeholdersIn(argv).includes('tonemap')) return { items, remarks: [] };
   const { dynamicRangeOf } = await import('./dynamic-range.ts');
   const [filled, unknown] = [new Array<Item>(), new Array<string>()];

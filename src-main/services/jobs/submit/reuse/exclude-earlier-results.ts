@@ -1,3 +1,4 @@
+import type { Text } from '../../../../../shared/language/message.ts';
 import { hashOfArgv, identityOf } from '../../../files/ledger/runs.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
@@ -36,10 +37,10 @@ export async function withoutEarlierResults(peer: ResultsPeer, plan: SubmissionP
   return withFiles({ ...plan, remarks }, { shared: plan.shared.filter((entry) => !withheld.has(entry)), items });
 }
 
-export const withheldRemark = (names: readonly string[]): readonly string[] =>
+export const withheldRemark = (names: readonly string[]): readonly Text[] =>
   names.length === 0
     ? []
     : [msg('submit.notSentEarlierResult', { names: formatNameList(names), flags: flagsFor('--input', names) })];
 
-const repeatedRemark = (names: readonly string[]): readonly string[] =>
+const repeatedRemark = (names: readonly string[]): readonly Text[] =>
   names.length === 0 ? [] : [msg('submit.earlierResultsGetTasks', { names: formatNameList(names) })];

@@ -2,6 +2,7 @@ import { basename, posix } from 'node:path';
 import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -68,6 +69,6 @@ export function refuseGone({ entry, run }: TaskResult): never {
   );
 }
 
-function refuse(message: string, hint: string): never {
+function refuse(message: Text, hint: Text): never {
   throw new FailureError(fail('precondition-failed', message, hint).failure);
 }

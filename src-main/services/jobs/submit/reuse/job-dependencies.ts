@@ -9,6 +9,7 @@ import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { fail, FailureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { jobId, type NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { firstLocalJob } from '../../../../core/machine/limits.ts';
 import { findFailedDependency } from '../../../../core/tasks/job-dependencies.ts';
@@ -56,7 +57,7 @@ export function withJobDependencies(
   return { ...plan, spec, remarks: [...plan.remarks, ...dependencyRemarks({ replica, self }, spec, plan)] };
 }
 
-function dependencyRemarks(peer: FollowingDependencies, spec: JobSpec, plan: SubmissionPlan): string[] {
+function dependencyRemarks(peer: FollowingDependencies, spec: JobSpec, plan: SubmissionPlan): Text[] {
   const { tasks } = peer.replica.state();
   const awaited = (spec.after ?? [])
     .flatMap((text) => tasks.job(decodeJobDependency(text)?.job ?? jobId(0)) ?? [])

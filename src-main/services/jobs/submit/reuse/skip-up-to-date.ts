@@ -5,6 +5,7 @@ import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isDeleted } from '../../../../core/tasks/job.ts';
 import type { Run } from '../../../../formats/ledger.ts';
@@ -86,7 +87,7 @@ export async function skipUpToDateTasks(peer: UpToDateDependencies, plan: Submis
   return withFiles({ ...plan, long, reused, taskFolders, remarks: [...plan.remarks, skippedRemark(done)] }, { items });
 }
 
-const skippedRemark = (done: number): string =>
+const skippedRemark = (done: number): Text =>
   done === 1 ? msg('submit.oneSkipped') : msg('submit.severalSkipped', { count: done });
 
 /** Compares the tasks of a plan with those in the ledger. */

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { formatIecSize } from '../../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { expandPattern, expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -16,7 +17,7 @@ export interface NamedFiles {
   /** The files that placeholders name, in task order. */
   readonly perTask: readonly (readonly SelectedFile[])[];
   /** Remarks on which files are sent, and hints for those that are not. */
-  readonly remarks: readonly string[];
+  readonly remarks: readonly Text[];
 }
 
 export const noNamedFiles: NamedFiles = { shared: [], perTask: [], remarks: [] };
@@ -32,7 +33,7 @@ interface Job {
 
 type Reason = WithheldReason | 'output' | 'glob';
 
-const hints: Readonly<Record<Reason, (names: string, flags: string) => string>> = {
+const hints: Readonly<Record<Reason, (names: Text, flags: string) => Text>> = {
   secret: (names, flags) => msg('submit.notSentSecret', { names, flags }),
   folder: (names, flags) => msg('submit.notSentFolder', { names, flags }),
   output: (names, flags) => msg('submit.notSentOutput', { names, flags }),
@@ -110,13 +111,13 @@ function isDeclaredOutput(path: string, outputs: readonly string[], task: Placeh
   });
 }
 
-export function sentRemark(files: readonly SelectedFile[]): readonly string[] {
+export function sentRemark(files: readonly SelectedFile[]): readonly Text[] {
   const sizes = new Map(files.map(({ path, bytes }) => [path, bytes]));
-  const total = formatIecSize([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0));
+  const total = byteAmount([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0));
   return sizes.size === 0 ? [] : [msg('submit.sendingNamedFiles', { total, sizes: formatNameList([...sizes.keys()]) })];
 }
 
-const hintsFor = (withheld: ReadonlyMap<string, Reason>): readonly string[] =>
+const hintsFor = (withheld: ReadonlyMap<string, Reason>): readonly Text[] =>
   [...Map.groupBy(withheld, ([, reason]) => reason)].map(([reason, group]) => {
     const names = group.map(([name]) => name).sort();
     return hints[reason](formatNameList(names), flagsFor('--input', names));

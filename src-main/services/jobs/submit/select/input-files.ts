@@ -1,6 +1,7 @@
 import { extname } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { toFailure, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { FileStatReader } from '../../../../ports/file-stats.ts';
@@ -44,7 +45,7 @@ export async function skippedFilesRemarks(
   patterns: readonly string[],
   selected: readonly SelectedFile[],
   options: InputOptions,
-): Promise<readonly string[]> {
+): Promise<readonly Text[]> {
   const wider = patterns.flatMap((pattern) => /^(.*\*)\.(\w+|\{[\w,]+\})$/.exec(pattern)?.[1] ?? []);
   if (wider.length === 0) return [];
   const taken = new Set(selected.map(({ absolute }) => absolute));

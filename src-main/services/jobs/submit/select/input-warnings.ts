@@ -1,5 +1,6 @@
 import { join, matchesGlob, posix, resolve } from 'node:path';
-import { formatIecSize } from '../../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
+import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { Exclusions } from '../../../files/inputs/exclusions.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -26,7 +27,7 @@ interface FolderSize {
 }
 
 /** Warns of secrets and of large ignored folders that came with a folder or a glob, and says which flag leaves them out. */
-export function inputWarnings(entries: readonly SelectedEntry[], request: Request): readonly string[] {
+export function inputWarnings(entries: readonly SelectedEntry[], request: Request): readonly Text[] {
   const { cwd, literal } = request;
   const files = entries.filter((entry) => entry.type === 'file');
   const isGitIgnored = gitIgnoredIn(cwd);
@@ -47,7 +48,7 @@ export function inputWarnings(entries: readonly SelectedEntry[], request: Reques
     .map(({ path }) => path);
   const remedy = (paths: readonly string[], areFolders: boolean): string =>
     paths.every((path) => isGitIgnored(path, areFolders)) ? '--gitignore' : flagsFor('--exclude', paths);
-  const sized = [...folders].map(([path, { bytes }]) => `${path} (${formatIecSize(bytes)})`);
+  const sized = [...folders].map(([path, { bytes }]) => phrase`${path} (${byteAmount(bytes)})`);
   return [
     ...(secrets.length === 0
       ? []

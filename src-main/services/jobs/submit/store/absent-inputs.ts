@@ -1,6 +1,7 @@
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { JobId, NodeId } from '../../../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { priorityOf, type Job } from '../../../../core/tasks/job.ts';
 import type { Clock } from '../../../../ports/clock.ts';
@@ -58,7 +59,7 @@ export class AbsentInputs {
   }
 
   /** Why a job is held; null if it is not, or if a user holds it. */
-  reasonOf({ id, arranged }: Job): { readonly reason: string; readonly hint: string } | null {
+  reasonOf({ id, arranged }: Job): { readonly reason: Text; readonly hint: Text } | null {
     const absent = arranged?.held === true ? this.#held.get(id) : undefined;
     return absent === undefined ? null : { reason: absenceOf(absent), hint: msg('files.reconnectDisk') };
   }
@@ -110,4 +111,4 @@ export class AbsentInputs {
   }
 }
 
-const absenceOf = ({ source }: AbsentInput): string => msg('files.sourceAway', { path: readableName(source.absolute) });
+const absenceOf = ({ source }: AbsentInput): Text => msg('files.sourceAway', { path: readableName(source.absolute) });

@@ -1,5 +1,5 @@
 import { assert } from '../../../../../shared/assert.ts';
-import { formatIecSize } from '../../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { fail, FailureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../../../shared/domain/task.ts';
@@ -136,9 +136,7 @@ export class InputReader {
         const hold = store.hold();
         const part = await this.#readPart(job, task, hold).finally(() => hold.release());
         if (part === null || (await store.missing(filesOfPart(part).map(({ hash }) => hash))).size > 0)
-          throw new FailureError(
-            fail('disk-full', msg('submit.copyDoesNotFit', { size: formatIecSize(bytes) })).failure,
-          );
+          throw new FailureError(fail('disk-full', msg('submit.copyDoesNotFit', { size: byteAmount(bytes) })).failure);
       };
       await unlessAborted(forEachConcurrently(order, concurrentReads - 1, copy), signal);
     } catch (error) {

@@ -1,5 +1,5 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { formatIecSize } from '../../../../../shared/domain/byte-sizes.ts';
+import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { level35 } from '../../../../core/levels/feature-levels.ts';
@@ -63,7 +63,7 @@ export async function chooseInputStorage(
       isStdinInPlace,
       isSharedInPlace: !hasWorkspace && shared > smallInputBytes && !(await fits(shared)),
     };
-  const message = msg('submit.copyDoesNotFit', { size: formatIecSize(shared + own) });
+  const message = msg('submit.copyDoesNotFit', { size: byteAmount(shared + own) });
   throw new FailureError(
     fail(
       'disk-full',

@@ -1,8 +1,10 @@
 import { nodeMessages, type NodeMessageId, type NodeMessages } from './english/node/messages.ts';
 import { reworded } from './english/node/reworded.ts';
 import { MessageParser, type ParsedMessage } from './message-parser.ts';
-import { knownMessage, messageCharsMax, type Message } from './message-table.ts';
+import type { Wording } from './message.ts';
 
+/** Skein's own messages are shorter. */
+const messageCharsMax = 700;
 const cachedMax = 5_000;
 const sentencesPerMessageMax = 6;
 /** Not within quotation marks, and not after the number in a file name such as `01. Intro.mp3`. */
@@ -19,24 +21,21 @@ const specificCharsMin = 15;
 /** In a message with less fixed text than this, a nested message may not contain separators either. */
 const compoundCharsMin = 10;
 
-type Format = (id: NodeMessageId, message: string, values: Readonly<Record<string, string>>) => string;
-
 /**
- * Translates what the node sends. Messages with values arrive with their ids (`message-table.ts`). Texts from older
- * releases and from the replicated log do not, and are matched against the English catalog instead. A sentence that cannot
- * be translated completely stays English.
+ * Translates a `storedText` by matching it against the English catalog. A sentence that cannot be translated completely
+ * stays English.
  */
-export class NodeTranslator {
+export class TextMatcher {
   readonly #parser = new MessageParser<NodeMessageId>(nodeMessages, reworded);
   readonly #catalog: NodeMessages;
-  readonly #format: Format;
+  readonly #fill: Wording['message'];
   readonly #decimalSign: string;
   /** Also holds the parts of texts, since different splits produce the same part. Null means no translation. */
   readonly #cache = new Map<string, string | null>();
 
-  constructor(catalog: NodeMessages, format: Format, decimalSign: string) {
+  constructor(catalog: NodeMessages, fill: Wording['message'], decimalSign: string) {
     this.#catalog = catalog;
-    this.#format = format;
+    this.#fill = fill;
     this.#decimalSign = decimalSign;
   }
 
@@ -61,8 +60,6 @@ export class NodeTranslator {
 
   #find(text: string): string | null {
     if (text.length > messageCharsMax) return null;
-    const message = knownMessage(text);
-    if (message !== undefined) return this.#known(message);
     const known = this.#cache.get(text);
     if (known !== undefined) return known;
     const trimmed = text.trim();
@@ -72,26 +69,11 @@ export class NodeTranslator {
     return spaced;
   }
 
-  #known({ id, values }: Message): string {
-    const translateValue = (name: string, value: string): string =>
-      this.#catalog[id].includes(`<t>{${name}}</t>`)
-        ? (this.#part(value) ?? this.#sentences(value))
-        : this.#plain(value);
-    const entries = Object.entries(values).map(([name, value]) => [name, translateValue(name, String(value))] as const);
-    return this.#fill(id, Object.fromEntries(entries));
-  }
-
-  #fill(id: NodeMessageId, values: Readonly<Record<string, string>>): string {
-    return this.#format(id, this.#catalog[id].replaceAll(/<\/?t>/g, ''), values);
-  }
-
   #plain(value: string): string {
     return value.replace(amount, `$1${this.#decimalSign}$2`);
   }
 
   #message(text: string): string | null {
-    const known = knownMessage(text);
-    if (known !== undefined) return this.#known(known);
     const isOneSentence = !sentenceBreak.test(text);
     for (const message of this.#parser.parse(text)) {
       // A value must not swallow the sentences that follow its message.

@@ -17,6 +17,9 @@ function fakeNode(answer: { readonly state: string; readonly submit?: () => Prom
       calls.push(['submit', asked]);
       return answer.submit?.() ?? Promise.resolve({ job: 82 });
     },
+    watchSubmission: async function* () {
+      yield { view: { job: null } };
+    },
     watchOne: async function* (_input: unknown, { signal }: { readonly signal: AbortSignal }) {
       yield { sequence: 1, provenance: null, view: { job: { state: answer.state }, tasks: [] } };
       await new Promise((resolve) => signal.addEventListener('abort', resolve));

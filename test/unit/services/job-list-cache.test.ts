@@ -29,7 +29,7 @@ describe('the job list cached by a window', () => {
   const peer = {
     ...{ replica, jobs: jobsOver(replica), membership: { member: () => ({ name: 'me' }) } },
     ...{ transfers: unknown, timesLeft: unknown, progress: unknown },
-    delivery: { ...unknown, absentDiskOf: () => undefined },
+    delivery: { ...unknown, reasonOf: () => null },
     absentInputs: { reasonOf: () => null },
   } as unknown as JobViewDependencies;
   const submit = async (name: string): Promise<void> => {

@@ -312,7 +312,7 @@ describe('results', () => {
       long,
     );
     expect(delivery.stateOf(job)).toMatchObject({ delivered: 0, pending: 70 });
-    expect(delivery.stateOf(job)?.error).toContain('a file with that name is in the way');
+    expect(english(delivery.stateOf(job)?.error)).toContain('a file with that name is in the way');
     await delivery.stop();
     await rm(blocked);
     restart();

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
+import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { KeyedMutex } from '../../../src-main/services/common/concurrency.ts';
@@ -107,8 +108,8 @@ describe('results', () => {
         ...firstResults,
       });
       await windows.place(entries, null);
-      expect(windows.remarks).toContain('nul.txt is called _nul.txt here.');
-      expect(windows.remarks).toContain('out is a link that points outside its folder and was skipped.');
+      expect(english(windows.remarks)).toContain('nul.txt is called _nul.txt here.');
+      expect(english(windows.remarks)).toContain('out is a link that points outside its folder and was skipped.');
       expect((await readdir(folder)).sort()).toEqual(['_aux', '_nul.txt', 'to']);
       expect((await readdir(join(folder, '_aux'))).sort()).toEqual(['a_b', 'a_b (from job 7)']);
       expect([await readResult('to'), await readResult('_aux/a_b (from job 7)')]).toEqual(['one', 'two']);

@@ -62,7 +62,7 @@ describe('a submission', () => {
     });
     // The parts of a peer that submitting needs.
     const kept = {
-      delivery: { forgottenTasks: () => [] },
+      delivery: { forgottenTasks: () => [], owedJobs: () => [] },
       store,
       manifests,
       submissions,

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { contentHash, jobId } from '../../../shared/domain/ids.ts';
 import { spec } from '../../unit/core/state-machine/harness.ts';
-import { JobWorld } from './job-world.ts';
-import { simMachineNames } from './job-world.ts';
+import { JobWorld, simMachineNames } from './job-world.ts';
 
 it.each([
   [false, 'cancelled'],

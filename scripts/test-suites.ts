@@ -201,7 +201,7 @@ export async function runLongRuns(timeoutMs: number): Promise<TestCounts> {
   for (const slice of slices) results.push(await run(slice));
   results.push(await installations);
   // This one looks for idle slots, so it runs alone.
-  if (whyNoLan() === null)
+  if (whyNoLan() === null || !maySkip('a household'))
     results.push(await run({ title: 'a household', args: [join('scripts', 'bench.ts'), 'household', '--quick'] }));
   return sumTestCounts(results);
 }

@@ -4,7 +4,7 @@ import { pageProtocol, passProtocol, passScheme } from '../../shared/contract/br
 import { createSkeinClient, windowHeader, type SkeinClient } from '../../shared/contract/client.ts';
 import { portMessage, type DesktopBridge } from '../../shared/contract/desktop-bridge.ts';
 import { uploadPath, type UploadPart } from '../../shared/contract/uploads.ts';
-import { fail, FailureError, isFailure, ok, type Result } from '../../shared/domain/failure.ts';
+import { fail, FailureError, isFailure, ok, storedFailure, type Result } from '../../shared/domain/failure.ts';
 import { BrowserSession } from './browser-session.ts';
 import { currentLanguage, currentLocale, t } from '../../shared/language/i18n.ts';
 
@@ -108,7 +108,7 @@ async function putUpload(
   const response = await fetch(`${uploadPath}?${query}`, { ...request, headers });
   if (response.ok) return;
   const { error } = (await response.json()) as { readonly error: unknown };
-  throw new FailureError(isFailure(error) ? error : notAnswering.failure);
+  throw new FailureError(isFailure(error) ? storedFailure(error) : notAnswering.failure);
 }
 
 const notAnswering = fail('not-running', t('app.nodeNotAnswering'), t('app.nodeStatusHint'));

@@ -1,4 +1,5 @@
 import { escapeJsonControls } from '../../../shared/domain/escape-controls.ts';
+import { english, isText, type Text } from '../../../shared/language/message.ts';
 
 /**
  * Timestamp fields whose names do not end in `At`. The CLI's JSON has times as RFC 3339 in UTC, durations in seconds
@@ -24,6 +25,7 @@ export function provenanceFields(frame: Frame<unknown>, now: number): object {
 }
 
 function convertUnits(value: unknown): unknown {
+  if (isText(value)) return english(value);
   if (Array.isArray(value)) return value.map(convertUnits);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([name, field]) => convertField(name, field)));

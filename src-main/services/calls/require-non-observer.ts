@@ -1,4 +1,4 @@
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, storedFailure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { checkPermission, workersMay } from '../../core/state-machine/permissions.ts';
@@ -17,6 +17,6 @@ export interface CallerDependencies {
 export function requireNonObserver<Peer extends CallerDependencies>(holder: PeerHolder<Peer>, action: Text): Peer {
   const peer = requirePeer(holder);
   const refusal = checkPermission(peer.membership.member(peer.self)?.role ?? 'observer', workersMay(action));
-  if (refusal !== null) throw new FailureError(refusal);
+  if (refusal !== null) throw new FailureError(storedFailure(refusal));
   return peer;
 }

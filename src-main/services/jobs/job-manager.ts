@@ -1,4 +1,4 @@
-import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { fail, ok, storedFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -91,7 +91,7 @@ export class JobManager {
     const { own } = this.logs;
     const { spec } = job;
     const failure = validateJobSubmission(job) ?? refusal();
-    if (failure !== null) return { ok: false, failure };
+    if (failure !== null) return { ok: false, failure: storedFailure(failure) };
     const propose = (store: JobStore, command: Command): Promise<Result<CommandResult>> =>
       job.attended === true ? submitAttended(store, command, options) : store.propose(command, options);
     const legacy = { consensus, logs: this.logs, propose };

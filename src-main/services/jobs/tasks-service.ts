@@ -229,6 +229,9 @@ export function createTasksService(
       const peer = requirePeer(holder);
       const { job } = resolveSelector(peer, selector);
       const wanted = priority ?? priorityOf(job) ?? 'normal';
+      // Repeating a hold that is Skein's would make it the user's.
+      if (held === undefined && job.arranged?.held === true && wanted === (priorityOf(job) ?? 'normal'))
+        return jobView(peer, job);
       await proposeChange(peer, {
         type: 'job-arranged',
         job: job.id,

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { english } from '../../../shared/language/message.ts';
   import { msg } from '../../../shared/language/msg.ts';
   import { onDestroy, type Snippet } from 'svelte';
   import { failureOf } from '../../../shared/contract/client.ts';
@@ -25,7 +26,9 @@
 
   async function run(): Promise<void> {
     await leave(force, leaving.signal).catch((error: unknown) => {
-      force = hintsToForce.some((id) => translated(msg(id)) === failureOf(error).hint);
+      force = hintsToForce.some((id) =>
+        [translated(msg(id)), english(msg(id))].includes(english(failureOf(error).hint ?? '')),
+      );
       throw error;
     });
     app.router.go('overview');

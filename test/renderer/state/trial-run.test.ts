@@ -43,7 +43,9 @@ test('a trial runs only the first element, without dependencies or a results que
   await trial.run(client, 'Trial: pack', whole);
   const { argv, cwd, each, needs } = whole;
   const alone = { mayReadInPlace: true, firstOnly: true, outputs: [], noOutput: true, retries: 0, priority: 'high' };
-  expect(calls).toEqual([['submit', { argv, cwd, each, needs, ...alone, name: 'Trial: pack' }]]);
+  expect(calls).toEqual([
+    ['submit', { argv, cwd, each, needs, ...alone, name: 'Trial: pack', ticket: expect.any(String) }],
+  ]);
   await expect.poll(() => trial.state).toBe('succeeded');
   expect(trial.made?.patterns).toEqual(['{file}.gz']);
   // Changing only the outputs does not make the trial stale.

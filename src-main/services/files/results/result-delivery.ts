@@ -300,6 +300,7 @@ export class ResultDelivery {
       this.#scanned.add(logged);
       const job = this.#open(logged.id);
       if (job === undefined) continue;
+      job.priority = priorityOf(logged);
       this.#dropReopened(job);
       if (isLongJob(job)) this.#scanLong(job, logged);
       else

@@ -9,10 +9,11 @@ import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import {
   fail,
   FailureError,
+  storedFailure,
   toFailure,
+  type FailureCode,
   unwrapResult,
   usageError,
-  type FailureCode,
 } from '../../../../shared/domain/failure.ts';
 import { hasAlternatives } from '../../../../shared/domain/job-requirements.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
@@ -150,7 +151,7 @@ export async function submitJob(
 export function requireSubmitter(peer: { readonly self: NodeId; readonly membership: MembershipSet }): void {
   const role = peer.membership.member(peer.self)?.role;
   const failure = role === undefined ? null : checkPermission(role, commandTable['job-submitted'].right);
-  if (failure !== null) throw new FailureError(failure);
+  if (failure !== null) throw new FailureError(storedFailure(failure));
 }
 
 /** Advertises the job's large blobs, because the submitter may be offline when workers need them. */

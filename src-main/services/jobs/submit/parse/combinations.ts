@@ -2,7 +2,7 @@ import { parseArrayOption } from '../../../../../shared/contract/each-options.ts
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { FailureError, fail, usageError } from '../../../../../shared/domain/failure.ts';
 import type { TaskItem } from '../../../../../shared/domain/task.ts';
-import { msg, msgToStore } from '../../../../../shared/language/msg.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import { pathPlaceholders, placeholderNames } from '../../../common/placeholders.ts';
 import { refuseTogether } from './refuse-together.ts';
@@ -29,10 +29,7 @@ export function parseDimensions(lists: readonly string[] = []): readonly Dimensi
     if (name === undefined || values.length === 0)
       throw usageError(msg('jobFile.invalidValue', { key: '--each', text }), msg('submit.eachExamples'));
     if (taken.has(name))
-      throw usageError(
-        msg('submit.placeholderTaken', { placeholder: `{${name}}` }),
-        msgToStore('stored.chooseOtherName'),
-      );
+      throw usageError(msg('submit.placeholderTaken', { placeholder: `{${name}}` }), msg('stored.chooseOtherName'));
     taken.add(name);
     return { name, values: values.flatMap(expandRange) };
   });

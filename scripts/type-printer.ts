@@ -44,6 +44,11 @@ export class TypePrinter {
   }
 
   #union(type: ts.UnionType): string {
+    // Outside the node, a message is its text.
+    const plain = type.types.filter(
+      (member) => !['Message', 'RenderedText'].includes((member.aliasSymbol ?? member.getSymbol())?.name ?? ''),
+    );
+    if (plain.length < type.types.length) return plain.map((member) => this.reference(member)).join(' | ');
     const isNamed = type.types.some((member) => (member.flags & ts.TypeFlags.Object) !== 0);
     if (!isNamed) return this.#checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation);
     return type.types.map((member) => this.reference(member)).join(' | ');

@@ -1,5 +1,5 @@
 import { escapeJsonControls } from '../../../shared/domain/escape-controls.ts';
-import { english, isText, type Text } from '../../../shared/language/message.ts';
+import { english, isText } from '../../../shared/language/message.ts';
 
 /**
  * Timestamp fields whose names do not end in `At`. The CLI's JSON has times as RFC 3339 in UTC, durations in seconds

@@ -217,7 +217,15 @@ function messageView(
 ): Unrendered<MessageView> {
   const { id, body, large, place, priority, key, tries, retries, reason, by, at } = message;
   return {
-    ...{ id, body: text ?? body, priority, key, tries, reason: currentWording(reason), at },
+    ...{
+      id,
+      body: text ?? body,
+      priority,
+      key,
+      tries,
+      reason: [machineLostReason, consumerDiedReason].includes(reason) ? currentWording(reason) : reason,
+      at,
+    },
     ...(large === undefined || text !== undefined ? {} : { bytes: large.bytes }),
     state: place.type,
     taker: place.type === 'taken' ? nodeRef(membership, ownerOf(place.session)) : null,

@@ -1,4 +1,4 @@
-import { storedFailure, type Failure } from '../../../shared/domain/failure.ts';
+import type { Failure } from '../../../shared/domain/failure.ts';
 import type { LockName, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { isEssential, permissionFor } from '../../core/state-machine/command-table.ts';

@@ -24,6 +24,12 @@ const heavy = [
   'test/unit/services/**/{replicator,sending,shell-quoting,skip-up-to-date,staging,task-executor}.test.ts',
 ];
 
+/** These replace the global timers. In a shared process they would also drive whatever an earlier file has left running. */
+const fakeTimers = [
+  'test/unit/adapters/**/{dial-schedule,lease-watchdog,liveness,mdns,membership-sync,pausable-timeout}.test.ts',
+  'test/unit/services/blob-protocol.test.ts',
+];
+
 /** The test with real nodes that `npm test` runs. */
 const smoke = ['test/e2e/cluster/three-nodes.test.ts'];
 
@@ -44,9 +50,10 @@ export default defineConfig({
           name: 'node',
           ...unit,
           include: ['test/{unit,properties,acceptance,checkers}/**/*.test.ts'],
-          exclude: heavy,
+          exclude: [...heavy, ...fakeTimers],
         },
       },
+      { test: { name: 'fake-timers', ...unit, isolate: true, include: fakeTimers } },
       { test: { name: 'heavy', ...unit, ...slow, include: heavy } },
       { test: { name: 'integration', ...integration, include: ['test/integration/**/*.test.ts'] } },
       {

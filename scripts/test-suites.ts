@@ -20,7 +20,7 @@ export const minuteMs = 60_000;
 
 /** The projects of `vitest.config.ts`. `npm test` runs `unit` and `smoke`, and `npm run test:slow` the others. */
 export const projects = {
-  unit: ['node', 'renderer'],
+  unit: ['node', 'fake-timers', 'renderer'],
   smoke: ['smoke'],
   heavy: ['heavy'],
   integration: ['integration'],

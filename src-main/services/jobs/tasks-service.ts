@@ -328,6 +328,7 @@ async function reopen(
   const inPlace = new Set((await peer.inputReader.sourcesOf(manifest))?.shared.flatMap(({ hash }) => hash ?? []));
   if ((submission && usesHandedFiles(submission)) || (await peer.manifests.hasFilesOf(manifest, inPlace))) {
     await peer.submissions.recordEnded(manifest, false);
+    await peer.submissions.recordRetried(manifest);
     return { manifest, submission };
   }
   const message = msg('status.filesEvicted', { id });

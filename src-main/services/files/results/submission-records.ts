@@ -76,6 +76,7 @@ interface LiveHistory extends SubmissionRecord {
   absent?: AbsentInput | undefined;
   readonly remarks: Text[];
   existing?: string | undefined;
+  readonly existingAtFirst: string | undefined;
   ownsHold?: boolean;
   ended: boolean;
   inLedger?: string;
@@ -214,6 +215,11 @@ export class SubmissionRecords {
     return this.#record(manifest, 'folder-created', false);
   }
 
+  /** After `rm -r results; skein retry`, a folder that Skein had created is created again, unless results wait for it. */
+  recordRetried(manifest: ContentHash): Promise<void> {
+    return this.#record(manifest, 'retried', false);
+  }
+
   /** Not synced: losing this event in a crash only repeats the copy. */
   recordInLedger(manifest: ContentHash, progress: string): Promise<void> {
     return this.#record(manifest, ledgerPrefix + progress, false);
@@ -225,9 +231,19 @@ export class SubmissionRecords {
     if (history !== null) applyEvent(history, at, event);
   }
 
+  /** After `rm -r results; skein retry`, a folder that Skein had created is created again, unless results wait for it. */
+  recordRetried(manifest: ContentHash): Promise<void> {
+    return this.#record(manifest, 'retried', false);
+  }
+
   /** Not synced: losing this event in a crash only repeats a placement, which is idempotent. */
   recordDelivered(manifest: ContentHash, name: string): Promise<void> {
     return this.#record(manifest, `delivered ${name}`, false);
+  }
+
+  /** After `rm -r results; skein retry`, a folder that Skein had created is created again, unless results wait for it. */
+  recordRetried(manifest: ContentHash): Promise<void> {
+    return this.#record(manifest, 'retried', false);
   }
 
   /** Not synced: losing this event in a crash only repeats a queue message, which is deduplicated by its key. */
@@ -322,6 +338,7 @@ const newHistory = (record: SubmissionRecord): LiveHistory => ({
     joined: new Set(),
     spilled: new Set(),
     remarks: [],
+    existingAtFirst: record.existing,
     ended: false,
   },
 });
@@ -357,6 +374,7 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
   if (event.startsWith(ledgerPrefix)) history.inLedger = event.slice(ledgerPrefix.length);
   if (event === 'held' || event === 'released') history.ownsHold = event === 'held';
   if (event === 'folder-created') history.existing = history.folder;
+  if (event === 'retried' && history.waiting.size === 0) history.existing = history.existingAtFirst;
   if (event === 'ended' || event === 'open') history.ended = event === 'ended';
 }
 

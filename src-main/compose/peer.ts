@@ -214,6 +214,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   });
   const hooks = new JobHooks({
     ...{ replica, runTool, clock: systemClock, logger: machine.logger, home: opening.home.hooks },
+    isOwed: (job) => files.delivery.owedJobs().some((id) => id === job),
     viewOf: (job) => jobView(peer, job),
     report: (text) => activity.record('task', text),
   });

@@ -28,6 +28,8 @@ const discordCharsMax = 2_000;
 export interface JobHooksOptions {
   readonly home: string;
   readonly replica: Pick<Replica, 'state'>;
+  /** Whether the job's results can still arrive, for example once their disk has space. */
+  readonly isOwed: (job: number) => boolean;
   readonly viewOf: (job: Job) => Unrendered<JobView>;
   readonly runTool: RunTool;
   readonly clock: Clock;
@@ -101,7 +103,7 @@ export class JobHooks {
   }
 
   #poll(): void {
-    const { replica, viewOf, clock, logger } = this.#options;
+    const { replica, viewOf, isOwed, clock, logger } = this.#options;
     if (this.#waiting.size === 0) return;
     this.#timer.within(pollMs);
     const jobs = new Map<string, Job>(
@@ -114,7 +116,7 @@ export class JobHooks {
       const job = jobs.get(hook.manifest);
       if (job === undefined ? clock.wall() - hook.madeAt < unknownJobMs : job.endedAt === null) continue;
       const view = job && viewOf(job);
-      if (view?.delivery && view.delivery.pending > 0 && view.delivery.error === '') continue;
+      if (view?.delivery && view.delivery.pending > 0 && (view.delivery.error === '' || isOwed(view.id))) continue;
       this.#waiting.delete(name);
       this.#fire(name, hook, view).catch((error: unknown) => logger.warn('a hook failed', { reason: String(error) }));
     }

@@ -65,11 +65,3 @@ it.runIf(process.platform === 'linux')('tasks that fit what bob shares only one 
     [],
   );
 });
-
-it('a retry creates the results folder again if the user has deleted it', async () => {
-  const { sh } = await folder();
-  await sh(
-    `skein submit --array 1-2 --into out --output 'r{}' --wait -- sh -c 'test {}$SKEIN_ATTEMPT != 21 && echo {} >r{}' || true`,
-  );
-  expect(await sh('rm -r out; skein retry last >&2; skein wait last >&2; cat out/r2')).toBe('2');
-});

@@ -1,4 +1,4 @@
-import type { Plan, PlanRun, ScheduleTime } from '../../../shared/contract/plans.ts';
+import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../shared/contract/workflow.ts';
 import {
@@ -11,7 +11,6 @@ import {
   type FailureCode,
 } from '../../../shared/domain/failure.ts';
 import { wallTime, type ContentHash, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
-import type { MissedRunPolicy } from '../../../shared/domain/plan.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -23,13 +22,13 @@ import { pause, withBackoff } from '../common/backoff.ts';
 import { isLegacyLog } from '../jobs/legacy-jobs.ts';
 import { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
 import { noTimeoutMs } from '../replica/replica.ts';
-import type { DueTimes } from './cron-times.ts';
 import { isSameSchedule } from './duplicate-schedules.ts';
+import { submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
 import { hasNoMachineLeft } from './removed-machines.ts';
 import { isRunUnfinished, runStateInLog, withRun, blockerOf, planIsOver } from './run-state.ts';
 import { recordSources, withDroppedSources, withLastResolved, type SourceRecording } from './source-jobs.ts';
 import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
-import { parseSchedule, parseFutureSchedule } from './parse-schedule.ts';
+import { parseFutureSchedule } from './parse-schedule.ts';
 import type { StepReadiness } from './step-readiness.ts';
 import type { TaskFiles } from '../files/copies/task-files.ts';
 import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
@@ -45,8 +44,6 @@ import { resultsMountOf } from './results-disk.ts';
 const pollMs = 20_000;
 /** A run that starts later than this is assumed to have been due while the machine was off or asleep. */
 const lateMs = 60_000;
-/** Retries for about an hour, in which disk space may be freed or a drive attached. */
-const submitBackoff = { firstMs: 5_000, longestMs: 600_000, triesMax: 13 };
 /** The delay between a job event and checking the workflow steps that depend on it. */
 const debounceMs = 100;
 /** Failures that retrying cannot fix for a workflow step. */
@@ -87,13 +84,6 @@ export interface PlanSchedulerOptions extends SourceRecording {
   readonly changed: () => void;
   /** Records an event in the activity feed. */
   readonly report: (text: Text) => void;
-}
-
-export interface NewPlan {
-  readonly submission: CheckedSubmission;
-  readonly when: ScheduleTime;
-  readonly missed: MissedRunPolicy;
-  readonly overlap: boolean;
 }
 
 /**
@@ -600,13 +590,5 @@ export class PlanScheduler {
     return this.find(String(id)).plan;
   }
 }
-
-/** A watched folder is listed anew instead of retrying, since one of the files may be gone. */
-const triesOf = ({ when }: Unrendered<Plan>): number => (when.type === 'watch' ? 1 : submitBackoff.triesMax);
-
-const never: DueTimes = { after: () => null };
-
-const timesOf = ({ shown, since }: StoredPlan): DueTimes =>
-  shown.when.type === 'after' || shown.when.type === 'watch' ? never : unwrapResult(parseSchedule(shown.when, since));
 
 const nameOf = ({ id, name }: Unrendered<Plan>): Text => (name === '' ? msg('schedule.plan', { id }) : `“${name}”`);

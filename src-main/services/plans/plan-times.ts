@@ -1,0 +1,27 @@
+/** When a plan is due, and how often its submission is tried. */
+import type { Plan, ScheduleTime } from '../../../shared/contract/plans.ts';
+import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
+import type { MissedRunPolicy } from '../../../shared/domain/plan.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
+import type { StoredPlan } from '../../formats/job-records.ts';
+import type { DueTimes } from './cron-times.ts';
+import { parseSchedule } from './parse-schedule.ts';
+
+export interface NewPlan {
+  readonly submission: CheckedSubmission;
+  readonly when: ScheduleTime;
+  readonly missed: MissedRunPolicy;
+  readonly overlap: boolean;
+}
+
+/** Retries for about an hour, in which disk space may be freed or a drive attached. */
+export const submitBackoff = { firstMs: 5_000, longestMs: 600_000, triesMax: 13 };
+
+/** A watched folder is listed anew instead of retrying, since one of the files may be gone. */
+export const triesOf = ({ when }: Unrendered<Plan>): number => (when.type === 'watch' ? 1 : submitBackoff.triesMax);
+
+const never: DueTimes = { after: () => null };
+
+export const timesOf = ({ shown, since }: StoredPlan): DueTimes =>
+  shown.when.type === 'after' || shown.when.type === 'watch' ? never : unwrapResult(parseSchedule(shown.when, since));

@@ -49,7 +49,10 @@ const diskFull = {
   state: 'degraded',
   localProblem: 'disk',
   routine: false,
-  message: msg('disk.fullButRunning', { folder: '/home/ada/.skein', space: '12 MiB free, 256 MiB needed' }),
+  message: msg('disk.fullButRunning', {
+    folder: '/home/ada/.skein',
+    space: msg('disk.freeAndNeeded', { free: '12 MiB', needed: '256 MiB' }),
+  }),
 };
 
 const isUnplugged = (shown: string): shown is DrillVariant => /^(un)?plugged$|^own-plug$/.test(shown);

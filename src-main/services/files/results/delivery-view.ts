@@ -56,12 +56,16 @@ export function describeDelivery(
 }
 
 /** Why the job or its results wait for their folder; null if they do not. */
-export function describeFolderWait({ machine, record }: OwnJob, { arranged, counts }: Job): DeliveryProblem | null {
+export function describeFolderWait(
+  { machine, record }: OwnJob,
+  { arranged, counts, endedAt }: Job,
+): DeliveryProblem | null {
   const absence = machine.reasonFor('no-folder');
   if (absence !== undefined) return absence;
   const path = (): string => readableName(record?.folder ?? '');
   if (machine.reasonFor('no-space') !== undefined)
     return { reason: msg('results.diskFull', { path: path() }), hint: msg('files.freeSpace') };
+  if (endedAt !== null) return machine.reasonFor('unwritable') ?? null;
   if (!machine.ownsHold || arranged?.held !== true || counts.waiting === 0) return null;
   return { reason: msg('results.backlog', { path: path() }), hint: machine.reasonFor('unwritable')?.reason ?? '' };
 }

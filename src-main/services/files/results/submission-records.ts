@@ -231,19 +231,9 @@ export class SubmissionRecords {
     if (history !== null) applyEvent(history, at, event);
   }
 
-  /** After `rm -r results; skein retry`, a folder that Skein had created is created again, unless results wait for it. */
-  recordRetried(manifest: ContentHash): Promise<void> {
-    return this.#record(manifest, 'retried', false);
-  }
-
   /** Not synced: losing this event in a crash only repeats a placement, which is idempotent. */
   recordDelivered(manifest: ContentHash, name: string): Promise<void> {
     return this.#record(manifest, `delivered ${name}`, false);
-  }
-
-  /** After `rm -r results; skein retry`, a folder that Skein had created is created again, unless results wait for it. */
-  recordRetried(manifest: ContentHash): Promise<void> {
-    return this.#record(manifest, 'retried', false);
   }
 
   /** Not synced: losing this event in a crash only repeats a queue message, which is deduplicated by its key. */

@@ -35,7 +35,7 @@ import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
 import { Feeds, hasFeed, withBatchSeen } from './feeds.ts';
 import { FolderFeed, stampsOf, watchedFiles } from './folder-feed.ts';
 import { handedResults, resultFeed, succeededTasksOf } from './result-feed.ts';
-import { resultsMountOf } from './results-disk.ts';
+import { recordMissingMounts, resultsMountOf } from './results-disk.ts';
 
 /**
  * The longest interval between clock checks. Timers alone are unreliable, because the clock may stop or be set while
@@ -123,6 +123,7 @@ export class PlanScheduler {
       const run = shown.runs.find(({ state }) => state === 'submitting');
       if (run !== undefined) void this.#submitWithRetry(shown.id, wallTime(run.dueAt), triesOf(shown));
     }
+    void recordMissingMounts(this.#options.store);
     this.#unsubscribe = this.#options.replica.onJobEvent(() => this.#schedulePoll());
     this.#poll();
   }

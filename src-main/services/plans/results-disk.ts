@@ -1,7 +1,9 @@
 import { readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { StoredPlan } from '../../formats/job-records.ts';
+import { succeeds } from '../common/succeeds.ts';
 import { isMountPoint, mountPointOf } from '../files/results/results-folder-errors.ts';
+import type { PlanStore } from './plan-store.ts';
 
 /**
  * Where the disk of a plan's results is mounted. One that is unplugged is remembered, so that results wait for it. If the
@@ -15,4 +17,13 @@ export async function resultsMountOf({
   const isAway =
     mount !== undefined && !(await isMountPoint(mount)) && (await readdir(folder).catch(() => [])).length === 0;
   return isAway ? mount : mountPointOf(folder);
+}
+
+/** Skein 0.4 did not record the disk, and it may be unplugged by the time of the next run. That run tries again. */
+export async function recordMissingMounts(store: PlanStore): Promise<void> {
+  for (const plan of store.list()) {
+    if (plan.mount !== undefined || plan.shown.state === 'over' || plan.shown.step !== undefined) continue;
+    const mount = await resultsMountOf(plan);
+    if (mount !== undefined) await succeeds(store.change(plan.shown.id, { mount }));
+  }
 }

@@ -20,3 +20,13 @@ it('--on-end waits for results that cannot be written yet', async () => {
   await sh(`skein submit --on-end 'touch later' -- true; until [ -f later ]; do sleep .1; done; rm out; mkdir out`);
   await expect.poll(() => sh('cat seen || true'), { timeout: 90_000 }).toBe('made');
 });
+
+it('a replaced input keeps the permissions that it was given while the job ran', async () => {
+  const { sh } = await folder({ list: 'a\n' });
+  const task = `chmod 600 '$PWD/list'; echo b >>list`;
+  expect(
+    await sh(
+      `chmod 644 list; skein submit --wait --input list --output list -- sh -c "${task}" >&2; cat list; ls -l list`,
+    ),
+  ).toMatch(/^a\nb\n-rw-------/);
+});

@@ -89,6 +89,20 @@ describe.runIf(process.platform === 'linux')('a home among the user’s files', 
   });
 
   it.runIf(spawnSync('unshare', ['-rm', 'true']).status === 0)(
+    'a file that a full disk cut short is no result',
+    async () => {
+      const { sh, cwd } = await user();
+      const said = await sh(`unshare -rm bash -e <<'END'
+      mkdir ~/small; mount -t tmpfs -o size=600m disk ~/small; export SKEIN_HOME=~/small/home
+      { ${start}; skein init own
+      skein submit --once --wait --output song -- sh -c 'cat /dev/zero >fill 2>&-; echo la >song; sleep .2; rm fill' || true
+      skein show 1; skein daemon stop; } < /dev/null\nEND`);
+      expect(said).toContain('the disk filled up while the task ran');
+      expect(await readdir(cwd)).not.toContain('song');
+    },
+  );
+
+  it.runIf(spawnSync('unshare', ['-rm', 'true']).status === 0)(
     'a schedule’s results wait for their disk, and a mount in a workspace is spared',
     async () => {
       const { sh, cwd } = await user();

@@ -20,6 +20,7 @@ export const run = {
   'run.useInputFlag': 'to send your own file, add --input {program}',
   'run.overSharedMemory':
     'it used {used} of memory, more than its machine shares with others; submit it again with --memory {next}',
+  'run.diskFilledUp': 'the disk filled up while the task ran, so its files may be incomplete',
   'run.outOfMemory':
     'The task ran out of memory at {used}. The machine has {total}, and other programs were using {others}.',
   'run.requeuedForMemory': 'requeued at {used} because memory ran short',

@@ -22,6 +22,7 @@ export const run: Record<keyof typeof english, string> = {
   'run.useInputFlag': 'um eine eigene Datei mitzuschicken, trag {program} unter --input ein',
   'run.overSharedMemory':
     'sie brauchte {used} Speicher, mehr als ihr Rechner anderen überlässt; kopiere den Auftrag und setze seinen Speicher auf {next}',
+  'run.diskFilledUp': 'die Platte lief während der Aufgabe voll, ihre Dateien sind vielleicht unvollständig',
   'run.outOfMemory':
     'Der Aufgabe ging bei {used} der Speicher aus. Der Rechner hat {total}, und andere Programme belegten {others}.',
   'run.requeuedForMemory': 'bei {used} zurückgestellt, weil der Speicher knapp wurde',

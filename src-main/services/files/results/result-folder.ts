@@ -180,8 +180,13 @@ export class ResultFolder {
       const to = await this.#resolveConflict(file, destination, (there) => isSameFile(there, file, store));
       if (to === null) continue;
       const replaced = to === destination.wanted && before?.isFile() === true ? before : null;
-      const wasInput = replaced !== null && (await this.#source.sent()).has(file.path);
-      await this.#write([{ ...file, mode: resultMode(file.mode, { umask, replaced, wasInput }), to }]);
+      const sent = replaced === null ? undefined : (await this.#source.sent()).get(file.path);
+      // Unless the task has changed the permissions, those that the file has now stay.
+      const isKept = replaced !== null && sent?.type === 'file' && sent.mode === file.mode;
+      const mode = isKept
+        ? replaced.mode & 0o777
+        : resultMode(file.mode, { umask, replaced, wasInput: sent !== undefined });
+      await this.#write([{ ...file, mode, to }]);
       if (replaced !== null) await keepOwnership(to, replaced);
     }
   }

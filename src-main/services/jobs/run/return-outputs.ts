@@ -1,6 +1,8 @@
+import { statfs } from 'node:fs/promises';
 import { isDeferred, returnsFiles } from '../../../../shared/domain/created-files.ts';
-import { FailureError, type Failure } from '../../../../shared/domain/failure.ts';
+import { fail, FailureError, type Failure } from '../../../../shared/domain/failure.ts';
 import { type StagedEntry, type TaskItem } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
 import type { BlobPin } from '../../../ports/content-store.ts';
 import type { ProcessExit } from '../../../ports/process-runner.ts';
@@ -59,6 +61,11 @@ export async function returnOutputs(
     if (isItsOwn && handOn !== 'only') await returnPartialOutputs(work, ended, context, signal);
     return broken(message, !isItsOwn && mayWorkElsewhere(outputs.failure));
   }
+  // Some programs, FFmpeg among them, exit with 0 although they could not write their file.
+  if (outputs.value.entries.length > 0 && work.spec.workdir === undefined && (await ranOutOfSpace(ended, context))) {
+    const { failure } = fail('disk-full', msg('run.diskFilledUp'));
+    return { ...broken(failure.message, true), failure };
+  }
   context.diskSpace.produced(work, totalFileBytes(outputs.value.entries));
   if (handOn !== undefined) {
     const { entries } = outputs.value;
@@ -84,6 +91,13 @@ export async function returnOutputs(
   await ended.workspace?.markReturned();
   return { outcome, outputs: summary };
 }
+
+const ranOutOfSpace = async ({ exit }: EndedProcess, { folder }: AttemptContext): Promise<boolean> =>
+  exit.dropped.stderr > 0 ||
+  statfs(folder.root).then(
+    ({ blocks, bavail }) => blocks > 0 && bavail === 0,
+    () => false,
+  );
 
 /**
  * Uploads whatever outputs a failed process left, best effort and with a timeout. Errors here do not change the

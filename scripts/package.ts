@@ -11,6 +11,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { english } from '../shared/language/message.ts';
 import { listAsar, type PackedFile } from './asar-listing.ts';
 import { buildDesktop } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
@@ -39,7 +40,7 @@ async function chooseDist(requested: string | undefined, platform: NodeJS.Platfo
   }
   const found = provideElectron();
   if (found.ok) return { folder: electronDistFolder(found.value), isStandIn: false };
-  log(found.failure.message);
+  log(english(found.failure.message));
   const folder = join(root, 'out', 'electron-stand-in');
   await rm(folder, { recursive: true, force: true });
   // electron-builder fails without this folder, from which it removes unused languages, and does not copy empty ones.

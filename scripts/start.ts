@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createInterface } from 'node:readline';
 import { finished } from 'node:stream/promises';
+import { english } from '../shared/language/message.ts';
 import { controlRequest } from '../src-main/hosts/cli/control-request.ts';
 import { hasDesktop, openInBrowser } from '../src-main/hosts/cli/open-browser.ts';
 import { parseLaunchOptions } from '../src-main/hosts/electron/launch-options.ts';
@@ -43,7 +44,7 @@ function superviseChild(child: ReturnType<typeof spawn>): Promise<number> {
 async function startDesktop(args: readonly string[]): Promise<number> {
   if (!hasDesktop(process.env)) return startInBrowser('there is no display', args);
   const electron = provideElectron();
-  if (!electron.ok) return startInBrowser(electron.failure.message, args);
+  if (!electron.ok) return startInBrowser(english(electron.failure.message), args);
   await buildRenderer();
   await buildDesktop();
   const startedAt = performance.now();

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failureOf } from '../../shared/contract/client.ts';
+import { english } from '../../shared/language/message.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import type { Fields, Operation } from '../../test/checkers/history.ts';
 import type { ChaosMachine } from './machines.ts';
@@ -73,7 +74,9 @@ async function callOnce(
     else if (call.kind !== 'get' && !withoutEffect.has(failure.code))
       recorder.operations.push({ ...call, result: null, end: null });
     if (failure.code !== 'precondition-failed')
-      recorder.log(`${client} was not answered ${call.kind} ${key}: ${failure.code} ${failure.message.slice(0, 120)}`);
+      recorder.log(
+        `${client} was not answered ${call.kind} ${key}: ${failure.code} ${english(failure.message).slice(0, 120)}`,
+      );
   }
 }
 

@@ -56,7 +56,9 @@ it('a job that only a sleeping machine can run triggers a Wake-on-LAN packet to 
   // Wait for the tag, because it is published in the same log entry as the Wake-on-LAN details.
   const { id } = await until('the sleeper to have told what it can do', waitMs, async () => {
     const here = await peer();
-    return here?.facts?.tags.includes('told') === true && here.accepts === 'work of every member' ? here : null;
+    return here?.facts?.tags.includes('told') === true && english(here.accepts) === 'work of every member'
+      ? here
+      : null;
   });
   sleeper.kill('SIGKILL');
   await until('it to be away', waitMs, async () => ((await peer())?.wakeable === undefined ? null : true));

@@ -225,7 +225,7 @@ describe('results', () => {
 
   it('replace unchanged inputs, and keep files that the user wrote meanwhile', async () => {
     const inputs = [await file('a.txt', 'sent'), await file('b.txt', 'sent')];
-    await writeFile(join(folder, 'a.txt'), 'sent');
+    await writeFile(join(folder, 'a.txt'), 'sent', { mode: 0o640 });
     await writeFile(join(folder, 'b.txt'), 'edited');
     await writeFile(join(folder, 'c.txt'), 'mine');
     const outputs = [await file('a.txt', 'made'), await file('b.txt', 'made'), await file('c.txt', 'made')];

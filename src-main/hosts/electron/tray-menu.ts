@@ -1,5 +1,5 @@
 import type { MenuItemConstructorOptions } from 'electron';
-import { t, translated } from '../../../shared/language/i18n.ts';
+import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 import { trayStatus, type TraySnapshot, type TrayModel } from './tray-model.ts';
 
 /** The actions behind the tray menu's entries. */
@@ -82,7 +82,7 @@ function myJobs(snapshot: TraySnapshot | null, actions: TrayActions): MenuItemCo
     .toSorted((left, right) => right.submittedAt - left.submittedAt);
   return orNone(
     jobs.slice(0, recentJobsMax).map((job) => ({
-      label: toMenuLabel(`${job.name}: ${translated(job.state)}`),
+      label: toMenuLabel(`${job.name}: ${translatedTerm(job.state)}`),
       click: () => actions.open(`#/tasks/${String(job.id)}`),
     })),
     t('desktop.noOwnJobs'),
@@ -94,7 +94,7 @@ function machines(snapshot: TraySnapshot | null, actions: TrayActions): MenuItem
   return orNone(
     peers.slice(0, machinesMax).map((peer) => ({
       label: toMenuLabel(
-        `${peer.self ? t('desktop.thisMachine', { name: peer.name }) : peer.name}: ${translated(peer.state)}`,
+        `${peer.self ? t('desktop.thisMachine', { name: peer.name }) : peer.name}: ${translatedTerm(peer.state)}`,
       ),
       toolTip: t('desktop.copiesAddress', { addresses: peer.addresses[0] ?? peer.id }),
       click: () => actions.copy(peer.addresses[0] ?? peer.id),

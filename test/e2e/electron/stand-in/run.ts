@@ -110,6 +110,8 @@ const end = (code: number): void => {
   // Electron would have exited by now. Playwright rejects whatever the browser was doing, and late events find no window.
   process.on('uncaughtException', (error) => console.error('after the exit:', error));
   void closeBrowser().finally(() => process.exit(code));
+  // A browser that is still starting may be slow to close. Playwright kills it when this process exits.
+  setTimeout(() => process.exit(code), 10_000);
 };
 process.on('message', (command) => void execute(command as StandInCommand));
 process.on('disconnect', () => end(0));

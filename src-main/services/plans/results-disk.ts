@@ -19,7 +19,7 @@ export async function resultsMountOf({
   return isAway ? mount : mountPointOf(folder);
 }
 
-/** Skein 0.4 did not record the disk, and it may be unplugged by the time of the next run. That run tries again. */
+/** Records the result disk of plans made by 0.4 while it is still plugged in. If the write fails, the next run records it. */
 export async function recordMissingMounts(store: PlanStore): Promise<void> {
   for (const plan of store.list()) {
     if (plan.mount !== undefined || plan.shown.state === 'over' || plan.shown.step !== undefined) continue;

@@ -46,7 +46,7 @@ export class MemoryBudget {
   #poolBytes: readonly [number, number] = [0, 0];
   #pressure = { at: -Infinity, availableBytes: 0, freedBytes: 0, tasksLeft: 0, backOffMs: 0 };
   /** The commands that ran at the last pressure. Others are held back only for the first moment. */
-  #suspects: ReadonlySet<ReturnType<typeof commandKeyOf>> = new Set();
+  #suspects: ReadonlySet<string> = new Set();
   #leftAt = -Infinity;
 
   get machine(): MachineMemory {

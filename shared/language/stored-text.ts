@@ -1,12 +1,23 @@
 import { reworded } from './english/node/reworded.ts';
 import { stored } from './english/node/stored.ts';
 import { MessageParser } from './message-parser.ts';
-import { fillTemplate, storedText, type Text } from './message.ts';
+import { fillTemplate, phrase, storedText, type Text } from './message.ts';
+import { msg } from './msg.ts';
 
 const parser = new MessageParser(stored);
 
 /** Like `storedText`, for a text of the state machine, whose stored wording can never change. */
-export const currentWording = (text: Text): Text => (typeof text === 'string' ? storedText(reword(text)) : text);
+export const currentWording = (text: Text): Text =>
+  typeof text === 'string' ? (withUserReason(text) ?? storedText(reword(text))) : text;
+
+/** Two stored texts end in a reason that a person typed, which is neither reworded nor translated. */
+function withUserReason(text: string): Text | undefined {
+  const [, cancelled, by, reason = ''] = /^(cancelled )?by (.+?): (.*)$/s.exec(text) ?? [];
+  if (by === undefined || by === 'Skein') return undefined;
+  return cancelled === undefined
+    ? msg('stored.forcedBy', { by, reason })
+    : phrase`${msg('stored.cancelledBy', { by, because: '' })}: ${reason}`;
+}
 
 function reword(text: string): string {
   const [message] = text === '' ? [] : parser.parse(text);

@@ -1,6 +1,7 @@
 import type { Lock as LockView } from '../../../shared/contract/locks.ts';
 import type { SessionId, NodeId } from '../../../shared/domain/ids.ts';
-import { storedText, type Unrendered } from '../../../shared/language/message.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
+import { currentWording } from '../../../shared/language/stored-text.ts';
 import { jobOfClaim, jobsSession } from '../../core/locks/job-waiters.ts';
 import type { Lock, LockDelay, LockHolder, LockWaiter } from '../../core/locks/records.ts';
 import { isStandbyClaim } from '../../core/locks/local-handoff.ts';
@@ -75,7 +76,7 @@ export function lockView(peer: LocksViewDependencies, lock: Lock): Unrendered<Lo
       endedAt: tenure.endedAt,
       cause: tenure.cause ?? '',
       mode: tenure.mode.type,
-      remark: storedText(tenure.remark),
+      remark: currentWording(tenure.remark),
     })),
   };
 }

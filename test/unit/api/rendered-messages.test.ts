@@ -8,7 +8,8 @@ import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import { german } from '../../../shared/language/german/german.ts';
 import { english, joined, render, storedText, type Text } from '../../../shared/language/message.ts';
-import { msg } from '../../../shared/language/msg.ts';
+import { msg, msgToStore } from '../../../shared/language/msg.ts';
+import { currentWording } from '../../../shared/language/stored-text.ts';
 import { TextMatcher } from '../../../shared/language/text-matcher.ts';
 import { windowWording } from '../../../shared/language/window-wording.ts';
 import { createRouter, newCaller } from '../../../src-main/api/router.ts';
@@ -119,3 +120,17 @@ it('a stored record gets messages only in the fields that are texts', () => {
   const schema = withTexts(z.object({ name: z.string(), runs: z.array(z.optional(textSchema.check(z.maxLength(9)))) }));
   expect(inGerman(schema.parse({ name: 'failed', runs: ['no'] }))).toEqual({ name: 'failed', runs: ['nein'] });
 });
+
+it.each(['waiting', 'no: failed. Try again once this machine has a session.'])(
+  'a user’s reason stays “%s”',
+  (reason) => {
+    using translate = vi.spyOn(TextMatcher.prototype, 'translate');
+    const texts = [
+      msgToStore('stored.cancelledBy', { by: 'ann', because: `: ${reason}` }),
+      msgToStore('stored.forcedBy', { by: 'ann', reason }),
+    ];
+    expect(english(texts.map(currentWording))).toEqual(texts);
+    expect(inGerman(texts.map(currentWording))).toEqual([`abgebrochen von ann: ${reason}`, `von ann: ${reason}`]);
+    expect(translate).not.toHaveBeenCalled();
+  },
+);

@@ -1,3 +1,4 @@
+import { backoffMs } from '../../../../shared/domain/backoff.ts';
 import type { MachineMemory } from '../../../../shared/domain/machine-memory.ts';
 import { traitsOf } from '../job-kinds.ts';
 import type { JobPeak } from './job-peak.ts';
@@ -12,7 +13,7 @@ const foresightMs = 1_000;
 /** A task this young loses so little that it is stopped for what it is expected to need. */
 const youngMs = 30_000;
 /** After pressure, no more tasks run than were left, for a time that doubles if the pressure returns with new tasks. */
-const backOffMs = { first: 1_000, most: 600_000 };
+const pressureBackoff = { firstMs: 1_000, longestMs: 600_000 };
 
 /** One task's share of a machine's memory. */
 export interface MemoryClaim {
@@ -44,7 +45,7 @@ export class MemoryBudget {
   #fallPerMs = 0;
   /** The available memory plus that of the tasks, which a start or an end does not change: now, and a moment ago. */
   #poolBytes: readonly [number, number] = [0, 0];
-  #pressure = { at: -Infinity, availableBytes: 0, freedBytes: 0, tasksLeft: 0, backOffMs: 0 };
+  #pressure = { at: -Infinity, availableBytes: 0, freedBytes: 0, tasksLeft: 0, inRow: 1 };
   /** The commands that ran at the last pressure. Others are held back only for the first moment. */
   #suspects: ReadonlySet<string> = new Set();
   #leftAt = -Infinity;
@@ -108,8 +109,10 @@ export class MemoryBudget {
   /** Whether the task's expected peak fits beside those of the running tasks. */
   fits(claim: MemoryClaim, now: number): boolean {
     const active = this.#active();
-    const { at, tasksLeft, backOffMs: forMs } = this.#pressure;
-    const isHeld = now < at + backOffMs.first || (now < at + forMs && this.#suspects.has(commandKeyOf(claim.job.spec)));
+    const { at, tasksLeft, inRow } = this.#pressure;
+    const isHeld =
+      now < at + pressureBackoff.firstMs ||
+      (now < at + backoffMs(pressureBackoff, inRow) && this.#suspects.has(commandKeyOf(claim.job.spec)));
     if (isHeld && active.length >= Math.max(1, tasksLeft) && !this.isAlone(claim)) return false;
     const isFirst = !active.some(({ job }) => job === claim.job);
     const wanted = isFirst ? claim.job.likelyBytes : this.expectedBytes(claim.job);
@@ -166,14 +169,14 @@ export class MemoryBudget {
       const isReliefDue = victims.length > 0 || (isFreeing && this.#pressure.freedBytes >= 2 * floorBytes);
       if (others.every(isStaying) && (isReliefDue || this.#mayGoOnAlone(claim))) break;
       started.isLeaving = true;
-      isRepeated ||= started.at > this.#pressure.at && now - this.#pressure.at < 2 * backOffMs.most;
+      isRepeated ||= started.at > this.#pressure.at && now - this.#pressure.at < 2 * pressureBackoff.longestMs;
       freedBytes += claim.bytes;
       victims.push(claim);
     }
     if (victims.length === 0) return [];
     const tasksLeft = this.#active().filter((claim) => this.#running.get(claim)?.isLeaving === false).length;
-    const forMs = isRepeated ? Math.min(2 * this.#pressure.backOffMs, backOffMs.most) : backOffMs.first;
-    this.#pressure = { at: now, availableBytes, freedBytes, tasksLeft, backOffMs: forMs };
+    const inRow = isRepeated ? this.#pressure.inRow + 1 : 1;
+    this.#pressure = { at: now, availableBytes, freedBytes, tasksLeft, inRow };
     this.#suspects = new Set(this.#claims().map(({ job }) => commandKeyOf(job.spec)));
     return victims;
   }

@@ -15,16 +15,21 @@ export async function makeHome(home: string): Promise<void> {
     await writeFile(probe, '');
     await removeFile(probe);
   } catch (cause) {
-    const reason = (cause as NodeJS.ErrnoException).code ?? String(cause);
-    throw new FailureError(
-      {
-        code: reason === 'ENOSPC' ? 'disk-full' : 'disk-failed',
-        message: `cannot write to the home folder ${home}: ${reason}`,
-        hint: 'Make it writable for this user, or choose another with --home or SKEIN_HOME.',
-      },
-      { cause },
-    );
+    throw homeWriteError(home, cause);
   }
+}
+
+export function homeWriteError(home: string, cause: unknown): FailureError {
+  const reason = (cause as NodeJS.ErrnoException).code ?? String(cause);
+  const isFull = reason === 'ENOSPC' || reason === 'EDQUOT';
+  return new FailureError(
+    {
+      code: isFull ? 'disk-full' : 'disk-failed',
+      message: `cannot write to the home folder ${home}: ${isFull ? 'the disk is full' : reason}`,
+      hint: `${isFull ? 'Free some space there' : 'Make it writable for this user'}, or choose another with --home or SKEIN_HOME.`,
+    },
+    { cause },
+  );
 }
 
 /**

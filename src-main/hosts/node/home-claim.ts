@@ -3,7 +3,7 @@ import { open, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { homeFiles } from '../home-folder.ts';
-import { makeHome } from '../make-home.ts';
+import { homeWriteError, makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
 import { removeFile } from '../../os/single-files.ts';
 
@@ -22,7 +22,9 @@ export interface HomeClaim {
  */
 export async function claimHome(home: string, isAnswering: () => Promise<boolean>): Promise<HomeClaim> {
   await makeHome(home);
-  const claim = await claimFile(join(home, homeFiles.lock), isAnswering);
+  const claim = await claimFile(join(home, homeFiles.lock), isAnswering).catch((error: unknown) => {
+    throw homeWriteError(home, error);
+  });
   if ('heldBy' in claim) throw alreadyRunning(home, claim.heldBy);
   return claim;
 }
@@ -47,8 +49,14 @@ async function claimFile(path: string, isAnswering: () => Promise<boolean>): Pro
 async function createExclusively(path: string, content: string): Promise<boolean> {
   try {
     const file = await open(path, 'wx', 0o600);
-    await file.writeFile(content);
-    await file.close();
+    await file
+      .writeFile(content)
+      .finally(() => file.close())
+      .catch(async (error: unknown) => {
+        // An empty file would look like the claim of a node that is starting.
+        await removeFile(path);
+        throw error;
+      });
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;

@@ -4,6 +4,7 @@ import { english } from '../../../shared/language/message.ts';
 import { createSkein, openJsonLogger } from '../../compose/compose.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { escapeJsonControls, escapeControls } from '../../../shared/domain/escape-controls.ts';
+import { removeFile } from '../../os/single-files.ts';
 import { win32 } from '../../windows/win32.ts';
 import { fileStamp } from '../file-stamp.ts';
 import { rootFolder } from '../working-folder.ts';
@@ -48,7 +49,12 @@ async function run(options: NodeOptions): Promise<void> {
     log.warn(
       'koffi cannot be loaded: detached programs can outlive their tasks, and --memory and --cores are not enforced',
     );
-  const claim = await claimHome(options.home, () => isNodeAnswering(options.home));
+  const tryClaim = () => claimHome(options.home, () => isNodeAnswering(options.home));
+  const claim = await tryClaim().catch(async (error: unknown) => {
+    if (!(error instanceof FailureError) || error.failure.code !== 'disk-full') throw error;
+    await removeFile(join(options.home, 'reserve'));
+    return tryClaim();
+  });
   for (let next: NodeOptions | null = options; next !== null;) next = await runOnce(next, log, recent, stop);
   await claim.release();
   // Exit explicitly, so that leftover handles cannot keep a stopped node alive.

@@ -49,6 +49,7 @@ export function createExecutor(
 ): TaskExecutor {
   return new TaskExecutor({
     ...parts,
+    disk,
     takes: (bytes) => disk.canAccept(bytes),
     workspaces,
     environments: parts.environmentParts.environments,

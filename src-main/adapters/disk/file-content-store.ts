@@ -202,7 +202,7 @@ class FileContentStore implements ContentStore {
   async putBytes(bytes: Uint8Array, hold?: BlobPin, expected?: ContentHash): Promise<Result<StoredBlob>> {
     const wanted = expected === undefined ? null : { hash: expected, bytes: bytes.length };
     if (bytes.length > inlineHashBytesMax)
-      return this.#store([bytes], wanted, msg('disk.givenBytes'), bytes.length, hold);
+      return this.#store([bytes], wanted, msg('disk.dataIn', { folder: this.#dir }), bytes.length, hold);
     const content = { hash: contentHash(createHash('sha256').update(bytes).digest('hex')), bytes: bytes.length };
     if (wanted !== null && wanted.hash !== content.hash)
       return unexpected(msg('disk.storedFile', { hash: wanted.hash }), content);
@@ -213,7 +213,7 @@ class FileContentStore implements ContentStore {
       return ok(content);
     } catch (error) {
       await removeFile(temporary);
-      return { ok: false, failure: blobStoreFailure(error, false, msg('disk.givenBytes')) };
+      return { ok: false, failure: blobStoreFailure(error, false, msg('disk.dataIn', { folder: this.#dir })) };
     }
   }
 

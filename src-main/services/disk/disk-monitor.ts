@@ -20,6 +20,8 @@ const firstReserveDelayMs = 10_000;
 const restartRetry = { firstMs: 250, longestMs: 300_000 };
 /** The free space that a machine without a reserve needs to continue. */
 const neededBytesMin = 1_024 * 1_024;
+/** Some file systems refuse writes while they still report a little free space. */
+const fullBytes = 256 * 1_024;
 
 /**
  * - `ready`: the disk is healthy.
@@ -61,6 +63,7 @@ export class DiskMonitor {
   #haltedAt: number | null = null;
   #freeBytes = 0;
   #measuredAt = Number.NEGATIVE_INFINITY;
+  #fullAt = Number.NEGATIVE_INFINITY;
   #failures = 1;
   #cleanFailedAt = Number.NEGATIVE_INFINITY;
   #cancel: (() => void) | null = null;
@@ -84,10 +87,7 @@ export class DiskMonitor {
   /** A few sentences for the user on what is wrong and what to do; empty when the disk is healthy. */
   notice(votes: boolean): Text {
     const { folder } = this.#options.reserve;
-    const space = msg('disk.freeAndNeeded', {
-      free: byteAmount(this.#freeBytes),
-      needed: byteAmount(this.#neededBytes),
-    });
+    const space = this.#spaceText;
     const since =
       this.#haltedAt === null ? '' : phrase` ${msg('disk.asOf', { time: formatLocalTimeOfDay(this.#haltedAt) })}`;
     switch (this.#state) {
@@ -112,6 +112,12 @@ export class DiskMonitor {
           folder,
         });
     }
+  }
+
+  /** Why jobs wait for this disk; null unless it is full. */
+  waitReason(): Text | null {
+    if (this.#state !== 'low' && this.#state !== 'full') return null;
+    return msg('disk.jobWaits', { folder: this.#options.reserve.folder, space: this.#spaceText });
   }
 
   /** The failure with which to refuse requests that do not help free space; null while the disk is healthy. */
@@ -140,6 +146,7 @@ export class DiskMonitor {
    * Returns whether the write may be retried.
    */
   async freeSpace(): Promise<boolean> {
+    this.#fullAt = this.#options.clock.now();
     const released = await this.#options.reserve.release();
     await this.#measure();
     if (this.#state === 'ready') {
@@ -148,6 +155,20 @@ export class DiskMonitor {
     }
     if (released) this.#options.logger.warn('the disk is full; released the reserved space', this.#spaceFields());
     return released || this.#clean(pollMs);
+  }
+
+  /** Called when something may have failed for lack of space. If space is short, treats the disk as full and returns true. */
+  async reportNoSpace(): Promise<boolean> {
+    await this.#measure();
+    if (this.#hasEnoughSpace) return false;
+    if (this.#state === 'ready') await this.freeSpace();
+    return true;
+  }
+
+  /** Whether the disk is full or was found full since then. The free space does not show that once the reserve is released. */
+  async wasFullSince(at: number): Promise<boolean> {
+    if (!this.#hasAmpleSpaceFor(0)) await this.#measure();
+    return this.#fullAt >= at;
   }
 
   /**
@@ -210,6 +231,13 @@ export class DiskMonitor {
 
   get #neededBytes(): number {
     return Math.max(2 * this.#options.reserve.bytes, neededBytesMin);
+  }
+
+  get #spaceText(): Text {
+    return msg('disk.freeAndNeeded', {
+      free: byteAmount(this.#freeBytes),
+      needed: byteAmount(this.#neededBytes),
+    });
   }
 
   get #hasEnoughSpace(): boolean {
@@ -293,7 +321,9 @@ export class DiskMonitor {
   async #measure(): Promise<void> {
     this.#measuredAt = this.#options.clock.now();
     const found = await this.#options.reserve.space();
-    if (found.ok) this.#freeBytes = found.value.freeBytes;
+    if (!found.ok) return;
+    this.#freeBytes = found.value.freeBytes;
+    if (found.value.totalBytes > 0 && this.#freeBytes < fullBytes) this.#fullAt = this.#options.clock.now();
   }
 
   #hasAmpleSpaceFor(bytes: number): boolean {

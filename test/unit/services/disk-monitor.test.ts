@@ -79,6 +79,16 @@ describe('handling a full disk', () => {
     expect(care.refusal()?.code).toBe('disk-full');
   });
 
+  it('believes a report of no space only if space is short, and remembers it for the tasks that were running', async () => {
+    const { care, reserve } = start();
+    reserve.freeBytes = 500 * mebibyte;
+    expect([await care.reportNoSpace(), await care.wasFullSince(0), reserve.held]).toEqual([false, false, true]);
+    reserve.freeBytes = 3 * mebibyte;
+    expect([await care.reportNoSpace(), care.state, reserve.held]).toEqual([true, 'low', false]);
+    reserve.freeBytes = 500 * mebibyte;
+    expect([await care.wasFullSince(0), await care.wasFullSince(Infinity)]).toEqual([true, false]);
+  });
+
   it('rebuilds the reserve and becomes ready once twice its size is free', async () => {
     const { care, reserve, states, pass } = start();
     await care.freeSpace();

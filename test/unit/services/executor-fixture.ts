@@ -88,6 +88,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     services: new TaskServices(localSockets, async function* () {}, silentLogger),
     manifests: new ManifestStore(store),
     parts: new ManifestParts({ ...common, stored: records.parts, jobOf: () => null, read: async () => null }),
+    disk: { state: 'ready', wasFullSince: async () => false, reportNoSpace: async () => false },
     takes: async () => true,
     transfers: quietTransfers(clock),
     progress: { follow: () => () => undefined },

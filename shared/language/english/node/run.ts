@@ -21,6 +21,8 @@ export const run = {
   'run.overSharedMemory':
     'it used {used} of memory, more than its machine shares with others; submit it again with --memory {next}',
   'run.diskFilledUp': 'the disk filled up while the task ran, so its files may be incomplete',
+  'run.keepsFillingDisk': 'the disk filled up in {count} attempts; the task seems to need more space than there is',
+  'run.workerDiskFull': 'the disk of its machine is full',
   'run.outOfMemory':
     'The task ran out of memory at {used}. The machine has {total}, and other programs were using {others}.',
   'run.requeuedForMemory': 'requeued at {used} because memory ran short',

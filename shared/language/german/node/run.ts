@@ -23,6 +23,9 @@ export const run: Record<keyof typeof english, string> = {
   'run.overSharedMemory':
     'sie brauchte {used} Speicher, mehr als ihr Rechner anderen überlässt; kopiere den Auftrag und setze seinen Speicher auf {next}',
   'run.diskFilledUp': 'die Platte lief während der Aufgabe voll, ihre Dateien sind vielleicht unvollständig',
+  'run.keepsFillingDisk':
+    'die Platte lief bei {count} Versuchen voll; die Aufgabe braucht wohl mehr Platz, als frei ist',
+  'run.workerDiskFull': 'die Platte ihres Rechners ist voll',
   'run.outOfMemory':
     'Der Aufgabe ging bei {used} der Speicher aus. Der Rechner hat {total}, und andere Programme belegten {others}.',
   'run.requeuedForMemory': 'bei {used} zurückgestellt, weil der Speicher knapp wurde',

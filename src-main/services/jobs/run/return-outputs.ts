@@ -1,8 +1,6 @@
-import { statfs } from 'node:fs/promises';
 import { isDeferred, returnsFiles } from '../../../../shared/domain/created-files.ts';
-import { fail, FailureError, type Failure } from '../../../../shared/domain/failure.ts';
+import { FailureError, type Failure } from '../../../../shared/domain/failure.ts';
 import { type StagedEntry, type TaskItem } from '../../../../shared/domain/task.ts';
-import { msg } from '../../../../shared/language/msg.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
 import type { BlobPin } from '../../../ports/content-store.ts';
 import type { ProcessExit } from '../../../ports/process-runner.ts';
@@ -13,6 +11,7 @@ import type { AttemptWork } from '../../common/attempt-work.ts';
 import { expandPattern, elementsOf } from '../../common/placeholders.ts';
 import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
 import { broken, mayWorkElsewhere, outcomeOf } from './attempt-outcomes.ts';
+import { diskFilledUp } from './full-disk.ts';
 import type { TaskWorkspace } from './task-workspace.ts';
 
 /** How long a failed attempt waits for the submitter to take its partial outputs. */
@@ -24,6 +23,7 @@ interface EndedProcess {
   readonly exit: ProcessExit;
   /** Set if the disk did not take all that the process printed. */
   readonly lostOutput: Failure | null;
+  readonly wasDiskFull: boolean;
   readonly hold: BlobPin;
   readonly startedAt: number;
   readonly workspace: TaskWorkspace | undefined;
@@ -53,6 +53,8 @@ export async function returnOutputs(
     return { outcome, outputs: null };
   }
   const outputs = await collectOutputs(work, ended, context, true);
+  // Some programs, FFmpeg among them, exit with 0 although they could not write their file.
+  if (ended.wasDiskFull && (!outputs.ok || outputs.value.entries.length > 0)) return diskFilledUp(context);
   if (!outputs.ok) {
     const { code, message } = outputs.failure;
     if (isDiskFailure(outputs.failure)) throw new FailureError(outputs.failure);
@@ -60,11 +62,6 @@ export async function returnOutputs(
     const isItsOwn = code === 'not-found' || code === 'limit-reached' || code === 'not-authorised';
     if (isItsOwn && handOn !== 'only') await returnPartialOutputs(work, ended, context, signal);
     return broken(message, !isItsOwn && mayWorkElsewhere(outputs.failure));
-  }
-  // Some programs, FFmpeg among them, exit with 0 although they could not write their file.
-  if (outputs.value.entries.length > 0 && work.spec.workdir === undefined && (await ranOutOfSpace(ended, context))) {
-    const { failure } = fail('disk-full', msg('run.diskFilledUp'));
-    return { ...broken(failure.message, true), failure };
   }
   context.diskSpace.produced(work, totalFileBytes(outputs.value.entries));
   if (handOn !== undefined) {
@@ -91,13 +88,6 @@ export async function returnOutputs(
   await ended.workspace?.markReturned();
   return { outcome, outputs: summary };
 }
-
-const ranOutOfSpace = async ({ exit }: EndedProcess, { folder }: AttemptContext): Promise<boolean> =>
-  exit.dropped.stderr > 0 ||
-  statfs(folder.root).then(
-    ({ blocks, bavail }) => blocks > 0 && bavail === 0,
-    () => false,
-  );
 
 /**
  * Uploads whatever outputs a failed process left, best effort and with a timeout. Errors here do not change the

@@ -16,6 +16,7 @@ import { formatPackageNames } from '../../../../shared/domain/environment.ts';
 import { InstallError } from '../../environments/environments.ts';
 import { enterEnvironment } from './attempt-environment.ts';
 import { fetchInputs } from './fetch-inputs.ts';
+import { diskFilledUp, ranOutOfSpace } from './full-disk.ts';
 import { GpusFilledError } from './gpu-allocator.ts';
 import { NoDiskSpaceError } from './task-disk-space.ts';
 import { taskEnvironment } from './task-environment.ts';
@@ -30,6 +31,11 @@ import { returnOutputs } from './return-outputs.ts';
 import { runProcess } from './run-process.ts';
 import { SetupError, TaskWorkspace } from './task-workspace.ts';
 
+const waitsForSpace: AttemptEnd = {
+  outcome: { type: 'returned', reason: english(msg('run.workerDiskFull')) },
+  outputs: null,
+};
+
 /**
  * Runs one attempt, from fetching its inputs to delivering its outputs. Expected failures are returned as outcomes, not
  * thrown. `signal` stops it early.
@@ -38,6 +44,7 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
   let context = machine;
   const [hold, pin] = [context.store.hold(), context.store.hold('task-input')];
   let workspace: TaskWorkspace | undefined;
+  let since = context.clock.now();
   try {
     const manifest = await context.fetchManifest(work, signal);
     const item = taskItemAt(manifest, work.key.index);
@@ -79,22 +86,33 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
     let startedAt = 0;
     const exit = await context.withCapacity(work, signal, async (variables) => {
       const program = (lock: TaskLock | null): Promise<ProcessExit | AttemptEnd> => {
-        startedAt = Date.now();
+        [startedAt, since] = [Date.now(), context.clock.now()];
         return runProcess(work, { manifest, item, lock, variables, hold, files, workspace }, context, signal);
       };
       if (hasOwnFolder && reusesFolder) await prepareFolder(work, files, context).catch(blameSource);
       await context.diskSpace.start(work, signal);
+      // The released reserve is for the logs, not for the tasks that were queued here.
+      if (context.disk.state === 'low') return waitsForSpace;
       return work.spec.lock === null ? program(null) : context.underLock(work, work.spec.lock, signal, program);
     });
-    if ('outcome' in exit) return exit;
+    if ('outcome' in exit) {
+      if (await context.disk.wasFullSince(since)) await context.disk.reportNoSpace();
+      return exit;
+    }
+    // The edits in a project are returned in any case.
+    const wasDiskFull = work.spec.workdir === undefined && (await ranOutOfSpace(exit, since, context));
     const mayHaveLeft =
       exit.type === 'exited' && exit.exitCode === 0 && !returnsFiles(work.spec) && work.spec.handOn === undefined;
     const isAsked = mayHaveLeft && hasOwnFolder && isInLeftoverSample(work.key.index, context.succeeded());
     const hasLeft = isAsked && (await recordLeftoverFiles(context.folder, { ...context, inputs }));
     const lostOutput = lostOutputOf(exit, manifest.isFollowed === true);
+    const hasFailed =
+      exit.type === 'signalled' || (exit.type === 'exited' && exit.exitCode !== 0) || lostOutput !== null;
+    // Output that has been shown cannot be taken back.
+    if (wasDiskFull && hasFailed && manifest.isFollowed !== true) return diskFilledUp(context);
     const end = await returnOutputs(
       work,
-      { item, inputs, exit, lostOutput, hold, startedAt, workspace },
+      { item, inputs, exit, lostOutput, wasDiskFull, hold, startedAt, workspace },
       context,
       signal,
     );
@@ -104,7 +122,12 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
     if (error instanceof UnreadableInputError) return unreadableInput(work, error);
     if (error instanceof GpusFilledError)
       return { outcome: { type: 'returned', reason: error.message }, outputs: null };
-    if (error instanceof NoDiskSpaceError) return broken(error.failure.message, true);
+    if (error instanceof NoDiskSpaceError) {
+      await context.disk.reportNoSpace();
+      return broken(error.failure.message, true);
+    }
+    if ((error instanceof InstallError || error instanceof SetupError) && (await context.disk.wasFullSince(since)))
+      return diskFilledUp(context);
     if (error instanceof InstallError) {
       const names = formatPackageNames(work.spec.environment?.packages ?? []);
       return missingRequirement(msg('packages.installFailed', { names, reason: error.failure.message }));

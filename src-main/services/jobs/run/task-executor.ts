@@ -91,6 +91,7 @@ export interface TaskExecutorOptions {
   readonly parts: ManifestParts;
   /** Whether the disk has space for `bytes`. */
   readonly takes: (bytes: number) => Promise<boolean>;
+  readonly disk: AttemptContext['disk'];
   readonly transfers: TransferProgressTracker;
   readonly progress: Pick<TaskProgress, 'follow'>;
   readonly runner: ProcessRunner;
@@ -226,11 +227,12 @@ export class TaskExecutor {
 
   async #run(attempt: SupervisedAttempt): Promise<AttemptEnd> {
     const { work, stop, isLegacy } = attempt;
-    const { logger, faults, rest } = this.#options;
+    const { logger, faults, rest, disk } = this.#options;
     const endWith = (outcome: AttemptOutcome): AttemptEnd => ({ outcome, outputs: null });
-    const fault = (reason: Text): void => {
+    const fault = async (reason: Text): Promise<void> => {
       logger.error('unexpected error while running a task', { attempt: attemptFolderName(work.key), reason });
       faults.record(reason);
+      await disk.reportNoSpace();
     };
     const refusal = this.#rejectionReason(work);
     if (refusal !== null) return endWith({ type: 'rejected', reason: english(refusal) });
@@ -244,12 +246,12 @@ export class TaskExecutor {
       if (outcome.type === 'exited') faults.clear();
       if (outcome.type === 'exited' && outcome.exitCode === 0)
         this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
-      if (failure !== undefined && isDiskFailure(failure)) fault(failure.message);
+      if (failure !== undefined && isDiskFailure(failure)) await fault(failure.message);
       else if (failure !== undefined && !isLegacy && traitsOf(work.spec).mayRepeat && this.#isSubmitterAway(work))
         return endWith({ type: 'returned', reason: english(msg('run.filesUnreachable')) });
       return { ...end, outcome: memory.outcome(outcome) };
     } catch (error) {
-      fault(String(error));
+      await fault(String(error));
       return endWith({
         type: 'broken',
         reason: english(msg('run.unexpectedError')),
@@ -415,6 +417,12 @@ export class TaskExecutor {
       prepareShared: (manifest, signal) =>
         this.#options.parts.prepareShared(job, manifest, this.#fetchOptions(attempt, signal)),
       diskSpace: this.#diskSpace,
+      disk: this.#options.disk,
+      timesBrokenBy: (reason) => {
+        const { attempts = [], broken = 0 } = replica.state().tasks.task(job.id, work.key.index) ?? {};
+        const same = attempts.filter(({ outcome }) => outcome?.type === 'broken' && outcome.reason === english(reason));
+        return Math.min(broken, same.length);
+      },
       fetchFiles: (_work, files, signal) => this.#fetchFiles(attempt, filesOf(files), signal),
       prepareFolder: (inputs) =>
         this.#folders.prepare(folder, inputs).catch((error: unknown) => {

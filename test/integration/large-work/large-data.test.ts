@@ -29,7 +29,7 @@ describe('inputs that are read after their job has started', { timeout: 120_000 
   it('fail only their own task if they were changed or deleted without a copy', async () => {
     const { sh } = await folder();
     await beforeAnyTask(() =>
-      sh(`${files(4, 1e5)}; skein submit --no-copy ${each} -- cksum {}; echo >> in/1; rm in/2`),
+      sh(`${files(4, 1e5)}; skein submit --no-copy ${each} -- cksum {}; echo >> in/1; rm in/2; touch in/3`),
     );
     expect(await sh('skein wait last || echo $?')).toBe('10');
     const [changed, deleted] = await tasksOf('last');

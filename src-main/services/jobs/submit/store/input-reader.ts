@@ -19,6 +19,7 @@ import {
   referenceSource,
   UnreadableInputError,
 } from '../../../files/inputs/source-files.ts';
+import { waitForEntriesToSettle } from '../../../files/inputs/store-entries.ts';
 import { signPart, type PartedJob } from '../../../files/manifests/manifest-parts.ts';
 import { filesOfPart } from '../../../files/manifests/part-store.ts';
 import { isSameList, stagedFile } from '../../../../formats/staged-entries.ts';
@@ -52,6 +53,8 @@ interface OpenJob extends PartedJob {
   readonly stop: AbortController;
   /** The files read so far by path, so that all tasks get the same version of a file. */
   readonly versions: Map<string, StagedFile>;
+  /** The tasks that get each file, by path. Only built once a file has been touched. */
+  readers?: ReadonlyMap<string, readonly { readonly task: number }[]>;
   /** Keeps what was read for a task available until it has started. */
   readonly pins: Map<PartIndex, { readonly pin: BlobPin; readonly since: number }>;
   /** Set while `copyAll` runs. */
@@ -196,7 +199,9 @@ export class InputReader {
     }
     const { copy } = (await job.sources) ?? {};
     if (known !== undefined || copy === 'never' || (copy === 'if-room' && !(await takes(2 * source.bytes)))) {
-      const referenced = stagedFile(source, await referenceSource({ ...source, hash: known?.hash }, store, options));
+      const current = known === undefined && piece === undefined ? await this.#withCurrentTime(job, source) : source;
+      const stored = await referenceSource({ ...current, hash: known?.hash ?? current.hash }, store, options);
+      const referenced = known ?? stagedFile(current, stored);
       if (copy === 'never' && piece === undefined) job.versions.set(source.path, referenced);
       return referenced;
     }
@@ -206,6 +211,26 @@ export class InputReader {
     job.versions.set(source.path, stagedFile(file, stored));
     job.bytesToCopy = Math.max(0, job.bytesToCopy - source.bytes);
     return stagedFile(file, stored);
+  }
+
+  /** A file of which nothing was read yet is taken as it is now, unless it is being written. Its size must still match. */
+  async #withCurrentTime(job: OpenJob, source: SourceFile): Promise<SourceFile> {
+    const { store, records } = this.#options;
+    const file = await findSource(source, store.statReader);
+    if (file.modifiedMs === source.modifiedMs) return source;
+    // Another task may have got the file before a restart.
+    const { tasks = [] } = (await job.sources) ?? {};
+    job.readers ??= Map.groupBy(
+      tasks.flatMap((files, task) => files.map(({ path }) => ({ path, task }))),
+      ({ path }) => path,
+    );
+    for (const { task } of job.readers.get(source.path) ?? []) {
+      const part = await records.parts.get(job.manifest, task);
+      if (part !== null) return { ...source, hash: filesOfPart(part).find(({ path }) => path === source.path)?.hash };
+    }
+    let { modifiedMs } = file;
+    await waitForEntriesToSettle([file], store.statReader, () => (modifiedMs = source.modifiedMs));
+    return { ...source, modifiedMs };
   }
 
   #open({ id, submitter, manifest }: PartedJob): OpenJob {

@@ -79,6 +79,7 @@ export function createFileParts(
   stack: StackWithJobs,
   home: SwarmHome,
   jobs: JobManager,
+  folderCreated: () => void,
 ): FileParts {
   const { identity, changes, disk, logger, store, runner, policy, stayAwake, keptLimitBytes, copies } = machine;
   const { self, network, rpc, replica, membership } = stack;
@@ -144,6 +145,8 @@ export function createFileParts(
       classifyRetainedBlobs(await findRetentionReasons({ ...common, tasks: () => replica.state().tasks }, attempt)),
     changed: () => changes.changed(),
     delivered: (job) => recorder.changed(job),
+    completed: (job) => jobs.reconciler.delivered(job),
+    folderCreated,
     dropped: (job, count) => stack.activity.record('refused', msg('results.dropped', { job, count })),
     forgotten: (job) => recorder.release(job).then(() => tails.forget(job)),
   });

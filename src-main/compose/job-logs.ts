@@ -24,7 +24,10 @@ export interface StackWithJobs extends Omit<ConsensusStack, 'replica'> {
   readonly replica: Replica;
 }
 
-interface JobsParts extends Pick<JobManagerOptions, 'capacity' | 'loadOf' | 'measured' | 'sessionTtlMs'> {
+interface JobsParts extends Pick<
+  JobManagerOptions,
+  'capacity' | 'isDelivering' | 'loadOf' | 'measured' | 'sessionTtlMs'
+> {
   readonly home: SwarmHome;
   readonly sessionManager: SessionManager;
 }

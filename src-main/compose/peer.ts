@@ -21,6 +21,7 @@ import { ledgerTasksOf } from '../services/jobs/submit/reuse/upstream-steps.ts';
 import { cancelUnannounced } from '../services/jobs/submit/unannounced-jobs.ts';
 import { LoadQueries } from '../services/load/load-queries.ts';
 import { nodeRef } from '../services/common/name-resolution.ts';
+import { recordDestinations } from '../services/plans/results-disk.ts';
 import { HintExchange } from '../services/swarm/peer-hints.ts';
 import { beginBoot } from '../services/common/node-record.ts';
 import type { RunningPeer } from '../services/running-peer.ts';
@@ -88,6 +89,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     sessionManager,
     capacity,
     sessionTtlMs: machine.options.sessionTtlMs ?? sessionTtlMs,
+    isDelivering: (id) => files.delivery.isDelivering(id),
     loadOf: (node) => hints.load(node)?.load ?? null,
     measured: {
       speedOf: (node) => hints.speedOf(node),
@@ -125,7 +127,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     sessionManager,
     earlierTasksEnded: machine.runner.earlierRunEnded,
   });
-  const files: FileParts = createFileParts(machine, base, opening.home, jobs);
+  const files: FileParts = createFileParts(machine, base, opening.home, jobs, () => void recordDestinations(keptPlans));
   await removeStaleWorkFolders(opening.home.attempts, machine.logger);
   await files.linkRates.load();
   await files.environmentParts.packages.load();
@@ -206,7 +208,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
         ...options,
         readings: new InputReadProgress(systemClock),
       }),
-    isDelivering: (id) => (files.delivery.stateOf(id)?.pending ?? 0) > 0,
+    isDelivering: (id) => files.delivery.isDelivering(id),
     tasksOf: (job) => ledgerTasksOf(peer, job),
     fetchResults: (id, signal) => fetchDeferredResults(peer, id, signal),
     changed: () => machine.changes.changed(),

@@ -95,6 +95,8 @@ export const storedPlanSchema = z.object({
   seen: ifValid(seenSchema),
   /** Where the disk of the results was last mounted. */
   mount: ifValid(z.string()),
+  /** The part of the results folder's path that has existed since the plan was made. */
+  existing: ifValid(z.string()),
   /** The batch being submitted. It is added to `seen` in the write that records its job, so it gets exactly one. */
   batch: ifValid(batchSchema),
   /** Set while workers hold this step's results for later steps. */

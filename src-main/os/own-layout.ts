@@ -108,7 +108,7 @@ const homeFolders = inHome({
 const anywhere = [
   temporary,
   folder(/\.skein-(downloads|moved)/, 'all'),
-  folder(/\.skein-ledger/, record(/(folder|command|recent)-[0-9a-f]{32}/)),
+  folder(/\.skein-ledger/, record(/(folder|command|recent|disk)-[0-9a-f]{32}/)),
   // A transfer that is arriving in the downloads folder, and pieces that are joined in a result folder.
   folder(/\.skein-([0-9a-fA-F-]{36}|job-\d+\.\d+-[0-9a-f]{8})/, 'all'),
   // The desktop app's permanent copy of the node, and the workspaces in the user's cache.

@@ -173,9 +173,13 @@ export function cancelTasks(context: ApplyContext, command: CommandOf<'tasks-can
 
 export function arrangeJob(
   { state, at }: ApplyContext,
-  { job, held, priority }: CommandOf<'job-arranged'>,
+  { job, by, held, priority }: CommandOf<'job-arranged'>,
 ): ApplyResult {
-  const arranged = state.tasks.arrange(job, { held, priority }, taskRulesOf(state), at);
+  const [rules, before] = [taskRulesOf(state), state.tasks.job(job)?.arranged];
+  // A change of priority repeats the current hold.
+  const isSkeins = by === 'Skein' || (before?.automatic === true && before.priority !== priority);
+  const automatic = rules.marksAutomaticHolds && held && isSkeins;
+  const arranged = state.tasks.arrange(job, { held, priority, ...(automatic && { automatic }) }, rules, at);
   return arranged.ok ? applied({ type: 'done' }) : refused(arranged.failure);
 }
 

@@ -15,6 +15,7 @@ const rulesOf34: TaskRules = {
   queuesForLocks: false,
   evictsByEnd: false,
   sparesUndelivered: false,
+  marksAutomaticHolds: false,
   holdsSuspectWorkers: false,
 };
 const rulesOf32: TaskRules = {

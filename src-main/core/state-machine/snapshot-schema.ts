@@ -141,7 +141,9 @@ const job = objectOf({
   where: listOf(node),
   rejectedBy: listOf(tupleOf(node, text())),
   lacking: optional(listOf(node)),
-  arranged: optional(objectOf<JobOverrides>({ held: flag, priority: orNull(enumeration(jobPriorities)) })),
+  arranged: optional(
+    objectOf<JobOverrides>({ held: flag, priority: orNull(enumeration(jobPriorities)), automatic: optional(flag) }),
+  ),
   /** Per machine, the number of tasks that succeeded and failed there. */
   tallies: optional(
     listOf(

@@ -46,6 +46,8 @@ export interface JobOverrides {
   readonly held: boolean;
   /** Null for normal priority. */
   readonly priority: JobPriority | null;
+  /** Whether the hold is the submitter's own, which it lifts when a disk is usable again. */
+  readonly automatic?: boolean | undefined;
 }
 
 /** How much of a job's inputs a machine other than the submitter has. */
@@ -123,4 +125,4 @@ export type TaskCommand =
     }
   /** Holds, releases or reprioritises an existing job. Supported from feature level 32 on. */
   | { readonly type: 'job-deleted'; readonly job: JobId; readonly submitter: NodeId }
-  | ({ readonly type: 'job-arranged'; readonly job: JobId; readonly by: string } & JobOverrides);
+  | ({ readonly type: 'job-arranged'; readonly job: JobId; readonly by: string } & Omit<JobOverrides, 'automatic'>);

@@ -1,3 +1,4 @@
+import { returnsFiles } from '../../../shared/domain/created-files.ts';
 import {
   decodeJobDependency,
   describeJobDependency,
@@ -15,6 +16,15 @@ interface Jobs {
 
 export const jobDependenciesOf = ({ after = [] }: JobSpec): readonly JobDependency[] =>
   after.flatMap((text) => decodeJobDependency(text) ?? []);
+
+/** The dependencies whose results the submitter places before the job starts. A job that follows a failure needs none. */
+export const dependenciesWithResults = (
+  jobs: Jobs,
+  { spec, submitter }: Pick<Job, 'spec' | 'submitter'>,
+): readonly Job[] =>
+  jobDependenciesOf(spec)
+    .flatMap(({ job, end }) => (end === 'failed' ? [] : (jobs.job(job) ?? [])))
+    .filter((job) => job.submitter === submitter && returnsFiles(job.spec));
 
 /** A removed job counts as satisfied; otherwise its dependents would have been cancelled when it ended. */
 function isSatisfied(jobs: Jobs, { job: id, end }: JobDependency): boolean {

@@ -42,7 +42,7 @@ export interface Job {
   readonly arranged?: JobOverrides | undefined;
   /** Whether a `skein run` is waiting for the job, which then must not start where an interrupt could go unnoticed. */
   readonly attended?: boolean | undefined;
-  /** Whether the job depends on a job in another log that has not been seen to end yet. */
+  /** Whether the job waits for what its log cannot see: the end of a job in another log, or the delivery of results. */
   readonly blocked?: boolean | undefined;
   /** The submitter has removed the job. It stays as a tombstone until it is evicted, so that no merge brings it back. */
   readonly deleted?: boolean | undefined;

@@ -33,6 +33,8 @@ export interface TaskRules {
   readonly evictsByEnd: boolean;
   /** Whether a full log keeps jobs whose results may be undelivered. */
   readonly sparesUndelivered: boolean;
+  /** Whether a job records that its hold is Skein's and not a user's. */
+  readonly marksAutomaticHolds: boolean;
   mayReport(attempt: Attempt, session: SessionId): boolean;
   judgeSessionEnd(
     ended: { id: SessionId; how: SessionEnd },
@@ -53,6 +55,7 @@ export const taskRules: TaskRules = {
   expectsReturn: true,
   evictsByEnd: true,
   sparesUndelivered: true,
+  marksAutomaticHolds: true,
   // The machine may have opened another session since the assignment.
   mayReport: (attempt, session) => attempt.session === session || attempt.node === ownerOf(session),
   // After an expiry, ordinary processes may still be running.

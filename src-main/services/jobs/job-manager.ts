@@ -5,7 +5,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { firstLocalJob, sparedJobsMax } from '../../core/machine/limits.ts';
 import type { Command, CommandOf, CommandResult } from '../../core/state-machine/command.ts';
 import { taskRulesOf } from '../../core/state-machine/legacy-task-rules.ts';
-import { describeUnmetDependencies } from '../../core/tasks/job-dependencies.ts';
+import { dependenciesWithResults, describeUnmetDependencies } from '../../core/tasks/job-dependencies.ts';
 import { traitsOf } from '../../core/tasks/job-kinds.ts';
 import type { Measurements } from '../../core/tasks/measurements.ts';
 import { validateJobSubmission } from '../../core/tasks/validate-job.ts';
@@ -34,6 +34,8 @@ export interface JobManagerOptions extends JobLogManagerOptions {
   readonly hasMajority: () => boolean;
   /** Why new jobs are refused at the moment; normally null. */
   readonly refusal: () => Failure | null;
+  /** Whether results of a job of this machine have yet to reach their folder. */
+  readonly isDelivering?: (job: JobId) => boolean;
 }
 
 interface JobSubmitOptions extends ProposeOptions {
@@ -49,9 +51,9 @@ export class JobManager {
   readonly logs: JobLogManager;
   readonly view: SchedulingView;
   readonly catchUp: CatchUpGuard;
+  readonly reconciler: JobReconciler;
   readonly #options: JobManagerOptions;
   readonly #scheduler: Scheduler;
-  readonly #reconciler: JobReconciler;
   #lastLocalNumber: number | null = null;
 
   constructor(options: JobManagerOptions) {
@@ -61,19 +63,19 @@ export class JobManager {
     this.view = new SchedulingView(options);
     this.catchUp = new CatchUpGuard(options);
     this.#scheduler = new Scheduler({ ...options, view: this.view, catchUp: this.catchUp });
-    this.#reconciler = new JobReconciler(options);
+    this.reconciler = new JobReconciler({ ...options, isSubmitterPresent: (job) => this.view.isSubmitterPresent(job) });
   }
 
   /** Starts assigning. `logs` must have been started. */
   start(): void {
     this.catchUp.start(Math.max(...this.logs.all.map(({ storedAt }) => storedAt)));
-    this.#reconciler.start();
+    this.reconciler.start();
     this.#scheduler.start();
   }
 
   stop(): void {
     this.#scheduler.stop();
-    this.#reconciler.stop();
+    this.reconciler.stop();
   }
 
   /** Whether this job's results should be held on disk because its submitter is away. */
@@ -107,7 +109,11 @@ export class JobManager {
     const elsewhere = {
       job: (id: JobId) => (this.stores.of(id) === store ? null : (this.stores.of(id)?.state.tasks.job(id) ?? null)),
     };
-    const blocked = describeUnmetDependencies(elsewhere, spec) !== null || undefined;
+    const anywhere = { job: (id: JobId) => this.stores.of(id)?.state.tasks.job(id) ?? null };
+    const awaitsResults = dependenciesWithResults(anywhere, job).some(
+      ({ id, endedAt }) => endedAt === null || this.#options.isDelivering?.(id) === true,
+    );
+    const blocked = awaitsResults || describeUnmetDependencies(elsewhere, spec) !== null || undefined;
     const id = number.value ?? this.#localNumber();
     const hasLeft = (): boolean => options.signal?.aborted === true;
     if (id !== undefined) await onNumber?.(id);

@@ -1,6 +1,8 @@
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { describeLeftOut, describeSoleFailing, successfulWorkers } from '../../core/tasks/describe-blame.ts';
+import { releaseRefusal } from './release-refusal.ts';
 import { previewEnvironment } from './submit/check/job-environment.ts';
+import { requireResultsDisk } from './submit/check/missing-disks.ts';
 import { surveyPrograms } from './submit/check/program-survey.ts';
 import { resolve } from 'node:path';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
@@ -232,6 +234,8 @@ export function createTasksService(
       // Repeating a hold that is Skein's would make it the user's.
       if (held === undefined && job.arranged?.held === true && wanted === (priorityOf(job) ?? 'normal'))
         return jobView(peer, job);
+      const refusal = held === false ? releaseRefusal(peer, job) : null;
+      if (refusal !== null && job.arranged?.automatic === true) throw refusal;
       await proposeChange(peer, {
         type: 'job-arranged',
         job: job.id,
@@ -239,6 +243,8 @@ export function createTasksService(
         held: held ?? job.arranged?.held === true,
         priority: wanted === 'normal' ? null : wanted,
       });
+      // The user's own hold is lifted, but Skein's takes its place.
+      if (refusal !== null) throw refusal;
       return jobView(peer, peer.replica.state().tasks.job(job.id) ?? job);
     },
     asked: async ({ selector }) => {
@@ -340,6 +346,7 @@ async function planOnly(peer: TasksDependencies, asked: CheckedSubmission): Prom
   const input = await withListFileRead(await withCurrentList(peer, asked));
   checkAssigner(input);
   checkFirstOnly(input);
+  await requireResultsDisk(peer.ledger, input);
   return planFor(
     peer,
     input.eachResult === undefined ? input : withSampleFile(input),

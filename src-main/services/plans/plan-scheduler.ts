@@ -19,6 +19,7 @@ import type { StoredPlan, Batch } from '../../formats/job-records.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause, withBackoff } from '../common/backoff.ts';
+import type { SubmitOptions } from '../jobs/submit/submit-job.ts';
 import { isLegacyLog } from '../jobs/legacy-jobs.ts';
 import { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
 import { noTimeoutMs } from '../replica/replica.ts';
@@ -35,7 +36,7 @@ import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
 import { Feeds, hasFeed, withBatchSeen } from './feeds.ts';
 import { FolderFeed, stampsOf, watchedFiles } from './folder-feed.ts';
 import { handedResults, resultFeed, succeededTasksOf } from './result-feed.ts';
-import { recordMissingMounts, resultsMountOf } from './results-disk.ts';
+import { destinationOf, recordDestinations, restoreFolder } from './results-disk.ts';
 
 /**
  * The longest interval between clock checks. Timers alone are unreliable, because the clock may stop or be set while
@@ -61,20 +62,15 @@ interface Submitted {
   readonly warnings?: Text[] | undefined;
 }
 
+interface RunOptions extends Required<Pick<SubmitOptions, 'signal' | 'timeoutMs' | 'destination' | 'recorded'>> {
+  readonly isDetached: boolean | undefined;
+}
+
 export interface PlanSchedulerOptions extends SourceRecording {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly logger: Logger;
-  submit(
-    submission: CheckedSubmission,
-    options: {
-      readonly signal: AbortSignal;
-      readonly timeoutMs: number;
-      readonly mount: string | undefined;
-      readonly isDetached: boolean | undefined;
-      readonly recorded: (manifest: ContentHash, tasks: ReusedTasks) => Promise<void>;
-    },
-  ): Promise<Submitted>;
+  submit(submission: CheckedSubmission, options: RunOptions): Promise<Submitted>;
   /** Whether a finished job's results are still being downloaded. */
   readonly isDelivering: (job: JobId) => boolean;
   /** Fetches a job's large results that were left on the workers. Throws a FailureError if a worker cannot send them. */
@@ -123,7 +119,7 @@ export class PlanScheduler {
       const run = shown.runs.find(({ state }) => state === 'submitting');
       if (run !== undefined) void this.#submitWithRetry(shown.id, wallTime(run.dueAt), triesOf(shown));
     }
-    void recordMissingMounts(this.#options.store);
+    void recordDestinations(this.#options.store);
     this.#unsubscribe = this.#options.replica.onJobEvent(() => this.#schedulePoll());
     this.#poll();
   }
@@ -170,18 +166,21 @@ export class PlanScheduler {
       isWatch && missed === 'skip'
         ? stampsOf(await watchedFiles(this.#options.peer(), submission, when.text))
         : undefined;
-    const mount = await resultsMountOf({ submission });
+    const destination = await destinationOf({ submission });
     const next = isWatch ? null : unwrapResult(parseFutureSchedule(when, since)).after(since);
     const { name = '', argv, cwd } = submission;
     const shown = { name, command: quoteShellCommand(argv), folder: cwd, when, nextAt: next, missed, overlap };
     const duplicate = store.list().find((plan) => isSameSchedule(plan, { shown, submission }));
-    if (duplicate !== undefined) return { plan: this.#currentView(duplicate), existing: true };
+    if (duplicate !== undefined) {
+      await restoreFolder(duplicate);
+      return { plan: this.#currentView(duplicate), existing: true };
+    }
     const added = await store.add({
       shown: { ...shown, state: 'active', runs: [] },
       submission,
       since,
       seen,
-      mount,
+      ...destination,
       manifest: null,
     });
     this.#poll();
@@ -193,6 +192,7 @@ export class PlanScheduler {
     steps: NewWorkflow,
   ): Promise<{ readonly plans: readonly Unrendered<Plan>[]; readonly going: boolean }> {
     const { plans, going } = await this.#steps.add(steps, this.#options.clock.wall());
+    void recordDestinations(this.#options.store);
     this.#options.changed();
     this.#poll();
     return { plans: plans.map((plan) => this.#currentView(this.#options.store.get(plan.shown.id) ?? plan)), going };
@@ -501,12 +501,15 @@ export class PlanScheduler {
     const sources = this.#steps.sourcesOf(plan);
     for (const job of sources) await fetchResults(job, signal);
     while (sources.some(isDelivering) && !signal.aborted) await pause(clock, debounceMs, signal);
-    const mount = await resultsMountOf(plan);
+    const destination = await destinationOf(plan);
     // Fetching may take a long time, so check that the step is still wanted.
     if (signal.aborted || store.get(plan.shown.id) === null)
       throw new FailureError(fail('cancelled', msg('schedule.stepStopped')).failure);
-    const recorded = (manifest: ContentHash, reused: ReusedTasks): Promise<void> =>
-      store.change(plan.shown.id, { manifest, mount, ...(plan.shown.step && { reused }) });
+    const recorded = async (manifest: ContentHash, reused: ReusedTasks): Promise<void> => {
+      // An earlier job may have created the folder meanwhile.
+      const latest = await destinationOf(store.get(plan.shown.id) ?? plan);
+      await store.change(plan.shown.id, { manifest, ...latest, ...(plan.shown.step && { reused }) });
+    };
     const handed = await Promise.all(
       this.#steps
         .handedSources(plan)
@@ -518,7 +521,7 @@ export class PlanScheduler {
         : this.#steps.submission(plan, handed.length === 0 ? undefined : handed.flat());
     return submit(
       { ...submission, skipOwnResults: plan.batch === undefined },
-      { signal, timeoutMs: noTimeoutMs, recorded, mount, isDetached: plan.isDetached },
+      { signal, timeoutMs: noTimeoutMs, recorded, destination, isDetached: plan.isDetached },
     );
   }
 

@@ -1,29 +1,38 @@
-import { readdir } from 'node:fs/promises';
-import { resolve } from 'node:path';
+/** What a plan remembers of its results folder, so that its jobs wait for a missing one and do not create it anew. */
 import type { StoredPlan } from '../../formats/job-records.ts';
 import { succeeds } from '../common/succeeds.ts';
+import {
+  createFolder,
+  existingPartOf,
+  hasEntries,
+  resultsFolderOf,
+  type Destination,
+} from '../files/results/destination.ts';
 import { isMountPoint, mountPointOf } from '../files/results/results-folder-errors.ts';
 import type { PlanStore } from './plan-store.ts';
 
-/**
- * Where the disk of a plan's results is mounted. One that is unplugged is remembered, so that results wait for it. If the
- * folder has files even so, they have moved to another disk.
- */
-export async function resultsMountOf({
+/** A disk that is unplugged is remembered. If the folder has files even so, they have moved to another disk. */
+export async function destinationOf({
   submission,
   mount,
-}: Pick<StoredPlan, 'submission' | 'mount'>): Promise<string | undefined> {
-  const folder = resolve(submission.cwd, submission.outputFolder ?? '.');
-  const isAway =
-    mount !== undefined && !(await isMountPoint(mount)) && (await readdir(folder).catch(() => [])).length === 0;
-  return isAway ? mount : mountPointOf(folder);
+  existing,
+}: Pick<StoredPlan, 'submission'> & Destination): Promise<Destination> {
+  const folder = resultsFolderOf(submission);
+  const isAway = mount !== undefined && !(await isMountPoint(mount)) && !(await hasEntries(folder));
+  return { mount: isAway ? mount : await mountPointOf(folder), existing: await existingPartOf(folder, existing) };
 }
 
-/** Records the result disk of plans made by 0.4 while it is still plugged in. If the write fails, the next run records it. */
-export async function recordMissingMounts(store: PlanStore): Promise<void> {
+/** Brings plans up to date, among them those of 0.4, which recorded nothing. If a write fails, the next run repeats it. */
+export async function recordDestinations(store: PlanStore): Promise<void> {
   for (const plan of store.list()) {
-    if (plan.mount !== undefined || plan.shown.state === 'over' || plan.shown.step !== undefined) continue;
-    const mount = await resultsMountOf(plan);
-    if (mount !== undefined) await succeeds(store.change(plan.shown.id, { mount }));
+    if (plan.shown.state === 'over' || plan.existing === resultsFolderOf(plan.submission)) continue;
+    const found = await destinationOf(plan);
+    if (found.existing !== plan.existing) await succeeds(store.change(plan.shown.id, found));
   }
+}
+
+/** Creates a deleted folder again, for a user who repeats the command that made the plan. */
+export async function restoreFolder({ submission, mount, existing }: StoredPlan): Promise<void> {
+  if (existing !== undefined && (mount === undefined || (await isMountPoint(mount))))
+    await succeeds(createFolder(existing, submission.umask));
 }

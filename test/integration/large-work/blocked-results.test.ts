@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { household } from './household.ts';
 
-const { folder } = household(['ada'], { slots: 2 });
+const { folder, machine } = household(['ada', 'bob'], { slots: 2 });
 
 it('a retry creates the results folder again if the user has deleted it', async () => {
   const { sh } = await folder();
@@ -29,4 +29,44 @@ it('a replaced input keeps the permissions that it was given while the job ran',
       `chmod 644 list; skein submit --wait --input list --output list -- sh -c "${task}" >&2; cat list; ls -l list`,
     ),
   ).toMatch(/^a\nb\n-rw-------/);
+});
+
+it('a watch waits for its renamed folder, which only repeating the command creates again', async () => {
+  const { sh } = await folder({ 'in/a': 'a' });
+  const watch = `skein submit --name scans --watch in --into out --stdout '{name}.txt' -- cat {}`;
+  await sh(`${watch}; eventually test -e out/a.txt; mv out old; echo b >in/b
+    eventually sh -c 'skein show last | grep "out is missing"'; test ! -e out
+    mv old out; skein wait last; test -e out/b.txt
+    rm -r out; ${watch}; echo c >in/c; eventually test -e out/c.txt; skein plan remove scans`);
+  expect(await sh('ls out')).toBe('c.txt');
+});
+
+it.each(['', '--lock follower'])('--after %s waits for results that wait for their folder', async (flags) => {
+  const { sh, cwd } = await folder({ 'out/.keep': '' });
+  const job = await sh(
+    `skein submit --into out --output r -- sh -c "while [ -e '$PWD/out' ]; do sleep .1; done; echo made >r"`,
+  );
+  const follow = () => sh(`skein submit ${flags} --after ${job} -- sh -c "cd '${cwd}' && cd out && grep made r"`);
+  const early = await follow();
+  await sh(`mv out old; eventually sh -c 'skein show ${job} | grep "is missing"'`);
+  const late = await follow();
+  for (const id of [early, late]) expect(await sh(`skein explain ${id}`)).toContain(`results of job ${job} are not in`);
+  await sh(`mv old out; skein wait ${early}; skein wait ${late}`);
+});
+
+it('every machine tells Skein’s hold from a user’s, and release says why the job stays held', async () => {
+  const { sh } = await folder({ 'out/.keep': '' });
+  const selector = await sh(
+    `skein submit --array 1-8 --at-once 1 --into out --output 'r{}' -- sh -c "cd '$PWD'; until [ -e go ] || [ {} = 1 -a -e old ]; do sleep .1; done; cd -; touch r{}"; mv out old`,
+  );
+  const [ada, bob] = [machine().api.tasks, machine('bob').api.tasks];
+  const explained = () => sh(`SKEIN_HOME='${machine('bob').home}' skein explain ${selector}`);
+  await expect.poll(explained, { timeout: 30_000 }).toContain('a disk or folder on ada');
+  await bob.arrange({ selector, priority: 'high' });
+  await expect(bob.arrange({ selector, held: false })).rejects.toThrow(/cannot continue yet.*on ada/);
+  await expect(ada.arrange({ selector, held: false })).rejects.toThrow(/out is missing/);
+  await bob.arrange({ selector, held: true });
+  await expect.poll(explained, { timeout: 30_000 }).toContain('skein release');
+  await expect(ada.arrange({ selector, held: false })).rejects.toThrow(/out is missing/);
+  await sh(`mv old out; touch go; skein wait ${selector}`);
 });

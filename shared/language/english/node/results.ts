@@ -51,6 +51,14 @@ export const results = {
   'results.backlog': 'earlier results have yet to be written to {path}',
   'results.dropped': 'Job {job} has left the list of jobs. Tasks whose results were never delivered: {count}',
   'results.diskAway': 'results cannot be written, because the disk at {path} is missing',
+  'results.diskUnplugged': 'The disk at {path} is not connected.',
+  'results.connectAndRepeat': 'Connect the disk and try again.',
+  'results.connectOrCreate':
+    'Connect it and try again. If you no longer use that disk, create {path} and put any file in it.',
+  'results.heldForDisk': 'a disk or folder on {name} is missing, full or slow',
+  'results.seeSubmitter': 'Job {id} continues by itself once that is usable. {name} shows the cause.',
+  'results.staysHeld': 'Job {id} cannot continue yet: {reason}.',
+  'results.awaitedByFollower': 'the results of job {id} are not in their folder yet',
   'results.submissionForgotten':
     'This machine has lost its record of the job, and these results have not arrived since. If they are not in their folder, run: skein retry {job}',
   'results.recoveredInto': 'This machine has lost its record of where the results should go, so they are in {folder}.',

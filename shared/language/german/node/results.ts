@@ -54,6 +54,14 @@ export const results: Record<keyof typeof english, string> = {
   'results.backlog': 'frühere Ergebnisse müssen erst noch nach {path} geschrieben werden',
   'results.dropped': 'Auftrag {job} steht nicht mehr in der Liste. Aufgaben, deren Ergebnisse nie ankamen: {count}',
   'results.diskAway': 'die Ergebnisse lassen sich nicht schreiben, weil das Laufwerk unter {path} fehlt',
+  'results.diskUnplugged': 'Das Laufwerk unter {path} ist nicht angeschlossen.',
+  'results.connectAndRepeat': 'Schließ das Laufwerk an und versuch es noch einmal.',
+  'results.connectOrCreate':
+    'Schließ es an und versuch es noch einmal. Wenn du es nicht mehr benutzt, leg {path} mit einer beliebigen Datei darin an.',
+  'results.heldForDisk': 'ein Laufwerk oder Ordner auf {name} fehlt, ist voll oder langsam',
+  'results.seeSubmitter': 'Auftrag {id} läuft danach von selbst weiter. Die Ursache zeigt {name}.',
+  'results.staysHeld': 'Auftrag {id} kann noch nicht weiterlaufen: <t>{reason}</t>.',
+  'results.awaitedByFollower': 'die Ergebnisse von Auftrag {id} sind noch nicht in ihrem Ordner',
   'results.submissionForgotten':
     'Dieser Rechner hat seinen Eintrag zum Auftrag verloren, und diese Ergebnisse sind seitdem nicht angekommen. Fehlen sie in ihrem Ordner, starte den Auftrag neu.',
   'results.recoveredInto':

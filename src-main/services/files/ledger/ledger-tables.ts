@@ -1,7 +1,7 @@
 import { hash, randomInt } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { ledgerFolderSchema } from '../../../formats/ledger.ts';
+import { ledgerFolderSchema, type LedgerFolder } from '../../../formats/ledger.ts';
 import { lineLogs } from '../../../formats/records.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -15,10 +15,10 @@ import { keys, liveKeys, stateOfFolder } from './table-entries.ts';
 
 /**
  * Each results folder has a table. Tasks without results count in any folder, so they are in a table of their command, which
- * is `recent`, and may be deleted, unless `newOnly` has been used with it.
+ * is `recent`, and may be deleted, unless `newOnly` has been used with it. A `disk` table only marks a mount point.
  */
 export interface TableId {
-  readonly kind: 'folder' | 'command' | 'recent';
+  readonly kind: 'folder' | 'command' | 'recent' | 'disk';
   readonly of: string;
 }
 
@@ -43,9 +43,9 @@ const openTablesMax = 32;
 const largeEntries = 50_000;
 const largeIdleMs = 60_000;
 
-const namePattern = /^(folder|command|recent)-[0-9a-f]{32}$/;
+const namePattern = /^(folder|command|recent|disk)-[0-9a-f]{32}$/;
 const nameOf = ({ kind, of }: TableId): string =>
-  `${kind}-${hash('sha256', kind === 'folder' ? pathKey(of) : of).slice(0, 32)}`;
+  `${kind}-${hash('sha256', kind === 'folder' || kind === 'disk' ? pathKey(of) : of).slice(0, 32)}`;
 
 /** Opens, compacts and deletes the files of the ledger. All of that is caused by writes, so an idle node does none of it. */
 export class LedgerTables {
@@ -63,6 +63,22 @@ export class LedgerTables {
   constructor(options: LedgerOptions) {
     this.#options = { limits: defaultLimits, ...options };
     this.#folder = join(options.home, dirname(lineLogs.ledger.file));
+  }
+
+  async has(id: TableId): Promise<boolean> {
+    return (await this.#list()).has(nameOf(id));
+  }
+
+  drop(id: TableId): Promise<void> {
+    return this.#mutex.run(nameOf(id), () => this.#remove(nameOf(id)));
+  }
+
+  /** The first entry of a folder's table, without loading the rest. */
+  async describeFolder(folder: string): Promise<LedgerFolder | undefined> {
+    const name = nameOf({ kind: 'folder', of: folder });
+    return (await this.#list()).has(name)
+      ? ledgerFolderSchema.safeParse(await KeyedLog.first(this.#logOf(name))).data
+      : undefined;
   }
 
   /** Returns undefined if there is no such table. */

@@ -1,4 +1,5 @@
 import { DoneTasks } from './done-tasks.ts';
+import { KnownDisks } from './known-disks.ts';
 import { LedgerTables, type LedgerOptions } from './ledger-tables.ts';
 import { PlacedFiles } from './placed-files.ts';
 
@@ -9,10 +10,16 @@ import { PlacedFiles } from './placed-files.ts';
 export interface Ledger {
   readonly files: PlacedFiles;
   readonly tasks: DoneTasks;
+  readonly disks: KnownDisks;
   close(): Promise<void>;
 }
 
 export function openLedger(options: LedgerOptions): Ledger {
   const tables = new LedgerTables(options);
-  return { files: new PlacedFiles(tables, options.store), tasks: new DoneTasks(tables), close: () => tables.close() };
+  return {
+    files: new PlacedFiles(tables, options.store),
+    tasks: new DoneTasks(tables),
+    disks: new KnownDisks(tables),
+    close: () => tables.close(),
+  };
 }

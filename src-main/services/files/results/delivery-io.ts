@@ -12,7 +12,7 @@ import { succeeds } from '../../common/succeeds.ts';
 import { readOutputList } from '../manifests/manifest-codec.ts';
 import { runsWindows } from '../manifests/windows-modes.ts';
 import { taskEndedBy } from './attempt-names.ts';
-import { absenceOf, createFolder, freeBytesAt } from './destination.ts';
+import { absenceOf, createFolder, freeBytesAt, knownPartOf } from './destination.ts';
 import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
 import { PieceResults, type PieceResultsOptions } from './piece-results.ts';
 import { ResultPlacer, type ResultPlacerOptions, type ResultsJob } from './result-placer.ts';
@@ -29,6 +29,7 @@ type Outcome = PlacementOutcome<DeliveryProblem>;
 export interface DeliveryIoOptions extends PieceResultsOptions, ResultPlacerOptions {
   /** Returns the blobs that the store must retain, not counting this attempt's results. */
   readonly keptBesides: (attempt: RecordedAttempt) => Promise<RetainedBlobs>;
+  readonly folderCreated?: () => void;
 }
 
 /** Carries out the effects of `JobDelivery` on the disks and in the log. Errors become outcomes. */
@@ -123,7 +124,8 @@ export class DeliveryIo {
     const absence = await absenceOf(record);
     if (absence !== null) throw new FolderAbsentError(absence);
     if (record.existing === record.folder) return;
-    await createFolder(record);
+    await createFolder(record.folder, record.umask, knownPartOf(record));
+    this.#options.folderCreated?.();
     await this.#options.records.recordFolderCreated(manifest);
   }
 

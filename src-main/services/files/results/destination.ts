@@ -1,6 +1,7 @@
 /** The folder that a job's results go to, which Skein creates at most once. */
-import { mkdir, stat, statfs } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { mkdir, readdir, stat, statfs } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -9,19 +10,29 @@ import type { SubmissionHistory } from './submission-records.ts';
 
 const ownUmask = process.umask();
 
+/** What has to be there before results are written. */
+export type Destination = Pick<SubmissionHistory, 'mount' | 'existing'>;
+
+export const resultsFolderOf = ({ cwd, outputFolder }: CheckedSubmission): string => resolve(cwd, outputFolder ?? '.');
+
+export const hasEntries = async (folder: string): Promise<boolean> =>
+  (await readdir(toFsPath(folder)).catch(() => [])).length > 0;
+
 const isMissing = (path: string): Promise<boolean> =>
   stat(toFsPath(path)).then(
     () => false,
     ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
   );
 
-/** The folder itself if it exists, or else its nearest ancestor that does. */
-export async function existingPartOf(folder: string): Promise<string> {
-  return folder !== dirname(folder) && (await isMissing(folder)) ? existingPartOf(dirname(folder)) : folder;
+/** The folder itself if it exists, or else its nearest ancestor that does. `known` has existed, and counts too. */
+export async function existingPartOf(folder: string, known?: string): Promise<string> {
+  return folder !== known && folder !== dirname(folder) && (await isMissing(folder))
+    ? existingPartOf(dirname(folder), known)
+    : folder;
 }
 
 /** Records of older releases only show by a delivered result that the folder has existed. */
-const knownPartOf = ({ existing, folder, delivered, splits }: SubmissionHistory): string | undefined =>
+export const knownPartOf = ({ existing, folder, delivered, splits }: SubmissionHistory): string | undefined =>
   existing ?? (delivered.size > 0 && splits === undefined ? folder : undefined);
 
 /** Why the folder has to be waited for; null if it is there or may be created. */
@@ -34,13 +45,13 @@ export async function absenceOf(record: SubmissionHistory) {
   return { reason: msg('results.folderAway', { path: readableName(known) }), hint: msg('results.restoreFolder') };
 }
 
-/** Creates those levels of the folder that have never existed. Throws on file system errors. */
-export async function createFolder(record: SubmissionHistory, path = record.folder): Promise<void> {
-  if (path === knownPartOf(record) || path === dirname(path)) return;
+/** Creates the missing levels of a folder below `known`. Throws on file system errors. */
+export async function createFolder(path: string, umask = ownUmask, known?: string): Promise<void> {
+  if (path === known || path === dirname(path)) return;
   const isThere = async (): Promise<boolean> => (await stat(toFsPath(path)).catch(() => null))?.isDirectory() === true;
   if (await isThere()) return;
-  await createFolder(record, dirname(path));
-  await mkdir(toFsPath(path), 0o777 & ~(record.umask ?? ownUmask)).catch(async (error: unknown) => {
+  await createFolder(dirname(path), umask, known);
+  await mkdir(toFsPath(path), 0o777 & ~umask).catch(async (error: unknown) => {
     if (!(await isThere())) throw error;
   });
 }

@@ -42,6 +42,8 @@ export interface ResultDeliveryOptions extends DeliveryIoOptions {
   readonly changed: () => void;
   /** Called when the results of an attempt are in their folder. */
   readonly delivered?: (job: JobId) => void;
+  /** Called when a job has ended and none of its results is pending. */
+  readonly completed?: (job: JobId) => void;
   /** Called when a job is removed from the log, so that its record and output text can be deleted. */
   readonly forgotten: (job: JobId) => Promise<void>;
   /** Called when a job has left the log although the results of so many tasks were not delivered. */
@@ -121,6 +123,11 @@ export class ResultDelivery {
 
   sourceOf(job: JobId): JobSource | undefined {
     return this.#jobs.get(job)?.record?.source;
+  }
+
+  /** Whether results of a job are on their way to its folder. Before `start`, any may be. */
+  isDelivering(id: JobId): boolean {
+    return this.#unsubscribe === null || (this.stateOf(id)?.pending ?? 0) > 0;
   }
 
   /** The number of tasks whose results are not in their folder yet. */
@@ -217,6 +224,7 @@ export class ResultDelivery {
         if (this.#stopping.signal.aborted && outcome.type !== 'placed') return;
         this.#step(job, { type: 'placement-ended', name: effect.name, outcome });
         if (outcome.type === 'placed') delivered?.(job.id);
+        this.#reportIfComplete(job.id);
         return changed();
       }
       case 'check-folder':
@@ -267,6 +275,12 @@ export class ResultDelivery {
       if (change.type === 'job-submitted' && change.submitter === self) this.#open(change.job);
       if (change.type === 'job-removed') this.#track(change.job, this.#forget(change.job));
     }
+    for (const change of event.events) if (change.type === 'attempt-ended') this.#reportIfComplete(change.key.job);
+  }
+
+  #reportIfComplete(id: JobId): void {
+    if (this.#jobs.get(id)?.machine.pending === 0 && this.#tasks.job(id)?.endedAt !== null)
+      this.#options.completed?.(id);
   }
 
   #arranged({ job: id, by, held, priority }: CommandOf<'job-arranged'>): void {

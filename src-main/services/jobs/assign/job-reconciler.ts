@@ -4,6 +4,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { Command } from '../../../core/state-machine/command.ts';
 import { pendingBlame } from '../../../core/state-machine/settle-blame.ts';
 import {
+  dependenciesWithResults,
   describeUnmetDependencies,
   jobDependenciesOf,
   findFailedDependency,
@@ -27,9 +28,11 @@ interface JobReconcilerOptions {
   readonly clock: Clock;
   readonly isRemoved: (node: NodeId) => boolean;
   readonly nameOf: (node: NodeId) => string;
+  readonly isDelivering?: (job: JobId) => boolean;
+  readonly isSubmitterPresent?: (job: Job) => boolean;
 }
 
-/** Unblocks or cancels tasks that wait for something their own log cannot see: other logs, removed machines, and time. */
+/** Unblocks or cancels tasks that wait for something their own log cannot see: other logs, results, removed machines, and time. */
 export class JobReconciler {
   readonly #options: JobReconcilerOptions;
   readonly #pending = new Set<JobId>();
@@ -52,6 +55,18 @@ export class JobReconciler {
 
   stop(): void {
     this.#cancelTick?.();
+  }
+
+  /** Called when a job's results are all placed, so that its followers need not wait for the next tick. */
+  delivered(id: JobId): void {
+    for (const store of this.#options.stores.all)
+      for (const job of store.writer === null ? [] : store.state.tasks.waitingJobs()) {
+        if (job.blocked !== true || job.submitter !== this.#options.self || this.#pending.has(job.id)) continue;
+        const command = jobDependenciesOf(job.spec).some((each) => each.job === id)
+          ? this.#commandForDependencies(job)
+          : null;
+        if (command !== null) this.#propose(store, job, command);
+      }
   }
 
   #tick(): void {
@@ -105,11 +120,15 @@ export class JobReconciler {
   }
 
   #commandForDependencies(job: Job): Command | null {
-    const { self, stores } = this.#options;
+    const { self, stores, isDelivering, isSubmitterPresent } = this.#options;
     if (job.spec.after === undefined || job.counts.waiting === 0) return null;
     const jobs = { job: (id: JobId) => stores.of(id)?.state.tasks.job(id) ?? null };
     const missed = findFailedDependency(jobs, job.spec);
     if (missed !== null) return cancelCommand(job, null, describeFailedDependency(missed));
+    // Only the submitter sees its results arrive. While it is away, its jobs go on without them.
+    const isAwaited = ({ id }: Job): boolean =>
+      (job.submitter === self ? isDelivering?.(id) : isSubmitterPresent?.(job)) === true;
+    if (dependenciesWithResults(jobs, job).some(isAwaited)) return null;
     // The submitter knew every dependency, so one that it no longer knows has ended. Another machine may just lack that
     // job's log.
     const knowsAll =

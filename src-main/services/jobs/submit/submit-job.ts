@@ -33,7 +33,7 @@ import { levelViewOf } from '../../common/feature-level-view.ts';
 import { resolveMember } from '../../common/name-resolution.ts';
 import type { PlaceholderValues } from '../../common/placeholders.ts';
 import { succeeds } from '../../common/succeeds.ts';
-import { existingPartOf } from '../../files/results/destination.ts';
+import { existingPartOf, type Destination } from '../../files/results/destination.ts';
 import { mountPointOf } from '../../files/results/results-folder-errors.ts';
 import type { BlobExchange } from '../../files/transfer/blob-exchange.ts';
 import type { JobUploads } from '../../files/inputs/job-uploads.ts';
@@ -48,6 +48,7 @@ import {
 } from '../../files/results/per-task-folders.ts';
 import type { ResultQueuePublisher } from '../result-queue-publisher.ts';
 import type { ProposeOptions } from '../../replica/replica.ts';
+import { blameMissingDisk, missingDiskOf, recordDisks, requireResultsDisk } from './check/missing-disks.ts';
 import {
   withClaimedMessages,
   type ClaimedMessages,
@@ -106,8 +107,8 @@ const indeterminateFailures: ReadonlySet<FailureCode> = new Set([
 
 /** Options for cancelling a submission and following its progress. */
 export interface SubmitOptions extends ProposeOptions {
-  /** Where the disk of the results belongs, if that is known from earlier: it may be unplugged now. */
-  readonly mount?: string | undefined;
+  /** What a plan knows of its results folder. Its job waits for an unplugged disk, whereas any other is refused. */
+  readonly destination?: Destination | undefined;
   readonly signal: AbortSignal;
   readonly readings: InputReadProgress;
   /** Called with the job's number before it is proposed, or afterwards if the log chooses the number. */
@@ -165,9 +166,10 @@ async function submit(
   peer: SubmitDependencies,
   { stdin, ticket, mayReadInPlace = false, ...input }: CheckedSubmission,
   messages: ClaimedMessages | null,
-  { signal, timeoutMs, readings, recorded, numbered, mount, hold }: SubmitOptions & { readonly hold: BlobPin },
+  { signal, timeoutMs, readings, recorded, numbered, destination, hold }: SubmitOptions & { readonly hold: BlobPin },
 ): ReturnType<SkeinServices['tasks']['submit']> {
   requireSubmitter(peer);
+  if (destination === undefined) await requireResultsDisk(peer.ledger, input);
   const hasInput = stdin !== undefined && peer.replica.state().levels.level >= level32;
   const submission = hasInput ? { ...input, stdin } : input;
   let plan = await planFor(peer, submission, messages);
@@ -206,7 +208,7 @@ async function submit(
     hold,
     storage,
     patterns: input.each.type === 'files' ? input.each.globs.map((glob) => resolve(input.cwd, glob)) : [],
-    mount,
+    destination,
     onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced }),
   });
   const outlook = await probing;
@@ -335,7 +337,7 @@ export async function planFor(
     (text) => resolveMember(peer.membership, text),
     messages,
     results,
-  );
+  ).catch((error: unknown) => blameMissingDisk(peer.ledger, submission, error));
   const whole =
     packages.length === 0
       ? planned
@@ -398,10 +400,12 @@ async function storeSubmission(
   plan: SubmissionPlan,
   // These options are not part of the stored request: a later rerun decides for itself what to leave out.
   { isFollowed: _isFollowed, newOnly = false, ...asked }: CheckedSubmission,
-  options: Omit<Parameters<typeof storePlan>[2], 'level' | 'submitter'> & Pick<SubmitOptions, 'mount'>,
+  options: Omit<Parameters<typeof storePlan>[2], 'level' | 'submitter'> & Pick<SubmitOptions, 'destination'>,
 ): Promise<ContentHash> {
   const { level } = peer.replica.state().levels;
-  const existing = await existingPartOf(plan.folder);
+  const existing = await existingPartOf(plan.folder, options.destination?.existing);
+  const mount =
+    (await missingDiskOf(peer.ledger, plan.folder)) ?? options.destination?.mount ?? (await mountPointOf(plan.folder));
   const manifest = await storePlan(plan, peer, { ...options, level, submitter: peer.self });
   const { sharedIn } = (await peer.manifests.read(manifest)) ?? {};
   const { folder, overwrite, resultsTo } = plan;
@@ -422,12 +426,13 @@ async function storeSubmission(
       source: jobSourceOf(plan, asked, peer.jobUploads),
       expectSmaller: asked.expectSmaller,
       existing,
-      mount: options.mount ?? (await mountPointOf(folder)),
+      mount,
       ...(asked.project && { isProject: true }),
       listsResults: isLongJob(plan),
       listsFew: plan.taskCount >= manyTasks && level >= level32,
     }),
     peer.hooks.add(manifest, asked),
+    recordDisks(peer.ledger, asked),
     peer.submissions.writeRequest(manifest, { ...asked, reused: plan.reused }),
   ]);
   return manifest;

@@ -1,7 +1,8 @@
-import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
 import { phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { dependenciesWithResults, describeUnmetDependencies } from '../../../core/tasks/job-dependencies.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { waitingTasks } from '../../../core/tasks/job-record.ts';
 import { narrowJobToTask, isOpen, type Job, type Task } from '../../../core/tasks/job.ts';
@@ -37,8 +38,33 @@ export function unreachableReason(peer: AbsenceDependencies, job: Job, task: Tas
   if (job.endedAt !== null) return missingResults(peer, job);
   return (
     missingWriter(peer, job) ??
-    (job.counts.waiting === 0 ? null : (peer.absentInputs.reasonOf(job) ?? missingMachine(peer, job, task)))
+    (job.counts.waiting === 0
+      ? null
+      : (peer.absentInputs.reasonOf(job) ??
+        automaticHold(peer, job) ??
+        earlierResults(peer, job) ??
+        missingMachine(peer, job, task)))
   );
+}
+
+/** Only the submitter knows which disk it holds a job for. */
+export function automaticHold(peer: AbsenceDependencies, { id, submitter, arranged }: Job): WaitReason | null {
+  if (arranged?.automatic !== true || submitter === peer.self) return null;
+  const name = nameOf(peer, submitter);
+  return { reason: msg('results.heldForDisk', { name }), hint: msg('results.seeSubmitter', { name, id }) };
+}
+
+function earlierResults(peer: AbsenceDependencies, job: Job): WaitReason | null {
+  const jobs = { job: (id: JobId) => peer.jobs.stores.of(id)?.state.tasks.job(id) ?? null };
+  if (job.blocked !== true || describeUnmetDependencies(jobs, job.spec) !== null) return null;
+  const earlier = dependenciesWithResults(jobs, job).find(
+    ({ id }) => job.submitter !== peer.self || peer.delivery.isDelivering(id),
+  );
+  if (earlier === undefined) return null;
+  return {
+    reason: msg('results.awaitedByFollower', { id: earlier.id }),
+    hint: peer.delivery.reasonOf(earlier.id)?.hint ?? '',
+  };
 }
 
 function missingWriter(peer: AbsenceDependencies, job: Job): WaitReason | null {

@@ -1,6 +1,9 @@
 import { beforeEach, expect, it } from 'vitest';
+import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
+import { level35, upcomingLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import type { JobOverrides } from '../../../../src-main/core/tasks/commands.ts';
@@ -67,4 +70,15 @@ it('a job that has ended cannot be held', () => {
   log.submit(1);
   log.do({ type: 'tasks-cancelled', job: jobId(1), indices: null, by: 'ann', reason: '' });
   expect(arrange(1, { held: true })).toMatchObject({ type: 'refused', failure: { code: 'precondition-failed' } });
+});
+
+it.each([
+  [level35, undefined],
+  [upcomingLevel, true],
+])('at level %i, Skein’s hold is marked: %s, also in a snapshot', (level, automatic) => {
+  log.submit(1);
+  log.state.levels.initialize(level);
+  log.do({ type: 'job-arranged', job: jobId(1), by: 'Skein', held: true, priority: null });
+  const restored = new Log(unwrapResult(restoreSnapshot(takeSnapshot(log.state))));
+  expect(restored.job(1).arranged).toEqual({ held: true, priority: null, automatic });
 });

@@ -1,0 +1,45 @@
+import { dirname } from 'node:path';
+import { existingPartOf, hasEntries } from '../results/destination.ts';
+import { isMountPoint, mountPointOf } from '../results/results-folder-errors.ts';
+import type { LedgerTables } from './ledger-tables.ts';
+import { keys } from './table-entries.ts';
+
+/** The mount points that jobs have used. Without its disk, a mount point looks like any folder. Methods throw on disk errors. */
+export class KnownDisks {
+  readonly #tables: LedgerTables;
+
+  constructor(tables: LedgerTables) {
+    this.#tables = tables;
+  }
+
+  /** Records the disk that a folder is on, and forgets one that it has moved from. */
+  async record(folder: string): Promise<void> {
+    const former = await this.#unmountedAbove(folder);
+    if (former !== undefined && (await hasMoved(folder, former))) await this.#tables.drop({ kind: 'disk', of: former });
+    const mount = await mountPointOf(folder);
+    if (mount === undefined) return;
+    const id = { kind: 'disk', of: mount } as const;
+    if (await this.#tables.has(id)) return;
+    await this.#tables.write(id, async () => new Map([[keys.folder, { folder: mount, mount }]]));
+    await this.#tables.sync(id);
+  }
+
+  /** The mount point of the unplugged disk that a folder belongs on, if any. */
+  async missingFor(folder: string): Promise<string | undefined> {
+    const known = await this.#unmountedAbove(folder);
+    if (known !== undefined) return (await hasMoved(folder, known)) ? undefined : known;
+    // For the results of older releases, only the folder's table names the disk.
+    const mount = (await this.#tables.describeFolder(folder))?.mount;
+    return mount === undefined || (await isMountPoint(mount)) || (await hasEntries(mount)) ? undefined : mount;
+  }
+
+  async #unmountedAbove(folder: string): Promise<string | undefined> {
+    for (let path = folder; path !== dirname(path); path = dirname(path))
+      if (await this.#tables.has({ kind: 'disk', of: path })) return (await isMountPoint(path)) ? undefined : path;
+    return undefined;
+  }
+}
+
+/** Whether the user has put the folder, or a part of its path, where the disk used to be. */
+const hasMoved = async (folder: string, mount: string): Promise<boolean> =>
+  folder === mount ? hasEntries(folder) : (await existingPartOf(folder)).length > mount.length;

@@ -1,0 +1,50 @@
+/** Keeps a submission from taking the mount point of an unplugged disk for an empty folder. */
+import { dirname, resolve } from 'node:path';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { succeeds } from '../../../common/succeeds.ts';
+import type { Ledger } from '../../../files/ledger/ledger.ts';
+import { resultsFolderOf } from '../../../files/results/destination.ts';
+
+/** A shell may have expanded one pattern into thousands of paths. */
+const inputFoldersMax = 16;
+
+function inputFoldersOf({ cwd, inputs, each }: CheckedSubmission): readonly string[] {
+  const patterns = [...inputs, ...(each.type === 'files' ? each.globs : [])];
+  const folders = [...new Set(patterns.map((pattern) => dirname(pattern)))];
+  return folders.slice(0, inputFoldersMax).map((folder) => resolve(cwd, folder));
+}
+
+const wantsResults = ({ outputs, stdoutTo, createdFiles, noOutput, split }: CheckedSubmission): boolean =>
+  outputs.length > 0 || (stdoutTo ?? split) !== undefined || (createdFiles === true && noOutput !== true);
+
+export const missingDiskOf = ({ disks }: Ledger, folder: string): Promise<string | undefined> =>
+  disks.missingFor(folder).catch(() => undefined);
+
+export async function recordDisks({ disks }: Ledger, submission: CheckedSubmission): Promise<void> {
+  const results = wantsResults(submission) ? [resultsFolderOf(submission)] : [];
+  for (const folder of new Set([...results, ...inputFoldersOf(submission)])) await succeeds(disks.record(folder));
+}
+
+/** Throws `not-found` if the results belong on an unplugged disk. */
+export async function requireResultsDisk(ledger: Ledger, submission: CheckedSubmission): Promise<void> {
+  const folder = resultsFolderOf(submission);
+  const mount = wantsResults(submission) ? await missingDiskOf(ledger, folder) : undefined;
+  if (mount === undefined) return;
+  const hint = msg('results.connectOrCreate', { path: readableName(folder) });
+  throw new FailureError(fail('not-found', msg('results.diskUnplugged', { path: readableName(mount) }), hint).failure);
+}
+
+/** Rethrows an error from selecting the inputs, with the true cause if they are on an unplugged disk. */
+export async function blameMissingDisk(ledger: Ledger, submission: CheckedSubmission, error: unknown): Promise<never> {
+  if (!(error instanceof FailureError) || error.failure.code !== 'not-found') throw error;
+  for (const folder of inputFoldersOf(submission)) {
+    const mount = await missingDiskOf(ledger, folder);
+    if (mount === undefined) continue;
+    const message = msg('results.diskUnplugged', { path: readableName(mount) });
+    throw new FailureError(fail('not-found', message, msg('results.connectAndRepeat')).failure);
+  }
+  throw error;
+}

@@ -239,6 +239,15 @@ describe.each(assignmentModes)('with %s assignment', (way) => {
     expect([ada.job(next)?.state, ada.job(never)?.state]).toEqual(['succeeded', 'cancelled']);
   });
 
+  it('a follower does not wait for results to reach a submitter that sleeps', async () => {
+    const first = await submit(ada, 1, 10, { on: ben.node, outputs: ['r'] });
+    const next = await submit(ada, 1, 1, { on: ben.node, after: [`${first}:succeeded`] });
+    expect(ben.job(next)?.blocked).toBe(true);
+    ada.sleep(60_000);
+    await pass(55);
+    expect(ben.job(next)?.state).toBe('succeeded');
+  });
+
   it('nothing waits for a removed machine', async () => {
     const jobs = [
       await onBen(15),

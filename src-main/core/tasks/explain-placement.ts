@@ -13,7 +13,14 @@ import { neededBytesOf } from './memory/peak-history.ts';
 import { describeExecutableAvailability } from './missing-executable.ts';
 import { hashDistance, hashOfNode, hashOfTask } from './hash-distance.ts';
 import type { PlacementView } from './placement.ts';
-import { backlogOf, usesEstimates, describeSlotUsage, schedulableJobs, whyIneligible } from './placement.ts';
+import {
+  avoidedFor,
+  backlogOf,
+  usesEstimates,
+  describeSlotUsage,
+  schedulableJobs,
+  whyIneligible,
+} from './placement.ts';
 import { CostModel } from './cost-model.ts';
 import { Forecast } from './forecast.ts';
 import { shownStateOf } from './shown-state.ts';
@@ -190,15 +197,15 @@ function verdicts(view: PlacementView, job: Job, task: Task | null): readonly Ma
   const { tasks, workers, loadOf } = view;
   const workerLoads = createAllocations(workers, (node) => tasks.takenOn(node), loadOf);
   const eligibleWorkers = workerLoads.filter(({ worker }) => whyIneligible(job, worker) === null);
-  const avoided = new Set(task?.avoided);
-  const failedOnAll = eligibleWorkers.every(({ worker }) => avoided.has(worker.node));
+  const passedOver = task === null ? noMachines : avoidedFor(view, job, eligibleWorkers, task);
+  const avoided = new Set(task?.avoided.filter((node) => passedOver.has(node)));
   const isOver = task === null ? job.counts.waiting === 0 : finalTaskStates.has(task.state);
   const record = isOver ? undefined : tasks.record(job.id);
   const forecast =
     record === undefined || !usesEstimates(view, record)
       ? null
       : new Forecast(view, new CostModel(view, job), eligibleWorkers, backlogOf(view, record, schedulableJobs(view)));
-  const situation = { view, job, task, forecast, avoided: failedOnAll ? noMachines : avoided };
+  const situation = { view, job, task, forecast, avoided };
   const found = workerLoads.map((workerLoad) => verdictOf(situation, workerLoad));
   return found.sort(
     (left, right) => (left.distance ?? 0) - (right.distance ?? 0) || compareText(left.name, right.name),

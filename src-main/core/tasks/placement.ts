@@ -20,6 +20,7 @@ import {
 } from './job-requirements.ts';
 import { CostModel } from './cost-model.ts';
 import { Forecast, gainMinMs, type Backlog } from './forecast.ts';
+import { isOccupied } from './resident-tasks.ts';
 import {
   CheapestFirstChooser,
   freeSlots,
@@ -364,7 +365,7 @@ function nextPlaceable(
   return null;
 }
 
-/** Returns the machines that are too small for the task, and unless no other remains, those that it failed on or has just left. */
+/** Returns the machines that are too small for the task, and if another is worth waiting for, those that it failed on or has just left. */
 export function avoidedFor(
   view: PlacementView,
   job: Job,
@@ -380,7 +381,11 @@ export function avoidedFor(
   const avoided = new Set([...tooSmall, ...task.avoided]);
   const sinceMs = Math.abs((view.timeFor(job) ?? Infinity) - (last.endedAt ?? 0));
   if (last.outcome?.type === 'returned' && sinceMs < returnedAvoidMs) avoided.add(last.node);
-  return eligible.every(({ worker }) => avoided.has(worker.node)) ? new Set(tooSmall) : avoided;
+  // A service is down for as long as it waits.
+  const isAlternative = (other: WorkerAllocation): boolean =>
+    !avoided.has(other.worker.node) &&
+    (fits(other, job) || !(traitsOf(job.spec).isService || isOccupied(view.tasks, other.worker, job)));
+  return eligible.some(isAlternative) ? avoided : new Set(tooSmall);
 }
 
 export const assignmentTo = (view: PlacementView, job: Job, task: Task, worker: Worker, reason: Text): Assignment => ({

@@ -23,7 +23,7 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.levelRaised': 'Alle Rechner sind aktualisiert: Die neuen Funktionen stehen bereit',
   'swarm.tasksDone': '{succeeded} von {taskCount} Aufgaben fertig',
   'swarm.jobEnded': '<t>{name}</t> ist <t>{outcome}</t><t>{done}</t>',
-  'swarm.endedAs': 'ist zu Ende: <t>{state}</t>',
+  'swarm.endedAs': 'zu Ende: <t>{state}</t>',
   'swarm.taskEnded': 'Aufgabe {job}.{index} von <t>{name}</t> auf {machine}: <t>{state}</t>',
   'swarm.savedJobNotAllowed': '„{name}“ ist nicht ausgewählt.',
   'swarm.allowSavedJob': 'Erlaube ihn auch.',

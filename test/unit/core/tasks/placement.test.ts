@@ -90,6 +90,19 @@ describe('place', () => {
     expect(log.place().assignments.find(({ job }) => job === 1)?.node).toBe('a');
   });
 
+  it.each([
+    ['a service does not wait for a full machine', { keepRunning: true }, {}],
+    ['a retry does not wait for a machine that a service fills', { retries: 1 }, { keepRunning: true }],
+  ] as const)('%s', (_, failing, filling) => {
+    const log = swarm({ a: 2, b: 1 });
+    log.submit(1, { ...filling, on: machine('b') });
+    log.assignAll();
+    log.submit(1, failing);
+    for (const key of log.assignAll()) log.finish('a', key, { type: 'exited', exitCode: 1 });
+    expect(log.state.tasks.jobs().flatMap(({ id }) => log.task(id, 0).avoided)).toEqual(['a']);
+    expect(nodes(log)).toEqual(['a']);
+  });
+
   it('takes jobs of high priority first and those of low priority last, in turn among equals', () => {
     const log = swarm({ a: 8 });
     log.submit(3, { priority: 'low' });

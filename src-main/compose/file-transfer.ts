@@ -140,6 +140,7 @@ export function createFileParts(
     ...common,
     isRemoved,
     takes,
+    reportNoSpace: () => disk.reportNoSpace(),
     areOnTheWay: (job) => keptResults.areOnTheWay(job),
     keptBesides: async (attempt) =>
       classifyRetainedBlobs(await findRetentionReasons({ ...common, tasks: () => replica.state().tasks }, attempt)),

@@ -329,6 +329,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     replica,
     jobs,
     faults,
+    disk: machine.disk,
     replicator: files.replicator,
     keptResults: files.keptResults,
     ...files.environmentParts,

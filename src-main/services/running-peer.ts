@@ -3,6 +3,7 @@ import type { ContentStore } from '../ports/content-store.ts';
 import type { Departure } from '../core/membership/voter-selection-input.ts';
 import type { MembershipSet } from '../swarm/membership-set.ts';
 import type { Signer } from '../swarm/signature.ts';
+import type { DiskMonitor } from './disk/disk-monitor.ts';
 import type { Replicator } from './files/copies/replicator.ts';
 import type { TaskFiles } from './files/copies/task-files.ts';
 import type { ResultForwarder } from './files/results/result-forwarder.ts';
@@ -68,6 +69,7 @@ export interface RunningPeer extends EnvironmentParts {
   /** The replica of the consensus log. Its state also includes the jobs of all job logs. */
   readonly replica: Replica;
   readonly jobs: JobManager;
+  readonly disk: Pick<DiskMonitor, 'waitReason'>;
   readonly faults: LocalFaultBreaker;
   readonly keptResults: ResultForwarder;
   readonly replicator: Replicator;

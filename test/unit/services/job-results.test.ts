@@ -205,6 +205,15 @@ describe('results', () => {
     expect(await readResult('sub/a.txt')).toBe('a');
   });
 
+  it('hold their job with the reserve of a full home', async () => {
+    await delivery.stop();
+    restart({ reportNoSpace: async () => full.mockRestore() });
+    const full = vi.spyOn(records, 'recordHold').mockRejectedValue(new Error('ENOSPC'));
+    await rename(folder, `${folder}.away`);
+    const job = await deliver([[await file('a.txt', 'a')]], { existing: folder, taskCount: 100_001, delivered: 0 });
+    await expect.poll(() => replica.state().tasks.job(job)?.arranged?.held, { timeout: 30_000 }).toBe(true);
+  });
+
   it('do not bring back a folder that is renamed while they are written, and stay owed', async () => {
     const [inner, place] = [join(folder, 'new', 'inner'), store.place.bind(store)];
     vi.spyOn(store, 'place').mockImplementationOnce((...args) =>

@@ -29,6 +29,8 @@ type Outcome = PlacementOutcome<DeliveryProblem>;
 export interface DeliveryIoOptions extends PieceResultsOptions, ResultPlacerOptions {
   /** Returns the blobs that the store must retain, not counting this attempt's results. */
   readonly keptBesides: (attempt: RecordedAttempt) => Promise<RetainedBlobs>;
+  /** Called when a write to the home has failed, so that a full disk gives up its reserve. */
+  readonly reportNoSpace?: () => Promise<unknown>;
   readonly folderCreated?: () => void;
 }
 
@@ -84,16 +86,22 @@ export class DeliveryIo {
   }
 
   async changeHold(job: OwnJob, change: 'hold' | 'release' | 'disown-hold'): Promise<boolean> {
-    const { records, replica } = this.#options;
+    const { replica } = this.#options;
     const held = change === 'hold';
-    if (held && job.record?.ownsHold !== true && !(await succeeds(records.recordHold(job.manifest, true))))
-      return false;
+    if (held && job.record?.ownsHold !== true && !(await this.#recordHold(job, true))) return false;
     const logged = replica.state().tasks.job(job.id);
     if (logged !== null && change !== 'disown-hold') {
       const priority = priorityOf(logged) ?? null;
       if (!(await replica.propose({ type: 'job-arranged', job: job.id, by: 'Skein', held, priority })).ok) return false;
     }
-    return held || succeeds(records.recordHold(job.manifest, false));
+    return held || this.#recordHold(job, false);
+  }
+
+  /** A hold that is not recorded would never be released after a restart, so it waits for the next try. */
+  async #recordHold({ manifest }: OwnJob, isOwned: boolean): Promise<boolean> {
+    const isRecorded = await succeeds(this.#options.records.recordHold(manifest, isOwned));
+    if (!isRecorded) await this.#options.reportNoSpace?.();
+    return isRecorded;
   }
 
   async #place(job: OwnJob & ResultsJob, task: Task, name: string): Promise<Outcome> {

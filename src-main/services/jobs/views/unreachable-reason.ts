@@ -9,6 +9,7 @@ import { narrowJobToTask, isOpen, type Job, type Task } from '../../../core/task
 import { whyIneligible } from '../../../core/tasks/placement.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
+import type { DiskMonitor } from '../../disk/disk-monitor.ts';
 import type { ResultDelivery } from '../../files/results/result-delivery.ts';
 import type { JobManager } from '../job-manager.ts';
 import { currentWording } from '../../../../shared/language/stored-text.ts';
@@ -24,6 +25,7 @@ export interface AbsenceDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly jobs: JobManager;
+  readonly disk: Pick<DiskMonitor, 'waitReason'>;
   readonly delivery: ResultDelivery;
   readonly absentInputs: Pick<AbsentInputs, 'reasonOf'>;
 }
@@ -37,6 +39,7 @@ export function unreachableReason(peer: AbsenceDependencies, job: Job, task: Tas
   if (folder !== null) return folder;
   if (job.endedAt !== null) return missingResults(peer, job);
   return (
+    fullDisk(peer, job) ??
     missingWriter(peer, job) ??
     (job.counts.waiting === 0
       ? null
@@ -65,6 +68,11 @@ function earlierResults(peer: AbsenceDependencies, job: Job): WaitReason | null 
     reason: msg('results.awaitedByFollower', { id: earlier.id }),
     hint: peer.delivery.reasonOf(earlier.id)?.hint ?? '',
   };
+}
+
+function fullDisk({ self, disk }: AbsenceDependencies, { submitter, counts }: Job): WaitReason | null {
+  const reason = submitter === self && counts.running === 0 ? disk.waitReason() : null;
+  return reason === null ? null : { reason, hint: msg('files.freeSpace') };
 }
 
 function missingWriter(peer: AbsenceDependencies, job: Job): WaitReason | null {

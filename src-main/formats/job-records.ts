@@ -28,6 +28,8 @@ export const submissionRecordSchema = z.object({
   taskFolders: ifValid(z.array(z.string())),
   /** Whether results replace existing files in the folder. */
   overwrite: optionalFlag,
+  /** Whether every input file was at its own path in the folder. */
+  heldInputs: optionalFlag,
   /** By this machine's clock, unlike the time in the log. */
   submittedAt: ifValid(z.number()),
   /** Absent in the records of releases that had no ledger. */

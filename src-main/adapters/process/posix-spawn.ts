@@ -6,7 +6,7 @@
 import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { getSystemErrorMessage, getSystemErrorName } from 'node:util';
-import * as c from './libc.ts';
+import * as c from '../../os/libc.ts';
 import { PathLookup } from './path-lookup.ts';
 import type { ExitStatus, SpawnSpec, SpawnedProcess } from './spawned-process.ts';
 

@@ -74,6 +74,7 @@ export const files = {
   'files.tooLarge': '{path} has {count} bytes; the limit is {max}.',
   'files.restoreFromBackup': 'Restore it from a backup.',
   'files.checkReadPermission': 'Check that you have permission to read the file.',
+  'files.inputDeleted': '{path} was deleted or moved while the job ran; its result is {other}.',
   'files.sourceChanged': '{path} has changed, and Skein has no copy of the earlier version.',
   'files.sourceDeleted': '{path} was deleted or renamed, and Skein has no copy of it.',
   'files.sourceAway': '{path} cannot be read, because its disk or folder is missing',

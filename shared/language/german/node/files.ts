@@ -82,6 +82,7 @@ export const files: Record<keyof typeof english, string> = {
   'files.tooLarge': '{path} hat {count} Bytes; sinnvoll sind höchstens {max}.',
   'files.restoreFromBackup': 'Spiel es aus einer Sicherung zurück.',
   'files.checkReadPermission': 'Prüfe, ob du die Datei lesen darfst.',
+  'files.inputDeleted': '{path} wurde während des Auftrags gelöscht oder verschoben; das Ergebnis heißt {other}.',
   'files.sourceChanged': '{path} wurde geändert, und Skein hat keine Kopie der früheren Fassung.',
   'files.sourceDeleted': '{path} wurde gelöscht oder umbenannt, und Skein hat keine Kopie davon.',
   'files.sourceAway': '{path} lässt sich nicht lesen, weil das Laufwerk oder der Ordner fehlt',

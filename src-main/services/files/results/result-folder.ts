@@ -8,6 +8,7 @@ import type { StagedEntry, StagedFile, StagedFolder, StagedLink } from '../../..
 import { english, storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
+import { readAttributes, writeAttributes } from '../../../os/extended-attributes.ts';
 import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
 import type { KeyedMutex } from '../../common/concurrency.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -36,6 +37,8 @@ export interface ResultSource {
   readonly isUnnamed: boolean;
   /** Present if the folder is a project, whose files are replaced unless the user has changed them meanwhile. */
   readonly project?: { readonly namedOutputs: ReadonlySet<string> } | undefined;
+  /** Whether the inputs were at their own paths in this folder, so that a missing one has been deleted or moved. */
+  readonly heldInputs?: boolean;
   /** The folder of `--state`, whose files are meant to change. */
   readonly state?: string | undefined;
   /** Submission time by this machine's clock. */
@@ -106,6 +109,8 @@ export class ResultFolder {
   /** Folders that did not exist before. */
   readonly #created = new Set<string>();
   #home: string | null = null;
+  /** The inputs that were in the folder when the job was submitted. */
+  #originals: ReadonlyMap<string, StagedEntry> = new Map();
 
   constructor(root: string, source: ResultSource) {
     this.#root = root;
@@ -118,6 +123,8 @@ export class ResultFolder {
     this.remarks.push(...remarks);
     this.#folders.set('.', (await realPath(this.#root)) ?? this.#root);
     if (this.#source.isUnnamed && entries.length > 0) this.#home = await realPath(homedir());
+    if (own === null && this.#source.heldInputs === true && !this.#source.overwrite)
+      this.#originals = await this.#source.sent();
     if (own !== null) {
       const inner = await this.#ensureFolder(own);
       this.#folders.clear();
@@ -166,8 +173,8 @@ export class ResultFolder {
   async #placeFiles(destinations: readonly PlannedFile[]): Promise<void> {
     const { store } = this.#source;
     const found = await store.statReader.stat(destinations.map(({ spot: destination }) => destination.wanted));
-    const isClear = ({ spot: destination }: (typeof destinations)[number], at: number): boolean =>
-      found[at] === null && !destination.isTaken;
+    const isClear = ({ file, spot }: PlannedFile, at: number): boolean =>
+      found[at] === null && !spot.isTaken && !this.#originals.has(file.path);
     const { umask } = this.#source;
     await this.#write(
       destinations
@@ -175,7 +182,7 @@ export class ResultFolder {
         .map(({ file, spot: destination }) => ({ ...file, mode: file.mode & ~umask, to: destination.wanted })),
     );
     for (const [at, { file, spot: destination }] of destinations.entries()) {
-      if (found[at] === null && !destination.isTaken) continue;
+      if (isClear({ file, spot: destination }, at)) continue;
       const before = await lstat(toFsPath(destination.wanted)).catch(() => null);
       const to = await this.#resolveConflict(file, destination, (there) => isSameFile(there, file, store));
       if (to === null) continue;
@@ -186,7 +193,9 @@ export class ResultFolder {
       const mode = isKept
         ? replaced.mode & 0o777
         : resultMode(file.mode, { umask, replaced, wasInput: sent !== undefined });
+      const attributes = replaced === null ? null : await readAttributes(to);
       await this.#write([{ ...file, mode, to }]);
+      if (attributes !== null) await writeAttributes(to, attributes, mode);
       if (replaced !== null) await keepOwnership(to, replaced);
     }
   }
@@ -234,6 +243,14 @@ export class ResultFolder {
       this.remarks.push(
         msg('results.wouldChangeSettings', { path: readableName(held), other: readableName(basename(beside)) }),
       );
+      return beside;
+    }
+    const original = this.#originals.get(entry.path);
+    if (original?.type === 'file' && entry.type === 'file' && (await isFree(wanted))) {
+      if (await isSameContent(entry, original, this.#source.store)) return null;
+      // The result is kept, because the user may have deleted the input only to make space for it.
+      const beside = await findFreeName(wanted, this.#source.from, isSameEntry);
+      this.remarks.push(msg('files.inputDeleted', { path: readableName(held), other: readableName(basename(beside)) }));
       return beside;
     }
     if ((await isFree(wanted)) || (await isSameEntry(wanted))) return wanted;

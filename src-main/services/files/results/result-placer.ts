@@ -105,6 +105,7 @@ export class ResultPlacer {
       overwrite: job.record.overwrite === true,
       isUnnamed: job.spec.createdFiles === true,
       project: named === null ? undefined : { namedOutputs: new Set(named.map(({ path }) => path)) },
+      heldInputs: job.record.heldInputs === true && job.spec.state === undefined,
       state: job.taskCount === 1 ? job.spec.state : undefined,
       submittedAt: job.record.submittedAt ?? Infinity,
       umask: job.record.umask ?? ownUmask,

@@ -78,7 +78,7 @@ import { checkOlderWorkers } from './check/old-worker-compatibility.ts';
 import type { InputReadProgress } from './store/input-read-progress.ts';
 import { runIdOf } from '../../files/ledger/runs.ts';
 import { expandResultsPlaceholder } from './parse/results-placeholder.ts';
-import { storePlan } from './store/store-plan.ts';
+import { holdsInputs, storePlan } from './store/store-plan.ts';
 import { checkAssigner, planSubmission, valuesOfItem, type SubmissionPlan } from './plan/submission-plan.ts';
 import { findUpstreamSteps } from './reuse/upstream-steps.ts';
 import { withDefaultPolicy } from './plan/default-placement-policy.ts';
@@ -416,6 +416,7 @@ async function storeSubmission(
       named: true,
       taskFolders: plan.taskFolders?.length === plan.taskCount ? [...plan.taskFolders] : undefined,
       overwrite,
+      heldInputs: holdsInputs(plan),
       submittedAt: Date.now(),
       newOnly,
       isSingle: asked.each.type === 'once' && plan.taskCount === 1,

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
 import { dirname } from 'node:path';
 import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry, StagedFile, TaskItem } from '../../../../../shared/domain/task.ts';
@@ -157,3 +158,12 @@ function withVersions(staged: readonly StagedEntry[], selected: readonly Selecte
 
 const asStored = (entry: SelectedEntry): StagedFile | null =>
   entry.type === 'file' && entry.stored !== undefined ? stagedFile(entry, entry.stored) : null;
+
+/** Whether every input file is at its own path in the results folder, where a result of that name would replace it. */
+export function holdsInputs({ folder, shared, items }: SubmissionPlan): boolean {
+  const files = [...shared.filter((entry) => entry.type === 'file'), ...items.flatMap(filesOfItem)];
+  return (
+    files.length > 0 &&
+    files.every(({ path, absolute }) => path === stdinStagingPath || absolute === join(folder, path))
+  );
+}

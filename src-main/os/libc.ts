@@ -33,6 +33,9 @@ const prototypes = {
   waitpid: 'int pid, void *status, int options',
   prctl: 'int option, long a, long b, long c, long d',
   setpriority: 'int which, unsigned int who, int priority',
+  llistxattr: 'void *path, void *names, size_t bytes',
+  lgetxattr: 'void *path, void *name, void *value, size_t bytes',
+  lsetxattr: 'void *path, void *name, void *value, size_t bytes, int flags',
 } as const;
 
 export type Libc = Readonly<Record<keyof typeof prototypes, Call>>;

@@ -14,7 +14,6 @@ import type { Logger } from '../../../ports/logger.ts';
 import type { ProcessRunner, RunningProcess } from '../../../ports/process-runner.ts';
 import type { ExecutableCheck } from '../../../ports/executable-lookup.ts';
 import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
-import type { DiskMonitor } from '../../disk/disk-monitor.ts';
 import { type TaskInputs } from '../../files/task-folders/work-folders.ts';
 import { type AttemptFolder, type StoredOutputs } from '../../files/task-folders/attempt-folder.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
@@ -51,7 +50,12 @@ export interface AttemptContext {
   level(): number;
   readonly store: ContentStore;
   readonly diskSpace: TaskDiskSpace;
-  readonly disk: Pick<DiskMonitor, 'state' | 'wasFullSince' | 'reportNoSpace'>;
+  /** The disk of the home; see `DiskMonitor`. */
+  readonly disk: {
+    readonly state: 'ready' | 'low' | 'full' | 'failed';
+    wasFullSince(at: number): Promise<boolean>;
+    reportNoSpace(): Promise<boolean>;
+  };
   /** How many earlier attempts of the task broke for this reason. */
   readonly timesBrokenBy: (reason: Text) => number;
   readonly held: Pick<TaskFiles, 'put' | 'latestCheckpoint'>;

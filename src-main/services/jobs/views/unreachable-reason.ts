@@ -9,7 +9,6 @@ import { narrowJobToTask, isOpen, type Job, type Task } from '../../../core/task
 import { whyIneligible } from '../../../core/tasks/placement.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
-import type { DiskMonitor } from '../../disk/disk-monitor.ts';
 import type { ResultDelivery } from '../../files/results/result-delivery.ts';
 import type { JobManager } from '../job-manager.ts';
 import { currentWording } from '../../../../shared/language/stored-text.ts';
@@ -25,7 +24,7 @@ export interface AbsenceDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly jobs: JobManager;
-  readonly disk: Pick<DiskMonitor, 'waitReason'>;
+  readonly disk: { waitReason(): WaitReason['reason'] | null };
   readonly delivery: ResultDelivery;
   readonly absentInputs: Pick<AbsentInputs, 'reasonOf'>;
 }

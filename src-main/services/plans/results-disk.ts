@@ -1,4 +1,5 @@
 /** What a plan remembers of its results folder, so that its jobs wait for a missing one and do not create it anew. */
+import { dirname } from 'node:path';
 import type { StoredPlan } from '../../formats/job-records.ts';
 import { succeeds } from '../common/succeeds.ts';
 import {
@@ -16,10 +17,13 @@ export async function destinationOf({
   submission,
   mount,
   existing,
-}: Pick<StoredPlan, 'submission'> & Destination): Promise<Destination> {
+  shown,
+}: Pick<StoredPlan, 'submission'> & Partial<Pick<StoredPlan, 'shown'>> & Destination): Promise<Destination> {
   const folder = resultsFolderOf(submission);
   const isAway = mount !== undefined && !(await isMountPoint(mount)) && !(await hasEntries(folder));
-  return { mount: isAway ? mount : await mountPointOf(folder), existing: await existingPartOf(folder, existing) };
+  // Between the runs of a schedule, people move the last results away with their folder.
+  const known = shown?.when.type === 'every' && existing === folder ? dirname(folder) : existing;
+  return { mount: isAway ? mount : await mountPointOf(folder), existing: await existingPartOf(folder, known) };
 }
 
 /** Brings plans up to date, among them those of 0.4, which recorded nothing. If a write fails, the next run repeats it. */

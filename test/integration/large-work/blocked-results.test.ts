@@ -70,3 +70,10 @@ it('every machine tells Skein’s hold from a user’s, and release says why the
   await expect(ada.arrange({ selector, held: false })).rejects.toThrow(/out is missing/);
   await sh(`mv old out; touch go; skein wait ${selector}`);
 });
+
+it('a schedule creates the folder again that was moved away after its last run', async () => {
+  const { sh } = await folder({ 'out/.keep': '' });
+  await sh(`skein submit --name nightly --every 'day at 02:00' --into out --stdout r -- echo made
+    mv out monday; skein plan now nightly; eventually test -e out/r; skein plan remove nightly`);
+  expect(await sh('cat out/r')).toBe('made');
+});

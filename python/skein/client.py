@@ -284,17 +284,19 @@ class Job:
         self.id = id
 
     def results(self) -> Iterator[Task]:
-        """Yields the tasks in order, each as soon as it and all earlier ones have finished."""
+        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered."""
         yielded, total = 0, 1
         while yielded < total:
             offset = yielded
             for frame in self.skein.follow("tasks/watchOne", selector=str(self.id), offset=offset, limit=100):
                 tasks, total = frame["view"]["tasks"], frame["view"]["tasksTotal"]
-                for task in itertools.takewhile(lambda one: one["state"] in OVER, tasks[yielded - offset :]):
+                for task in itertools.takewhile(lambda one: one["state"] in OVER and not one.get("undelivered"), tasks[yielded - offset :]):
                     yielded += 1
                     yield Task(self.skein, task)
                 if yielded == offset + len(tasks):
                     break
+                if frame["view"]["job"]["state"] in OVER:
+                    self._check_delivery(frame["view"]["job"]["delivery"])
 
     def done(self) -> dict[str, Any]:
         """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome."""
@@ -303,11 +305,17 @@ class Job:
             delivery = job["delivery"]
             if job["state"] in OVER and not (delivery and delivery["pending"] and not delivery["error"]):
                 fails = job["state"] == "succeeded" and job["counts"]["failed"] and "stopAfter" not in job
+                if job["state"] == "succeeded" and not fails:
+                    self._check_delivery(delivery)
                 return {**job, "state": "failed"} if fails else job
         raise AssertionError("a followed subscription does not end")
 
     def cancel(self, reason: str = "") -> None:
         self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason)
+
+    def _check_delivery(self, delivery: dict[str, Any] | None) -> None:
+        if delivery and delivery["error"]:
+            raise SkeinError("precondition-failed", f"The results of job {self.id} are not all in their folder: {delivery['error']}")
 
 
 class Task:

@@ -364,6 +364,8 @@ export const taskSchema = z.object({
   state: z.enum(taskStates),
   /** The task's machine is unreachable, so `state` is only the last known one. */
   unconfirmed: z.optional(z.boolean()),
+  /** The task has succeeded, but its files are not in their folder yet. Only the submitter knows. */
+  undelivered: z.optional(z.boolean()),
   /** The task's file, line or index. Null on machines that do not hold the manifest. */
   label: z.nullable(z.string()),
   /** The task's values from `--each` lists or table columns. */

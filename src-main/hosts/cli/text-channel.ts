@@ -58,11 +58,11 @@ export function openTextChannel(
           onClose: (handler) => void closed.then(handler),
         },
         options.letsExit === true
-          ? { ...options, onBusy: (isBusy) => (isBusy ? socket.ref() : socket.unref()) }
+          ? { ...options, onBusy: (isBusy) => (isBusy || socket.writableEnded ? socket.ref() : socket.unref()) }
           : options,
       );
       if (options.letsExit === true) socket.unref();
-      resolve({ link, contract, closed, close: () => socket.end() });
+      resolve({ link, contract, closed, close: () => socket.ref().end() });
     };
     onLines(socket, messageCharsMax, (text) => (onMessage ?? readHeaderLine)(text));
     socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`no answer within ${connectTimeoutMs} ms`)));

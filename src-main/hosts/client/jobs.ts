@@ -67,6 +67,7 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       for await (const job of follow(options)) latest = job;
       link.withCloseSignal(options?.signal).throwIfAborted();
       assert(latest !== null, 'a job is shown at least once');
+      if (latest.state === 'succeeded') checkDelivery(latest);
       return latest;
     },
     results: ({ signal } = {}) => results(api, selector, link.withCloseSignal(signal)),
@@ -74,6 +75,12 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       await api.tasks.cancel({ selector, reason });
     },
   };
+}
+
+function checkDelivery({ id, delivery }: Job): void {
+  if (delivery === null || delivery.error === '') return;
+  const message = `the results of job ${id} are not all in their folder: ${delivery.error}`;
+  throw new SkeinError({ code: 'precondition-failed', message });
 }
 
 async function* results(api: Contract, selector: string, signal: AbortSignal): AsyncGenerator<TaskResult, void, void> {
@@ -84,12 +91,13 @@ async function* results(api: Contract, selector: string, signal: AbortSignal): A
     for await (const { view } of resubscribing(subscribe, signal)) {
       total = view.tasksTotal;
       const remaining = view.tasks.slice(yielded - offset);
-      const running = remaining.findIndex(({ state }) => !finalTaskStates.has(state));
+      const running = remaining.findIndex(({ state, undelivered }) => !finalTaskStates.has(state) || undelivered);
       for (const task of running < 0 ? remaining : remaining.slice(0, running)) {
         yielded += 1;
         yield resultOf(api, task, signal);
       }
       if (running < 0) break;
+      if (finalTaskStates.has(view.job.state)) checkDelivery(view.job);
     }
   }
 }

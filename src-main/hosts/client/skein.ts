@@ -64,10 +64,10 @@ export interface SubmittedJob {
   follow(options?: Cancellable): AsyncIterable<Job>;
   /**
    * Waits until the job has finished and its result files are delivered. A failed task does not throw; it sets the
-   * job's `state` to `failed`.
+   * job's `state` to `failed`. Throws if the results of a successful job cannot be written.
    */
   done(options?: Cancellable): Promise<Job>;
-  /** Yields the task results in task order, each as soon as that task has finished. */
+  /** Yields the task results in task order, each as soon as that task has finished and its files are delivered. */
   results(options?: Cancellable): AsyncIterable<TaskResult>;
   cancel(reason?: string): Promise<void>;
 }

@@ -28,6 +28,7 @@ import type { TaskResources } from '../../../core/tasks/task-resources.ts';
 import { nodeRef, listedJobs } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import { labelOf, pathPlaceholders } from '../../common/placeholders.ts';
+import { decidingAttemptName } from '../../files/results/attempt-names.ts';
 import type { TransferProgressTracker } from '../../files/transfer/transfer-progress.ts';
 import type { JobManager } from '../job-manager.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
@@ -304,6 +305,8 @@ function taskView(
     index: task.index,
     state: task.state,
     unconfirmed: isUnconfirmed || undefined,
+    undelivered:
+      (task.state === 'succeeded' && peer.delivery.isPending(job.id, decidingAttemptName(task))) || undefined,
     label: item === undefined ? null : labelOf(item),
     parameters:
       item?.named &&

@@ -1,0 +1,41 @@
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { root } from '../docs/user-shell.ts';
+import { household } from './household.ts';
+
+const { folder } = household(['ada']);
+
+/** Each prints the result files as `results()` yields their tasks. The task's script is the argument. */
+const files = {
+  'use.py': `import sys
+from skein import Skein, SkeinError
+job = Skein().submit(["sh", "-c", sys.argv[1]], lines="abc", outputs=["{line}"], outputFolder="out")
+for step in (lambda: "".join(open("out/" + task.label).read() for task in job.results()), lambda: job.done()["state"]):
+    try: print(step())
+    except SkeinError as error: print(error.code)`,
+  'use.mjs': `import { readFileSync } from 'node:fs';
+import { connect } from '${join(root, 'src-main/hosts/client/main.ts')}';
+const skein = await connect();
+const job = await skein.submit(['sh', '-c', process.argv[2]], { lines: [...'abc'], outputs: ['{line}'], outputFolder: 'out' });
+const read = Array.fromAsync(job.results(), ({ label }) => readFileSync('out/' + label));
+console.log(await read.then((texts) => texts.join(''), ({ code }) => code));
+console.log(await job.done().then(({ state }) => state, ({ code }) => code));
+await skein.close();`,
+};
+
+describe.each([
+  ['Python', `PYTHONPATH='${join(root, 'python')}' python3 -B use.py`],
+  ['TypeScript', 'node use.mjs'],
+])('the %s client', (_, program) => {
+  it('yields a task once its files are there', async () => {
+    const { sh } = await folder(files);
+    expect(await sh(`${program} 'printf {line} >{line}'`)).toBe('abc\nsucceeded');
+  });
+
+  it('reports results that cannot be written', async () => {
+    const { sh } = await folder(files);
+    expect(await sh(`${program} "rmdir '$PWD/out'; touch '$PWD/out' {line}"`)).toBe(
+      'precondition-failed\nprecondition-failed',
+    );
+  });
+});

@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { copyFile, writeFile } from 'node:fs/promises';
 import { extname, join } from 'node:path';
 import { assert } from '../../../../shared/assert.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
@@ -25,7 +25,10 @@ export async function joinMedia(
   const [first = ''] = pieces;
   let seconds = parts.map((part) => part.seconds);
   if (starts === undefined) {
-    await writeList(pieces, [], context);
+    // A filter may have left nothing of a piece.
+    const filled = pieces.filter((_, at) => parts[at]?.frames !== 0);
+    if (filled.length === 0) return copyFile(join(context.folder, first), join(context.folder, target));
+    await writeList(filled, [], context);
     // Copied FLAC frames would keep the numbers and the length of their pieces.
     const codec = /\.flac$/i.test(target) ? [] : ['-c', 'copy'];
     await context.run([...ffmpeg, ...concat, '-i', first, '-map', '0', '-map_metadata', '1', ...codec, target]);
@@ -87,7 +90,7 @@ async function measure(paths: readonly string[], { run }: FormatContext): Promis
       seconds: toSeconds(pts),
       duration: toSeconds(ticks),
     }));
-    const { start, end } = spanOf(packets);
+    const { start, end } = packets.length === 0 ? { start: 0, end: 0 } : spanOf(packets);
     const description = ['codec_id', 'dimensions', 'sample_rate', 'channel_layout_name']
       .flatMap((key) => field(key) ?? [])
       .join(' ');
@@ -99,7 +102,7 @@ async function measureParts(pieces: readonly string[], context: FormatContext): 
   const parts: Part[] = [];
   for (let at = 0; at < pieces.length; at += inputsPerProcess)
     parts.push(...(await measure(pieces.slice(at, at + inputsPerProcess), context)));
-  const [one = '', other] = new Set(parts.map(({ description }) => description));
+  const [one = '', other] = new Set(parts.filter(({ frames }) => frames > 0).map(({ description }) => description));
   if (other !== undefined) throw mismatch(msg('split.unlikePieces', { one, other }));
   return parts;
 }
@@ -110,7 +113,10 @@ function pieceLengths(parts: readonly Part[], starts: readonly number[], end: nu
     const [from = 0, to = end ?? from + part.seconds] = [starts[at], starts[at + 1]];
     // If the picture starts after the sound, an encoder may fill the gap with copies of the first frame.
     const frame = part.seconds / part.frames;
-    const copies = at > 0 ? 0 : Math.min(Math.round(from / frame), Math.round((part.seconds - to + from) / frame));
+    const copies =
+      at > 0 || part.frames === 0
+        ? 0
+        : Math.min(Math.round(from / frame), Math.round((part.seconds - to + from) / frame));
     const seconds = to - from + Math.max(0, copies) * frame;
     checkLength(part, seconds);
     return seconds;
@@ -118,7 +124,7 @@ function pieceLengths(parts: readonly Part[], starts: readonly number[], end: nu
 }
 
 function checkLength({ seconds, frames }: Part, expected: number): void {
-  if (Math.abs(seconds - expected) <= Math.max(lengthToleranceSeconds, (2 * seconds) / frames)) return;
+  if (Math.abs(seconds - expected) <= Math.max(lengthToleranceSeconds, (2 * seconds) / (frames || 1))) return;
   throw mismatch(msg('split.wrongLength', { seconds: seconds.toFixed(2), expected: expected.toFixed(2) }));
 }
 

@@ -336,6 +336,19 @@ const command = union('Command', 'type', {
     }),
   ],
   'job-lock-queued': [83, message('JobLockQueued', { job: required(1, job), queued: required(2, bool) })],
+  'results-rejected': [
+    84,
+    message('ResultsRejected', {
+      job: required(1, job),
+      submitter: required(2, node),
+      attempts: list(
+        3,
+        message('RejectedAttempt', { index: required(1, uint53()), attempt: required(2, uint53()) }),
+        tasksPerJobMax,
+      ),
+      reason: required(4, reason),
+    }),
+  ],
   'job-deleted': [82, message('JobDeleted', { job: required(1, job), submitter: required(2, node) })],
   'job-arranged': [
     78,

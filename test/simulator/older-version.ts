@@ -11,7 +11,7 @@ import { decodeFrame, encodeFrames } from '../../src-main/wire/frame.ts';
 export function expectedFeatureLevel(command: Command): number {
   if ('capacity' in command && command.capacity.limits !== undefined) return 32;
   if (command.type === 'locks-requested' && command.ticketed === true) return 3;
-  if (command.type === 'job-lock-queued') return 36;
+  if (command.type === 'job-lock-queued' || command.type === 'results-rejected') return 36;
   if (command.type === 'job-deleted') return 35;
   if (command.type === 'tasks-taken') return 19;
   if (/^(message|queue|rest|sessions-renewed|job-arranged)/.test(command.type)) return 32;

@@ -171,6 +171,12 @@ export function cancelTasks(context: ApplyContext, command: CommandOf<'tasks-can
   return toApplyResult(context, context.state.tasks.cancel(command.job, command.indices, reason, context.at));
 }
 
+export function rejectResults(context: ApplyContext, command: CommandOf<'results-rejected'>): ApplyResult {
+  const { state, at } = context;
+  const reason = truncateReason(command.reason);
+  return toApplyResult(context, state.tasks.rejectResults({ ...command, reason }, taskRulesOf(state), at));
+}
+
 export function arrangeJob(
   { state, at }: ApplyContext,
   { job, by, held, priority }: CommandOf<'job-arranged'>,

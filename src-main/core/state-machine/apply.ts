@@ -28,7 +28,7 @@ export function apply(state: SwarmState, slot: Slot, logged: LoggedRequest): App
 
 function execute(context: ApplyContext, command: Command): ApplyResult {
   const applied = settleBlame(context, command, applyCommand(context, command));
-  const stopped = stopJobs(context, applied.events);
+  const stopped = stopJobs(context, command, applied.events);
   const cancelledDependents = cancelDependentJobs(context, command, [...applied.events, ...stopped]);
   const events =
     stopped.length + cancelledDependents.length === 0

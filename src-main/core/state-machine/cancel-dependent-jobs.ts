@@ -4,6 +4,7 @@ import { endAttemptLocks, endedEvents } from './apply-result.ts';
 import type { ApplyContext } from './apply-result.ts';
 import type { Command } from './command.ts';
 import type { StateEvent } from './events.ts';
+import { taskRulesOf } from './legacy-task-rules.ts';
 
 /** Runs after each entry: cancels, transitively, the jobs whose prerequisite job ended in a way other than required. */
 export function cancelDependentJobs(
@@ -16,9 +17,11 @@ export function cancelDependentJobs(
   const cancelled: StateEvent[] = [];
   for (let isChanged = true; isChanged;) {
     isChanged = false;
-    for (const { id, spec } of [...tasks.waitingJobs()]) {
+    for (const { id, spec, blocked } of [...tasks.waitingJobs()]) {
       const missed = spec.after === undefined ? null : findFailedDependency(tasks, spec);
       if (missed === null) continue;
+      // The success is not final until its results are delivered, which only the submitter sees.
+      if (blocked === true && missed.state === 'succeeded' && taskRulesOf(context.state).rejectsResults) continue;
       const stopped = tasks.cancel(id, null, describeFailedDependency(missed), context.at);
       if (!stopped.ok) continue;
       isChanged = true;
@@ -33,6 +36,6 @@ export function cancelDependentJobs(
 function mayEndJobs({ state }: ApplyContext, command: Command, events: readonly StateEvent[]): boolean {
   const hasEnded = (id: JobId): boolean => state.tasks.job(id)?.endedAt !== null;
   if (command.type === 'job-submitted') return command.spec.after !== undefined;
-  if (command.type === 'tasks-cancelled') return hasEnded(command.job);
+  if (command.type === 'tasks-cancelled' || command.type === 'results-rejected') return hasEnded(command.job);
   return events.some((event) => event.type === 'attempt-ended' && hasEnded(event.key.job));
 }

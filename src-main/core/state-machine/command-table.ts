@@ -393,6 +393,14 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     inJobLog: true,
     apply: tasks.retryTasks,
   },
+  'results-rejected': {
+    right: anyRoleMay(msgToStore('stored.cancelTasks')),
+    isOwn: (from, { submitter }) => submitter === from,
+    whenFull: true,
+    inJobLog: true,
+    requiredLevel: () => ({ ...resilientJobs, level: upcomingLevel }),
+    apply: tasks.rejectResults,
+  },
   'job-deleted': {
     right: anyRoleMay(msgToStore('stored.removeJobs')),
     isOwn: (from, { submitter }) => submitter === from,

@@ -15,6 +15,7 @@ const rulesOf34: TaskRules = {
   queuesForLocks: false,
   evictsByEnd: false,
   sparesUndelivered: false,
+  rejectsResults: false,
   marksAutomaticHolds: false,
   holdsSuspectWorkers: false,
 };

@@ -5,12 +5,17 @@ import { exceedsFailureLimit, longJobFailuresMax } from '../tasks/long-jobs.ts';
 import { metStopCondition } from '../tasks/stop-condition.ts';
 import { endAttemptLocks, endedEvents } from './apply-result.ts';
 import type { ApplyContext } from './apply-result.ts';
+import type { Command } from './command.ts';
 import type { StateEvent } from './events.ts';
 
 /** Runs after each entry: cancels the remaining tasks of jobs whose stop condition the entry's ended attempts have met. */
-export function stopJobs(context: ApplyContext, events: readonly StateEvent[]): readonly StateEvent[] {
+export function stopJobs(
+  context: ApplyContext,
+  command: Command,
+  events: readonly StateEvent[],
+): readonly StateEvent[] {
   const { tasks } = context.state;
-  const touched = new Set<JobId>();
+  const touched = new Set<JobId>(command.type === 'results-rejected' ? [command.job] : []);
   for (const event of events) if (event.type === 'attempt-ended') touched.add(event.key.job);
   return [...touched].flatMap((id) => {
     const job = tasks.job(id);

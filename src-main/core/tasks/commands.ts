@@ -123,6 +123,14 @@ export type TaskCommand =
       readonly indices: readonly number[] | null;
       readonly by: string;
     }
+  /** Fails the tasks that these attempts completed, because their results can never be delivered. From feature level 36. */
+  | {
+      readonly type: 'results-rejected';
+      readonly job: JobId;
+      readonly submitter: NodeId;
+      readonly attempts: readonly Pick<AttemptKey, 'index' | 'attempt'>[];
+      readonly reason: string;
+    }
   /** Holds, releases or reprioritises an existing job. Supported from feature level 32 on. */
   | { readonly type: 'job-deleted'; readonly job: JobId; readonly submitter: NodeId }
   | ({ readonly type: 'job-arranged'; readonly job: JobId; readonly by: string } & Omit<JobOverrides, 'automatic'>);

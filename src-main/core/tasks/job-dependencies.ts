@@ -17,13 +17,16 @@ interface Jobs {
 export const jobDependenciesOf = ({ after = [] }: JobSpec): readonly JobDependency[] =>
   after.flatMap((text) => decodeJobDependency(text) ?? []);
 
-/** The dependencies whose results the submitter places before the job starts. A job that follows a failure needs none. */
+/**
+ * The dependencies whose results the submitter places before the job starts. A job that follows a failure needs none, but
+ * waits to see whether they are rejected.
+ */
 export const dependenciesWithResults = (
   jobs: Jobs,
   { spec, submitter }: Pick<Job, 'spec' | 'submitter'>,
 ): readonly Job[] =>
   jobDependenciesOf(spec)
-    .flatMap(({ job, end }) => (end === 'failed' ? [] : (jobs.job(job) ?? [])))
+    .flatMap((each) => (each.end === 'failed' && isSatisfied(jobs, each) ? [] : (jobs.job(each.job) ?? [])))
     .filter((job) => job.submitter === submitter && returnsFiles(job.spec));
 
 /** A removed job counts as satisfied; otherwise its dependents would have been cancelled when it ended. */

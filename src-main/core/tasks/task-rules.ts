@@ -35,6 +35,8 @@ export interface TaskRules {
   readonly sparesUndelivered: boolean;
   /** Whether a job records that its hold is Skein's and not a user's. */
   readonly marksAutomaticHolds: boolean;
+  /** Whether a successful task can still fail because its results cannot be delivered. */
+  readonly rejectsResults: boolean;
   mayReport(attempt: Attempt, session: SessionId): boolean;
   judgeSessionEnd(
     ended: { id: SessionId; how: SessionEnd },
@@ -55,6 +57,7 @@ export const taskRules: TaskRules = {
   expectsReturn: true,
   evictsByEnd: true,
   sparesUndelivered: true,
+  rejectsResults: true,
   marksAutomaticHolds: true,
   // The machine may have opened another session since the assignment.
   mayReport: (attempt, session) => attempt.session === session || attempt.node === ownerOf(session),

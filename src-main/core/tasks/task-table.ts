@@ -28,6 +28,7 @@ import type {
 import { describeUnmetDependencies } from './job-dependencies.ts';
 import { traitsOf } from './job-kinds.ts';
 import {
+  decidingNumber,
   liveCount,
   findAttemptByKey,
   isBelowConcurrencyLimit,
@@ -431,6 +432,25 @@ export class TaskTable {
     if (![...job.waiting].some((index) => job.touched.get(index)?.doubt)) job.tallies.clear();
     this.#unfinished = null;
     return ok({ count: job.counts.waiting - before, ended: [] });
+  }
+
+  /** The attempt stays a success and the task enters a new round, so that a merge prefers the failure. */
+  rejectResults(
+    { job: id, submitter, attempts, reason }: Extract<TaskCommand, { type: 'results-rejected' }>,
+    rules: TaskRules,
+    at: WallTime,
+  ): Result<TasksChanged> {
+    const job = this.#jobs.get(id);
+    if (job?.submitter !== submitter) return noSuchJob(id);
+    const before = job.counts.failed;
+    for (const { index, attempt } of attempts) {
+      const known = taskOf(job, index);
+      if (known?.state !== 'succeeded' || decidingNumber(known) !== attempt) continue;
+      job.endedAt = null;
+      const task = Object.assign(touchTask(job, index), { outputs: null, reason }, nextRound(known, rules));
+      moveTask(job, task, 'failed', at);
+    }
+    return ok({ count: job.counts.failed - before, ended: [] });
   }
 
   /** Sets a job's hold and priority. Fails as `not-found`, or as `precondition-failed` if the job has ended. */

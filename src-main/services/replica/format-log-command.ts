@@ -64,6 +64,7 @@ const formatters: Formatters = {
   'job-numbered': () => '',
   'job-lock-queued': ({ job, queued }) =>
     queued ? msg('log.jobQueuedForLock', { job }) : msg('log.jobLeftLockQueue', { job }),
+  'results-rejected': ({ job, reason }) => labelled(msg('node.job', { job }), reason),
   'job-deleted': ({ job }) => msg('node.job', { job }),
   'inputs-copied': ({ job }) => msg('node.job', { job }),
   'tasks-retried': ({ job, by }) => msg('log.jobChangedBy', { job, by }),

@@ -102,6 +102,49 @@ it('names a recipe’s result that is larger than its original', async () => {
   );
 });
 
+describe.skipIf(!isUsable('ffmpeg'))('the join of a recording', { timeout: 120_000 }, () => {
+  it('fails only its own file, for followers, hooks and retries alike', async () => {
+    const { sh, cwd } = await folder({
+      encode: `#!/bin/sh\nif [ $2 = bad.flac -a ! -e $3/ok ]; then echo junk >$2; else ${ffmpeg} -i $1 $2; fi`,
+    });
+    const job = await sh(`${ffmpeg} -f lavfi -i sine=d=6 bad.wav; cp bad.wav good.wav
+      gate=$(skein submit -- sh -c 'until test -e ${cwd}/go; do sleep .1; done')
+      skein submit --after $gate --each-file '*.wav' --split 2s --output '{stem}.flac' --on-end 'echo $SKEIN_JOB_STATE >hook' -- ./encode {file} {stem}.flac ${cwd}`);
+    const said =
+      await sh(`next=$(skein submit --after ${job} -- true); rescue=$(skein submit --after ${job}:failed -- true)
+      touch go; skein wait ${job} 2>&1 || echo $?; skein wait $next >&2 || echo $?; skein wait $rescue >&2
+      until test -s hook; do sleep .1; done; cat hook; ls *.flac`);
+    expect(said).toMatch(/bad.wav could not be joined.*\n10\n11\nfailed\ngood.flac$/s);
+    await sh(`touch ok; skein retry ${job}; skein wait ${job}; cmp bad.flac good.flac`);
+  });
+
+  it('that fails starts the workflow step for a failure, and not the other', async () => {
+    const { sh } = await folder({
+      'w.yaml': `steps:
+  enc: {each-file: in.wav, split: 2s, output: o.flac, command: [sh, -c, 'echo junk >o.flac; : {file}']}
+  next: {after: enc, output: next.txt, command: touch next.txt}
+  rescue: {after: 'enc:failed', output: rescue.txt, command: touch rescue.txt}`,
+    });
+    const script = `${ffmpeg} -f lavfi -i sine=d=6 in.wav; skein submit --file w.yaml --wait >&2 || ls *.txt`;
+    expect(await sh(script)).toBe('rescue.txt');
+  });
+
+  it.each([
+    ['flac', 'lt(t,1)+gt(t,5)'],
+    ['wav', 'gt(t,4.5)'],
+    ['flac', '0'],
+    ['m4a', 'gt(t,4.5)'],
+  ])('skips pieces of which nothing is left (%s, sound at %s)', async (type, sound) => {
+    const { sh } = await folder({
+      trim: `#!/bin/sh\n${ffmpeg} -i $1 -af silenceremove=1:0:-50dB:stop_periods=-1:stop_threshold=-50dB $2`,
+    });
+    await sh(`${ffmpeg} -f lavfi -i "aevalsrc='sin(3000*t)*(${sound})':d=6" in.wav; ./trim in.wav local.${type}
+      skein split in.wav --by 2s --to out.${type} -- ./trim {} {out}; test -e out.${type}`);
+    const seconds = async (name: string) => Number(await sh(`${ffmpeg} -i ${name}.${type} -f u8 - | wc -c`)) / 44_100;
+    expect(await seconds('out')).toBeCloseTo(await seconds('local'), 0);
+  });
+});
+
 describe('text', () => {
   const table = `\ufeffid,note\r\n${Array.from({ length: 25 }, (_, id) => `${id},"a\nb"\r\n`).join('')}`;
 

@@ -184,6 +184,12 @@ const command = fc.oneof(
   variant('attempts-finished', { session, results: few(fc.record({ ...key, outcome, outputs: or(outputs) })) }),
   variant('tasks-cancelled', { job: count, indices: or(few(count)), by: name, reason }),
   variant('tasks-retried', { job: count, indices: or(few(count)), by: name }),
+  variant('results-rejected', {
+    job: count,
+    submitter: node,
+    attempts: fc.array(fc.record({ index: count, attempt: count })),
+    reason: fc.string(),
+  }),
   variant('job-lock-queued', { job: count, queued: fc.boolean() }),
   variant('job-arranged', { job: count, by: name, held: fc.boolean(), priority: or(fc.constantFrom('low', 'high')) }),
 );

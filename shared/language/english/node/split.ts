@@ -7,6 +7,7 @@ export const split = {
   'split.tooManyPieces': 'A file can have at most {max} pieces.',
   'split.useLargerPieces': 'Use larger pieces.',
   'split.notText': '{name} is a binary file or UTF-16 text, and cannot be cut at line ends.',
+  'split.joinFailed': 'The results for {name} could not be joined: {reason}',
   'split.cannotJoin': 'The results of the pieces are binary files of a kind that cannot be joined.',
   'split.headerRepeated':
     'The first row of {name} is repeated in every piece. If it is data, use skein split --no-header.',

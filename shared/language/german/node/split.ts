@@ -9,6 +9,7 @@ export const split: Record<keyof typeof english, string> = {
   'split.tooManyPieces': 'Eine Datei kann höchstens {max} Stücke haben.',
   'split.useLargerPieces': 'Nimm größere Stücke.',
   'split.notText': '{name} ist binär oder UTF-16-Text und lässt sich nicht an Zeilenenden zerlegen.',
+  'split.joinFailed': 'Die Ergebnisse für {name} ließen sich nicht zusammenfügen: <t>{reason}</t>',
   'split.cannotJoin': 'Die Ergebnisse der Stücke sind Binärdateien einer Art, die sich nicht zusammenfügen lässt.',
   'split.headerRepeated': 'Die erste Zeile von {name} gilt als Kopfzeile und wird in jedem Stück wiederholt.',
   'split.headerKeptOnce': 'Jedes Teilergebnis begann mit dieser Zeile, daher steht sie einmal als Kopfzeile da: {line}',

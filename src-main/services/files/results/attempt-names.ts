@@ -16,7 +16,9 @@ export const storedAttemptNumber = (tasks: Pick<TaskTableView, 'task'>, key: Att
 
 /** The final states in which a task may have results. */
 export const deliveredStates = ['succeeded', 'failed', 'timed-out'] as const;
-export const mayHaveResults = ({ state }: Task): boolean => deliveredStates.some((each) => each === state);
+/** A task that has failed although its attempt succeeded has had its results rejected. */
+export const mayHaveResults = ({ state, attempts }: Task): boolean =>
+  state === 'failed' ? attempts.at(-1)?.state !== 'succeeded' : deliveredStates.some((each) => each === state);
 
 /** Returns the task if the named attempt is its deciding attempt, has ended and may have results. */
 export function taskEndedBy(tasks: Pick<TaskTableView, 'task'>, job: JobId, name: string): Task | null {

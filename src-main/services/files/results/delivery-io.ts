@@ -109,7 +109,8 @@ export class DeliveryIo {
     const { manifest } = job;
     const attempt = { index: task.index, name, failed: task.state !== 'succeeded' };
     if (job.record.splits !== undefined) await this.#prepareFolder(job);
-    if (!(await this.pieces.isReady(job, attempt, this.#stopping))) return { type: 'joining' };
+    if (!(await this.pieces.isReady(job, attempt, this.#stopping)))
+      return { type: this.#task(job, name) === null ? 'obsolete' : 'joining' };
     const list = (await records.listOf(manifest, name)) ?? task.outputs?.manifest;
     if (list === undefined) return forgotten(job.id);
     const worker = task.attempts.at(-1)?.node;

@@ -2,9 +2,11 @@
 import { deferredMs } from '../../../../shared/domain/created-files.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
-import type { Text } from '../../../../shared/language/message.ts';
+import { storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
+import type { TaskTableView } from '../../../core/tasks/task-table.ts';
+import { mayHaveResults } from './attempt-names.ts';
 import type { DeliveryProblem, OwnJob } from './own-job.ts';
 import { remarksMax } from './submission-records.ts';
 
@@ -35,9 +37,19 @@ const summarizeDeferred = (tasks: readonly Task[]): NonNullable<ResultDeliverySt
   expiresAt: tasks.reduce((first, task) => Math.min(first, expiryOfDeferred(task)), Infinity),
 });
 
+/** Read from the log, so that they go away with a retry. */
+function joinFailures(tasks: TaskTableView, { id, record }: Pick<OwnJob, 'id' | 'record'>): readonly Text[] {
+  if (tasks.job(id)?.counts.failed === 0) return [];
+  return (record?.splits ?? []).flatMap(({ first }) => {
+    const task = tasks.task(id, first);
+    return task?.state === 'failed' && !mayHaveResults(task) ? storedText(task.reason) : [];
+  });
+}
+
 export function describeDelivery(
-  { spec, record, machine, waits }: OwnJob,
+  { id, spec, record, machine, waits }: OwnJob,
   deferred: readonly Task[],
+  tasks: TaskTableView,
 ): ResultDeliveryState | null {
   const { pending } = machine;
   const delivered = record?.delivered.size ?? 0;
@@ -50,7 +62,7 @@ export function describeDelivery(
     pending,
     folder: record?.folder ?? '',
     error,
-    remarks: (record?.remarks ?? []).slice(0, remarksMax),
+    remarks: [...joinFailures(tasks, { id, record }), ...(record?.remarks ?? [])].slice(0, remarksMax),
     ...(deferred.length === 0 ? {} : { deferred: summarizeDeferred(deferred) }),
   };
 }

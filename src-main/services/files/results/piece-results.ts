@@ -1,4 +1,6 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -12,7 +14,9 @@ import { readOutputList } from '../manifests/manifest-codec.ts';
 import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
 import { splitFileOf } from '../pieces/file-format.ts';
 import type { Pieces } from '../pieces/pieces.ts';
-import { decidingAttemptName } from './attempt-names.ts';
+import { decidingAttemptName, taskEndedBy } from './attempt-names.ts';
+import { absenceOf } from './destination.ts';
+import { rejectResults } from './reject-results.ts';
 import type { ResultsJob } from './result-placer.ts';
 import type { SubmissionRecords } from './submission-records.ts';
 import type { Replica } from '../../replica/replica.ts';
@@ -43,7 +47,7 @@ export class PieceResults {
     this.#onJoined = onJoined;
   }
 
-  /** Whether the attempt's recorded results are final. Throws a FailureError if joining fails. */
+  /** Whether the attempt's recorded results are final. Throws a FailureError if joining fails and may succeed later. */
   async isReady(
     job: ResultsJob,
     attempt: { readonly index: number; readonly name: string; readonly failed: boolean },
@@ -53,6 +57,7 @@ export class PieceResults {
     if (split === undefined) return true;
     const joinOrSpill = async (): Promise<boolean> => {
       if (await this.#join(job, split, attempt.index, signal)) return true;
+      if (taskEndedBy(this.#options.replica.state().tasks, job.id, attempt.name) === null) return false;
       await this.#cancelIfUnjoinable(job, attempt.name);
       await this.#spill(job, split, attempt.name);
       return false;
@@ -141,6 +146,14 @@ export class PieceResults {
       );
       await records.recordRemarks(manifest, remarks);
       await records.recordJoined(manifest, decidingAttemptName(first), joined);
+    } catch (error) {
+      // A folder that vanishes under a tool causes all kinds of errors.
+      if (!isPermanent(error) || signal.aborted || (await absenceOf(record)) !== null) throw error;
+      const name = readableName(basename(split.source.absolute));
+      const reason = msg('split.joinFailed', { name, reason: error.failure.message });
+      if (!(await succeeds(rejectResults(replica, id, tasks, reason)))) throw error;
+      await this.discard(job, split.first);
+      return false;
     } finally {
       hold.release();
     }
@@ -152,6 +165,10 @@ export class PieceResults {
     return true;
   }
 }
+
+/** Whether the results themselves are at fault, and not a disk, a missing file or a missing tool. */
+const isPermanent = (error: unknown): error is FailureError =>
+  error instanceof FailureError && ['bad-input', 'precondition-failed'].includes(error.failure.code);
 
 const spillFolder = ({ id, manifest, record }: ResultsJob, { first }: SplitFile): string =>
   join(record.folder, `.skein-job-${id}.${first}-${manifest.slice(0, 8)}`);

@@ -3,6 +3,7 @@ import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
 import { isSameText, type Text } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { JobDelivery } from '../../../core/delivery/job-delivery.ts';
 import type { DeliveryEffect, DeliveryInput } from '../../../core/delivery/messages.ts';
 import { pendingStates, unplacedStates, type ResultState } from '../../../core/delivery/result-states.ts';
@@ -17,10 +18,12 @@ import type { Clock } from '../../../ports/clock.ts';
 import { pause } from '../../common/backoff.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import { retainedResultMsMax } from '../../common/retention-periods.ts';
+import { succeeds } from '../../common/succeeds.ts';
 import { decidingAttemptName, deliveredStates, mayHaveResults, taskEndedBy } from './attempt-names.ts';
 import { DeliveryIo, type DeliveryIoOptions } from './delivery-io.ts';
 import { describeDelivery, describeFolderWait, expiryOfDeferred, type ResultDeliveryState } from './delivery-view.ts';
 import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
+import { rejectResults } from './reject-results.ts';
 import type { ResultPlacer } from './result-placer.ts';
 
 /** Larger jobs are compared with the log only once they have ended. */
@@ -92,7 +95,7 @@ export class ResultDelivery {
     const job = this.#jobs.get(id);
     if (job === undefined) return null;
     this.#catchUp(job);
-    return describeDelivery(job, [...this.#tasksIn(id, 'deferred')]);
+    return describeDelivery(job, [...this.#tasksIn(id, 'deferred')], this.#tasks);
   }
 
   /** Why a job or its results wait for their folder; null if they do not. */
@@ -265,7 +268,8 @@ export class ResultDelivery {
     if (event.type !== 'applied') return;
     const { self } = this.#options;
     const command = event.request?.command;
-    if (command?.type === 'tasks-retried') this.#dropReopened(this.#jobs.get(command.job));
+    if (command?.type === 'tasks-retried' || command?.type === 'results-rejected')
+      this.#dropReopened(this.#jobs.get(command.job));
     if (command?.type === 'job-arranged') this.#arranged(command);
     for (const change of event.events) {
       if (change.type === 'attempt-ended' && change.submitter === self) {
@@ -371,9 +375,10 @@ export class ResultDelivery {
       const lost = findLost().length === 0 || (await areOnTheWay?.(id)) === true ? [] : findLost();
       if (lost.length === 0) continue;
       const indices = lost.slice(0, tasksPerJobMax).map(({ index }) => index);
-      if (!traitsOf(job.spec).mayRepeat || job.spec.messages !== undefined)
+      if (!traitsOf(job.spec).mayRepeat || job.spec.messages !== undefined) {
         for (const task of lost) this.#step(job, { type: 'lost', name: decidingAttemptName(task) });
-      else void replica.propose({ type: 'tasks-retried', job: id, indices, by: 'Skein' });
+        void succeeds(rejectResults(replica, id, lost.slice(0, tasksPerJobMax), msg('results.lostWithMachine')));
+      } else void replica.propose({ type: 'tasks-retried', job: id, indices, by: 'Skein' });
       changed();
     }
   }

@@ -124,11 +124,13 @@ export class JobReconciler {
     if (job.spec.after === undefined || job.counts.waiting === 0) return null;
     const jobs = { job: (id: JobId) => stores.of(id)?.state.tasks.job(id) ?? null };
     const missed = findFailedDependency(jobs, job.spec);
-    if (missed !== null) return cancelCommand(job, null, describeFailedDependency(missed));
     // Only the submitter sees its results arrive. While it is away, its jobs go on without them.
     const isAwaited = ({ id }: Job): boolean =>
       (job.submitter === self ? isDelivering?.(id) : isSubmitterPresent?.(job)) === true;
-    if (dependenciesWithResults(jobs, job).some(isAwaited)) return null;
+    const awaited = dependenciesWithResults(jobs, job).filter(isAwaited);
+    if (missed !== null && !(missed.state === 'succeeded' && awaited.includes(missed)))
+      return cancelCommand(job, null, describeFailedDependency(missed));
+    if (awaited.length > 0) return null;
     // The submitter knew every dependency, so one that it no longer knows has ended. Another machine may just lack that
     // job's log.
     const knowsAll =

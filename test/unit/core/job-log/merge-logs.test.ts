@@ -185,6 +185,23 @@ describe('a merge', () => {
   });
 });
 
+it('rejected results fail their task, also after a snapshot and a merge, and not its next attempt', () => {
+  begin(supportedLevel);
+  own.end('ben', 0);
+  other = own.branch();
+  const reject = (submitter = owner) =>
+    own.do({ type: 'results-rejected', job, submitter, attempts: [{ index: 0, attempt: 1 }], reason: 'junk' });
+  reject(nodeId('ben'));
+  expect(own.task(1, 0).state).toBe('succeeded');
+  reject();
+  for (const side of [own.branch(), merged(), merged(other, own)])
+    expect(side.task(1, 0)).toMatchObject({ state: 'failed', reason: 'junk' });
+  own.retry();
+  own.give('ben', 0).end('ben', 0);
+  reject();
+  expect(own.task(1, 0).state).toBe('succeeded');
+});
+
 it('a deleted job stays deleted in a merge, but is not hidden while a concurrent retry runs', () => {
   begin(supportedLevel);
   own.cancel();

@@ -1,15 +1,21 @@
 /** What a plan remembers of its results folder, so that its jobs wait for a missing one and do not create it anew. */
 import { dirname } from 'node:path';
 import type { StoredPlan } from '../../formats/job-records.ts';
+import type { Text } from '../../../shared/language/message.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { pause } from '../common/backoff.ts';
 import { succeeds } from '../common/succeeds.ts';
 import {
   createFolder,
   existingPartOf,
   hasEntries,
   resultsFolderOf,
+  whyAbsent,
   type Destination,
 } from '../files/results/destination.ts';
 import { isMountPoint, mountPointOf } from '../files/results/results-folder-errors.ts';
+import type { Ledger } from '../files/ledger/ledger.ts';
+import { missingDiskOf } from '../jobs/submit/check/missing-disks.ts';
 import type { PlanStore } from './plan-store.ts';
 
 /** A disk that is unplugged is remembered. If the folder has files even so, they have moved to another disk. */
@@ -21,9 +27,45 @@ export async function destinationOf({
 }: Pick<StoredPlan, 'submission'> & Partial<Pick<StoredPlan, 'shown'>> & Destination): Promise<Destination> {
   const folder = resultsFolderOf(submission);
   const isAway = mount !== undefined && !(await isMountPoint(mount)) && !(await hasEntries(folder));
-  // Between the runs of a schedule, people move the last results away with their folder.
-  const known = shown?.when.type === 'every' && existing === folder ? dirname(folder) : existing;
+  // A plan of 0.4 shows only by its runs that the folder has existed.
+  const before =
+    existing ?? (shown?.runs.some(({ state }) => state === 'succeeded' || state === 'left-out') ? folder : undefined);
+  // Between the runs of a schedule, people move the last results away with their folder. An empty parent may be a mount point.
+  const parent = dirname(folder);
+  const mayCreate =
+    shown?.when.type === 'every' && before === folder && (parent === mount || (await hasEntries(parent)));
+  const known = mayCreate ? parent : before;
   return { mount: isAway ? mount : await mountPointOf(folder), existing: await existingPartOf(folder, known) };
+}
+
+interface DiskOptions {
+  readonly peer: () => { readonly ledger: Ledger };
+  readonly store: PlanStore;
+  readonly clock: Clock;
+}
+
+const recheckMs = 5_000;
+
+/** Why a `--new-only` run cannot start: it would take all results for deleted, and replace them. Null if it can. */
+export async function whyResultsUnseen({ peer }: DiskOptions, plan: StoredPlan | null): ReturnType<typeof whyAbsent> {
+  if (plan?.submission.newOnly !== true) return null;
+  const mount = await missingDiskOf(peer().ledger, resultsFolderOf(plan.submission));
+  return whyAbsent(mount === undefined ? await destinationOf(plan) : { mount });
+}
+
+/** Waits until `whyResultsUnseen` finds no reason, and reports the first. */
+export async function waitForResults(
+  options: DiskOptions,
+  id: number,
+  signal: AbortSignal,
+  report: (reason: Text) => Promise<void>,
+): Promise<void> {
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
+    const absence = await whyResultsUnseen(options, options.store.get(id));
+    if (absence === null) return;
+    if (isFirst) await report(absence.reason);
+    await pause(options.clock, recheckMs, signal);
+  }
 }
 
 /** Brings plans up to date, among them those of 0.4, which recorded nothing. If a write fails, the next run repeats it. */

@@ -73,7 +73,7 @@ it('every machine tells Skein’s hold from a user’s, and release says why the
 
 it('a schedule creates the folder again that was moved away after its last run', async () => {
   const { sh } = await folder({ 'out/.keep': '' });
-  await sh(`skein submit --name nightly --every 'day at 02:00' --into out --stdout r -- echo made
+  await sh(`skein submit --name nightly --every '0 3 29 2 *' --into out --stdout r -- echo made
     mv out monday; skein plan now nightly; eventually test -e out/r; skein plan remove nightly`);
   expect(await sh('cat out/r')).toBe('made');
 });

@@ -38,7 +38,7 @@ async function start(): Promise<void> {
       readList: () => expect.unreachable('no step hands on results'),
       release: () => expect.unreachable('nothing is held'),
     },
-    peer: () => expect.unreachable('no folder is watched'),
+    peer: () => ({ ledger: { disks: { missingFor: async () => undefined } } }) as never,
     ...{ self: replica.self, replica, clock, logger: silentLogger },
     store: await PlanStore.open(home, silentLogger),
     submit: async (asked, { signal, recorded }) => {

@@ -36,8 +36,10 @@ export const knownPartOf = ({ existing, folder, delivered, splits }: SubmissionH
   existing ?? (delivered.size > 0 && splits === undefined ? folder : undefined);
 
 /** Why the folder has to be waited for; null if it is there or may be created. */
-export async function absenceOf(record: SubmissionHistory) {
-  const [{ mount }, known] = [record, knownPartOf(record)];
+export const absenceOf = (record: SubmissionHistory) =>
+  whyAbsent({ mount: record.mount, existing: knownPartOf(record) });
+
+export async function whyAbsent({ mount, existing: known }: Destination) {
   // Results would land in the bare mount point, and be hidden when the disk returns.
   if (mount !== undefined && !(await isMountPoint(mount)))
     return { reason: msg('results.diskAway', { path: readableName(mount) }), hint: msg('files.reconnectDisk') };

@@ -56,6 +56,15 @@ export async function submitJob(
   }
 }
 
+/** Returns a catch handler for `plans.now`, whose job may outlive a lost connection. */
+export const namingPlanRun =
+  (name: string, toFailure = failureOf) =>
+  (error: unknown): never => {
+    const failure = toFailure(error);
+    if (!['not-running', 'unknown-outcome', 'cancelled'].includes(failure.code)) throw error;
+    throw new FailureError({ ...failure, hint: msg('submit.planRunMayExist', { name }) }, { cause: error });
+  };
+
 /** Returns a catch handler for a call that adds a schedule or a workflow, which may outlive a lost connection. */
 export const namingPlan =
   (name: string, toFailure = failureOf) =>

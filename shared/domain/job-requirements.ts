@@ -1,4 +1,4 @@
-import { joined, type Text } from '../language/message.ts';
+import { amount, joined, type Text } from '../language/message.ts';
 import { fail, ok, type Result } from './failure.ts';
 import { parseTag, type MachineAttributes } from './machine-attributes.ts';
 import { parseByteSize } from './byte-sizes.ts';
@@ -205,7 +205,7 @@ function whyUnmet(need: Requirement, attributes: MachineAttributes): Text | null
   }
 }
 
-const gibibytes = (bytes: number): number => Math.round((bytes / 1_024 ** 3) * 10) / 10;
+const gibibytes = (bytes: number): Text => amount(Math.round((bytes / 1_024 ** 3) * 10) / 10, '');
 
 /** Compares only as many version components as the requirement has, so 6.1 equals 6. */
 export function satisfiesVersion(

@@ -55,10 +55,12 @@ export function describePlanTrigger({
 }): Text {
   if (type === 'after') return text === '' ? msg('schedule.immediately') : msg('schedule.after', { text });
   if (type === 'watch') return msg('schedule.watching', { pattern: text });
-  // A schedule is stored in English words, whatever language it was typed in.
-  return type === 'at'
-    ? msg('term.once')
-    : storedText(msgToStore('schedule.every', { text: text.trim().replace(/^every /i, '') }));
+  if (type === 'at') return msg('term.once');
+  // A schedule is stored in English words, whatever language it was typed in. Uncommon ones are translated word by word.
+  const rule = text.trim().replace(/^every /i, '');
+  return /^(minute|hour|week|month|(week)?day|[a-z]*day at [\d:]+|\d+ (minute|hour|day|week)s)$/.test(rule)
+    ? storedText(msgToStore('schedule.every', { text: rule }))
+    : msg('schedule.every', { text: joined(rule.split(/(on the|last day|[a-z]+)/i).map(storedText), '') });
 }
 
 /** The scheduling flags of `skein submit`, which the window also shows. */

@@ -98,7 +98,7 @@ function renderText(text: Text | number, wording: Wording): string {
     case 'list':
       return form.parts.map((part) => renderText(part, wording)).join(wording.word(form.separator));
     case 'amount':
-      return `${form.digits.replace('.', wording.decimalSign)} ${form.unit}`;
+      return `${form.digits.replace('.', wording.decimalSign)} ${form.unit}`.trimEnd();
     case 'capitalized':
       return renderText(form.of, wording).replace(/^./, (first) => first.toUpperCase());
     case 'stored':

@@ -199,7 +199,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.timelineTruncated': '(die letzten, ab {time})',
   'jobs.itsOutput': 'Ihre Ausgabe',
   'jobs.unreturnedStart': 'Dieser Auftrag sollte keine Dateien zurückbringen. Erzeugt oder geändert hat er',
-  'jobs.unreturnedEnd': ' verschwand mit den Ordnern der Aufgaben.',
+  'jobs.unreturnedEnd': '. Das wurde mit den Ordnern der Aufgaben gelöscht.',
   'jobs.rerunWithOutputs': 'Noch einmal starten und {patterns} zurückbringen…',
   'jobs.videoSize': '{width} × {height} Pixel',
   'jobs.fromHere': 'Von hier',

@@ -1,7 +1,14 @@
 import type { Job as JobView, CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
-import { distinctTexts, english, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
+import {
+  distinctTexts,
+  english,
+  storedText,
+  phrase,
+  type Text,
+  type Unrendered,
+} from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Job } from '../../core/tasks/job.ts';
 import { hookKinds, type Hook, type HookFailure } from '../../formats/job-records.ts';
@@ -128,7 +135,10 @@ export class JobHooks {
       job === undefined ? null : await (hook.kind === 'onEnd' ? this.#run(hook, job) : this.#post(name, hook, job));
     if (this.#stopping.signal.aborted) return;
     if (reason !== null && job !== undefined) {
-      const text = msg(hook.kind === 'onEnd' ? 'status.onEndFailed' : 'status.webhookFailed', { job: job.id, reason });
+      const text = msg(hook.kind === 'onEnd' ? 'status.onEndFailed' : 'status.webhookFailed', {
+        job: job.id,
+        reason: storedText(reason),
+      });
       const failure = { manifest: hook.manifest, text, at: clock.wall() };
       this.#failures.set(name, failure);
       report(text);

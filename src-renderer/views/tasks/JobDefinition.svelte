@@ -5,7 +5,9 @@
   import { toSizeOption } from '../../../shared/domain/byte-sizes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { formatDuration } from '../../format/time.ts';
-  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
+  import { storedText } from '../../../shared/language/message.ts';
+  import { t, translated, translatedTerm } from '../../../shared/language/i18n.ts';
+  import { strategyLabels } from './strategy-labels.ts';
 
   const { detail }: { detail: JobDetail } = $props();
   const command = $derived(quoteShellCommand(detail.argv));
@@ -40,7 +42,7 @@
     {#if detail.notOn !== undefined}<dt>{t('common.neverOn')}</dt>
       <dd>{detail.notOn.map((node) => node.name).join(', ')}</dd>{/if}
     <dt>{t('jobs.chosenBy')}</dt>
-    <dd>{translatedTerm(detail.job.assign ?? detail.job.policy)}</dd>
+    <dd>{strategyLabels()[detail.job.assign ?? ''] ?? strategyLabels()[detail.job.policy]}</dd>
     {#if detail.job.after !== undefined}<dt>{t('jobs.beginsAfter')}</dt>
       <dd>{detail.job.after.join(', ')}</dd>{/if}
     <dt>{t('common.priority')}</dt>
@@ -52,7 +54,7 @@
     <dt>{t('common.retries')}</dt>
     <dd>{detail.retries}</dd>
     {#if detail.job.stopAfter !== undefined}<dt>{t('jobs.stopsAfter')}</dt>
-      <dd>{detail.job.stopAfter}</dd>{/if}
+      <dd>{translated(storedText(detail.job.stopAfter))}</dd>{/if}
     <dt>{t('jobs.timeLimit')}</dt>
     <dd>{detail.timeoutMs === null ? t('common.none') : formatDuration(detail.timeoutMs)}</dd>
     {#if detail.memoryBytes !== undefined}<dt>{t('common.memoryPerTask')}</dt>

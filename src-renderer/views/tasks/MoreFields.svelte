@@ -7,6 +7,7 @@
   import WhenFields from './WhenFields.svelte';
   import type { DraftProblem, EachKind, SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import { strategyLabels } from './strategy-labels.ts';
 
   const { draft, problems }: { draft: SubmitDraft; problems: readonly DraftProblem[] } = $props();
   const { kind: retries } = jobFields.retries;
@@ -205,13 +206,7 @@
       <label>
         <span class="label">{t('newJob.chooseBy')}</span>
         <select class="field" bind:value={draft.policy}>
-          <option value="fastest">{t('newJob.strategyFastest')}</option>
-          <option value="least-loaded">{t('newJob.strategyLeastLoaded')}</option>
-          <option value="round-robin">{t('newJob.strategyRoundRobin')}</option>
-          <option value="spread">{t('newJob.strategySpread')}</option>
-          <option value="pack">{t('newJob.strategyPack')}</option>
-          <option value="decentralized">{t('newJob.strategyDecentralized')}</option>
-          <option value="balanced">{t('newJob.strategyBalanced')}</option>
+          {#each Object.entries(strategyLabels()) as [value, label] (value)}<option {value}>{label}</option>{/each}
         </select>
       </label>
     </div>

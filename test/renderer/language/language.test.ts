@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { describePlanTrigger } from '../../../shared/domain/plan.ts';
 import { german } from '../../../shared/language/german/german.ts';
 import { readersLanguage } from '../../../shared/language/languages.ts';
 import { amount, english, sentences, storedText, type Text } from '../../../shared/language/message.ts';
@@ -39,6 +40,28 @@ test.each([
   ],
 ])('translates a stored text into German: %s', (original, text) => {
   expect(inGerman(original)).toBe(text);
+});
+
+test.each([
+  ['minute', 'jede Minute'],
+  ['3 days', 'alle 3 Tage'],
+  ['monday at 9:00', 'jeden Montag um 9:00'],
+  ['5 2 1,15 * *', 'wiederholt: 5 2 1,15 * *'],
+  ['monday and thursday at noon', 'wiederholt: Montag und Donnerstag um 12:00'],
+  ['month on the last day', 'wiederholt: Monat am letzten Tag'],
+])('translates the schedule “%s”', (text, expected) => {
+  const trigger = describePlanTrigger({ type: 'every', text });
+  expect([english(trigger), inGerman(trigger)]).toEqual([`every ${text}`, expected]);
+});
+
+test.each([
+  [english(msg('files.outputMissing', { message: 'Nothing matches x.' })), 'Nichts passt zu x.'],
+  ['echo has failed: 1', 'echo ist gescheitert: 1'],
+  ['the job stops after 3 failures', '3 Fehlschlägen'],
+  ['first success', 'dem ersten Erfolg'],
+  [msg('placement.lessMemory', { memory: amount(23.5, ''), needed: 800 }), '23,5 von 800 GiB'],
+])('leaves no English inside %s', (text, expected) => {
+  expect(inGerman(text)).toContain(expected);
 });
 
 const awkwardNames = [

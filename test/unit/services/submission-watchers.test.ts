@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { failureOf } from '../../../shared/contract/client.ts';
-import { submitJob } from '../../../shared/contract/submit-job.ts';
+import { namingPlanRun, submitJob } from '../../../shared/contract/submit-job.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import { SubmissionWatchers } from '../../../src-main/services/jobs/submit/submission-watchers.ts';
@@ -27,6 +27,13 @@ it.each([
   };
   const { code, hint } = await submitJob(tasks, submission).then(() => expect.unreachable(), failureOf);
   expect([code, String(hint).includes('Job 81')]).toEqual([failureOf(error).code, isNamed]);
+});
+
+it('a plan’s run that is cut off says how to find its job', async () => {
+  const hintOf = async (error: Error) =>
+    (await Promise.reject(error).catch(namingPlanRun('backup')).catch(failureOf)).hint;
+  expect(String(await hintOf(lost))).toMatch(/may exist.*skein plan show backup/);
+  expect(await hintOf(refused)).toBeUndefined();
 });
 
 it('a node that cannot announce numbers still takes jobs', async () => {

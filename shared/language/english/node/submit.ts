@@ -164,6 +164,8 @@ export const submit = {
     'Skein reads the input files where they are. Leave them unchanged and connected until the job has ended.',
   'submit.notReadToEnd': 'its submission was interrupted or failed',
   'submit.jobMayExist': 'Job {job} may exist and keep running. Check it before you submit it again.',
+  'submit.planRunMayExist':
+    'A job of plan {name} may exist and keep running. Once the node runs, check before you try again: skein plan show {name}',
   'submit.planMayExist':
     '“{name}” may have been planned and will then run. Check the plans before you submit it again.',
   'submit.startedJobCancelled': 'Job {job} had already started, and was cancelled.',

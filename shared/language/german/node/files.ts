@@ -27,6 +27,7 @@ export const files: Record<keyof typeof english, string> = {
   'files.tooManyMatches': 'Auf die Muster passen mehr als {max} Dateien.',
   'files.narrowPatterns': 'Fass die Muster enger, oder teile den Auftrag.',
   'files.excludeSome': 'Wähle weniger Dateien, oder verteile sie auf mehrere Aufträge.',
+  'files.noMatchInTask': 'Nichts passt zu {pattern}.',
   'files.noMatch': 'Nichts passt auf {pattern} in {folder}.',
   'files.checkPattern':
     'Prüfe die Schreibweise und den Ordner; setz das Muster in Anführungszeichen, damit die Shell es in Ruhe lässt.',
@@ -56,7 +57,6 @@ export const files: Record<keyof typeof english, string> = {
   'files.linkCopied': '{path} ist eine Kopie, weil sich hier keine Links anlegen lassen.',
   'files.linkSkipped': '{path} wurde weggelassen, weil sich hier keine Links anlegen lassen.',
   'files.outputMissing': 'Das Programm endete gut, aber ein Ergebnis fehlt. <t>{message}</t>',
-  'files.inFolder': 'in {folder}',
   'files.tooManyResults':
     'Das Programm hat {count} Dateien als Ergebnis hinterlassen; zurückkommen können {limit} je Aufgabe.',
   'files.packResults': 'Lass es sie in eine packen, zum Beispiel mit tar.',

@@ -184,6 +184,8 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.notReadToEnd': 'das Einreichen wurde unterbrochen oder schlug fehl',
   'submit.jobMayExist':
     'Auftrag {job} besteht vielleicht und läuft weiter. Sieh nach, bevor du ihn noch einmal einreichst.',
+  'submit.planRunMayExist':
+    'Ein Auftrag von Plan {name} besteht vielleicht und läuft weiter. Sieh im Plan nach, bevor du es noch einmal versuchst.',
   'submit.planMayExist':
     '„{name}“ wurde vielleicht geplant und läuft dann. Sieh in den Plänen nach, bevor du es noch einmal einreichst.',
   'submit.startedJobCancelled': 'Auftrag {job} hatte schon begonnen und wurde abgebrochen.',

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { Plan, PlanRun } from '../../../../shared/contract/plans.ts';
-import { namingPlan } from '../../../../shared/contract/submit-job.ts';
+import { namingPlan, namingPlanRun } from '../../../../shared/contract/submit-job.ts';
 import type { Submission } from '../../../../shared/contract/tasks.ts';
 import { planFlags, planRunLabels, describePlanTrigger, type JobSchedule } from '../../../../shared/domain/plan.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
@@ -164,7 +164,9 @@ async function retry(context: CliContext, selector: string): Promise<number> {
 
 async function runNow(context: CliContext, selector: string): Promise<number> {
   const { client } = await context.node();
-  const { job } = await client.plans.now({ selector });
+  const { job } = await client.plans
+    .now({ selector })
+    .catch(namingPlanRun(selector, (error) => context.failureOf(error)));
   if (!context.outJson('Submission', { id: job })) context.out(String(job));
   context.note(`Next: skein wait ${job}, skein show ${job}`);
   return exitCodes.done;

@@ -32,6 +32,8 @@ export interface FileSelectionOptions {
   readonly filesMax: number;
   /** Whether patterns may match nothing. */
   readonly mayMiss?: boolean;
+  /** A task folder is not named in messages, because it means nothing to the user. */
+  readonly isTaskFolder?: boolean;
   /** Whether `cwd` itself counts as a match even if it is empty. */
   readonly mayBeEmpty?: boolean;
   /** Whether each match is placed under its base name, wherever it is. */
@@ -121,15 +123,13 @@ export async function selectFiles(
       matches.get(pattern)?.some(wasSelected) !== true && (entries.size === 0 || inputs?.hasExcluded(pattern) !== true);
     const unmatched = options.mayMiss === true ? undefined : patterns.find(isUnmatched);
     if (unmatched === undefined) return ok({ entries: [...entries.values()], remarks });
+    const pattern = readableName(unmatched);
+    const noMatch =
+      options.isTaskFolder === true
+        ? msg('files.noMatchInTask', { pattern })
+        : msg('files.noMatch', { pattern, folder: readableName(cwd) });
     const why = await explainNoMatch(unmatched, matches.get(unmatched) ?? [], options);
-    return fail(
-      'not-found',
-      joined(
-        [msg('files.noMatch', { pattern: readableName(unmatched), folder: readableName(cwd) }), ...why, ...remarks],
-        ' ',
-      ),
-      msg('files.checkPattern'),
-    );
+    return fail('not-found', joined([noMatch, ...why, ...remarks], ' '), msg('files.checkPattern'));
   } catch (error) {
     if (error instanceof FailureError) return { ok: false, failure: error.failure };
     return { ok: false, failure: readFailure(readableName(reading), error) };

@@ -4,7 +4,7 @@ import { join, relative, sep } from 'node:path';
 import { fail, ok, type Result } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
-import { english, type Text } from '../../../../shared/language/message.ts';
+import { type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { level32 } from '../../../core/levels/feature-levels.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
@@ -92,18 +92,12 @@ export async function storeOutputs(
     filesMax,
     mayMiss: !complete,
     staysInside: isConfined,
+    isTaskFolder: true,
   };
   const selected = await selectFiles(patterns, options);
   if (!selected.ok) {
     const { code, message } = selected.failure;
-    return code === 'not-found'
-      ? fail(
-          'not-found',
-          msg('files.outputMissing', {
-            message: english(message).replace(` ${english(msg('files.inFolder', { folder: folder.work }))}`, ''),
-          }),
-        )
-      : selected;
+    return code === 'not-found' ? fail('not-found', msg('files.outputMissing', { message })) : selected;
   }
   const found =
     process.platform === 'win32' ? restoreInputModes(inputs, selected.value.entries) : selected.value.entries;

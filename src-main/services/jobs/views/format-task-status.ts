@@ -126,7 +126,9 @@ export function formatJobStatus(
       parts.filter(([count]) => count > 0).map(([count, word]) => (taskCount === 1 ? word : phrase`${count} ${word}`)),
       ', ',
     );
-    return isStopped ? msg('status.stoppedAfter', { condition: job.spec.stopAfter ?? '', counts: ended }) : ended;
+    return isStopped
+      ? msg('status.stoppedAfter', { condition: storedText(job.spec.stopAfter ?? ''), counts: ended })
+      : ended;
   }
   const live = counts.assigned + counts.fetching + counts.running + counts.uploading - unconfirmed;
   if (live === 0 && counts.waiting > 0) return waiting || msg('status.waitingForMachine');

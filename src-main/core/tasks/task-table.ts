@@ -28,7 +28,6 @@ import type {
 import { describeUnmetDependencies } from './job-dependencies.ts';
 import { traitsOf } from './job-kinds.ts';
 import {
-  decidingNumber,
   liveCount,
   findAttemptByKey,
   isBelowConcurrencyLimit,
@@ -46,6 +45,7 @@ import { InputLocality, type JobInputLocality } from './input-locality.ts';
 import { describeAttempt, LiveAttempts } from './live-attempts.ts';
 import { isLongJob } from './long-jobs.ts';
 import type { TaskPortion } from './packed-tasks.ts';
+import { failRejected, type Rejection } from './rejected-results.ts';
 import { judgeAttempt } from './retry-policy.ts';
 import { retainedTasksOf, sparedJobs } from './spared-jobs.ts';
 import type { TaskRules, SessionEnd } from './task-rules.ts';
@@ -434,23 +434,10 @@ export class TaskTable {
     return ok({ count: job.counts.waiting - before, ended: [] });
   }
 
-  /** The attempt stays a success and the task enters a new round, so that a merge prefers the failure. */
-  rejectResults(
-    { job: id, submitter, attempts, reason }: Extract<TaskCommand, { type: 'results-rejected' }>,
-    rules: TaskRules,
-    at: WallTime,
-  ): Result<TasksChanged> {
-    const job = this.#jobs.get(id);
-    if (job?.submitter !== submitter) return noSuchJob(id);
-    const before = job.counts.failed;
-    for (const { index, attempt } of attempts) {
-      const known = taskOf(job, index);
-      if (known?.state !== 'succeeded' || decidingNumber(known) !== attempt) continue;
-      job.endedAt = null;
-      const task = Object.assign(touchTask(job, index), { outputs: null, reason }, nextRound(known, rules));
-      moveTask(job, task, 'failed', at);
-    }
-    return ok({ count: job.counts.failed - before, ended: [] });
+  rejectResults(command: Rejection, rules: TaskRules, at: WallTime): Result<TasksChanged> {
+    const job = this.#jobs.get(command.job);
+    if (job?.submitter !== command.submitter) return noSuchJob(command.job);
+    return ok({ count: failRejected(job, command, rules, at), ended: [] });
   }
 
   /** Sets a job's hold and priority. Fails as `not-found`, or as `precondition-failed` if the job has ended. */

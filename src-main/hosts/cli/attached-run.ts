@@ -144,6 +144,9 @@ function finish(context: CliContext, detail: JobDetail, cancelledHere: boolean, 
   if (job.state === 'timed-out')
     return reportFailure(context, job.id, 'took longer than its --timeout', exitCodes.taskFailed);
   if (job.state === 'lost') return reportFailure(context, job.id, 'was lost', exitCodes.taskLost);
+  // Its results were rejected, so the command's own exit code would claim a success.
+  if (attempt?.state === 'succeeded')
+    return reportFailure(context, job.id, `failed: ${tasks[0]?.reason}`, exitCodes.runBroken);
   const outcome = attempt?.outcome ?? job.reason;
   if (attempt !== undefined && attempt.exitCode !== null) {
     // If no machine has the executable, the job's reason is more informative than the last attempt's outcome.

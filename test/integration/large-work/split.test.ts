@@ -115,6 +115,7 @@ describe.skipIf(!isUsable('ffmpeg'))('the join of a recording', { timeout: 120_0
       touch go; skein wait ${job} 2>&1 || echo $?; skein wait $next >&2 || echo $?; skein wait $rescue >&2
       until test -s hook; do sleep .1; done; cat hook; ls *.flac`);
     expect(said).toMatch(/bad.wav could not be joined.*\n10\n11\nfailed\ngood.flac$/s);
+    expect(await sh(`skein show ${job}`)).toMatch(/failed .* bad.wav +The results for/);
     await sh(`touch ok; skein retry ${job}; skein wait ${job}; cmp bad.flac good.flac`);
   });
 

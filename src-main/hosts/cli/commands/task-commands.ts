@@ -329,7 +329,9 @@ function printDetail(context: CliContext, detail: JobDetail): void {
       ...memory(attempt.peakBytes === undefined ? '—' : formatIecSize(attempt.peakBytes)),
       at === 0 ? (task.label ?? '—') : '',
       at === task.attempts.length - 1 &&
-      (attempt.outcome === '' || (task.state === 'waiting' && task.reason.startsWith(attempt.outcome)))
+      (attempt.outcome === '' ||
+        (attempt.state === 'succeeded' && task.state !== 'succeeded') ||
+        (task.state === 'waiting' && task.reason.startsWith(attempt.outcome)))
         ? task.reason
         : attempt.outcome,
     ]);

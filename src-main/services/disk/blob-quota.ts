@@ -5,7 +5,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { DiskSpace } from '../../ports/space-reserve.ts';
-import { retainAllWantedBlobs, retainLists, type RetentionReasons } from './retained-blobs.ts';
+import { retainAllWantedBlobs, classifyRetainedBlobs, type RetentionReasons } from './retained-blobs.ts';
 import { formatRetentionReasons } from './format-retention-reasons.ts';
 import type { CopyStore } from '../files/copies/copy-store.ts';
 import type { Workspaces } from '../files/workspaces/workspaces.ts';
@@ -118,7 +118,7 @@ export class BlobQuota {
       this.#overQuotaReasons = [];
       return;
     }
-    await store.prune(excess + slack * this.limitBytes, async () => retainLists(await reasons()));
+    await store.prune(excess + slack * this.limitBytes, async () => classifyRetainedBlobs(await reasons()));
     // Workspaces go last, because they take longest to rebuild.
     await this.#options.workspaces.evict(this.#excessBytes(0));
     this.#bytesAfterEviction = this.#bytes;

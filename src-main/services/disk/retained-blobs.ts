@@ -42,16 +42,11 @@ export interface RetentionReasons {
   readonly lists: ReadonlySet<ContentHash>;
 }
 
+/** Lists would free little, and without them `--new-only` would repeat tasks and later steps would miss files. */
 export const classifyRetainedBlobs = ({ unfinished, results, again, lists }: RetentionReasons): RetainedBlobs => ({
-  needed: new Set([...unfinished.contents, ...results.contents]),
-  useful: new Set([...again.contents, ...lists]),
+  needed: new Set([...unfinished.contents, ...results.contents, ...lists]),
+  useful: again.contents,
 });
-
-/** The policy when space is wanted for other blobs. Lists would free little, and `--gather` depends on them. */
-export function retainLists(reasons: RetentionReasons): RetainedBlobs {
-  const { needed, useful } = classifyRetainedBlobs(reasons);
-  return { needed: new Set([...needed, ...reasons.lists]), useful };
-}
 
 /** The retention policy when space is not short: every blob that may still be wanted counts as needed. */
 export function retainAllWantedBlobs(reasons: RetentionReasons): RetainedBlobs {

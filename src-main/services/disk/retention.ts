@@ -23,7 +23,6 @@ import {
   classifyRetainedBlobs,
   findRetentionReasons,
   retainAllWantedBlobs,
-  retainLists,
   type RetentionReasons,
 } from './retained-blobs.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -112,7 +111,7 @@ export class Retention {
    */
   async evictBlobs(bytes: number): Promise<number> {
     const { store } = this.#options;
-    return bytes > store.bytes ? 0 : store.prune(bytes, async () => retainLists(await this.reasons()));
+    return bytes > store.bytes ? 0 : store.prune(bytes, () => this.#retainedBlobs());
   }
 
   #sweep(mayGo: (blob: UnneededBlob) => boolean): Promise<void> {

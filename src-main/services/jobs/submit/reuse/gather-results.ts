@@ -37,8 +37,7 @@ async function filesOf(peer: ResultsPeer, step: UpstreamStep): Promise<readonly 
   if (step.job !== undefined) requireSucceeded(peer, step.job);
   const { files, producers, forgotten } = await step.results();
   const id = step.job ?? producers[0]?.run.job ?? '';
-  if (forgotten[0] !== undefined)
-    refuse(msg('submit.resultsForgotten', { job: forgotten[0] }), msg('submit.submitStepsAgain'));
+  if (forgotten[0] !== undefined) refuseForgotten(forgotten[0]);
   for (const { isPending, run } of producers) if (isPending) refusePending(peer, run.job);
   if (files.length === 0) refuse(msg('submit.noFilesReturned', { id }), msg('submit.nameOutputs'));
   const byName = Map.groupBy(
@@ -60,6 +59,10 @@ function requireSucceeded(peer: ResultsPeer, id: number): void {
 function refusePending(peer: ResultsPeer, id: number): never {
   requireFetched(peer, id);
   refuse(msg('submit.resultsPending', { id }), msg('submit.waitForResults', { id }));
+}
+
+export function refuseForgotten(job: number): never {
+  refuse(msg('submit.resultsForgotten', { job }), msg('submit.submitStepsAgain'));
 }
 
 export function refuseGone({ entry, run }: TaskResult): never {

@@ -8,7 +8,7 @@ import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import { pathWithin } from '../../../files/inputs/path-matching.ts';
 import { isSameJob, pathKey, targetOf } from '../../../files/ledger/runs.ts';
 import { hasWildcard } from './expected-outputs.ts';
-import { refuseGone } from './gather-results.ts';
+import { refuseForgotten, refuseGone } from './gather-results.ts';
 import type { ResultsPeer } from './recorded-results.ts';
 import { ResultIndex, withoutRenameSuffix } from './result-index.ts';
 import type { Producer as StepProducer, StepResults } from './step-results.ts';
@@ -30,6 +30,8 @@ export class UpstreamOverlay {
   readonly #byTarget = new Map<string, StepResult>();
   readonly #byCurrentPath = new Map<string, StepResult>();
   readonly #producers: Producer[] = [];
+  /** Jobs with results that are not on record, and that cannot be told from older files. */
+  readonly #forgotten = new Set<number>();
   #earlierRuns = new ResultIndex();
 
   /** `globs` are the absolute patterns by which the submission selects the files to be resolved. */
@@ -41,7 +43,8 @@ export class UpstreamOverlay {
   ): Promise<UpstreamOverlay> {
     const overlay = new UpstreamOverlay();
     for (const step of upstream) {
-      const { files, producers } = await step.results();
+      const { files, producers, forgotten } = await step.results();
+      for (const job of forgotten) overlay.#forgotten.add(job);
       for (const made of files) await overlay.#add(peer, made);
       for (const { run, isPending, expected } of producers) {
         const isShared = (output: string): boolean => globs.includes(resolve(run.folder, output));
@@ -75,6 +78,7 @@ export class UpstreamOverlay {
       return selectedBy === 'path' || this.#isSibling(file) ? file : 'duplicate';
     const job = this.#staleFor(file, selectedBy);
     if (job === undefined) return undefined;
+    if (this.#forgotten.has(job)) refuseForgotten(job);
     if (selectedBy !== 'path') return 'left-over';
     throw new FailureError(
       fail(

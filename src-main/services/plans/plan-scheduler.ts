@@ -36,7 +36,7 @@ import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
 import { Feeds, hasFeed, withBatchSeen } from './feeds.ts';
 import { FolderFeed, stampsOf, watchedFiles } from './folder-feed.ts';
 import { handedResults, resultFeed, succeededTasksOf } from './result-feed.ts';
-import { destinationOf, recordDestinations, restoreFolder, waitForResults, whyResultsUnseen } from './results-disk.ts';
+import { destinationOf, recordDestinations, restoreFolder, waitForFiles, whyFilesAway } from './results-disk.ts';
 
 /**
  * The longest interval between clock checks. Timers alone are unreliable, because the clock may stop or be set while
@@ -444,7 +444,7 @@ export class PlanScheduler {
     const { store, clock, logger, report } = this.#options;
     // A single try is for a user, who waits for the answer.
     if (triesMax > 1)
-      await waitForResults(this.#options, id, this.#stopping.signal, (reason) => this.#updateRun(id, due, { reason }));
+      await waitForFiles(this.#options, id, this.#stopping.signal, (reason) => this.#updateRun(id, due, { reason }));
     const startedAt = clock.wall();
     const tried: { last: Failure | null } = { last: null };
     const isDone = await withBackoff(clock, { ...submitBackoff, triesMax }, this.#stopping.signal, async () => {
@@ -504,8 +504,8 @@ export class PlanScheduler {
     const sources = this.#steps.sourcesOf(plan);
     for (const job of sources) await fetchResults(job, signal);
     while (sources.some(isDelivering) && !signal.aborted) await pause(clock, debounceMs, signal);
-    const [destination, absence] = [await destinationOf(plan), await whyResultsUnseen(this.#options, plan)];
-    if (absence !== null) throw new FailureError(fail('not-found', absence.reason).failure);
+    const [destination, absence] = [await destinationOf(plan), await whyFilesAway(this.#options, plan)];
+    if (absence !== null) throw new FailureError(fail('not-found', absence).failure);
     // Fetching may take a long time, so check that the step is still wanted.
     if (signal.aborted || store.get(plan.shown.id) === null)
       throw new FailureError(fail('cancelled', msg('schedule.stepStopped')).failure);

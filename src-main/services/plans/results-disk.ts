@@ -15,7 +15,7 @@ import {
 } from '../files/results/destination.ts';
 import { isMountPoint, mountPointOf } from '../files/results/results-folder-errors.ts';
 import type { Ledger } from '../files/ledger/ledger.ts';
-import { missingDiskOf } from '../jobs/submit/check/missing-disks.ts';
+import { missingDiskOf, whyInputsAway } from '../jobs/submit/check/missing-disks.ts';
 import type { PlanStore } from './plan-store.ts';
 
 /** A disk that is unplugged is remembered. If the folder has files even so, they have moved to another disk. */
@@ -29,7 +29,8 @@ export async function destinationOf({
   const isAway = mount !== undefined && !(await isMountPoint(mount)) && !(await hasEntries(folder));
   // A plan of 0.4 shows only by its runs that the folder has existed.
   const before =
-    existing ?? (shown?.runs.some(({ state }) => state === 'succeeded' || state === 'left-out') ? folder : undefined);
+    existing ??
+    (shown?.runs.some(({ state }) => ['going', 'succeeded', 'left-out'].includes(state)) ? folder : undefined);
   // Between the runs of a schedule, people move the last results away with their folder. An empty parent may be a mount point.
   const parent = dirname(folder);
   const mayCreate =
@@ -46,24 +47,27 @@ interface DiskOptions {
 
 const recheckMs = 5_000;
 
-/** Why a `--new-only` run cannot start: it would take all results for deleted, and replace them. Null if it can. */
-export async function whyResultsUnseen({ peer }: DiskOptions, plan: StoredPlan | null): ReturnType<typeof whyAbsent> {
-  if (plan?.submission.newOnly !== true) return null;
-  const mount = await missingDiskOf(peer().ledger, resultsFolderOf(plan.submission));
-  return whyAbsent(mount === undefined ? await destinationOf(plan) : { mount });
+/** Why a run cannot be planned now; null if it can. Without their folder, `--new-only` would replace all results, and a step would give up. */
+export async function whyFilesAway({ peer }: DiskOptions, plan: StoredPlan | null): Promise<Text | null> {
+  if (plan === null) return null;
+  const [{ ledger }, { submission, shown }] = [peer(), plan];
+  const inputs = await whyInputsAway(ledger, submission);
+  if (inputs !== null || (submission.newOnly !== true && shown.step === undefined)) return inputs;
+  const mount = await missingDiskOf(ledger, resultsFolderOf(submission));
+  return (await whyAbsent(mount === undefined ? await destinationOf(plan) : { mount }))?.reason ?? null;
 }
 
-/** Waits until `whyResultsUnseen` finds no reason, and reports the first. */
-export async function waitForResults(
+/** Waits until `whyFilesAway` finds no reason, and reports the first. */
+export async function waitForFiles(
   options: DiskOptions,
   id: number,
   signal: AbortSignal,
   report: (reason: Text) => Promise<void>,
 ): Promise<void> {
   for (let isFirst = true; !signal.aborted; isFirst = false) {
-    const absence = await whyResultsUnseen(options, options.store.get(id));
+    const absence = await whyFilesAway(options, options.store.get(id));
     if (absence === null) return;
-    if (isFirst) await report(absence.reason);
+    if (isFirst) await report(absence);
     await pause(options.clock, recheckMs, signal);
   }
 }

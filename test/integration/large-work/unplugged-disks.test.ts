@@ -8,6 +8,9 @@ const start = 'skein daemon start --listen 127.0.0.1 --no-mdns';
 const plug = 'mount --bind ~/disk usb';
 const copy = `--stdout '{name}.txt' -- cat {}`;
 
+const asOf04 = `const file = process.argv[1], { mount, existing, ...plan } = JSON.parse(fs.readFileSync(file));
+      assert(mount); fs.writeFileSync(file, JSON.stringify(plan))`;
+
 /** Runs a script and its node in a mount namespace of their own, with a disk at `usb`. */
 async function withDisk(script: string): Promise<string> {
   const shell = await UserShell.create();
@@ -40,8 +43,6 @@ describe.runIf(spawnSync('unshare', ['-rm', 'true']).status === 0)('an unplugged
   });
 
   it('is waited for by a watch of 0.4, which recorded no disk', async () => {
-    const asOf04 = `const file = process.argv[1], { mount, existing, ...plan } = JSON.parse(fs.readFileSync(file));
-      assert(mount); fs.writeFileSync(file, JSON.stringify(plan))`;
     const said = await withDisk(`mkdir new; skein submit --watch new --into usb/out ${copy}; skein daemon stop
       plan=$(find "$SKEIN_HOME" -path '*/plans/1.json'); '${process.execPath}' -e '${asOf04}' "$plan"
       ${start}; eventually grep -q '"mount"' "$plan"; umount usb; cp in/a new
@@ -59,5 +60,22 @@ describe.runIf(spawnSync('unshare', ['-rm', 'true']).status === 0)('an unplugged
       refused skein plan now 1; eventually sh -c 'skein plan show 2 | grep "is missing"'
       ${plug}; eventually test -e usb/out/b.txt; skein wait last; ls -m usb/out; cat usb/out/a.txt`);
     expect(said).toMatch(/\na.txt, b.txt\ncorrected/);
+  });
+
+  it('is waited for by a watch of 0.4 although it was unplugged during the update', async () => {
+    const said = await withDisk(`skein submit --watch in --into usb/out ${copy}; eventually test -e usb/out/a.txt
+      plan=$(find "$SKEIN_HOME" -path '*/plans/1.json'); skein daemon stop
+      '${process.execPath}' -e '${asOf04}' "$plan"; find "$SKEIN_HOME" -path '*ledger/*' -type f -delete
+      umount usb; ${start}; echo b > in/b; eventually sh -c 'skein show 2 2>&1 | grep "is missing"'; test ! -e usb/out
+      ${plug}; skein wait 2; cmp in/b usb/out/b.txt`);
+    expect(said).toMatch(/the folder .*usb\/out is missing/);
+  });
+
+  it('is waited for between the steps of a workflow', async () => {
+    const said = await withDisk(`cp -r in usb; echo "while [ -e '$PWD/usb/in' ]; do sleep .1; done" > usb/gate
+      echo "steps: { gate: { command: sh gate }, copy: { after: gate, command: 'cat {}', stdout: b, each-file: in/* } }" > usb/steps.yaml
+      (cd usb; skein submit -f steps.yaml); eventually sh -c 'skein ps | grep running'; umount usb
+      eventually sh -c 'skein plan show 2 | grep "not connected"'; ${plug}; eventually cmp in/a usb/b; echo same`);
+    expect(said).toMatch(/same\n$/);
   });
 });

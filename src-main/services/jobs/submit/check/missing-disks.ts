@@ -3,6 +3,7 @@ import { dirname, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import type { Ledger } from '../../../files/ledger/ledger.ts';
@@ -40,11 +41,17 @@ export async function requireResultsDisk(ledger: Ledger, submission: CheckedSubm
 /** Rethrows an error from selecting the inputs, with the true cause if they are on an unplugged disk. */
 export async function blameMissingDisk(ledger: Ledger, submission: CheckedSubmission, error: unknown): Promise<never> {
   if (!(error instanceof FailureError) || error.failure.code !== 'not-found') throw error;
+  const message = await whyInputsAway(ledger, submission);
+  throw message === null
+    ? error
+    : new FailureError(fail('not-found', message, msg('results.connectAndRepeat')).failure);
+}
+
+/** Names the unplugged disk that has inputs of the submission; null if there is none. */
+export async function whyInputsAway(ledger: Ledger, submission: CheckedSubmission): Promise<Text | null> {
   for (const folder of inputFoldersOf(submission)) {
     const mount = await missingDiskOf(ledger, folder);
-    if (mount === undefined) continue;
-    const message = msg('results.diskUnplugged', { path: readableName(mount) });
-    throw new FailureError(fail('not-found', message, msg('results.connectAndRepeat')).failure);
+    if (mount !== undefined) return msg('results.diskUnplugged', { path: readableName(mount) });
   }
-  throw error;
+  return null;
 }

@@ -84,7 +84,7 @@ describe('results', () => {
           ...firstResults,
         });
         await results.place(entries, null);
-        return results.remarks;
+        return english(results.remarks);
       };
       expect(await place('job 1')).toEqual([]);
       expect(await place('job 2')).toEqual(['cache is in the way; the results are in cache (from job 2).']);

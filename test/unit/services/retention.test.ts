@@ -216,7 +216,7 @@ describe('on a full disk', () => {
     await retention().freeSpace(everything);
     expect(await has('result', 'input')).toEqual([false, false]);
     // Later steps and `--new-only` need to know what was made.
-    expect(await store.missing([manifest, outputs.manifest])).toEqual([]);
+    expect(await store.missing([manifest, outputs.manifest])).toEqual(new Set());
   });
 
   it('a machine that starts without its log still knows which of its jobs had ended and which were retried', async () => {

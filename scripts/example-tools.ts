@@ -44,18 +44,15 @@ const packageManagerMsMax = 10 * 60_000;
 export const isUsable = (name: ProgramName): boolean =>
   spawnSync(name, programs[name].probe, { stdio: 'ignore', timeout: probeMsMax }).status === 0;
 
-export function missingExamplePackages({ blender }: { readonly blender: boolean }): string[] {
-  const missing = programNames.filter((name) => (blender || name !== 'blender') && !isUsable(name));
+export function missingExamplePackages(): string[] {
+  const missing = programNames.filter((name) => !isUsable(name));
   return [...new Set(missing.flatMap((name) => programs[name].packages))];
 }
 
-/**
- * Installs missing tools where that is allowed, or reports which tests will be skipped. Blender is large and installed
- * only on request.
- */
-export function provideExamplePrograms({ blender }: { readonly blender: boolean }): void {
+/** Installs missing tools where that is allowed, or reports which tests will be skipped. */
+export function provideExamplePrograms(): void {
   const log = (line: string): void => void process.stderr.write(`examples: ${line}\n`);
-  const packages = missingExamplePackages({ blender });
+  const packages = missingExamplePackages();
   if (packages.length === 0) return;
   if (mayInstallPackages()) {
     log(`installing ${packages.join(', ')} with apt-get`);

@@ -4,8 +4,7 @@
 const expectedSkips = [
   // Electron's binary is in no package registry. Where it is installed, the tests of its download cannot run.
   /\/electron(-download)?\.test\.ts: /,
-  // Blender and PowerShell are too large to install for each run.
-  /\/(doc-commands|recipes)\.test\.ts: .*\bblender\b/,
+  // PowerShell is too large to install for each run.
   /\/shell-quoting\.test\.ts: a value in a script for PowerShell /,
   // CI runs as root, which can write to any folder.
   /: .*go next to a folder that an earlier job made read-only$/,

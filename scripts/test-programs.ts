@@ -4,6 +4,6 @@ import { findChromium } from './chromium.ts';
 import { provideExamplePrograms } from './example-tools.ts';
 import { minuteMs, reportTestRun, runVitest } from './test-suites.ts';
 
-provideExamplePrograms({ blender: false });
+provideExamplePrograms();
 const environment = { SKEIN_CHROMIUM: findChromium() ?? '', SKEIN_TEST_MICROMAMBA: await provideMicromamba() };
 reportTestRun(await runVitest(['programs'], { timeoutMs: 60 * minuteMs, args: process.argv.slice(2), environment }));

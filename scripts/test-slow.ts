@@ -10,7 +10,7 @@ import {
   sumTestCounts,
 } from './test-suites.ts';
 
-provideExamplePrograms({ blender: false });
+provideExamplePrograms();
 const environment = await browserEnvironment();
 reportTestRun(
   sumTestCounts([

@@ -28,7 +28,7 @@ const tools = {
 const missingPackages = (): string[] => [
   ...Object.entries(tools).flatMap(([tool, from]) => (findSystemTool(tool) === null ? [from] : [])),
   ...(installedChromium() === null ? ['chromium', 'fonts-liberation'] : []),
-  ...missingExamplePackages({ blender: false }),
+  ...missingExamplePackages(),
 ];
 
 let missing = missingPackages();

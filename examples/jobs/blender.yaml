@@ -1,4 +1,4 @@
-# Needs Blender. Textures must be packed into the file (File, External Data, Pack Resources).
+# Needs Blender. film/shot.blend becomes film/shot-frames/0001.png and so on.
 title: Render a Blender file
 about: Renders the frames of a scene with the settings saved in it
 fields:
@@ -6,10 +6,13 @@ fields:
   format:
     about: Format
     default: PNG
-    choices: { PNG: PNG, JPEG: JPEG, OPEN_EXR: OpenEXR }
-# Each task renders every twelfth frame, counted from the scene's own first one.
-command: blender -b ./{file} -o //{stem}-frames/ -F {format} -x 1 -s +{part} -j 12 -a
-each: { part: 0-11 }
-uses: blender
+    window-default: scene
+    choices: { scene: As set in the scene, PNG: PNG, JPEG: JPEG, OPEN_EXR: OpenEXR }
+# With blender[project], Skein sends these scripts and the files of each scene, and fills in {frames} and {_project}.
+command: >-
+  blender -b --python-exit-code 1 --python .skein-blender/load.py -F {format}
+  --python .skein-blender/render.py -- ./{file} {frames} {_project}
+uses: blender[project]
 each-file: '{scenes}'
+output: '*'
 race: true

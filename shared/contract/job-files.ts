@@ -21,6 +21,8 @@ const templateFieldSchema = z.object({
   about: z.string(),
   /** The default value; null if the field is required. */
   value: z.nullable(z.string()),
+  /** The default in the window, if it differs. */
+  windowValue: z.optional(z.string()),
   /** The values that the window offers. The command line accepts others too. */
   choices: z.optional(z.array(z.object({ value: z.string(), label: z.string() }))),
   /** The field is part of the job's `each-file` pattern, so dropped files replace it. */

@@ -612,6 +612,8 @@ export const tasks = {
       ),
       /** Programs that `download` would get for machines that lack them. */
       offer: z.optional(downloadOfferSchema),
+      /** Files outside `cwd` that another member has found the job to need. They must be named in `inputs`. */
+      withheld: z.optional(z.array(z.string())),
       /** Why no machine can run the job now; absent if one can. */
       obstacle: z.optional(textSchema),
       /** No machine in the swarm, online or offline, meets the job's requirements, so it would wait forever. */

@@ -14,6 +14,8 @@ export interface KnownProgram {
   readonly otherwise?: string;
   /** A first estimate of the memory that one task needs, for these features. */
   readonly peakMegabytes?: (features: readonly string[]) => number;
+  /** By platform, where it is installed without being on the PATH. A path may start with a variable, and a name may have one `*`. */
+  readonly folders?: Readonly<Record<string, readonly string[]>>;
   /** Absent if no package works. */
   readonly download?: ProgramDownload;
 }
@@ -71,6 +73,14 @@ export const knownPrograms: ReadonlyMap<string, KnownProgram> = new Map(
       peakMegabytes: () => 2_000,
       homepage: 'https://www.blender.org/download/',
       ...{ apt: 'blender', brew: '--cask blender', winget: 'BlenderFoundation.Blender' },
+      folders: {
+        darwin: [
+          '/Applications',
+          '$HOME/Applications',
+          '$HOME/Library/Application Support/Steam/steamapps/common/Blender',
+        ].map((folder) => `${folder}/Blender*.app/Contents/MacOS`),
+        win32: ['$ProgramFiles/Blender Foundation/Blender*', '$ProgramFiles(x86)/Steam/steamapps/common/Blender'],
+      },
     },
   }),
 );
@@ -110,3 +120,7 @@ export const assumedPeakBytes = (uses: readonly string[]): number =>
       .map(parseProgramUse)
       .map(({ program, features }) => knownPrograms.get(program)?.peakMegabytes?.(features) ?? 0),
   );
+
+/** Whether a job renders Blender scenes whose frames and files Skein finds out. */
+export const rendersProject = ({ uses = [] }: { readonly uses?: readonly string[] | undefined }): boolean =>
+  uses.includes('blender[project]');

@@ -17,6 +17,7 @@ import { MemoryReports } from '../services/jobs/assign/memory-reports.ts';
 import type { TaskExecutor } from '../services/jobs/run/task-executor.ts';
 import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
 import { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
+import { SceneReader } from '../services/jobs/submit/blender/scene-reader.ts';
 import { ledgerTasksOf } from '../services/jobs/submit/reuse/upstream-steps.ts';
 import { cancelUnannounced } from '../services/jobs/submit/unannounced-jobs.ts';
 import { LoadQueries } from '../services/load/load-queries.ts';
@@ -353,6 +354,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     logs,
     inputs,
     programs,
+    scenes: new SceneReader(runTool, systemClock),
     reach,
     store: machine.store,
     exchange,

@@ -9,6 +9,7 @@ import type { TaskFiles } from './files/copies/task-files.ts';
 import type { ResultForwarder } from './files/results/result-forwarder.ts';
 import type { JobManager } from './jobs/job-manager.ts';
 import type { LocalFaultBreaker } from './jobs/run/fault-breaker.ts';
+import type { SceneReader } from './jobs/submit/blender/scene-reader.ts';
 import type { AbsentInputs } from './jobs/submit/store/absent-inputs.ts';
 import type { InputReader } from './jobs/submit/store/input-reader.ts';
 import type { ActivityFeed } from './swarm/activity-feed.ts';
@@ -92,6 +93,7 @@ export interface RunningPeer extends EnvironmentParts {
   readonly logs: OutputReader;
   readonly inputs: StdinStreams;
   readonly programs: ExecutableProbe;
+  readonly scenes: SceneReader;
   readonly reach: ReachabilityProbe;
   readonly store: ContentStore;
   readonly exchange: BlobExchange;

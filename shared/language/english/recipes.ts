@@ -22,6 +22,8 @@ export const recipes = {
   'recipes.getToHelp': 'Get {program} ({size}), so that {names} can help',
   'recipes.needsInstalling': 'Needs {program} on a machine. Skein cannot install it.',
   'recipes.downloadPage': 'Download {program}',
+  'recipes.outsideFiles': 'The machine that has read the scenes asks for these files outside the folder:',
+  'recipes.sendAndStart': 'Send them and start',
   'recipes.start': 'Start',
   'recipes.moreSettings': 'More settings',
   'recipes.watchFolder': 'Do this for every new file in this folder',

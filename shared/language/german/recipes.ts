@@ -24,6 +24,8 @@ export const recipes: Record<keyof typeof english, string> = {
   'recipes.getToHelp': '{program} holen ({size}), damit auch {names} helfen kann',
   'recipes.needsInstalling': 'Braucht {program} auf einem Rechner. Skein kann es nicht installieren.',
   'recipes.downloadPage': '{program} herunterladen',
+  'recipes.outsideFiles': 'Der Rechner, der die Szenen gelesen hat, bittet um diese Dateien außerhalb des Ordners:',
+  'recipes.sendAndStart': 'Mitschicken und starten',
   'recipes.start': 'Starten',
   'recipes.moreSettings': 'Mehr Einstellungen',
   'recipes.watchFolder': 'Für jede neue Datei in diesem Ordner ausführen',

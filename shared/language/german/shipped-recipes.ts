@@ -11,6 +11,7 @@ export const recipes: Readonly<Record<string, string>> = {
   'blender.about': 'Rendert die Bilder einer Szene mit ihren gespeicherten Einstellungen',
   'blender.scenes': 'Welche Szenen, als Muster',
   'blender.format': 'Format',
+  'blender.format.scene': 'Wie in der Szene eingestellt',
   'blender.format.PNG': 'PNG',
   'blender.format.JPEG': 'JPEG',
   'blender.format.OPEN_EXR': 'OpenEXR',

@@ -6,14 +6,16 @@ import { resolveSpawnArguments } from '../../windows/resolve-command.ts';
 
 /** The flags tried to get an executable's version. None of them can be mistaken for a file name. */
 const versionFlags = ['--version', '-version', '-V'];
-/** Tools that do not take `--version`. */
+/** Tools for which only one argument is right. With another, Blender opens its window. */
 const versionSubcommands: Readonly<Record<string, string>> = {
+  blender: '--version',
   go: 'version',
   openssl: 'version',
   hugo: 'version',
   ffmpeg: '-version',
 };
-const timeoutMs = 2_000;
+/** A program that does not know the argument may never exit. One that does may only be slow to start. */
+const timeoutMs = { guessed: 2_000, known: 30_000 };
 const outputBytesMax = 64 * 1_024;
 /** Results are cached because forms request the version on every keystroke. */
 const cacheMs = 60_000;
@@ -36,7 +38,9 @@ export const detectExecutableVersion: ExecutableVersionProbe = (program) => {
 async function queryVersion(program: string): Promise<string | null> {
   const subcommand = versionSubcommands[basename(program).replace(/\.(exe|cmd|bat)$/i, '')];
   for (const argument of subcommand === undefined ? versionFlags : [subcommand]) {
-    const version = parseVersionOutput(await runWithArgument(program, argument));
+    const version = parseVersionOutput(
+      await runWithArgument(program, argument, timeoutMs[subcommand ? 'known' : 'guessed']),
+    );
     if (version !== null) return version;
   }
   return null;
@@ -49,12 +53,12 @@ export function parseVersionOutput(output: string): string | null {
   return found?.[1] ?? null;
 }
 
-const runWithArgument = (program: string, argument: string): Promise<string> =>
+const runWithArgument = (program: string, argument: string, timeout: number): Promise<string> =>
   new Promise<string>((resolve) => {
     // Keep Windows from searching the working folder, which other users may be able to write to.
     const env = { ...process.env, NoDefaultCurrentDirectoryInExePath: '1' };
     const { file, args, ...quoting } = resolveSpawnArguments([program, argument], tmpdir(), env);
-    const options = { cwd: tmpdir(), timeout: timeoutMs, maxBuffer: outputBytesMax, windowsHide: true };
+    const options = { cwd: tmpdir(), timeout, maxBuffer: outputBytesMax, windowsHide: true };
     const child = execFile(file, args, { ...options, ...quoting, env }, (_error, stdout, stderr) =>
       resolve(stdout || stderr),
     );

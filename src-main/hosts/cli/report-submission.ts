@@ -9,7 +9,7 @@ import { formatCountOf } from './format.ts';
 import { isOver, outcomeExitCode } from './job-outcome.ts';
 import { jobTable } from './job-table.ts';
 import { listTasks, printTaskOutput } from './job-tasks.ts';
-import { errorWhileFollowing, reportHandover, type Submitted } from './submit-job.ts';
+import { errorWhileFollowing, reportHandover, warnOnce, type Submitted } from './submit-job.ts';
 import { reportJobOutcome, waitForJob } from './wait-for-job.ts';
 import { usage } from './cli-context.ts';
 
@@ -34,7 +34,7 @@ export async function reportSubmission(
   }
   const { job, taskCount, inputBytes, warnings = [] } = submitted;
   const size = `${formatCountOf(taskCount, 'task')}, ${formatIecSize(inputBytes)} of input.`;
-  for (const warning of warnings) context.note(context.paint('warn', warning));
+  warnOnce(context, warnings);
   if (waitsForJob(flags)) {
     context.note(`Job ${job}: ${size}`);
     return followJob(context, String(job), flags).catch((error: unknown) => {

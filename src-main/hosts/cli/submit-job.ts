@@ -3,6 +3,7 @@ import { namingJob, submitJob, type Submitted } from '../../../shared/contract/s
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { rendersProject } from '../../../shared/domain/known-programs.ts';
 import type { CliContext } from './cli-context.ts';
 import { ProgressLine, formatTransferProgress } from './progress-line.ts';
 import { WaitNotice, warnIfNoMajority } from './wait-notice.ts';
@@ -18,9 +19,19 @@ export function errorWhileFollowing(context: CliContext, job: number, error: unk
   return failure.code === 'not-running' ? new FailureError(namingJob(failure, job), { cause: error }) : error;
 }
 
+const printedWarnings = new WeakMap<CliContext, readonly string[]>();
+
+export function warnOnce(context: CliContext, warnings: readonly string[]): void {
+  const printed = printedWarnings.get(context) ?? [];
+  for (const warning of warnings) if (!printed.includes(warning)) context.note(context.paint('warn', warning));
+  printedWarnings.set(context, [...printed, ...warnings]);
+}
+
 /** Submits a job and meanwhile shows how much of its programs has been downloaded, and of its input read. */
 export async function submitWithProgress(context: CliContext, submission: Submission): Promise<Submitted> {
   const { client } = await context.node();
+  // The files that a scene pulls in are listed before they are sent.
+  if (rendersProject(submission)) warnOnce(context, (await client.tasks.preview(submission)).warnings ?? []);
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
   const { lock, atOnce, each } = submission;

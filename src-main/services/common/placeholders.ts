@@ -87,8 +87,9 @@ export function missingPlaceholders(
 export const isPathPlaceholder = (name: string, { file }: PlaceholderValues): boolean =>
   file !== undefined && !['index', 'ext', 'line'].includes(name);
 
-/** A task's display label: its file, its line, the row cells it uses, or its index. */
-export const labelOf = (values: PlaceholderValues): string => values.file ?? lineOf(values) ?? `#${values.index}`;
+/** A task's display label: its file, its line, the row cells it uses, or its index, unless planning has set `_label`. */
+export const labelOf = (values: PlaceholderValues): string =>
+  values.named?.['_label'] ?? values.file ?? lineOf(values) ?? `#${values.index}`;
 
 /** A task's line, or the row cells it uses joined into one line; undefined if it has neither. */
 export function lineOf({ line, named }: PlaceholderValues): string | undefined {

@@ -28,7 +28,7 @@ export function parseTemplateFields(entries: readonly JobFileEntry[], locate: Li
           ? msg('jobFile.reservedName', { placeholder: `{${name}}` })
           : msg('jobFile.fieldNameRule'),
       );
-    const unknownKey = parts.find(({ key }) => !['default', 'about', 'choices'].includes(key));
+    const unknownKey = parts.find(({ key }) => !['default', 'window-default', 'about', 'choices'].includes(key));
     if (unknownKey !== undefined)
       throw usageError(
         msg('jobFile.unknownFieldKey', { place: locate(unknownKey.line), key: unknownKey.key }),
@@ -41,11 +41,13 @@ export function parseTemplateFields(entries: readonly JobFileEntry[], locate: Li
     // A plain value is shorthand for the field's default.
     if (parts.length === 0)
       return { name, about: '', value: field.value === '' ? null : readEntry(field, locate, entryAsString) };
+    const windowValue = partOf('window-default');
     const choices = parts.find(({ key }) => key === 'choices');
     return {
       name,
       about: partOf('about') ?? '',
       value: partOf('default'),
+      ...(windowValue !== null && { windowValue }),
       ...(choices && { choices: readEntry(choices, locate, readChoices) }),
     };
   });

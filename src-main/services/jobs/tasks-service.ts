@@ -386,6 +386,7 @@ async function preview(
       };
     }),
     offer,
+    withheld: plan.withheld,
     obstacle:
       unschedulable?.words ??
       unschedulableReason(

@@ -3,6 +3,7 @@
   import Play from '@lucide/svelte/icons/play';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
+  import { rendersProject } from '../../../shared/domain/known-programs.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import { formatBytes } from '../../format/bytes.ts';
@@ -44,10 +45,15 @@
   let busy = $state(false);
   let watches = $state(false);
   let wantsHelp = $state(false);
+  /** The files outside the folder that another machine has asked for, and that the user has agreed to send. */
+  let allowed = $state.raw<readonly string[]>([]);
   /** A browser does not say where dropped files came from, so the user may have to choose. */
   let watched = $derived(window.skein === undefined ? '' : folder);
 
-  const skipped = $derived(skippedFiles(dropped, files));
+  /** The other files are a project's parts, and what the node has found out about them matters before the start. */
+  const isProject = $derived(parsed?.steps.some(({ submission }) => rendersProject(submission)) === true);
+  const withheld = $derived(preview?.withheld ?? []);
+  const skipped = $derived(isProject || parsed === null ? '' : skippedFiles(dropped, files));
   const available = $derived(app.peers.view?.peers.map((peer) => peer.available).join());
   const offer = $derived(
     preview?.offer && { ...preview.offer, size: `${Math.round(preview.offer.bytes / 1_000_000)} MB` },
@@ -85,25 +91,28 @@
     return () => abort.abort();
   });
 
-  async function check(client: SkeinClient, signal: AbortSignal): Promise<void> {
-    const read = await readRecipe(client, job, { folder, values, files }, signal);
+  async function check(client: SkeinClient, signal?: AbortSignal): Promise<void> {
+    const read = await readRecipe(client, job, { folder, values, files, allowed }, signal);
     const [first] = read.steps;
-    if (first !== undefined) preview = await client.tasks.preview(first.submission, { signal });
+    if (first !== undefined) preview = await client.tasks.preview(first.submission, signal && { signal });
     [parsed, failure] = [read, null];
   }
 
   async function start(event: Event, on?: string[]): Promise<void> {
     event.preventDefault();
     busy = true;
+    if (withheld.length > 0) allowed = [...allowed, ...withheld];
     try {
-      const input = { folder, values, files, download: download && on === undefined, on };
+      const input = { folder, values, files, allowed, download: download && on === undefined, on };
       const watch = watches ? await readWatch(app.client, job, { ...input, folder: watched }) : null;
       const now = await readRecipe(app.client, job, { ...input, resultsIn: watch?.[0].outputFolder ?? watch?.[0].cwd });
       if (watch !== null) await addPlan(app, ...watch);
       await submitJobs(app, now, { tab: 'results' });
       app.savedJobFiles.clear();
     } catch (error) {
-      failure = failureOf(error);
+      // Only now may the node know of files that need the user's consent.
+      if (isProject) await check(app.client).catch(() => undefined);
+      if (withheld.length === 0) failure = failureOf(error);
     }
     busy = false;
   }
@@ -125,7 +134,21 @@
       <p class="hint">{t('recipes.watchedResults')}</p>{/if}
   {/if}
   {#if skipped !== ''}<p class="hint">{t('recipes.skipped', { names: skipped })}</p>{/if}
-  {#if failure !== null}<p class="caution" role="alert">{translated(failure.message)}</p>{/if}
+  {#if isProject && preview?.warnings?.length}
+    <ul class="notices hint">
+      {#each preview.warnings as warning, at (at)}<li>{warning}</li>{/each}
+    </ul>
+  {/if}
+  {#if withheld.length > 0}
+    <div class="caution" role="alert">
+      {t('recipes.outsideFiles')}
+      <ul class="notices">
+        {#each withheld as path (path)}<li>{path}</li>{/each}
+      </ul>
+    </div>
+  {/if}
+  {#if failure !== null}<p class="caution" role="alert">{translated(failure.message)}</p>
+    {#if failure.hint}<p class="hint">{translated(failure.hint)}</p>{/if}{/if}
   {#if preview !== null}<RecipeMachines
       machines={preview.machines}
       sleeping={sleepingNames}
@@ -155,7 +178,11 @@
       {#if offer?.isRequired}<Download size={15} />{busy
           ? t('recipes.getting', { program: offer.name })
           : t('recipes.getAndStart', { program: offer.name, size: offer.size })}
-      {:else}<Play size={15} />{busy ? t('newJob.submitting') : t('recipes.start')}{/if}
+      {:else}<Play size={15} />{busy
+          ? t('newJob.submitting')
+          : withheld.length > 0
+            ? t('recipes.sendAndStart')
+            : t('recipes.start')}{/if}
     </button>
     {#if mayQueue}<button
         type="button"
@@ -193,6 +220,11 @@
     display: grid;
     gap: 10px;
     grid-template-columns: repeat(auto-fit, minmax(min(200px, 100%), 1fr));
+  }
+  .notices {
+    display: grid;
+    gap: 6px;
+    overflow-wrap: anywhere;
   }
   .settings:empty {
     display: none;

@@ -12,6 +12,7 @@
 
   let { job, field, value = $bindable(), isFree = false }: Props = $props();
   const id = $props.id();
+  const preset = $derived(field.windowValue ?? field.value);
   const choices = $derived(field.choices ?? []);
 </script>
 
@@ -24,8 +25,8 @@
 <label class="min-w-0">
   <span class="label">{recipeText(job, field.name, field.about || field.name)}</span>
   {#if choices.length > 0 && !isFree}
-    <select class="field" required bind:value={() => value ?? field.value ?? '', (chosen) => (value = chosen)}>
-      {#if !choices.some((choice) => choice.value === field.value)}<option>{field.value ?? ''}</option>{/if}
+    <select class="field" required bind:value={() => value ?? preset ?? '', (chosen) => (value = chosen)}>
+      {#if !choices.some((choice) => choice.value === preset)}<option>{preset ?? ''}</option>{/if}
       {@render options()}
     </select>
   {:else}
@@ -33,8 +34,8 @@
       class="field"
       bind:value
       list={choices.length > 0 ? id : undefined}
-      placeholder={field.value ?? ''}
-      required={field.value === null}
+      placeholder={preset ?? ''}
+      required={preset === null}
       autocomplete="off"
       autocapitalize="off"
       spellcheck="false"

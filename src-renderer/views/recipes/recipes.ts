@@ -44,6 +44,8 @@ export const recipeCatalog = (jobs: readonly SavedJob[]): readonly SavedJob[] =>
 /** The recipes that can use at least one of the files, best fit first. Those for any kind of file come last. */
 export function matchRecipes(jobs: readonly SavedJob[], files: readonly string[]): readonly RecipeMatch[] {
   const isGeneric = ({ endings = [] }: SavedJob): number => Number(endings.length === 0);
+  // The pictures beside a scene are its textures.
+  const fitOf = ({ job, files: taken }: RecipeMatch): number => (job.endings?.includes('blend') ? files : taken).length;
   return jobs
     .filter(({ takesFiles }) => takesFiles === true)
     .map((job) => {
@@ -51,9 +53,7 @@ export function matchRecipes(jobs: readonly SavedJob[], files: readonly string[]
       return { job, files: accepted.size === 0 ? files : files.filter((file) => accepted.has(extensionOf(file))) };
     })
     .filter((match) => match.files.length > 0)
-    .sort(
-      (a, b) => isGeneric(a.job) - isGeneric(b.job) || b.files.length - a.files.length || rankOf(a.job) - rankOf(b.job),
-    );
+    .sort((a, b) => isGeneric(a.job) - isGeneric(b.job) || fitOf(b) - fitOf(a) || rankOf(a.job) - rankOf(b.job));
 }
 
 /** A short list of the dropped files that a recipe does not take. */
@@ -86,6 +86,8 @@ export interface RecipeInput {
   readonly files: readonly string[];
   /** The user has agreed to download the recipe's programs. */
   readonly download?: boolean;
+  /** Files outside the folder that the user has agreed to send. */
+  readonly allowed?: readonly string[];
   /** The only machines that may run it. */
   readonly on?: string[] | undefined;
   /** Replaces the recipe's folder for results. */
@@ -96,10 +98,11 @@ export interface RecipeInput {
 export async function readRecipe(
   client: SkeinClient,
   job: SavedJob,
-  { folder, values, files, download, on, resultsIn }: RecipeInput,
+  { folder, values, files, download, allowed = [], on, resultsIn }: RecipeInput,
   signal?: AbortSignal,
 ): Promise<ParsedRecipe> {
   const given = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));
+  for (const { name, windowValue } of job.fields) if (windowValue !== undefined) given[name] ??= windowValue;
   // A required pattern needs some value, although the files replace it.
   for (const { name, selectsFiles, value } of job.fields)
     if (selectsFiles === true && value === null && files.length > 0) given[name] ??= '*';
@@ -118,6 +121,7 @@ export async function readRecipe(
       }),
       ...(on && { on }),
       ...step.submission,
+      ...(allowed.length > 0 && { inputs: [...step.submission.inputs, ...allowed] }),
       ...(resultsIn !== undefined && { outputFolder: resultsIn }),
       ...(download === true && step.submission.uses !== undefined && { download }),
       ...(step === first && { each: { type: 'files' as const, globs: [...files] } }),

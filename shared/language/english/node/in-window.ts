@@ -5,6 +5,9 @@ import type { NodeMessageId } from './messages.ts';
  * follow these texts. As there, `<t>` marks a value that is a message itself, and a flag stands for its field (`field-labels.ts`).
  */
 export const inWindow: Partial<Record<NodeMessageId, string>> = {
+  'blender.losesLayers':
+    '{format} holds only the final picture of {scene}, without these layers and passes: {layers}. The scene’s own format keeps them.',
+  'blender.allowOutside': 'To send them, start the job from its card.',
   'status.jobIsHeld': 'it <t>{held}</t>',
   'swarm.machineIdle': '{name} has free slots while work of job {job} waits: <t>{why}</t>.',
   'swarm.machinesIdle': '{count} machines have free slots while work of job {job} waits: <t>{why}</t>.',

@@ -47,7 +47,7 @@ export const jobFile = {
   'jobFile.invalidFieldName': '{place}: a field cannot be called “{name}”.',
   'jobFile.fieldNameRule': 'The name must start with a letter and contain no spaces.',
   'jobFile.unknownFieldKey': '{place}: a field has no “{key}”.',
-  'jobFile.fieldKeys': 'A field can have “default”, “about” and “choices”.',
+  'jobFile.fieldKeys': 'A field can have “default”, “window-default”, “about” and “choices”.',
   'jobFile.unknownField': 'There is no field “{unknown}” to fill in.',
   'jobFile.noFields': 'It has none.',
   'jobFile.fieldList': 'Fields are: {names}.',

@@ -1,3 +1,4 @@
+import { blender } from './blender.ts';
 import { coordination } from './coordination.ts';
 import { disk } from './disk.ts';
 import { doctor } from './doctor.ts';
@@ -27,6 +28,7 @@ import { transfer } from './transfer.ts';
 
 /** The messages of the node. The only syntax is `{placeholder}`; a literal brace has to be passed as a value. */
 export const nodeMessages = {
+  ...blender,
   ...coordination,
   ...disk,
   ...doctor,

@@ -50,7 +50,7 @@ export const jobFile: Record<keyof typeof english, string> = {
   'jobFile.invalidFieldName': '<t>{place}</t>: Ein Feld kann nicht „{name}“ heißen.',
   'jobFile.fieldNameRule': 'Beginne mit einem Buchstaben, ohne Leerzeichen.',
   'jobFile.unknownFieldKey': '<t>{place}</t>: Ein Feld hat kein „{key}“.',
-  'jobFile.fieldKeys': 'Ein Feld kann „default“, „about“ und „choices“ haben.',
+  'jobFile.fieldKeys': 'Ein Feld kann „default“, „window-default“, „about“ und „choices“ haben.',
   'jobFile.unknownField': 'Es gibt kein Feld „{unknown}“ auszufüllen.',
   'jobFile.noFields': 'Es gibt keine.',
   'jobFile.fieldList': 'Felder sind: {names}.',

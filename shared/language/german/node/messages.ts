@@ -1,4 +1,5 @@
 import type { NodeMessages } from '../../english/node/messages.ts';
+import { blender } from './blender.ts';
 import { coordination } from './coordination.ts';
 import { disk } from './disk.ts';
 import { doctor } from './doctor.ts';
@@ -28,6 +29,7 @@ import { transfer } from './transfer.ts';
 
 /** In ICU MessageFormat. `<t>{reason}</t>` marks a value that is itself a message and is translated too. */
 export const nodeMessages: NodeMessages = {
+  ...blender,
   ...coordination,
   ...disk,
   ...doctor,

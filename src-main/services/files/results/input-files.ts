@@ -55,12 +55,12 @@ function filesInOrder(manifest: JobManifest, splits: readonly SplitFile[] = []):
   const splitAt = new Map(splits.map((split) => [split.first, split]));
   const files: FileTasks[] = [];
   let next = 0;
-  for (const [first, { file, inputs, unread = [] }] of manifest.items.entries()) {
+  for (const [first, { file, named, inputs, unread = [] }] of manifest.items.entries()) {
     if (first < next || file === undefined) continue;
     const split = splitAt.get(first);
     const own = split?.source ?? [...filesOf(inputs), ...unread].find(({ path }) => path === file);
     next = first + (split?.count ?? 1);
-    files.push({ name: readableName(file), bytes: own?.bytes ?? 0, first, count: next - first });
+    files.push({ name: named?.['_label'] ?? readableName(file), bytes: own?.bytes ?? 0, first, count: next - first });
   }
   sortedFiles.set(
     manifest,

@@ -64,6 +64,8 @@ export function taskEnvironment(
   folder: Pick<AttemptFolder, 'progress'>,
 ): Readonly<Record<string, string>> {
   const env: Record<string, string> = { ...baseEnvironment };
+  // It grows when a program is found in its usual folder.
+  if (env['PATH'] !== undefined) env['PATH'] = process.env['PATH'] ?? env['PATH'];
   const { cores, memoryBytes, port } = work.spec;
   if (cores !== undefined) for (const name of threadCountVariables) env[name] = String(cores);
   for (const [name, value] of Object.entries(work.spec.env))

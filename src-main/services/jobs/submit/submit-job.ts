@@ -16,7 +16,7 @@ import {
   usageError,
 } from '../../../../shared/domain/failure.ts';
 import { hasAlternatives } from '../../../../shared/domain/job-requirements.ts';
-import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import { jobId, type ContentHash, type JobId, type NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { level32, level34, level35, upcomingLevel } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes, tasksPerJobMax } from '../../../core/machine/limits.ts';
@@ -48,6 +48,8 @@ import {
 } from '../../files/results/per-task-folders.ts';
 import type { ResultQueuePublisher } from '../result-queue-publisher.ts';
 import type { ProposeOptions } from '../../replica/replica.ts';
+import { withoutPermissions, withScenes, type ScenePlanDependencies } from './blender/plan-scenes.ts';
+import type { ReadingJobOptions } from './blender/reading-job.ts';
 import { blameMissingDisk, missingDiskOf, recordDisks, requireResultsDisk } from './check/missing-disks.ts';
 import {
   withClaimedMessages,
@@ -167,12 +169,15 @@ async function submit(
   { stdin, ticket, mayReadInPlace = false, ...input }: CheckedSubmission,
   messages: ClaimedMessages | null,
   { signal, timeoutMs, readings, recorded, numbered, destination, hold }: SubmitOptions & { readonly hold: BlobPin },
+  adjust = (plan: SubmissionPlan): SubmissionPlan => plan,
 ): ReturnType<SkeinServices['tasks']['submit']> {
   requireSubmitter(peer);
   if (destination === undefined) await requireResultsDisk(peer.ledger, input);
   const hasInput = stdin !== undefined && peer.replica.state().levels.level >= level32;
   const submission = hasInput ? { ...input, stdin } : input;
-  let plan = await planFor(peer, submission, messages);
+  const submitFirst: ReadingJobOptions['submit'] = async (first, change) =>
+    jobId((await submit(peer, first, null, { signal, readings, hold }, change)).job);
+  let plan = adjust(await planFor(peer, submission, messages, { signal, submit: submitFirst }));
   const survey = await surveyPrograms(peer, plan, submission);
   plan = await withEnvironment(peer, plan, survey, { download: input.download === true, hold, signal });
   const storage = await chooseInputStorage(
@@ -306,7 +311,7 @@ async function cancelUncopied(
 }
 
 export interface SubmissionPlanDependencies
-  extends UpToDateDependencies, EachMachineDependencies, WorkspacePlanDependencies {
+  extends UpToDateDependencies, EachMachineDependencies, WorkspacePlanDependencies, ScenePlanDependencies {
   readonly jobUploads: JobUploads;
 }
 
@@ -315,6 +320,7 @@ export async function planFor(
   peer: SubmissionPlanDependencies,
   asked: CheckedSubmission,
   messages: ClaimedMessages | null,
+  submitting?: ReadingJobOptions,
 ): Promise<SubmissionPlan> {
   const resolved = await peer.jobUploads.resolveSubmission(withImpliedOptions(withLongRunningOptions(asked)));
   checkSplit(resolved);
@@ -332,7 +338,7 @@ export async function planFor(
   if (packages.length > 0 || submission.download === true)
     requireLevel(peer, packages.length > 0 ? '--with' : msg('feature.downloadingPrograms'), level35);
   const planned = await planSubmission(
-    submission,
+    withoutPermissions(submission),
     peer.store.statReader,
     (text) => resolveMember(peer.membership, text),
     messages,
@@ -345,7 +351,8 @@ export async function planFor(
   const { level } = peer.replica.state().levels;
   const selected = await withWorkspace(peer, await withCreatedFiles(whole, submission, level), submission);
   const current = await withCurrentInputs(peer, submission, selected, { upstream, gathered: results });
-  const all = forEachMachine(peer, submission, await withoutEarlierResults(peer, current));
+  const complete = await withScenes(peer, await withoutEarlierResults(peer, current), submission, submitting);
+  const all = forEachMachine(peer, submission, complete);
   const wanted =
     submission.newOnly === true
       ? realignMachines(await skipUpToDateTasks(peer, { ...all, isPerTask: needsFolderPerTask(all) }))

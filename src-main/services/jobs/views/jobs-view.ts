@@ -312,7 +312,8 @@ function taskView(
       item?.named &&
       Object.fromEntries(
         Object.entries(item.named).filter(
-          ([name]) => item.file === undefined || !(name in pathPlaceholders('') || name === 'tonemap'),
+          ([name]) =>
+            item.file === undefined || !(name in pathPlaceholders('') || name === 'tonemap' || name.startsWith('_')),
         ),
       ),
     reason:

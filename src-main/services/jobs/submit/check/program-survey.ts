@@ -69,7 +69,7 @@ export const membersOf = ({ membership, self }: OutlookDependencies): readonly N
   ...new Set([self, ...membership.members().flatMap(({ id, role }) => (role === 'observer' ? [] : id))]),
 ];
 
-function wouldRun({ self }: OutlookDependencies, spec: JobSpec, worker: Worker): boolean {
+export function wouldRun({ self }: OutlookDependencies, spec: JobSpec, worker: Worker): boolean {
   const why = whyIneligible({ spec, submitter: self, rejectedBy: new Map(), lacking: new Set() }, worker);
   return why === null || isSameText(why, awaitingConsentReason);
 }

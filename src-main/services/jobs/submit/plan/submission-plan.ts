@@ -76,6 +76,8 @@ export interface SubmissionPlan {
   readonly workspace?: WorkspaceDetails;
   /** The topmost paths of a project that its ignore rules leave out. */
   readonly unsent?: string[];
+  /** The files that the job needs, and that the user has yet to allow. */
+  readonly withheld?: string[];
   readonly splits?: readonly SplitFile[];
   /** The up-to-date tasks that `newOnly` left out. */
   readonly reused?: ReusedTasks;

@@ -1,0 +1,82 @@
+/** Frames of two minor versions of Blender differ, and an older one loses data of a newer file. */
+import { createReadStream } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import { executableRequirements, satisfiesVersion } from '../../../../../shared/domain/job-requirements.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { toFsPath } from '../../../../os/fs-path.ts';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import type { OutlookDependencies } from '../../executable-probe.ts';
+import { wouldRun } from '../check/program-survey.ts';
+
+/** More than one block of Zstandard. */
+const headBytes = 256 * 1_024;
+
+/** The version that saved a file, such as `4.2`, from `BLENDER-v402` or `BLENDER17-01v0500`. Null for any other file. */
+export async function savedVersionOf(path: string): Promise<string | null> {
+  let head: Buffer = await buffer(createReadStream(toFsPath(path), { end: headBytes })).catch(() => Buffer.alloc(0));
+  const decoder = head[0] === 0x1f ? createGunzip() : head[0] === 0x28 ? createZstdDecompress() : null;
+  if (decoder !== null) {
+    const packed = head;
+    head = await new Promise<Buffer>((resolve) => {
+      const giveUp = (): void => resolve(packed);
+      decoder.on('data', (chunk: Buffer) => (resolve(chunk), decoder.destroy()));
+      decoder.on('error', giveUp).on('close', giveUp).end(packed);
+    });
+  }
+  const [, major, minor] = /^BLENDER(?:[-_]v|\d\d-\d\dv)(\d\d?)(\d\d)/i.exec(head.toString('latin1', 0, 32)) ?? [];
+  return major === undefined ? null : `${Number(major)}.${Number(minor)}`;
+}
+
+export const isAtLeast = (version: string, least: string): boolean =>
+  satisfiesVersion(version, { sign: '>=', version: least });
+
+/** The oldest version that opens all of the files. */
+export async function leastVersionFor(files: readonly SelectedFile[]): Promise<string> {
+  let least = '2.93';
+  for (const path of new Set(files.map(({ absolute }) => absolute))) {
+    const version = await savedVersionOf(path);
+    if (version !== null && isAtLeast(version, least)) least = version;
+  }
+  return least;
+}
+
+export interface Installation {
+  readonly node: NodeId;
+  readonly version: string;
+  /** Zero for this machine if it would not run the job. */
+  readonly slots: number;
+}
+
+/** The minor versions on this machine, and on the online machines that would run the job. */
+export async function findInstallations(peer: OutlookDependencies, spec: JobSpec): Promise<readonly Installation[]> {
+  const workers = peer.jobs.view.workers().filter((worker) => wouldRun(peer, spec, worker));
+  const slots = new Map([[peer.self, 0], ...workers.map((worker) => [worker.node, worker.slots] as const)]);
+  const required = executableRequirements(spec.needs ?? []).filter(({ program }) => program === 'blender');
+  return [...(await peer.programs.askVersions('blender', [...slots.keys()]))].flatMap(([node, { version }]) => {
+    const minor = /^\d+\.\d+/.exec(version ?? '')?.[0];
+    if (version === null || minor === undefined) return [];
+    const isWanted = required.every(({ wanted }) => wanted === null || satisfiesVersion(version, wanted));
+    return isWanted || node === peer.self ? { node, version: minor, slots: isWanted ? (slots.get(node) ?? 0) : 0 } : [];
+  });
+}
+
+/** Prefers what the user would get here, then the files' own version, then the one with the most slots. Null if none can render. */
+export function chooseVersion(
+  installations: readonly Installation[],
+  least: string,
+  self: NodeId,
+): { readonly version: string; readonly slots: number } | null {
+  const able = installations.filter(({ version, slots }) => slots > 0 && isAtLeast(version, least));
+  const choices = [...Map.groupBy(able, ({ version }) => version)]
+    .map(([version, group]) => ({ version, slots: group.reduce((sum, { slots }) => sum + slots, 0) }))
+    .sort((one, other) => other.slots - one.slots);
+  const own = installations.find(({ node }) => node === self)?.version;
+  return (
+    choices.find(({ version }) => version === own) ??
+    choices.find(({ version }) => version === least) ??
+    choices[0] ??
+    null
+  );
+}

@@ -1,0 +1,245 @@
+/** Plans a job with `uses: blender[project]`: each scene's task becomes chunks of frames, with the files that the scene needs. */
+import { dirname, join, relative, resolve } from 'node:path';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { usageError } from '../../../../../shared/domain/failure.ts';
+import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { rendersProject } from '../../../../../shared/domain/known-programs.ts';
+import { joined, type Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { nodeRef } from '../../../common/name-resolution.ts';
+import { realPath, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
+import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { realFolder } from '../../../files/ledger/runs.ts';
+import type { OutlookDependencies } from '../../executable-probe.ts';
+import { refuseTogether } from '../parse/refuse-together.ts';
+import { withFiles } from '../plan/planned-files.ts';
+import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import { chooseVersion, findInstallations, isAtLeast, leastVersionFor, type Installation } from './blender-version.ts';
+import { chunksOf, frameCount, framesPerChunk } from './frame-chunks.ts';
+import { fromPortable, ProjectLayout, scriptFiles, toPortable } from './project-paths.ts';
+import { runReadingJob, type ReadingJobDependencies, type ReadingJobOptions } from './reading-job.ts';
+import { isAtOrBelow, SceneFiles, type FoundReference } from './scene-files.ts';
+import type { AskMember, SceneReader } from './scene-reader.ts';
+import {
+  filesOf,
+  librariesOf,
+  linkedScenes,
+  missingOf,
+  nameOf,
+  ownFormat,
+  remarksOn,
+  whyInOrder,
+  type Scene,
+} from './scene.ts';
+
+export interface ScenePlanDependencies extends OutlookDependencies, ReadingJobDependencies {
+  readonly scenes: SceneReader;
+  readonly jobUploads: JobUploads;
+}
+
+interface Project {
+  readonly submission: CheckedSubmission;
+  /** The real path of the submission's folder. */
+  readonly folder: string;
+  readonly installations: readonly Installation[];
+  /** Absent for a preview, which sends nothing. */
+  readonly submitting: ReadingJobOptions | undefined;
+}
+
+/** An input outside the folder is only a permission to send what the scenes use of it. */
+export function withoutPermissions(submission: CheckedSubmission): CheckedSubmission {
+  const { cwd, inputs } = submission;
+  return rendersProject(submission)
+    ? { ...submission, inputs: inputs.filter((path) => isAtOrBelow(cwd, resolve(cwd, path))) }
+    : submission;
+}
+
+/** Throws a FailureError. */
+export async function withScenes(
+  peer: ScenePlanDependencies,
+  plan: SubmissionPlan,
+  submission: CheckedSubmission,
+  submitting: ReadingJobOptions | undefined,
+): Promise<SubmissionPlan> {
+  if (!rendersProject(submission)) return plan;
+  refuseTogether('blender', { '--batch': submission.batch !== undefined, '--split': submission.split !== undefined });
+  const folder = await realFolder(resolve(submission.cwd));
+  const project = { submission, folder, submitting, installations: await findInstallations(peer, plan.spec) };
+  const all = await readScenes(peer, plan, project);
+  const linked = linkedScenes(all, peer.jobUploads.contains(submission.cwd));
+  const blank = all.filter((scene) => scene.report?.hasPicture === false && !linked.has(scene));
+  const scenes = all.filter((scene) => !linked.has(scene) && !blank.includes(scene));
+  if (scenes.length === 0)
+    throw usageError(msg('blender.noCamera', { names: formatNameList(blank.map(nameOf)) }), msg('blender.addCamera'));
+  const { remarks, withheld } = reviewFiles(peer, scenes, project);
+
+  const least = await leastVersionFor(scenes.flatMap((scene) => [scene.file, ...librariesOf(scene)]));
+  const { need, slots, others } = versionFor(peer, least, project);
+  const { argv, needs = [] } = plan.spec;
+  const formatAt = argv.indexOf('-F');
+  const format = (formatAt < 0 ? undefined : argv[formatAt + 1]) ?? ownFormat;
+  const spec = {
+    ...plan.spec,
+    argv: formatAt >= 0 && format === ownFormat ? argv.toSpliced(formatAt, 2) : argv,
+    needs: [...new Set([...needs, need])],
+  };
+  const unread = scenes.filter(({ report }) => report === null).map(nameOf);
+  const notices = [
+    ...remarks,
+    ...listed(unread, (names) => msg(submitting ? 'blender.unread' : 'blender.readLater', { names })),
+    ...listed(others, (names) => msg('blender.otherVersions', { version: need.replace(/\D*/, ''), names })),
+    ...listed([...linked].map(nameOf), (names) => msg('blender.libraries', { names })),
+    ...listed(blank.map(nameOf), (names) => msg('blender.noCamera', { names })),
+    ...scenes.flatMap((scene) => remarksOn(scene, format)),
+  ];
+  const inputs = await Promise.all(
+    plan.shared.filter((entry) => entry.type === 'file').map((file) => asPortable(file, folder)),
+  );
+  const { shared, items } = tasksOf(scenes, inputs, format, slots);
+  return withFiles(
+    { ...plan, spec, withheld, isPerTask: false, remarks: [...notices, ...plan.remarks] },
+    { items, shared: [...(await scriptFiles(peer.store.statReader)), ...shared] },
+  );
+}
+
+const listed = (names: readonly string[], remark: (names: Text) => Text): Text[] =>
+  names.length === 0 ? [] : [remark(formatNameList(names))];
+
+/** Blender resolves relative paths from where a link is, not from its target. */
+async function asPortable(file: SelectedFile, folder: string): Promise<SelectedFile> {
+  const named = join(folder, file.path);
+  return { ...file, path: toPortable((await realPath(named)) === file.absolute ? named : file.absolute) };
+}
+
+async function readScenes(
+  peer: ScenePlanDependencies,
+  { items }: SubmissionPlan,
+  { submission, folder, installations, submitting }: Project,
+): Promise<Scene[]> {
+  const selected = await Promise.all(
+    items.flatMap((item) => (item.file === null ? [] : asPortable(item.file, folder).then((file) => ({ item, file })))),
+  );
+  // The result of an earlier step lies on a worker.
+  const readable = selected.flatMap(({ file }) => (file.stored === undefined ? file : []));
+  const files = new SceneFiles({
+    ...{ stats: peer.store.statReader, folder, isUpload: peer.jobUploads.contains(submission.cwd) },
+    allowed: submission.inputs.map((path) => resolve(folder, path)),
+  });
+  const least = await leastVersionFor(readable);
+  const chosen = chooseVersion(installations, least, peer.self);
+  const needs = `${submission.needs ?? ''},blender=${chosen?.version}`;
+  const member: AskMember | null =
+    chosen && submitting ? (questions) => runReadingJob(peer, questions, { ...submission, needs }, submitting) : null;
+  const isHere = installations.some(({ node, version }) => node === peer.self && isAtLeast(version, least));
+  const answers = await peer.scenes.read(readable, files, isHere ? 'here' : member, submitting?.signal);
+  const scenes: Scene[] = [];
+  for (const { item, file } of selected) {
+    const { report = null, isTrusted = false } = answers.get(file.path) ?? {};
+    const references: FoundReference[] = [];
+    for (const reference of report?.references ?? []) references.push(await files.find(reference, isTrusted));
+    scenes.push({
+      item,
+      file,
+      references,
+      report: report && { ...report, runsScripts: isTrusted && report.runsScripts },
+    });
+  }
+  return scenes;
+}
+
+/** Throws if the frames would lack a file that the user has. */
+function reviewFiles(
+  { jobUploads }: ScenePlanDependencies,
+  scenes: readonly Scene[],
+  { submission: { cwd }, folder, submitting }: Project,
+): { readonly remarks: readonly Text[]; readonly withheld: string[] } {
+  const pathsOf = (references: readonly FoundReference[]): string[] => [
+    ...new Set(references.map(({ path }) => fromPortable(path))),
+  ];
+  const namesOf = (references: readonly FoundReference[]): string[] => [
+    ...new Set(
+      references.map(({ path, members }) => {
+        const local = join(fromPortable(path), members.length === 1 ? members.join() : '');
+        return pathWithin(folder, local) ?? local;
+      }),
+    ),
+  ];
+  const references = scenes.flatMap((scene) => scene.references);
+  const missing = scenes.flatMap(missingOf);
+  if (jobUploads.contains(cwd)) {
+    const isFolder = jobUploads.contains(dirname(cwd));
+    const notDropped = pathsOf(missing.filter(({ isRelative, isOutside }) => isRelative && (isOutside || !isFolder)));
+    const names = formatNameList(notDropped.map((path) => relative(folder, path)));
+    if (notDropped.length > 0) throw usageError(msg('blender.notDropped', { names }), msg('blender.dropFolder'));
+  }
+  const withheld = pathsOf(references.filter(({ isWithheld }) => isWithheld));
+  if (withheld.length > 0 && submitting)
+    throw usageError(
+      msg('blender.withheld', { names: joined(withheld, ', ') }),
+      msg('blender.allowOutside', { flags: flagsFor('--input', withheld) }),
+    );
+  const outside = namesOf(references.filter(({ isOutside, files }) => isOutside && files.length > 0));
+  const remarks = [
+    ...(missing.length === 0 ? [] : [msg('blender.missing', { names: joined(namesOf(missing), ', ') })]),
+    ...(outside.length === 0 ? [] : [msg('blender.outside', { names: joined(outside, ', ') })]),
+  ];
+  return { remarks, withheld };
+}
+
+function versionFor(
+  { self, membership }: ScenePlanDependencies,
+  least: string,
+  { installations, submission }: Project,
+): { readonly need: string; readonly slots: number; readonly others: readonly string[] } {
+  const chosen = chooseVersion(installations, least, self);
+  // The machines that will render are offline, so only this one can say which version to wait for.
+  const own = installations.find(({ node, version }) => node === self && isAtLeast(version, least));
+  const isPinned = /blender\s*=/.test(submission.needs ?? '');
+  const version = chosen?.version ?? (isPinned ? undefined : own?.version);
+  return {
+    need: version === undefined ? `blender>=${least}` : `blender=${version}`,
+    slots: chosen?.slots ?? membership.members().length,
+    others: installations.flatMap((each) =>
+      each.slots === 0 || each.version === version ? [] : `${nodeRef(membership, each.node).name} (${each.version})`,
+    ),
+  };
+}
+
+function tasksOf(
+  scenes: readonly Scene[],
+  inputs: readonly SelectedFile[],
+  format: string,
+  slots: number,
+): Pick<SubmissionPlan, 'shared' | 'items'> {
+  const layout = new ProjectLayout(
+    [...inputs, ...scenes.flatMap((scene) => [scene.file, ...filesOf(scene)])].map(({ path }) => path),
+  );
+  const needed = scenes.map((scene) => layout.place([...inputs, ...filesOf(scene)]));
+  const users = Map.groupBy(needed.flat(), ({ path }) => path);
+  const isShared = ({ path }: SelectedFile): boolean => users.get(path)?.length === scenes.length;
+  const size = framesPerChunk(
+    scenes.reduce((sum, { report }) => sum + (report === null ? 0 : frameCount(report.frames)), 0),
+    slots,
+  );
+  const items = scenes.flatMap((scene, at) => {
+    const { item, file, report } = scene;
+    const project = JSON.stringify({
+      ...{ scene: file.path, root: layout.root, setup: report?.setup, runsScripts: report?.runsScripts },
+      missing: new Set(missingOf(scene).map(({ path }) => path)).size,
+    });
+    const namedFiles = needed[at]?.filter((each) => !isShared(each)) ?? [];
+    const chunks = report === null || whyInOrder(scene, format) !== null ? ['all'] : chunksOf(report.frames, size);
+    return chunks.map((frames) => ({
+      ...item,
+      namedFiles,
+      named: {
+        ...item.named,
+        frames,
+        _project: project,
+        _label: `${nameOf(scene)}${frames === 'all' ? '' : ` (${frames})`}`,
+      },
+    }));
+  });
+  return { shared: needed[0]?.filter(isShared) ?? [], items: items.map((item, index) => ({ ...item, index })) };
+}

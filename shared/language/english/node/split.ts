@@ -29,6 +29,15 @@ export const split = {
   'split.wholeFileOption': 'The option {option} needs the whole file.',
   'split.variableRate':
     'Its frame rate varies, so pieces would repeat or drop other frames. FFmpeg’s -fps_mode passthrough avoids that.',
+  'split.interlaced': 'It is interlaced, and deinterlacing needs the neighbouring frames.',
+  'split.notInMp4': 'The MP4 file made from {name} lacks: {parts}. Keep the original if you need them.',
+  'split.lostVideo': 'further video track ({track})',
+  'split.lostSound': 'audio track ({track})',
+  'split.lostSubtitles': 'subtitle track ({track})',
+  'split.lostAttachment': 'attachment ({track})',
+  'split.lostData': 'data track ({track})',
+  'split.lostStyling': 'subtitle layout ({track})',
+  'split.lostFlags': 'track flag {flags} ({track})',
   'split.pdfStructure':
     'It has bookmarks, links between pages, forms, tags, layers or encryption, which pieces would lose.',
   'split.pdfResultStructure':

@@ -29,6 +29,15 @@ export const split: Record<keyof typeof english, string> = {
   'split.wholeFileOption': 'Die Option {option} braucht die ganze Datei.',
   'split.variableRate':
     'Die Bildrate schwankt, daher würden in Stücken andere Bilder wiederholt oder ausgelassen. FFmpegs -fps_mode passthrough vermeidet das.',
+  'split.interlaced': 'Es besteht aus Halbbildern, und zu deren Umwandlung werden die benachbarten Bilder gebraucht.',
+  'split.notInMp4': 'In der MP4-Datei aus {name} fehlen: {parts}. Behalte das Original, falls du sie brauchst.',
+  'split.lostVideo': 'weitere Videospur ({track})',
+  'split.lostSound': 'Tonspur ({track})',
+  'split.lostSubtitles': 'Untertitelspur ({track})',
+  'split.lostAttachment': 'Anhang ({track})',
+  'split.lostData': 'Datenspur ({track})',
+  'split.lostStyling': 'Gestaltung der Untertitel ({track})',
+  'split.lostFlags': 'Spurmarkierung {flags} ({track})',
   'split.pdfStructure':
     'Lesezeichen, Verweise zwischen Seiten, Formulare, Tags, Ebenen oder die Verschlüsselung gingen in Stücken verloren.',
   'split.pdfResultStructure':

@@ -7,6 +7,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { SplitFile } from '../../../formats/job-inputs.ts';
 import type { FormatContext } from './file-format.ts';
 import { ffmpeg, isVideo, lengthToleranceSeconds, mainStream, spanOf } from './media-probe.ts';
+import { withParameterSets } from './parameter-sets.ts';
 import { replacePicture } from './replace-picture.ts';
 import { addSourceTracks } from './source-tracks.ts';
 
@@ -49,7 +50,10 @@ export async function joinMedia(
       '-1',
       picture,
     ]);
-    await writeList([picture, ...pieces.slice(1)], seconds, context);
+    const pictures = [picture, ...pieces.slice(1)];
+    if (new Set(parts.map(({ hevcHeader }) => hevcHeader)).size > 1)
+      for (const [at, piece] of pictures.entries()) pictures[at] = await withParameterSets(piece, context);
+    await writeList(pictures, seconds, context);
     const delayed = (offset = 0): string[] => ['-itsoffset', offset.toFixed(6), ...concat];
     if (split.hasTracksInFirst === true) await replacePicture(first, delayed(parts[0]?.offset), target, context);
     else await addSourceTracks(split, delayed(starts[0]), target, context);
@@ -69,6 +73,7 @@ export async function joinMedia(
 /** The main stream of a result. */
 interface Part {
   readonly description: string;
+  readonly hevcHeader: string | undefined;
   readonly frames: number;
   /** When it starts, relative to the file's earliest stream. */
   readonly offset: number;
@@ -94,7 +99,8 @@ async function measure(paths: readonly string[], { run }: FormatContext): Promis
     const description = ['codec_id', 'dimensions', 'sample_rate', 'channel_layout_name']
       .flatMap((key) => field(key) ?? [])
       .join(' ');
-    return { description, frames: packets.length, offset: start, seconds: end - start };
+    const hevcHeader = field('codec_id') === 'hevc' ? field('extradata') : undefined;
+    return { description, hevcHeader, frames: packets.length, offset: start, seconds: end - start };
   });
 }
 

@@ -14,8 +14,10 @@ import {
   mainStream,
   probeMedia,
   spanOf,
+  tracksOf,
   type Packet,
 } from './media-probe.ts';
+import { isFitted, lossRemarks, lostTrack } from './mp4-tracks.ts';
 import { replacePicture } from './replace-picture.ts';
 
 /** Shorter pieces cost more to start than they gain. */
@@ -57,6 +59,11 @@ export const mediaFormat: FileFormat = {
     try {
       const complete =
         typeof first === 'string' ? await withTracks(source, first, tracksOffset, context) : { ...first, tracksOffset };
+      // The worker names what else is lost, but no piece has the data tracks.
+      const lost = media.streams.flatMap((stream) =>
+        tracksOf(media).includes(stream) ? [] : lostTrack(stream, media),
+      );
+      if (isFitted(request.command)) for (const text of lossRemarks(basename(source), lost)) context.remark(text);
       return { pieces: [complete, ...others], starts, end, hasTracksInFirst: true };
     } catch (error) {
       context.signal.throwIfAborted();

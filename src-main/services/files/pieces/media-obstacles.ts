@@ -2,7 +2,17 @@ import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { programName } from '../../common/shell-scripts.ts';
 import type { CutRequest } from './file-format.ts';
-import { isAudio, isPicture, isVideo, tracksOf, type Media, type Packet } from './media-probe.ts';
+import {
+  isAudio,
+  isInterlaced,
+  isMp4,
+  isPicture,
+  isVideo,
+  tracksOf,
+  type Media,
+  type Packet,
+  type Stream,
+} from './media-probe.ts';
 
 /** FFmpeg's options that refer to times or frame numbers, combine streams, or change the file's structure. */
 const wholeFileOption =
@@ -10,6 +20,8 @@ const wholeFileOption =
 /** Video filters that treat every frame alike and alone. */
 const frameFilter =
   /^(z?scale(_\w+)?|crop|pad|[hv]flip|transpose|rotate|format|set[sd]ar|setparams|null|copy|eq|hue|negate|curves|color(space|matrix|balance|levels|channelmixer|temperature)|lut(rgb|yuv|[13]d)?|tonemap|unsharp|cas|(box|g|avg|smart)blur|nlmeans|deband|delogo|drawbox|vignette|lenscorrection|sidedata|hw(up|down)load)$/;
+/** Passes progressive frames on unchanged. */
+const deinterlacer = /\b(bwdif|yadif)=mode=send_frame:deint=interlaced\b/;
 /** The variables of a filter's expressions that count from the start of the file. */
 const timeVariable = /\b(t|n|pts|pos|random)\b(?!=)/;
 const losslessCodec = /^(pcm_\w+|flac|alac)$/;
@@ -37,12 +49,20 @@ export function whyMediaWhole(source: string, media: Media, { results, command }
     if (media.streams.length > 1 || media.chapters.length > 0) return msg('split.moreThanOneTrack');
   }
   if (results.some(isVideo) && media.streams.filter(isPicture).length > 1) return msg('split.moreThanOneTrack');
+  if (results.some(isVideo) && !tracksOf(media).every((track) => canCopy(track, source)))
+    return msg('split.moreThanOneTrack');
   const [, otherInput] = new Map(options?.filter(([name]) => name === '-i').map((input) => [input[1], input])).values();
   const [name, value] = otherInput ?? options?.find((option) => needsWholeFile(option, media, isVideo(source))) ?? [];
+  if (deinterlacer.test(value ?? '') && media.streams.some(isInterlaced)) return msg('split.interlaced');
   return name === undefined
     ? null
     : msg('split.wholeFileOption', { option: /^-(vn|shortest|copyts)$/.test(name) ? name : `${name} ${value}` });
 }
+
+/** In a copy of a Matroska file, cover art would become a second video. */
+const canCopy = (track: Stream, source: string): boolean =>
+  track.codec_type === 'attachment' ||
+  (track.codec_name !== undefined && (isMp4(source) || track.disposition['attached_pic'] !== 1));
 
 function needsWholeFile([flag, value]: Option, media: Media, hasPicture: boolean): boolean {
   const [name = '', stream = ''] = flag.split(':');
@@ -54,7 +74,10 @@ function needsWholeFile([flag, value]: Option, media: Media, hasPicture: boolean
       return true;
     case '-vf':
     case '-filter':
-      return stream !== 'a' && !treatsFramesAlone(value);
+      return (
+        stream !== 'a' &&
+        !treatsFramesAlone(media.streams.some(isInterlaced) ? value : value.replace(deinterlacer, 'null'))
+      );
     case '-movflags':
       return !/^(\+?(faststart|use_metadata_tags))+$/.test(value);
     // Only the first piece has other tracks than the picture, and none has data streams.

@@ -11,14 +11,15 @@ const ffprobe = ['ffprobe', '-v', 'error'];
 
 const text = z.optional(z.string());
 const number = z.optional(z.number());
+const tags = z.optional(z.record(z.string(), z.string()));
 const mediaSchema = z.object({
-  format: z.object({ start_time: text, tags: z.optional(z.record(z.string(), z.string())) }),
+  format: z.object({ start_time: text, tags }),
   chapters: z.array(z.unknown()),
   streams: z.array(
     z.object({
       ...{ index: z.int(), codec_type: text, codec_name: text, disposition: z.record(z.string(), z.number()) },
       ...{ width: number, height: number, pix_fmt: text, r_frame_rate: text, sample_rate: text, channels: number },
-      start_time: text,
+      ...{ start_time: text, codec_tag_string: text, field_order: text, tags },
       side_data_list: z.optional(z.array(z.object({ rotation: number }))),
     }),
   ),
@@ -26,7 +27,7 @@ const mediaSchema = z.object({
 export type Media = z.infer<typeof mediaSchema>;
 export type Stream = Media['streams'][number];
 
-export async function probeMedia(path: string, { run }: FormatContext): Promise<Media> {
+export async function probeMedia(path: string, { run }: Pick<FormatContext, 'run'>): Promise<Media> {
   return mediaSchema.parse(
     JSON.parse(await run([...ffprobe, '-of', 'json', '-show_format', '-show_streams', '-show_chapters', path])),
   );
@@ -35,6 +36,21 @@ export async function probeMedia(path: string, { run }: FormatContext): Promise<
 /** Cover art is a video stream too. */
 export const isPicture = (stream: Stream): boolean =>
   stream.codec_type === 'video' && stream.disposition['attached_pic'] !== 1;
+
+export const isInterlaced = (stream: Stream): boolean => /^[tb]{2}$/.test(stream.field_order ?? '');
+
+export const flagsOf = ({ disposition }: Stream): string[] =>
+  Object.keys(disposition).filter((flag) => disposition[flag] === 1);
+
+export const tagOf = (owner: Pick<Stream, 'tags'>, name: string): string | undefined =>
+  Object.entries(owner.tags ?? {}).find(([tag]) => tag.toLowerCase() === name.toLowerCase())?.[1];
+
+/** FFmpeg reads the title of an MP4 track as `name`, if at all. */
+export const titleOf = (stream: Stream): string | undefined => tagOf(stream, 'title') ?? tagOf(stream, 'name');
+
+/** Tags that each muxer writes for itself. */
+export const isMuxerTag = (tag: string): boolean =>
+  /^(encoder|major_brand|minor_version|compatible_brands|duration)$/i.test(tag);
 
 /** The streams that can be copied. FFmpeg writes the data streams for chapters and time codes anew. */
 export const tracksOf = ({ streams }: Media): readonly Stream[] =>

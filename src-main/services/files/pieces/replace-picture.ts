@@ -1,11 +1,22 @@
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { FormatContext } from './file-format.ts';
-import { describeStreams, ffmpeg, isMp4, isPicture, probeMedia, tracksOf, type Media } from './media-probe.ts';
+import {
+  describeStreams,
+  ffmpeg,
+  flagsOf,
+  isMp4,
+  isMuxerTag,
+  isPicture,
+  probeMedia,
+  tagOf,
+  titleOf,
+  tracksOf,
+  type Media,
+  type Stream,
+} from './media-probe.ts';
 
 const syncToleranceSeconds = 0.03;
-/** Tags that each muxer writes for itself. */
-const muxerTag = /^(encoder|major_brand|minor_version|compatible_brands|duration)$/i;
 
 /**
  * Writes a copy of the video `original` with another picture, which the FFmpeg arguments `pictureInput` open. Nothing is encoded.
@@ -19,10 +30,10 @@ export async function replacePicture(
 ): Promise<void> {
   const media = await probeMedia(original, context);
   const maps = tracksOf(media).flatMap((stream, at) => {
-    const flags = Object.keys(stream.disposition).filter((flag) => stream.disposition[flag] === 1);
     return [
       ...['-map', isPicture(stream) ? '0:V:0' : `1:${stream.index}`],
-      ...[`-map_metadata:s:${at}`, `1:s:${stream.index}`, `-disposition:${at}`, flags.join('+') || '0'],
+      ...[`-map_metadata:s:${at}`, `1:s:${stream.index}`, `-disposition:${at}`, flagsOf(stream).join('+') || '0'],
+      ...(isMp4(target) ? mp4Options(stream, at) : []),
     ];
   });
   const copy = [
@@ -37,6 +48,7 @@ export async function replacePicture(
     '1',
     '-map_chapters',
     '1',
+    ...['-max_muxing_queue_size', '99999'],
   ];
   // MP4 has two ways to store tags. Players read the first; only the second holds all that phones write.
   const variants = isMp4(target)
@@ -51,6 +63,13 @@ export async function replacePicture(
   throw new FailureError(fail('precondition-failed', msg('split.notCopied', { lost }), msg('split.runWhole')).failure);
 }
 
+/** What FFmpeg does not carry from one MP4 file to the next by itself. */
+function mp4Options(stream: Stream, at: number): readonly string[] {
+  const handler = tagOf(stream, 'handler_name') ?? '';
+  const title = titleOf(stream) ?? (/handle|media/i.test(handler) ? '' : handler);
+  return [`-metadata:s:${at}`, `title=${title}`, ...(stream.codec_tag_string === 'hvc1' ? [`-tag:${at}`, 'hvc1'] : [])];
+}
+
 /** NaN if there is no sound. */
 const soundDelay = ({ streams }: Media): number =>
   Number(streams.find((stream) => stream.codec_type === 'audio')?.start_time) -
@@ -63,6 +82,6 @@ function differences(original: Media, copy: Media): readonly string[] {
     ...(tracks === describeStreams(tracksOf(copy)) ? [] : [tracks]),
     ...(original.chapters.length === copy.chapters.length ? [] : ['chapters']),
     ...(Math.abs(soundDelay(original) - soundDelay(copy)) > syncToleranceSeconds ? ['start_time'] : []),
-    ...tags(original).filter((tag) => !muxerTag.test(tag) && !tags(copy).includes(tag)),
+    ...tags(original).filter((tag) => !isMuxerTag(tag) && !tags(copy).includes(tag)),
   ];
 }

@@ -226,16 +226,19 @@ class Skein:
         """
         connection = self._connect(patience=30)
         headers = {"authorization": f"Bearer {self.token}", **headers}
-        line = connection.sock
-        if problems is None:
-            connection.request("POST", path, body, headers)
-        else:
-            framing, parts = _framed(body)
-            connection.request("POST", path, None, {**headers, **framing})
-            threading.Thread(target=_send, args=(line, parts, problems), daemon=True).start()
-        answer: Any = connection.getresponse()
+        with connection.sock as line:
+            if problems is None:
+                connection.request("POST", path, body, headers)
+            else:
+                framing, parts = _framed(body)
+                connection.request("POST", path, None, {**headers, **framing})
+                threading.Thread(target=_send, args=(line, parts, problems), daemon=True).start()
+            answer: Any = connection.getresponse()
+            # A closed socket lasts as long as a file of it does. This one lets a sender be interrupted after the response has ended.
+            answer.keeper = None if problems is None else line.makefile("rb")
         if answer.status >= 400:
-            text, exit_code = answer.read().decode(errors="replace"), answer.getheader("skein-exit-code")
+            with answer:
+                text, exit_code = answer.read().decode(errors="replace"), answer.getheader("skein-exit-code")
             _hang_up(line)
             if exit_code is not None:
                 raise SkeinError(f"http-{answer.status}", f"The command ended with exit code {exit_code}.", text)

@@ -22,6 +22,18 @@ describe.skipIf(!isUsable('/usr/bin/python3'))(
       find source | cmp before; test -e venv/lib/*/site-packages/skein/py.typed; cd source; ${python} -m mypy`);
     }, 180_000);
 
+    it('leaves no socket unclosed', async () => {
+      const { sh } = await folder({
+        'main.py': `import skein
+with skein.Executor(1) as pool: pool.submit(int).result()
+client = skein.Skein()
+with client.lock("tidy"): [task.text() for task in client.submit(["true"]).results()]
+try: client.call("nobody", timeout=0.1)
+except skein.SkeinError: pass`,
+      });
+      expect(await sh(`${python} -X dev main.py 2>&1`)).toBe('');
+    });
+
     it('runs closures and local modules in reused processes on all machines', async () => {
       const program = `
 offset = 10

@@ -318,6 +318,8 @@ export interface TaskKey {
 export interface IgnorePatterns {
   readonly exclude: readonly string[];
   readonly git: readonly string[];
+  /** The repositories inside the project, which a worker cannot tell from other folders, each with what replaces `git` there. */
+  readonly nested?: readonly { readonly path: string; readonly git: readonly string[] }[] | undefined;
 }
 
 export interface WorkspaceDetails {

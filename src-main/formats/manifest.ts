@@ -45,7 +45,11 @@ export const manifestSchema = z.object({
   workspace: z.optional(
     z.object({
       root: z.string(),
-      ignore: z.object({ exclude: z.array(z.string()), git: z.array(z.string()) }),
+      ignore: z.object({
+        exclude: z.array(z.string()),
+        git: z.array(z.string()),
+        nested: z.optional(z.array(z.object({ path: z.string(), git: z.array(z.string()) }))),
+      }),
       setupDir: z.string(),
       setupKey: z.string(),
     }),

@@ -159,6 +159,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'submit.notSentOutside':
     'Not sent, because it is outside this folder: {names}. To send it, enter it under --input and use its bare name in the command.',
   'jobFile.secretsWithheld': 'Other members get this job without what may be secret: {names}.',
+  'submit.linkTargetsNotSent': 'These links point to files that are not sent: {names}',
   'submit.sendingSecrets':
     'Sending files that look like secrets: {secrets}. To leave them out, enter them under --exclude.',
   'submit.sendingIgnoredFolders':

@@ -62,6 +62,7 @@ export const submit = {
   'submit.excludedFiles': 'Left out by --exclude or an ignore file: {names}.',
   'submit.secretVariables':
     'Every member can read a job’s variables, and these look like secrets: {names}. Put secrets into an input file of a private job.',
+  'submit.linkTargetsNotSent': 'These links point to files that are not sent: {names}. To send them: {flags}',
   'submit.sendingSecrets': 'Sending files that look like secrets: {secrets}. To leave them out: {remedy}',
   'submit.sendingIgnoredFolders': 'Sending folders that are usually ignored: {folders}. To leave them out: {remedy}',
   'submit.cannotFollowBalancedJob': 'Job {job} is not assigned by the coordinator, so no other job can follow it.',

@@ -73,6 +73,7 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.excludedFiles': 'Durch --exclude oder eine Ignore-Datei ausgeschlossen: {names}.',
   'submit.secretVariables':
     'Jedes Mitglied kann die Variablen eines Auftrags lesen, und diese sehen geheim aus: {names}. Geheimes gehört in eine Eingabedatei eines privaten Auftrags.',
+  'submit.linkTargetsNotSent': 'Diese Verknüpfungen zeigen auf Dateien, die nicht mitgeschickt werden: {names}',
   'submit.sendingSecrets':
     'Es gehen Dateien mit, die wie Geheimnisse aussehen: {secrets}. Zum Weglassen trag sie unter --exclude ein.',
   'submit.sendingIgnoredFolders':

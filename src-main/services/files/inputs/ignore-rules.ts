@@ -83,6 +83,13 @@ export class IgnoreRules {
     return this.#below(name).#withFilesOf(folder, listing);
   }
 
+  /** Like `enter`, for a nested repository whose `.git` may be absent. `patterns` are those that git keeps outside the work tree. */
+  enterRepository(name: string, folder: string, patterns: readonly string[]): IgnoreRules {
+    const inherited = this.#below(name).#layers.filter(({ source }) => source !== '.gitignore');
+    const rules = new IgnoreRules(inherited, 'on').#withFilesOf(folder);
+    return new IgnoreRules([...rules.#layers, ...layerOf('.gitignore', patterns)], 'on', rules.#isNodeState);
+  }
+
   #below(name: string): IgnoreRules {
     const layers = this.#layers.map(({ source, matcher, prefix: above }) => {
       const prefix = `${above}${name}/`;

@@ -5,6 +5,7 @@ import type { ContentStore } from '../../../ports/content-store.ts';
 import { hasSameStat, type FileStamp, type FileStat } from '../../../ports/file-stats.ts';
 import type { SelectedEntry } from '../inputs/folder-walk.ts';
 import { isSameEntry } from '../../../formats/staged-entries.ts';
+import { isInstalled, isPackageFolder } from './installed-files.ts';
 import { parentsOf, scanTree, toEntries, type TreeScan } from './scan-tree.ts';
 import { removeIfEmpty, removeTree } from '../../../os/own-folders.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -44,7 +45,8 @@ export async function updateMirror(
 ): Promise<Mirrored> {
   const { store, before, usedAt, fetch } = options;
   const wanted = withParents(entries);
-  const isKnown = (path: string): boolean => wanted.has(path) || before.has(path);
+  const parents = parentsOf(before.keys());
+  const isKnown = (path: string): boolean => wanted.has(path) || before.has(path) || parents.has(path);
   // A commit or tag that a command made here would change what git answers later.
   const { found } = await scan(
     root,
@@ -88,6 +90,22 @@ export async function changesIn(
   return { changed: await toEntries(root, changed), deleted: [...mirrored.keys()].filter((path) => !found.has(path)) };
 }
 
+/** What is in the kept paths, apart from packages, ignored files and the project's own. */
+export async function scanKept(
+  root: string,
+  mirrored: Mirrored,
+  { store, ignore, kept }: MirrorOptions,
+): Promise<TreeScan['found']> {
+  const tops = kept.filter((path) => !isPackageFolder(root, path));
+  if (tops.length === 0) return new Map();
+  const parents = parentsOf(tops);
+  const { found } = await scanTree(root, {
+    ...{ statReader: store.statReader, ignore, entriesMax: Infinity },
+    override: (path) => parents.has(path) || (isInstalled(tops, path) && undefined),
+  });
+  return new Map([...found].filter(([path]) => !mirrored.has(path) && !parents.has(path)));
+}
+
 const scan = (
   root: string,
   { store, ignore, kept }: MirrorOptions,
@@ -96,7 +114,7 @@ const scan = (
   scanTree(root, {
     statReader: store.statReader,
     ignore,
-    override: (path) => isKnown(path) || (kept.includes(path) ? false : undefined),
+    override: (path) => isKnown(path) || (isInstalled(kept, path) ? false : undefined),
   });
 
 function withParents(entries: readonly StagedEntry[]): ReadonlyMap<string, StagedEntry> {

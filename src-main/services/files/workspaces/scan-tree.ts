@@ -14,6 +14,7 @@ export interface ScanOptions {
   readonly ignore: IgnorePatterns;
   /** Whether a path is included (true) or left out (false) whatever the rules say, or only whatever git's rules say. */
   readonly override: (path: string) => boolean | 'tracked' | undefined;
+  readonly entriesMax?: number;
 }
 
 export interface TreeScan {
@@ -24,7 +25,10 @@ export interface TreeScan {
 }
 
 /** Lists a project's folder without what its ignore files exclude. Never follows a link. Throws a FailureError. */
-export async function scanTree(root: string, { statReader, ignore, override }: ScanOptions): Promise<TreeScan> {
+export async function scanTree(
+  root: string,
+  { statReader, ignore, override, entriesMax = 2 * tasksPerJobMax }: ScanOptions,
+): Promise<TreeScan> {
   const [found, ignored] = [new Map<string, FileStat>(), new Map<string, FileStat>()];
   const list = (prefix: string): Promise<FolderListing> =>
     statReader
@@ -51,15 +55,18 @@ export async function scanTree(root: string, { statReader, ignore, override }: S
       (isIncluded ? found : ignored).set(path, stat);
       if (isIncluded && isFolder) folders.push(name);
     }
-    if (found.size > 2 * tasksPerJobMax) throw tooManyFiles();
+    if (found.size > entriesMax) throw tooManyFiles();
     const listings = await Promise.all(folders.map(async (name) => [name, await list(prefix + name)] as const));
-    for (const [name, listing] of listings)
+    for (const [name, listing] of listings) {
+      const [path, folder] = [prefix + name, join(root, prefix, name)];
+      const repository = ignore.nested?.find((each) => each.path === path);
       await visit(
-        `${prefix}${name}/`,
+        `${path}/`,
         listing,
-        rules.enter(name, join(root, prefix, name), listing.names),
-        isInIgnored || rules.excludedBy(name, true) !== null,
+        repository ? rules.enterRepository(name, folder, repository.git) : rules.enter(name, folder, listing.names),
+        !repository && (isInIgnored || rules.excludedBy(name, true) !== null),
       );
+    }
   }
 
   await visit('', await list(''), IgnoreRules.ofProject(root, ignore), false);

@@ -8,6 +8,7 @@ import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { SelectedEntry } from '../inputs/folder-walk.ts';
+import { isPackageFolder } from './installed-files.ts';
 import { isInGitFolder, scanTree, toEntries, type ScanOptions } from './scan-tree.ts';
 import type { Workspace } from './workspace.ts';
 import { removeFile } from '../../../os/single-files.ts';
@@ -51,8 +52,12 @@ export class UnreturnedFiles {
       const { ctimeMs } = await stat(this.#marker);
       const paths = new Set(sent.map(({ path }) => path));
       const override = (path: string) =>
-        isInGitFolder(path) || record.installed.includes(path) ? false : paths.has(path) || undefined;
-      for (const [path, { type, changedMs }] of (await scanTree(folder, { ...this.#scanning, override })).found) {
+        isInGitFolder(path) || (record.installed.includes(path) && isPackageFolder(folder, path))
+          ? false
+          : paths.has(path) || undefined;
+      for (const [path, { type, changedMs }] of (
+        await scanTree(folder, { ...this.#scanning, override, entriesMax: Infinity })
+      ).found) {
         if (type !== 'file' || changedMs < ctimeMs) continue;
         const target = join(this.#rescued, english(msg('results.unfinishedFolder', { job: earlier })), path);
         await mkdir(toFsPath(dirname(target)), { recursive: true });

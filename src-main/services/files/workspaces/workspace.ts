@@ -4,8 +4,10 @@ import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { IgnorePatterns, StagedEntry } from '../../../../shared/domain/task.ts';
 import { records } from '../../../formats/records.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
+import type { FileStamp } from '../../../ports/file-stats.ts';
 import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
+import { isInstalled, isPackageFolder } from './installed-files.ts';
 import { updateMirror, type Mirrored } from './mirror.ts';
 import { scanTree } from './scan-tree.ts';
 import { removeFile } from '../../../os/single-files.ts';
@@ -13,8 +15,6 @@ import { removeTree, isOwnPath } from '../../../os/own-folders.ts';
 
 type WorkspaceRecord = ValueOfRecord<typeof records.workspace>;
 
-/** A set-up that changes only files deep inside these folders leaves no trace on the folders themselves. */
-const packageFolder = /(^|\/)(node_modules|\.?venv)$/;
 const clockTickMs = 20;
 const noPatterns: IgnorePatterns = { exclude: [], git: [] };
 
@@ -63,13 +63,17 @@ export class Workspace {
       ? this.#record.usedAt
       : Infinity;
     await this.#undoUnfinishedSetup();
+    const { installed } = this.#record;
     this.#mirrored = await updateMirror(this.folder, entries, {
       ...options,
       store: this.#store,
-      kept: this.#record.installed,
+      kept: installed,
       before,
       usedAt,
     });
+    // The user may have deleted a file or folder of the set-up that had come back.
+    const isLost = (path: string): boolean => isInstalled(installed, path) && this.#mirrored?.has(path) === false;
+    if (installed.length > 0 && [...before.keys()].some(isLost)) await this.#save({ setupKey: undefined });
     return this.#mirrored;
   }
 
@@ -84,10 +88,23 @@ export class Workspace {
     await this.#save({ setupKey: undefined, setupStartedAt: Date.now() });
     try {
       const learned = await run();
-      await this.#save({ ...learned, setupKey, setupStartedAt: undefined, installed: await this.#madeBySetup() });
+      // A folder that has come back with results is the project's now, but still the set-up's too.
+      const shared = this.#record.installed.filter((path) => this.#mirrored?.has(path));
+      const installed = [...shared, ...(await this.#madeBySetup()).filter((path) => !isInstalled(shared, path))];
+      await this.#save({ ...learned, setupKey, setupStartedAt: undefined, installed });
     } finally {
       await this.#undoUnfinishedSetup();
     }
+  }
+
+  /** Has the next update replace or remove these paths, although they lie among the set-up's. */
+  adopt(found: readonly (readonly [string, FileStamp])[]): void {
+    if (found.length === 0 || this.#mirrored === null) return;
+    const mirrored = new Map(this.#mirrored);
+    // No file equals a folder's entry.
+    for (const [path, stamp] of found)
+      mirrored.set(path, { stamp, entry: { type: 'folder', path, mode: 0o755, modifiedMs: null } });
+    this.#mirrored = mirrored;
   }
 
   /** Has the next use remove what the set-up installed, and run it again. */
@@ -140,8 +157,11 @@ export class Workspace {
       ignore: noPatterns,
       override,
     });
+    // A set-up that changes only files deep inside a package folder leaves no trace on the folder itself.
     return [...ignored].flatMap(([path, { changedMs }]) =>
-      changedMs > setupStartedAt - clockTickMs || installed.includes(path) || packageFolder.test(path) ? path : [],
+      changedMs > setupStartedAt - clockTickMs || isInstalled(installed, path) || isPackageFolder(this.folder, path)
+        ? path
+        : [],
     );
   }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { link, mkdir, stat, symlink, unlink } from 'node:fs/promises';
-import { dirname, join, posix, win32 } from 'node:path';
+import { mkdir } from 'node:fs/promises';
+import { dirname, join, win32 } from 'node:path';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { ok, unwrapResult, type Result } from '../../../../shared/domain/failure.ts';
 import type { JobSpec, StagedEntry, StagedFile, WorkspaceDetails } from '../../../../shared/domain/task.ts';
@@ -9,7 +9,7 @@ import { level34, level35, upcomingLevel } from '../../../core/levels/feature-le
 import type { BlobPin } from '../../../ports/content-store.ts';
 import type { ProcessRequest } from '../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
-import { succeeds } from '../../common/succeeds.ts';
+import { hasSameStat, type FileStat } from '../../../ports/file-stats.ts';
 import { selectFiles } from '../../files/inputs/file-selection.ts';
 import type { SelectedEntry } from '../../files/inputs/folder-walk.ts';
 import { storeEntries } from '../../files/inputs/store-entries.ts';
@@ -19,10 +19,10 @@ import { restoreInputModes, withPosixModes } from '../../files/manifests/windows
 import { type StoredOutputs } from '../../files/task-folders/attempt-folder.ts';
 import { createFolderInside } from '../../files/task-folders/paths-inside.ts';
 import type { TaskInputs } from '../../files/task-folders/work-folders.ts';
-import { changesIn, type Mirrored } from '../../files/workspaces/mirror.ts';
-import { isInGitFolder } from '../../files/workspaces/scan-tree.ts';
+import { changesIn, scanKept, type Mirrored, type MirrorOptions } from '../../files/workspaces/mirror.ts';
+import { isInGitFolder, toEntries, type TreeScan } from '../../files/workspaces/scan-tree.ts';
 import { UnreturnedFiles } from '../../files/workspaces/unreturned-files.ts';
-import type { Workspace } from '../../files/workspaces/workspace.ts';
+import { InstalledLinks } from '../../files/workspaces/installed-files.ts';
 import type { WorkspaceLease } from '../../files/workspaces/workspaces.ts';
 import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
 import { broken, outcomeOf } from './attempt-outcomes.ts';
@@ -61,7 +61,10 @@ export class TaskWorkspace {
   readonly #context: AttemptContext;
   #lease: WorkspaceLease | null = null;
   #mirrored: Mirrored = new Map();
-  readonly #links: string[] = [];
+  #links: InstalledLinks | null = null;
+  /** The files of the set-up before the command, and the paths that it has added among them. */
+  #installed: TreeScan['found'] = new Map();
+  #addedToInstalled: readonly (readonly [string, FileStat])[] = [];
   #unreturned: UnreturnedFiles | null = null;
   #startedAt = 0;
   /** The named outputs that earlier commands have left. */
@@ -115,9 +118,11 @@ export class TaskWorkspace {
         );
     });
     const { folder } = this;
-    if (!this.runsInPlace) await this.#link(workspace);
+    this.#links = this.runsInPlace ? null : new InstalledLinks(folder);
+    await this.#links?.create(workspace.folder, workspace.record.installed);
     const common = { ...request, folders: [workspace.folder, folder], appendsOutput: setup !== undefined };
     if (workdir === undefined) return common;
+    this.#installed = await scanKept(folder, this.#mirrored, this.#mirrorOptions);
     if (returnsFiles(work.spec))
       [this.#unreturned, this.#startedAt] = [unreturned, await unreturned.begin(work.key.job)];
     const left = work.spec.outputs.length === 0 ? null : await this.#select(work.spec.outputs);
@@ -135,25 +140,23 @@ export class TaskWorkspace {
   /** Call once the changes are safe outside the workspace. */
   async markReturned(): Promise<void> {
     await this.#unreturned?.markReturned().catch(() => undefined);
+    // They belong to the project now, and must be gone in the next run if the user deletes them.
+    this.#lease?.workspace.adopt(this.#addedToInstalled);
   }
 
   /** Removes the links, so that they are not taken for results. */
   async unlink(): Promise<void> {
-    for (const path of this.#links)
-      await succeeds(subfolder(this.folder, posix.dirname(path)).then(() => unlink(join(this.folder, path))));
+    await this.#links?.remove();
   }
 
   /** Stores what the command changed in the project, and the ignored files that `patterns` name. */
   async storeChanges(patterns: readonly string[], hold: BlobPin): Promise<Result<StoredOutputs>> {
     const { store } = this.#context;
-    const kept = this.#lease?.workspace.record.installed ?? [];
-    const { changed, deleted } = await changesIn(this.folder, this.#mirrored, {
-      store,
-      kept,
-      ignore: this.#details.ignore,
-    });
+    const { changed, deleted } = await changesIn(this.folder, this.#mirrored, this.#mirrorOptions);
     const rescued = (await this.#unreturned?.list()) ?? [];
-    const selected = new Map([...changed, ...rescued].map((entry) => [entry.path, entry]));
+    const selected = new Map(
+      [...changed, ...(await this.#changesInInstalled()), ...rescued].map((entry) => [entry.path, entry]),
+    );
     const gone = deleted.filter((path) => !isInGitFolder(path));
     const remarks = [
       ...(gone.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(gone) })]),
@@ -250,17 +253,22 @@ export class TaskWorkspace {
     throw error;
   }
 
-  async #link({ folder, record }: Workspace): Promise<void> {
-    for (const path of record.installed) {
-      await subfolder(this.folder, posix.dirname(path));
-      const [target, at] = [join(folder, path), join(this.folder, path)];
-      // Windows lets every user make junctions and hard links, but not symbolic links.
-      const linking =
-        process.platform === 'win32' && (await stat(target)).isFile()
-          ? link(target, at)
-          : symlink(target, at, 'junction');
-      if (await succeeds(linking)) this.#links.push(path);
-    }
+  get #mirrorOptions(): MirrorOptions {
+    return {
+      store: this.#context.store,
+      kept: this.#lease?.workspace.record.installed ?? [],
+      ignore: this.#details.ignore,
+    };
+  }
+
+  /** What the command has written among the files of the set-up. */
+  async #changesInInstalled(): Promise<readonly SelectedEntry[]> {
+    const changed = [...(await scanKept(this.folder, this.#mirrored, this.#mirrorOptions))].filter(([path, now]) => {
+      const before = this.#installed.get(path);
+      return before === undefined || (now.type !== 'folder' && !hasSameStat(before, now));
+    });
+    this.#addedToInstalled = changed.filter(([path]) => !this.#installed.has(path));
+    return toEntries(this.folder, changed);
   }
 }
 

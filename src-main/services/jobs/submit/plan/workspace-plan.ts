@@ -20,6 +20,7 @@ import { formatNameList } from '../../../../../shared/domain/format-name-list.ts
 import { selectGitFolders } from '../select/git-folders.ts';
 import { selectInputs } from '../select/input-files.ts';
 import { selectProjectFiles } from '../select/project-files.ts';
+import { withPortableLinks } from '../select/project-links.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
 /** The files in which package managers list dependencies. */
@@ -53,8 +54,9 @@ export async function withWorkspace(
   const inputs = plan.shared.filter(({ path }) => !dotGits.some((dotGit) => `${path}/`.startsWith(`${dotGit}/`)));
   const extra = [...needed, ...inputs, ...(await selectGitFolders(cwd, dotGits, peer.store))];
   const added = parentsOf(extra.map(({ path }) => `${path}/`));
-  const shared =
+  const all =
     extra.length === 0 ? entries : [...new Map([...entries, ...extra].map((entry) => [entry.path, entry])).values()];
+  const { entries: shared, remarks } = project ? await withPortableLinks(cwd, all) : { entries: all, remarks: [] };
   // Other jobs from the same folder send few of its files, and would make the worker delete the rest.
   const id = createHash('sha256')
     .update(`${cwd}\0${project === undefined ? setup : ''}`)
@@ -78,6 +80,7 @@ export async function withWorkspace(
     },
     remarks: [
       ...plan.remarks,
+      ...remarks,
       ...(secrets.length > 0
         ? [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: '.skeinignore' })]
         : []),

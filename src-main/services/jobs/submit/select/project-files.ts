@@ -11,6 +11,7 @@ import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import { asIgnorePattern } from '../../../files/inputs/exclusions.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { gitFoldersOf } from '../../../files/inputs/ignore-rules.ts';
 import { pathWithin } from '../../../files/inputs/path-matching.ts';
 import { parentsOf, scanTree, toEntries, tooManyFiles } from '../../../files/workspaces/scan-tree.ts';
 import { realFolder } from '../../../files/ledger/runs.ts';
@@ -49,23 +50,32 @@ export async function selectProjectFiles(
     git('config', '--path', '--default', usual, 'core.excludesFile'),
     git('rev-parse', '--git-path', 'info/exclude'),
   ]);
-  const texts = await Promise.all(
-    ignoreFiles.map((path) => readFile(resolve(cwd, path.trim()), 'utf8').catch(() => '')),
+  const [everywhere = [], own = []] = await Promise.all(
+    ignoreFiles.map((path) => readPatterns(resolve(cwd, path.trim()))),
   );
-  const ignore = {
-    exclude: exclude.map((pattern) => asIgnorePattern(pattern, cwd)),
-    git: texts
-      .join('\n')
-      .split(/\r?\n/)
-      .filter((line) => /^[^#]/.test(line)),
-  };
   const files = new Set(listed.split('\0'));
   const folders = parentsOf(files);
-  const { found, ignored } = await scanTree(cwd, {
-    statReader: store.statReader,
-    ignore,
-    override: (path) => (files.has(path) || folders.has(path) ? 'tracked' : undefined),
-  });
+  const scan = (ignore: IgnorePatterns) =>
+    scanTree(cwd, {
+      statReader: store.statReader,
+      ignore,
+      override: (path) => (files.has(path) || folders.has(path) ? 'tracked' : undefined),
+    });
+  const outer = { exclude: exclude.map((pattern) => asIgnorePattern(pattern, cwd)), git: [...everywhere, ...own] };
+  const first = await scan(outer);
+  const nested = await Promise.all(
+    [...first.ignored.keys()]
+      .flatMap((path) => /^(.+)\/\.git$/.exec(path)?.[1] ?? [])
+      .map(async (path) => ({
+        path,
+        git: [...everywhere, ...(await readPatterns(join(gitFoldersOf(join(cwd, path)).common, 'info', 'exclude')))],
+      })),
+  );
+  const ignore = nested.length === 0 ? outer : { ...outer, nested };
+  const { found, ignored } = nested.length === 0 ? first : await scan(ignore);
   if (found.size > tasksPerJobMax) throw tooManyFiles();
   return { entries: await toEntries(cwd, found), ignore, ignored: [...ignored.keys()] };
 }
+
+const readPatterns = async (file: string): Promise<string[]> =>
+  (await readFile(file, 'utf8').catch(() => '')).split(/\r?\n/).filter((line) => /^[^#]/.test(line));

@@ -1,0 +1,34 @@
+import { isAbsolute, join, posix } from 'node:path';
+import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { realPath, type SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { realFolder } from '../../../files/ledger/runs.ts';
+import { parentsOf } from '../../../files/workspaces/scan-tree.ts';
+
+/** Makes the links within a project work in its copy, and names those whose target is not sent. */
+export async function withPortableLinks(
+  cwd: string,
+  selected: readonly SelectedEntry[],
+): Promise<{ readonly entries: readonly SelectedEntry[]; readonly remarks: readonly Text[] }> {
+  if (!selected.some(({ type }) => type === 'link')) return { entries: selected, remarks: [] };
+  const root = await realFolder(cwd);
+  const sent = new Set(['.', ...selected.map(({ path }) => path)]);
+  const folders = parentsOf(sent);
+  const [entries, names] = [new Array<SelectedEntry>(), new Array<string>()];
+  for (const entry of selected) {
+    const real = entry.type === 'link' ? await realPath(join(root, entry.path)).catch(() => null) : null;
+    if (entry.type !== 'link' || real === null) entries.push(entry);
+    // Otherwise `--input` has named files behind the link, which becomes their folder.
+    else if (!folders.has(entry.path)) {
+      const [parent, inside] = [posix.dirname(entry.path), real === root ? '.' : pathWithin(root, real)];
+      const written = isAbsolute(entry.target) ? '..' : posix.join(parent, entry.target);
+      const isDetour = inside !== null && written.startsWith('..');
+      entries.push(isDetour ? { ...entry, target: posix.relative(`/${parent}`, `/${inside}`) || '.' } : entry);
+      if (!sent.has(inside ?? written) && !folders.has(inside ?? written)) names.push(entry.path);
+    }
+  }
+  const remark = msg('submit.linkTargetsNotSent', { names: formatNameList(names), flags: flagsFor('--input', names) });
+  return { entries, remarks: names.length === 0 ? [] : [remark] };
+}

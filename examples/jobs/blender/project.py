@@ -100,4 +100,5 @@ def open_scene(path: str, loaded: Callable[[], Value], use_scripts: bool = False
 
 def setup_of(scene: Any) -> str:
     """What Blender silently replaces if an add-on or a colour configuration is missing."""
-    return f"{scene.render.engine} with {scene.view_settings.view_transform}"
+    # EEVEE has another name from 4.2 to 4.5.
+    return f"{scene.render.engine.replace('_NEXT', '')} with {scene.view_settings.view_transform}"

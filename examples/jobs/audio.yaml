@@ -11,6 +11,8 @@ fields:
 command: ffmpeg -nostdin -hide_banner -i ./{file} -vn -b:a 192k ./{unique}.{format}
 uses: ffmpeg[{format}]
 each-file: '{videos}'
+exclude: ['@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/']
 list-skipped: true
 output: '{unique}.{format}'
+verify: true
 race: true

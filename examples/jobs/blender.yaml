@@ -14,5 +14,6 @@ command: >-
   --python .skein-blender/render.py -- ./{file} {frames} {_project}
 uses: blender[project]
 each-file: '{scenes}'
+exclude: ['@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/']
 output: '*'
 race: true

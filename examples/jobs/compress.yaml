@@ -5,7 +5,8 @@ fields:
   files: { default: '**', about: 'Which files, by a pattern' }
 command: tar -czf ./{file}.tar.gz -C ./{dir} ./{name}
 each-file: '{files}'
-exclude: ['*.gz'] # already compressed
+exclude: ['*.gz', '@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/']
 output: '{file}.tar.gz'
+verify: true
 expect-smaller: true
 race: true

@@ -17,8 +17,10 @@ command: >-
   -background white -alpha background ./{unique}-small.{format}
 uses: convert[{format}]
 each-file: '{pictures}'
-exclude: ['*-small.*', '*-small (from *'] # results of earlier runs
+exclude: ['@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/']
+skip-results: '*-small.*'
 list-skipped: true
 output: '{unique}-small.{format}'
+verify: true
 expect-smaller: true
 race: true

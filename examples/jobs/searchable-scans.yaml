@@ -10,7 +10,9 @@ fields:
 command: ocrmypdf -l {language} --skip-text --rotate-pages --image-dpi 300 ./{file} ./{unique}-searchable.pdf
 uses: ocrmypdf[osd,{language}]
 each-file: '{scans}'
-exclude: ['*-searchable.pdf', '*-searchable (from *'] # results of earlier runs
+exclude: ['@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/']
+skip-results: '*-searchable.pdf'
 list-skipped: true
 output: '{unique}-searchable.pdf'
+verify: true
 race: true

@@ -13,9 +13,11 @@ steps:
     command: tesseract ./{file} ./{unique} -l {language} --psm 1
     uses: tesseract[osd,{language}]
     each-file: '{scans}'
+    exclude: ['@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/']
     list-skipped: true
     race: true
     output: '{unique}.txt'
+    verify: true
     into: texts
   join:
     gather: read

@@ -17,6 +17,8 @@ command: whisper ./{file} --model {model} --output_format {format} --output_dir 
 needs: ffmpeg
 uses: whisper
 each-file: '{recordings}'
+exclude: ['@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/']
 list-skipped: true
-output: '{noext}.{format}'
+output: '{unique}.{format}'
+verify: true
 race: true

@@ -266,6 +266,18 @@ export const jobFields = {
     kind: { type: 'switch' },
     copied: 'submission',
   },
+  verify: {
+    flag: '--verify',
+    help: 'with --each-file and the program of a recipe: fail a file that is damaged or whose result is short',
+    kind: { type: 'switch' },
+    copied: 'submission',
+  },
+  skipResults: {
+    flag: '--skip-results <pattern>',
+    help: 'with --each-file: skip files with a name such as *-small.* if they lie beside their original or are known results',
+    kind: { type: 'text' },
+    copied: 'submission',
+  },
   batch: {
     flag: '--batch <n>',
     help: 'give each task up to n files, lines or numbers; an argument with a placeholder is repeated for each',

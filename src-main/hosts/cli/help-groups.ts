@@ -21,9 +21,10 @@ const jobFlagGroups: HelpGroups = {
   'General:': '--name --tty --shards --wait --dry-run --env --cwd --no-stdin --private',
   'Many tasks:':
     '--each-file --each-line --each-row --array --each --batch --split --null --each-machine --each-message --no-header --encoding --first-only --new-only',
-  'Input files:': '--input --exclude --gitignore --list-skipped --no-copy',
+  'Input files:': '--input --exclude --gitignore --list-skipped --skip-results --no-copy',
   'Programs:': '--with --uses --download --setup --setup-files',
-  'Results:': '--output --no-output --stdout --keep-order --joblog --into --overwrite --expect-smaller --results-to',
+  'Results:':
+    '--output --no-output --stdout --keep-order --joblog --into --overwrite --expect-smaller --verify --results-to',
   'Where to run:': '--on --not-on --needs --prefer --policy --assign --race --no-race',
   'Resources:': '--cores --memory --gpus --slots --at-once --priority',
   'Failures and time limits:': '--retries --timeout --timeout-usual --stop-after --once',

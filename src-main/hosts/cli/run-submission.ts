@@ -21,6 +21,8 @@ export const addRunFlags = (command: Command, without: readonly JobFieldName[] =
     'replicas',
     'race',
     'listSkipped',
+    'skipResults',
+    'verify',
     'expectSmaller',
     ...without,
   ]).option('-t, --tty', 'run in a terminal, for shells, editors and colours; Enter ~ . disconnects');

@@ -18,6 +18,9 @@ import { selectFiles } from './inputs/file-selection.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
 
+/** Hidden files, and the thumbnails, snapshots and recycle bins of a NAS or of Windows. */
+const unwanted = ['.*', '@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/'];
+
 const entriesMax = 500;
 
 /** The `files` API: lists this machine's folders for the job form, and stores files that a browser uploads for it. */
@@ -34,7 +37,7 @@ export function createFilesService(
       const options = {
         statReader,
         cwd,
-        inputs: new InputPatterns(cwd, { exclude: ['.*'] }),
+        inputs: new InputPatterns(cwd, { exclude: unwanted }),
         filesMax: tasksPerJobMax,
       };
       const { entries } = unwrapResult(await selectFiles(paths, { ...options, foldersWhole: true, mayMiss: true }));

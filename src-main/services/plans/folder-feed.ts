@@ -25,6 +25,7 @@ import { pathWithin } from '../files/inputs/path-matching.ts';
 import { realFolder, runIdOf } from '../files/ledger/runs.ts';
 import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
 import { ResultIndex } from '../jobs/submit/reuse/result-index.ts';
+import { findEarlierResults } from '../jobs/submit/select/earlier-results.ts';
 import type { Feed } from './feeds.ts';
 import { isRunUnfinished } from './run-state.ts';
 
@@ -54,7 +55,7 @@ const stampOf = ({ bytes, modifiedMs }: SelectedFile): string => `${bytes}/${Mat
 
 /** The files that a watch covers now, without those in a separate folder for its results. Throws a FailureError. */
 export async function watchedFiles(
-  { store }: Pick<ResultsPeer, 'store'>,
+  peer: ResultsPeer,
   submission: CheckedSubmission,
   pattern: string,
 ): Promise<readonly SelectedFile[]> {
@@ -66,16 +67,18 @@ export async function watchedFiles(
     filesMax: tasksPerJobMax,
     mayMiss: true,
   };
-  const { entries } = unwrapResult(await selectFiles([pattern], { ...options, statReader: store.statReader }));
+  const { entries } = unwrapResult(await selectFiles([pattern], { ...options, statReader: peer.store.statReader }));
   const [root, results] = await Promise.all([
     realFolder(watchRoot(cwd, pattern)),
     realFolder(resolve(cwd, outputFolder)),
   ]);
   const isResult = ({ absolute }: SelectedFile): boolean =>
     pathWithin(root, results) !== null && pathWithin(results, absolute) !== null;
-  return entries
+  const files = entries
     .filter((entry) => entry.type === 'file')
     .filter((file) => !isResult(file) && !unfinishedName.test(file.path));
+  const earlier = await findEarlierResults(peer, files, submission.skipResults);
+  return files.filter((file) => !earlier.has(file));
 }
 
 export const watchRoot = (cwd: string, pattern: string): string => resolve(cwd, parseGlob(pattern).start);

@@ -136,7 +136,7 @@ const recipes: Readonly<Record<string, RecipeTest>> = {
     needs: ['ffmpeg'],
     // Whisper downloads its model, so a script stands in for it. It names its result as Whisper's ResultWriter does.
     async run({ folder, sh, submit }) {
-      await sh(`mkdir bin talks; touch a.MP3 'talks/b 1.2.m4a'
+      await sh(`mkdir bin talks; ffmpeg -v error -f lavfi -i sine=d=0.2 a.MP3 'talks/b 1.2.m4a'
         echo '#!/bin/sh
         name=$(basename "$1"); echo "$2 $3" > "$7/\${name%.*}.$5"' > bin/whisper; chmod +x bin/whisper`);
       expect(await submit(`format=srt --env PATH="${folder}/bin:$PATH"`)).toEqual(['a.srt', 'talks/b 1.2.srt']);

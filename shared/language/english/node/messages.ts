@@ -25,6 +25,7 @@ import { submit } from './submit.ts';
 import { swarm } from './swarm.ts';
 import { term } from './term.ts';
 import { transfer } from './transfer.ts';
+import { verify } from './verify.ts';
 
 /** The messages of the node. The only syntax is `{placeholder}`; a literal brace has to be passed as a value. */
 export const nodeMessages = {
@@ -47,6 +48,7 @@ export const nodeMessages = {
   ...recovery,
   ...results,
   ...run,
+  ...verify,
   ...schedule,
   ...split,
   ...status,

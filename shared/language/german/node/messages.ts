@@ -26,6 +26,7 @@ import { submit } from './submit.ts';
 import { swarm } from './swarm.ts';
 import { term } from './term.ts';
 import { transfer } from './transfer.ts';
+import { verify } from './verify.ts';
 
 /** In ICU MessageFormat. `<t>{reason}</t>` marks a value that is itself a message and is translated too. */
 export const nodeMessages: NodeMessages = {
@@ -48,6 +49,7 @@ export const nodeMessages: NodeMessages = {
   ...recovery,
   ...results,
   ...run,
+  ...verify,
   ...schedule,
   ...split,
   ...status,

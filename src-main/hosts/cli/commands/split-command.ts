@@ -55,6 +55,8 @@ export function addSplitCommand(program: Command, run: ActionFactory): void {
     'matrix',
     'batch',
     'listSkipped',
+    'skipResults',
+    'verify',
     'keepRunning',
     'replicas',
     'port',

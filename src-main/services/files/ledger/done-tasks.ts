@@ -31,7 +31,7 @@ interface Element {
 /** Returns a function that identifies a task's element, independently of its position unless the command uses that. */
 export function elementKeys({ argv, outputs }: JobSpec): (element: Element) => ElementKey {
   const isNumbered = [...argv, ...outputs].some((part) => part.includes('{index}'));
-  return ({ file, line, index, named = {} }) => {
+  return ({ file, line, index, named: { _verify, ...named } = {} }) => {
     const isPlain = file === undefined && Object.keys(named).length === 0;
     if (isPlain && (line ?? null) === null) return index;
     if (isPlain && !isNumbered) return `=${line ?? ''}`;

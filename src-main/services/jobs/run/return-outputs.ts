@@ -1,9 +1,8 @@
 import { isDeferred, returnsFiles } from '../../../../shared/domain/created-files.ts';
-import { FailureError, type Failure } from '../../../../shared/domain/failure.ts';
+import { FailureError, ok, type Failure } from '../../../../shared/domain/failure.ts';
 import { type StagedEntry, type TaskItem } from '../../../../shared/domain/task.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
 import type { BlobPin } from '../../../ports/content-store.ts';
-import type { ProcessExit } from '../../../ports/process-runner.ts';
 import { isDiskFailure } from '../../common/file-failure.ts';
 import { summarizeEntries, totalFileBytes } from '../../../formats/staged-entries.ts';
 import { storeCreatedFiles, storeOutputs } from '../../files/task-folders/attempt-folder.ts';
@@ -13,6 +12,7 @@ import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
 import { broken, mayWorkElsewhere, outcomeOf } from './attempt-outcomes.ts';
 import { diskFilledUp } from './full-disk.ts';
 import type { TaskWorkspace } from './task-workspace.ts';
+import type { VerifiedExit } from './verified-run.ts';
 
 /** How long a failed attempt waits for the submitter to take its partial outputs. */
 const partialUploadTimeoutMs = 60_000;
@@ -20,7 +20,7 @@ const partialUploadTimeoutMs = 60_000;
 interface EndedProcess {
   readonly item: TaskItem;
   readonly inputs: readonly StagedEntry[];
-  readonly exit: ProcessExit;
+  readonly exit: VerifiedExit;
   /** Set if the disk did not take all that the process printed. */
   readonly lostOutput: Failure | null;
   readonly wasDiskFull: boolean;
@@ -40,6 +40,8 @@ export async function returnOutputs(
     // A result file can be made again elsewhere, but output that has been shown cannot be taken back.
     return { ...broken(ended.lostOutput.message, work.spec.stdoutTo !== undefined), failure: ended.lostOutput };
   }
+  const { flaw, remarks: notices = [] } = ended.exit;
+  if (flaw !== undefined) return ended.wasDiskFull ? diskFilledUp(context) : broken(flaw, false);
   const outcome = outcomeOf(ended.exit, work.spec, signal, context.level());
   const good = outcome.type === 'exited' && outcome.exitCode === 0;
   const { handOn } = work.spec;
@@ -84,7 +86,8 @@ export async function returnOutputs(
     }
     context.progressed('uploading');
   }
-  const summary = await context.deliver(work, outputs.value, ended.hold, signal);
+  const remarked = { ...outputs.value, remarks: [...notices, ...outputs.value.remarks] };
+  const summary = await context.deliver(work, remarked, ended.hold, signal);
   await ended.workspace?.markReturned();
   return { outcome, outputs: summary };
 }
@@ -114,10 +117,11 @@ async function returnPartialOutputs(
 
 const collectOutputs = (
   { spec }: AttemptWork,
-  { item, inputs, hold, startedAt, workspace }: EndedProcess,
+  { item, inputs, exit, hold, startedAt, workspace }: EndedProcess,
   { folder, store, level, isConfined }: AttemptContext,
   complete: boolean,
 ): ReturnType<typeof storeOutputs> => {
+  if (exit.hasNoResult === true) return Promise.resolve(ok({ entries: [], remarks: [] }));
   const options = { store, hold, level: level(), inputs, startedAt };
   const patterns = elementsOf(item).flatMap((element) =>
     spec.outputs.map((pattern) => expandPattern(pattern, element)),

@@ -11,6 +11,7 @@ import { recordDroppedOutput, claimStrayFiles } from '../../files/task-folders/a
 import { ProcessHolders } from './process-holders.ts';
 import { taskEnvironment } from './task-environment.ts';
 import { forInstalledFfmpeg, taskCommand } from './task-command.ts';
+import { runVerified, type VerifiedExit } from './verified-run.ts';
 import { windowsScriptFailure } from './windows-script-check.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import { expandPlaceholders } from '../../common/placeholders.ts';
@@ -40,11 +41,12 @@ interface PreparedTask {
 /** Starts a task's process and supervises it until it has ended. */
 export async function runProcess(
   work: AttemptWork,
-  { manifest, item, lock, variables, hold, files, workspace }: PreparedTask,
+  task: PreparedTask,
   context: AttemptContext,
   signal: AbortSignal,
-): Promise<ProcessExit | AttemptEnd> {
+): Promise<VerifiedExit | AttemptEnd> {
   const { spec } = work;
+  const { manifest, item, lock, variables, hold, files, workspace } = task;
   const stop = lock === null ? signal : AbortSignal.any([signal, lock.lost]);
   stop.throwIfAborted();
   // Waiting for files, a lock or a slot may have taken hours, so the owner's policy is checked again.
@@ -52,16 +54,14 @@ export async function runProcess(
   if (refusal !== null) return { outcome: { type: 'rejected', reason: english(refusal) }, outputs: null };
   const rest = await context.rest();
   if (rest !== null) return broken(rest, true);
-  const input = new StdinSource((reading) => context.streamedStdin(work, reading));
   const argv = await forInstalledFfmpeg(taskCommand(spec.argv, item), context.versionOf);
-  const { state, stdoutTo, interactive } = spec;
   const plain: ProcessRequest = {
     argv,
     cwd: context.folder.work,
     env: { ...taskEnvironment(work, item, context.self, lock?.token ?? work.key.token, context.folder), ...variables },
     stdoutPath: context.folder.stdout,
     stderrPath: context.folder.stderr,
-    outputBytesMax: stdoutTo === undefined ? outputBytesMax : Number.MAX_SAFE_INTEGER,
+    outputBytesMax: spec.stdoutTo === undefined ? outputBytesMax : Number.MAX_SAFE_INTEGER,
     isFollowed: manifest.isFollowed === true,
     timeoutMs: context.timeLimit(work),
     memoryBytes: spec.memoryBytes,
@@ -70,6 +70,23 @@ export async function runProcess(
     yields: work.submitter !== context.self,
   };
   const request = (await workspace?.enter(files, plain, hold, stop)) ?? plain;
+  return runVerified({ spec, item, request, context, signal: stop }, (command) =>
+    supervise(work, task, { ...request, argv: command }, context, { signal, stop }),
+  );
+}
+
+/** `stop` aborts with `signal`, and also when the task's lock is lost. */
+async function supervise(
+  work: AttemptWork,
+  { manifest, item, lock, hold, workspace }: PreparedTask,
+  request: ProcessRequest,
+  context: AttemptContext,
+  { signal, stop }: { readonly signal: AbortSignal; readonly stop: AbortSignal },
+): Promise<ProcessExit | AttemptEnd> {
+  const { spec } = work;
+  const { argv } = request;
+  const { state, stdoutTo, interactive } = spec;
+  const input = new StdinSource((reading) => context.streamedStdin(work, reading));
   const folder = workspace === undefined ? context.folder : { ...context.folder, work: workspace.folder };
   const unusable = await windowsScriptFailure(argv, request.cwd);
   if (unusable !== null) return notStarted(unusable, work, item, context);

@@ -516,6 +516,7 @@ const withSharingLimits = (
 
 const withMeasuring = (runner: Pick<ProcessRunner, 'start'>, memory: AttemptMemory): Pick<ProcessRunner, 'start'> => ({
   start: async (request) => {
+    if (request.measured !== undefined) return runner.start(request);
     const started = await runner.start({ ...request, measured: memory.measured });
     if (started.ok) void started.value.exit.then((exit) => memory.exited(exit));
     return started;

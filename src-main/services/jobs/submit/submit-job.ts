@@ -51,6 +51,7 @@ import type { ProposeOptions } from '../../replica/replica.ts';
 import { withoutPermissions, withScenes, type ScenePlanDependencies } from './blender/plan-scenes.ts';
 import type { ReadingJobOptions } from './blender/reading-job.ts';
 import { blameMissingDisk, missingDiskOf, recordDisks, requireResultsDisk } from './check/missing-disks.ts';
+import { withVerification } from './plan/verification.ts';
 import {
   withClaimedMessages,
   type ClaimedMessages,
@@ -58,6 +59,7 @@ import {
 } from './select/claimed-messages.ts';
 import { withCreatedFiles } from './plan/created-files.ts';
 import { withCurrentInputs, withCurrentList } from './reuse/current-inputs.ts';
+import { findEarlierResults } from './select/earlier-results.ts';
 import type { InputReader } from './store/input-reader.ts';
 import { chooseInputStorage } from './store/input-storage.ts';
 import { forPieces } from './plan/piece-command.ts';
@@ -203,6 +205,7 @@ async function submit(
   }
   if (input.isPiece === true || (plan.splits?.length ?? 0) > 0)
     plan = forPieces(plan, peer.replica.state().levels.level);
+  if (input.verify === true) plan = withVerification(plan, peer.replica.state().levels.level);
   const unfinished = new Set<string>();
   using meter = readings.follow(ticket, plan.inputBytes);
   const reading = { signal, progress: meter.progress, onUnstableFile: (path: string) => void unfinished.add(path) };
@@ -343,6 +346,7 @@ export async function planFor(
     (text) => resolveMember(peer.membership, text),
     messages,
     results,
+    (files) => findEarlierResults(peer, files, submission.skipResults),
   ).catch((error: unknown) => blameMissingDisk(peer.ledger, submission, error));
   const whole =
     packages.length === 0

@@ -28,7 +28,13 @@ import { checkResultsFolder } from '../../../files/results/results-folder-errors
 import { pathWithin } from '../../../files/inputs/path-matching.ts';
 import { parseLockName } from '../../../locks/lock-names.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
-import { selectInputs, skippedFilesRemarks, type InputOptions } from '../select/input-files.ts';
+import {
+  selectInputs,
+  selectOriginals,
+  skippedFilesRemarks,
+  type InputOptions,
+  type ResultFinder,
+} from '../select/input-files.ts';
 import { findNamedFiles, noNamedFiles } from '../select/files-named-in-command.ts';
 import { hasSpacesAround, spacesRemark } from '../parse/row-warnings.ts';
 import { readTable, type ParsedTable } from '../parse/table-parser.ts';
@@ -110,6 +116,7 @@ export async function planSubmission(
   memberNamed: (text: string) => Result<NodeId>,
   claimedMessages: ClaimedMessages | null = null,
   gathered: readonly SelectedEntry[] = [],
+  findResults?: ResultFinder,
 ): Promise<SubmissionPlan> {
   if (!isAbsolute(submission.cwd))
     refuse(fail('bad-input', msg('jobFile.folderNotAbsolute', { folder: submission.cwd })));
@@ -127,7 +134,7 @@ export async function planSubmission(
   const long = longListOf(submission.each);
   const { items: listed, remarks } =
     claimedMessages === null && long === undefined
-      ? await planItems(submission, selecting, template, table)
+      ? await planItems(submission, selecting, template, table, findResults)
       : { items: claimedMessages === null ? [] : itemsFrom(claimedMessages), remarks: lineWarnings(submission.each) };
   const elements = withCombinations(listed, submission);
   const used = placeholdersIn([...template.argv, ...Object.values(submission.env)]);
@@ -266,6 +273,7 @@ async function planItems(
   selecting: InputOptions,
   template: CommandTemplate,
   table: ParsedTable | null,
+  findResults: ResultFinder | undefined,
 ): Promise<Pick<SubmissionPlan, 'items' | 'remarks'>> {
   if (each.type === 'messages') refuse(fail('internal', msg('submit.messagesNotTaken')));
   // `forEachMachine` fills in the items later, since the machines are not known here.
@@ -276,11 +284,17 @@ async function planItems(
       ? await selectInputs(each.globs, 'each', selecting)
       : { entries: handedFiles(workflow.each), remarks: [] };
   const files = selected.entries.filter((entry) => entry.type === 'file');
-  const items = files.map((file, index) => ({ file, line: null, index, named: template.named({ file: file.path }) }));
+  const { originals, remarks } = await selectOriginals(files, each.globs, findResults);
+  const items = originals.map((file, index) => ({
+    file,
+    line: null,
+    index,
+    named: template.named({ file: file.path }),
+  }));
   const skipped =
     listSkipped === true && workflow?.each === undefined ? await skippedFilesRemarks(each.globs, files, selecting) : [];
   const mapped = await withToneMapping(withUniqueNames(items), template.argv);
-  return { items: mapped.items, remarks: [...selected.remarks, ...skipped, ...mapped.remarks] };
+  return { items: mapped.items, remarks: [...selected.remarks, ...remarks, ...skipped, ...mapped.remarks] };
 }
 
 function lineWarnings(each: CheckedSubmission['each']): readonly Text[] {

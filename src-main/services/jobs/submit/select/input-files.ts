@@ -1,6 +1,6 @@
-import { extname } from 'node:path';
+import { basename, extname } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { toFailure, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { toFailure, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
@@ -38,6 +38,22 @@ export async function selectInputs(
       ...remarks,
     ],
   };
+}
+
+export type ResultFinder = (files: readonly SelectedFile[]) => Promise<ReadonlySet<SelectedFile>>;
+
+/** Leaves out earlier results, unless the user has named just one. Throws `bad-input` if no file is left. */
+export async function selectOriginals(
+  files: readonly SelectedFile[],
+  [pattern = '']: readonly string[],
+  findResults: ResultFinder | undefined,
+): Promise<{ readonly originals: readonly SelectedFile[]; readonly remarks: readonly Text[] }> {
+  const isNamed = files.length === 1 && basename(pattern) === basename(files[0]?.path ?? '');
+  const results = isNamed ? undefined : await findResults?.(files);
+  if (!results?.size) return { originals: files, remarks: [] };
+  const remark = msg('verify.earlierResults', { names: formatNameList([...results].map(({ path }) => path)) });
+  if (results.size === files.length) throw usageError(remark, msg('verify.nameOneFile'));
+  return { originals: files.filter((file) => !results.has(file)), remarks: [remark] };
 }
 
 /** Names the files that the patterns would match but for their extension. */

@@ -1,0 +1,49 @@
+import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { isTruncated } from './truncation.ts';
+
+export interface ProbeOutput {
+  readonly exitCode: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** A task with `--verify`. Paths are relative to its folder, and start with `./`. */
+export interface Conversion {
+  readonly source: string;
+  readonly result: string;
+  /** Whether the source is a piece of a split file, whose length is checked when the results are joined. */
+  readonly isPiece: boolean;
+  /** The real path of a regular file inside the task's folder. Throws a FailureError for anything else. */
+  locate(path: string): Promise<string>;
+  /** Adds a file to the task's folder, and returns its path. */
+  addFile(extension: string, bytes: Uint8Array): Promise<string>;
+  /** Runs a program under the same rules as the task's command. Null if it is not installed. */
+  probe(argv: readonly string[]): Promise<ProbeOutput | null>;
+  /** Runs the task's command, and returns its standard error. Throws if it fails. */
+  run(adapt?: (argv: readonly string[]) => readonly string[]): Promise<string>;
+  /** Tells the user something about the source, without failing the task. */
+  remark(text: Text): void;
+}
+
+/** Runs a conversion, and throws a FailureError if it must not count. Without a call of `run`, it succeeds with no result. */
+export type Verifier = (conversion: Conversion) => Promise<void>;
+
+export function reject(reason: Text): never {
+  throw new FailureError(fail('bad-input', reason).failure);
+}
+
+/** Rejects the source if a line of a program's log matches. */
+export function rejectDamage(log: string, damage: RegExp): void {
+  const detail = damage.exec(log)?.[0];
+  if (detail !== undefined) reject(msg('verify.damaged', { detail: detail.trim().slice(0, 120) }));
+}
+
+export async function requireWholeSource({ source, locate }: Conversion): Promise<void> {
+  if (await isTruncated(await locate(source))) reject(msg('verify.truncated'));
+}
+
+export async function requireWholeResult({ result, locate }: Conversion): Promise<void> {
+  if (await isTruncated(await locate(result))) reject(msg('verify.resultIncomplete'));
+}

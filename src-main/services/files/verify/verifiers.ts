@@ -1,0 +1,26 @@
+import { stat } from 'node:fs/promises';
+import { msg } from '../../../../shared/language/msg.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { reject, type Conversion, type Verifier } from './conversion.ts';
+import { verifyMedia, verifyTranscript } from './verify-media.ts';
+import { verifyPicture } from './verify-picture.ts';
+import { verifySearchable, verifyText } from './verify-scan.ts';
+
+/** Listing a compressed archive unpacks all of it. */
+async function verifyArchive({ source, result, run, probe, locate }: Conversion): Promise<void> {
+  const { size } = await stat(toFsPath(await locate(source)));
+  await run();
+  await locate(result);
+  const listing = await probe(['tar', '-tvf', result]);
+  if (listing?.exitCode !== 0 || !listing.stdout.includes(` ${size} `)) reject(msg('verify.resultIncomplete'));
+}
+
+/** By the program of the command, so that a submitter cannot choose what else runs on a worker. */
+export const verifiers: ReadonlyMap<string, Verifier> = new Map([
+  ['convert', verifyPicture],
+  ['ffmpeg', verifyMedia],
+  ['ocrmypdf', verifySearchable],
+  ['tar', verifyArchive],
+  ['tesseract', verifyText],
+  ['whisper', verifyTranscript],
+]);

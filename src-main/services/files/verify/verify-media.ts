@@ -1,0 +1,65 @@
+import { stat } from 'node:fs/promises';
+import { basename, dirname, extname, join, posix } from 'node:path';
+import { msg } from '../../../../shared/language/msg.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { renameFile } from '../../../os/single-files.ts';
+import { isAudio } from '../pieces/media-probe.ts';
+import { reject, rejectDamage, requireWholeResult, requireWholeSource, type Conversion } from './conversion.ts';
+import { countedLengths, findShortTrack, lengthsOf, statedLengths, type MediaLengths } from './media-lengths.ts';
+
+const lostPicture =
+  /corrupt decoded frame|concealing \d+ DC|error while decoding MB|Invalid NAL unit size|cu_qp_delta \S+ is outside the valid range|invalid as first byte of an EBML number/;
+const undecodedPacket =
+  /(?:Error while decoding stream|Error submitting packet to decoder|Decoding error).*(?:\s+Last message repeated (\d+))?/g;
+/** A recording may start and stop within a packet, and a tag after the last one looks like another. */
+const undecodedPacketsMax = 2;
+
+/** FFmpeg skips what it cannot decode and exits with 0. With `-xerror` it would also stop at harmless flaws. */
+function checkDecoding({ remark }: Conversion, stderr: string): void {
+  // What comes before is from probing, which may start in the middle of a frame. Indented lines are tags.
+  const log = stderr.slice(Math.max(0, stderr.indexOf('Stream mapping:'))).replace(/^ .*: .*/gm, '');
+  rejectDamage(log, lostPicture);
+  const count = [...log.matchAll(undecodedPacket)].reduce((sum, [, repeats = 0]) => sum + 1 + Number(repeats), 0);
+  if (count > undecodedPacketsMax) reject(msg('verify.undecoded', { count }));
+  if (count > 0 || /corrupt input packet|File ended prematurely/.test(log)) remark(msg('verify.smallFlaw'));
+}
+
+async function inspectSource(conversion: Conversion): Promise<MediaLengths | null> {
+  await requireWholeSource(conversion);
+  const source = await statedLengths(conversion, conversion.source);
+  if (source === null) conversion.remark(msg('verify.noProbe'));
+  return source;
+}
+
+const isSilent = (source: MediaLengths | null): boolean => source !== null && lengthsOf(source, 'audio').length === 0;
+
+export async function verifyMedia(conversion: Conversion): Promise<void> {
+  const types = isAudio(conversion.result) ? ['audio'] : ['video', 'audio'];
+  const source = conversion.isPiece ? null : await inspectSource(conversion);
+  if (!types.includes('video') && isSilent(source)) return conversion.remark(msg('verify.noSound'));
+  checkDecoding(conversion, await conversion.run());
+  await requireWholeResult(conversion);
+  const result = source && (await statedLengths(conversion, conversion.result));
+  if (source === null || result === null || findShortTrack(source, result, types) === null) return;
+  const short = findShortTrack(
+    await countedLengths(conversion, source),
+    await countedLengths(conversion, result),
+    types,
+  );
+  if (short !== null) reject(msg('verify.resultShort', short));
+}
+
+export async function verifyTranscript(conversion: Conversion): Promise<void> {
+  const { source, result, probe, locate, remark } = conversion;
+  const stated = await inspectSource(conversion);
+  if (isSilent(stated)) return remark(msg('verify.noSound'));
+  if (stated !== null) await countedLengths(conversion, stated);
+  // Whisper hides FFmpeg's messages, and decoding twice costs little beside transcribing.
+  const decoded = await probe(['ffmpeg', '-nostdin', '-nostats', '-i', source, '-vn', '-sn', '-f', 'null', '-']);
+  checkDecoding(conversion, decoded?.stderr ?? '');
+  await conversion.run();
+  // Whisper has no option for the name, and would give take.mov and take.wav the same.
+  const written = await locate(`${posix.dirname(result)}/${posix.parse(source).name}${extname(result)}`);
+  if ((await stat(toFsPath(written))).size === 0) remark(msg('verify.noSpeech'));
+  await renameFile(toFsPath(written), toFsPath(join(dirname(written), basename(result))));
+}

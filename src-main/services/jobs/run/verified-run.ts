@@ -1,0 +1,140 @@
+/** Runs the command of a task with `--verify` between the checks for its program. */
+import { randomUUID } from 'node:crypto';
+import { readFile, stat, writeFile } from 'node:fs/promises';
+import { join, posix } from 'node:path';
+import { FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { JobSpec, TaskItem } from '../../../../shared/domain/task.ts';
+import { phrase, type Text } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { removeFile } from '../../../os/single-files.ts';
+import type { ProcessExit, ProcessRequest } from '../../../ports/process-runner.ts';
+import { expandPlaceholders, placeholdersIn } from '../../common/placeholders.ts';
+import { realPath } from '../../files/inputs/folder-walk.ts';
+import { pathWithin } from '../../files/inputs/path-matching.ts';
+import { reject, type Conversion, type ProbeOutput } from '../../files/verify/conversion.ts';
+import { verifiers } from '../../files/verify/verifiers.ts';
+import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
+import { wrapNonUtf8Arguments } from './non-utf8-arguments.ts';
+import { quotedCommand } from './task-command.ts';
+
+export type VerifiedExit = ProcessExit & {
+  /** Why the task has failed although its command has not. */
+  readonly flaw?: Text;
+  readonly remarks?: readonly Text[];
+  /** None of the task's files is returned. */
+  readonly hasNoResult?: boolean;
+};
+
+/** The packets of a film of many hours fit into the first part of this. */
+const probeBytesMax = 512 * 1_024 ** 2;
+
+/** Ends a verifier when one of its processes has decided the outcome. */
+class ProcessEnded extends Error {
+  readonly end: ProcessExit | AttemptEnd;
+
+  constructor(end: ProcessExit | AttemptEnd) {
+    super('a process of a verified task did not succeed');
+    this.end = end;
+  }
+}
+
+interface VerifiedTask {
+  readonly spec: JobSpec;
+  readonly item: TaskItem;
+  readonly request: ProcessRequest;
+  readonly context: AttemptContext;
+  readonly signal: AbortSignal;
+}
+
+export async function runVerified(
+  task: VerifiedTask,
+  runCommand: (argv: readonly string[]) => Promise<ProcessExit | AttemptEnd>,
+): Promise<VerifiedExit | AttemptEnd> {
+  const { spec, item, request } = task;
+  const [unit, verifier, output] = [item.named?.['_verify'], verifiers.get(spec.argv[0] ?? ''), spec.outputs[0]];
+  // The owner's rules have approved the file only if the command names it.
+  if (!unit || !verifier || !output || !item.file || !placeholdersIn(spec.argv).includes('file'))
+    return runCommand(request.argv);
+  const name = readableName(item.file);
+  const remarks: Text[] = [];
+  let exit: VerifiedExit = { type: 'exited', exitCode: 0, dropped: { stdout: 0, stderr: 0 }, hasNoResult: true };
+  const conversion: Conversion = {
+    source: `./${item.file}`,
+    result: `./${posix.normalize(expandPlaceholders(output, item))}`,
+    isPiece: unit === 'piece',
+    locate: (path) => locate(request.cwd, path),
+    probe: (argv) => probe(task, argv),
+    remark: (text) => remarks.push(phrase`${name}: ${text}`),
+    addFile: async (extension, bytes) => {
+      const path = `./.skein-${randomUUID()}.${extension}`;
+      await writeFile(join(request.cwd, path), bytes, { flag: 'wx' });
+      return path;
+    },
+    run: async (adapt) => {
+      task.signal.throwIfAborted();
+      // A command with a name that is not UTF-8 has been wrapped in a shell.
+      const argv = request.argv[0] === spec.argv[0] ? request.argv : quotedCommand(spec.argv, item, 'never');
+      const end = await runCommand(adapt ? wrapNonUtf8Arguments(adapt(argv)) : request.argv);
+      if ('outcome' in end || end.type !== 'exited' || end.exitCode !== 0) throw new ProcessEnded(end);
+      exit = end;
+      return readOutput(request.stderrPath);
+    },
+  };
+  try {
+    await verifier(conversion);
+    return { ...exit, remarks };
+  } catch (error) {
+    if (error instanceof ProcessEnded) return 'outcome' in error.end ? error.end : { ...error.end, hasNoResult: true };
+    if (error instanceof FailureError && error.failure.code === 'bad-input')
+      return { ...exit, flaw: error.failure.message };
+    throw error;
+  }
+}
+
+/** The node reads these files outside the sandbox, so no link may lead it out of the folder. */
+async function locate(folder: string, path: string): Promise<string> {
+  const real = await realPath(join(folder, path)).catch(() => null);
+  if (
+    real !== null &&
+    pathWithin((await realPath(folder)) ?? folder, real) !== null &&
+    (await stat(toFsPath(real))).isFile()
+  )
+    return real;
+  return reject(msg('verify.noFile', { path: readableName(posix.normalize(path)) }));
+}
+
+async function probe({ request, context, signal }: VerifiedTask, argv: readonly string[]): Promise<ProbeOutput | null> {
+  signal.throwIfAborted();
+  if (!(await context.hasProgram(argv[0] ?? '', request.env['PATH']))) return null;
+  const [stdoutPath, stderrPath] = [`${request.stdoutPath}-probe`, `${request.stderrPath}-probe`];
+  const started = unwrapResult(
+    await context.runner.start({
+      ...request,
+      ...{ stdoutPath, stderrPath, outputBytesMax: probeBytesMax, isFollowed: false, appendsOutput: false },
+      argv: wrapNonUtf8Arguments(argv),
+      // A probe says nothing about the memory that the job's command needs.
+      measured: () => undefined,
+    }),
+  );
+  const kill = (): void => started.kill(0);
+  signal.addEventListener('abort', kill, { once: true });
+  if (signal.aborted) kill();
+  const stopTracking = context.trackProcess(started, argv);
+  const exit = await started.exit;
+  stopTracking();
+  signal.removeEventListener('abort', kill);
+  const [stdout, stderr] = await Promise.all([readOutput(stdoutPath), readOutput(stderrPath)]);
+  await Promise.all([stdoutPath, stderrPath, `${stdoutPath}.order`].map(removeFile));
+  if (exit.type !== 'exited' || exit.dropped.stdout > 0) throw new ProcessEnded(exit);
+  // 126 and 127 mean that this machine cannot start the program, which is no fault of the file.
+  return [126, 127].includes(exit.exitCode) ? null : { exitCode: exit.exitCode, stdout, stderr };
+}
+
+/** An empty stream has no file. */
+const readOutput = (path: string): Promise<string> =>
+  readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return '';
+    throw error;
+  });

@@ -1,0 +1,35 @@
+import { basename, dirname, extname, join } from 'node:path';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { compileGlobMatcher } from '../../../files/results/glob-matcher.ts';
+import type { ResultsPeer } from '../reuse/recorded-results.ts';
+import { ResultIndex, withoutRenameSuffix } from '../reuse/result-index.ts';
+
+/**
+ * The files that `--skip-results` leaves out. A matching name is not enough, since an original may be called `logo-small.png`:
+ * the file must lie beside its original, or be a result that this machine has delivered.
+ */
+export async function findEarlierResults(
+  peer: ResultsPeer,
+  files: readonly SelectedFile[],
+  pattern: string | undefined,
+): Promise<ReadonlySet<SelectedFile>> {
+  if (pattern === undefined) return new Set();
+  const matches = compileGlobMatcher(pattern);
+  const nameOf = ({ path }: SelectedFile): string => withoutRenameSuffix(basename(path));
+  // Both forms of `{unique}`.
+  const originals = new Set(
+    files.flatMap(({ path }) => {
+      const stem = join(dirname(path), basename(path, extname(path)));
+      return [stem, stem + extname(path).replace('.', '-')];
+    }),
+  );
+  const hasOriginal = (file: SelectedFile): boolean =>
+    originals.has(join(dirname(file.path), nameOf(file).replace(/[-_][^-_]*$/, '')));
+  const suspects = files.filter((file) => matches(nameOf(file)));
+  const delivered = await ResultIndex.of(
+    peer,
+    suspects.filter((file) => !hasOriginal(file)),
+    ({ outputs }) => outputs.some((output) => matches(basename(output))),
+  );
+  return new Set(suspects.filter((file) => hasOriginal(file) || delivered.has(file)));
+}

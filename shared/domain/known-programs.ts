@@ -28,6 +28,9 @@ export interface ProgramDownload {
   readonly substitute?: { readonly title: string; readonly script: string };
 }
 
+/** For Full HD. */
+const encoderMegabytes = new Map(Object.entries({ h264: 600, libx264: 600, hevc: 900, av1: 1_200 }));
+
 export const knownPrograms: ReadonlyMap<string, KnownProgram> = new Map(
   Object.entries<KnownProgram>({
     convert: {
@@ -38,7 +41,7 @@ export const knownPrograms: ReadonlyMap<string, KnownProgram> = new Map(
     },
     ffmpeg: {
       title: 'FFmpeg',
-      peakMegabytes: (features) => (features.includes('libx264') ? 600 : 50),
+      peakMegabytes: (features) => Math.max(50, ...features.map((feature) => encoderMegabytes.get(feature) ?? 0)),
       ...{ apt: 'ffmpeg', brew: 'ffmpeg', winget: 'Gyan.FFmpeg' },
       download: { packages: ['ffmpeg=*=gpl*'], megabytes: 160 },
     },

@@ -8,7 +8,14 @@ export type RunCheck = (argv: readonly string[]) => Promise<string | null>;
 const heicSample =
   'AAAAHGZ0eXBoZWljAAAAAG1pZjFoZWljbWlhZgAAAT9tZXRhAAAAAAAAACFoZGxyAAAAAAAAAABwaWN0AAAAAAAAAAAAAAAAAAAAAA5waXRtAAAAAAABAAAAImlsb2MAAAAAREAAAQABAAAAAAFjAAEAAAAAAAAAFgAAACNpaW5mAAAAAAABAAAAFWluZmUCAAAAAAEAAGh2YzEAAAAAv2lwcnAAAAChaXBjbwAAAHVodmNDAQNwAAAAAAAAAAAAHvAA/P34+AAADwMgAAEAGEABDAH//wNwAAADAJAAAAMAAAMAHroCQCEAAQAoQgEBA3AAAAMAkAAAAwAAAwAeoCCBBZbqSSmubAgAAAMACAAAAwAIQCIAAQAHRAHBcrAiQAAAABRpc3BlAAAAAAAAAEAAAABAAAAAEHBpeGkAAAAAAwgICAAAABZpcG1hAAAAAAAAAAEAAQOBAoMAAAAebWRhdAAAABIoAa8TgOWW0c//JUfzC9uiptg=';
 
-const audioEncoders: Readonly<Record<string, string>> = { mp3: 'libmp3lame', m4a: 'aac' };
+/** Patterns for the encoders that the recipes use for a format. */
+const encoders: Readonly<Record<string, string>> = {
+  mp3: 'libmp3lame',
+  m4a: 'aac',
+  h264: 'libx264',
+  hevc: 'libx265',
+  av1: '(libsvtav1|libaom-av1)',
+};
 
 /** A feature is present if `argv` succeeds and prints a line that matches. Feature names have no special characters. */
 type FeatureTest = (feature: string) => { readonly argv: readonly string[]; readonly line: string };
@@ -18,7 +25,7 @@ const language: FeatureTest = (name) => ({ argv: ['tesseract', '--list-langs'], 
 const featureTests: Readonly<Record<string, FeatureTest>> = {
   ffmpeg: (encoder) => ({
     argv: ['ffmpeg', '-hide_banner', '-encoders'],
-    line: ` \\S{6} ${audioEncoders[encoder] ?? encoder} `,
+    line: ` \\S{6} ${encoders[encoder] ?? encoder} `,
   }),
   convert: (format) =>
     format === 'heic'

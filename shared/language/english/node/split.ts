@@ -30,7 +30,7 @@ export const split = {
   'split.variableRate':
     'Its frame rate varies, so pieces would repeat or drop other frames. FFmpeg’s -fps_mode passthrough avoids that.',
   'split.interlaced': 'It is interlaced, and deinterlacing needs the neighbouring frames.',
-  'split.notInMp4': 'The MP4 file made from {name} lacks: {parts}. Keep the original if you need them.',
+  'split.notInMp4': 'Left out of the MP4 file: {parts}. Keep the original if you need them.',
   'split.lostVideo': 'further video track ({track})',
   'split.lostSound': 'audio track ({track})',
   'split.lostSubtitles': 'subtitle track ({track})',

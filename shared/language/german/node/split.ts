@@ -30,7 +30,7 @@ export const split: Record<keyof typeof english, string> = {
   'split.variableRate':
     'Die Bildrate schwankt, daher würden in Stücken andere Bilder wiederholt oder ausgelassen. FFmpegs -fps_mode passthrough vermeidet das.',
   'split.interlaced': 'Es besteht aus Halbbildern, und zu deren Umwandlung werden die benachbarten Bilder gebraucht.',
-  'split.notInMp4': 'In der MP4-Datei aus {name} fehlen: {parts}. Behalte das Original, falls du sie brauchst.',
+  'split.notInMp4': 'In der MP4-Datei fehlen: {parts}. Behalte das Original, falls du sie brauchst.',
   'split.lostVideo': 'weitere Videospur ({track})',
   'split.lostSound': 'Tonspur ({track})',
   'split.lostSubtitles': 'Untertitelspur ({track})',

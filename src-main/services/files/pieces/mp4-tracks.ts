@@ -1,6 +1,6 @@
 /** Which parts of a video an MP4 file can hold, and the FFmpeg options that keep them. */
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-import { distinctTexts, joined, type Text } from '../../../../shared/language/message.ts';
+import { distinctTexts, joined, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { flagsOf, isMuxerTag, isPicture, tagOf, titleOf, type Media, type Stream } from './media-probe.ts';
 
@@ -46,7 +46,7 @@ export function mp4Tracks(
   const options = [
     ...kept.flatMap(trackOptions),
     ...(location === undefined ? [] : ['-metadata', `location=${location}`]),
-    ...['major_brand', 'minor_version', 'compatible_brands'].flatMap((tag) => ['-metadata', `${tag}=`]),
+    ...headerTags(media),
     ...['-movflags', hasOwnTags ? '+faststart+use_metadata_tags' : '+faststart'],
   ];
   const lost = media.streams.flatMap((stream) =>
@@ -54,6 +54,12 @@ export function mp4Tracks(
   );
   return { options, lost };
 }
+
+/** Newer FFmpeg reads a tag that is both in the header and in the list of tags as `a;a`, which is no date. */
+export const headerTags = ({ format }: Media): readonly string[] => [
+  ...['major_brand', 'minor_version', 'compatible_brands'].flatMap((tag) => ['-metadata', `${tag}=`]),
+  ...['-metadata', `creation_time=${tagOf(format, 'creation_time')?.split(';')[0] ?? ''}`],
+];
 
 function trackOptions(stream: Stream, at: number): readonly string[] {
   const title = titleOf(stream);
@@ -110,9 +116,10 @@ export function lostTrack(stream: Stream, { chapters }: Media): readonly Text[] 
 /** The length of a remark is limited. */
 const partsPerRemark = 6;
 
-export function lossRemarks(path: string, lost: readonly Text[]): readonly Text[] {
+export const lossRemarks = (path: string, lost: readonly Text[]): readonly Text[] =>
+  describeLosses(lost).map((text) => phrase`${readableName(path)}: ${text}`);
+
+export function describeLosses(lost: readonly Text[]): readonly Text[] {
   const groups = Map.groupBy(distinctTexts(lost), (_, at) => Math.floor(at / partsPerRemark));
-  return [...groups.values()].map((parts) =>
-    msg('split.notInMp4', { name: readableName(path), parts: joined(parts, ', ') }),
-  );
+  return [...groups.values()].map((parts) => msg('split.notInMp4', { parts: joined(parts, ', ') }));
 }

@@ -15,6 +15,7 @@ import {
   type Media,
   type Stream,
 } from './media-probe.ts';
+import { headerTags } from './mp4-tracks.ts';
 
 const syncToleranceSeconds = 0.03;
 
@@ -52,7 +53,7 @@ export async function replacePicture(
   ];
   // MP4 has two ways to store tags. Players read the first; only the second holds all that phones write.
   const variants = isMp4(target)
-    ? ['+faststart', '+faststart+use_metadata_tags'].map((flags) => ['-movflags', flags])
+    ? ['+faststart', '+faststart+use_metadata_tags'].map((flags) => [...headerTags(media), '-movflags', flags])
     : [[]];
   let lost = '';
   for (const flags of variants) {

@@ -11,8 +11,8 @@ export async function isTruncated(path: string): Promise<boolean> {
   await using file = await openBytes(path);
   const head = await file.read(0, 4_096);
   const magic = head.toString('latin1', 0, 8);
-  if (/^.{4}(ftyp|moov|mdat|wide|free)/s.test(magic)) return endsInBox(file);
-  if (magic.startsWith('RIFF')) return endsInChunk(file);
+  if (/^.{4}(ftyp|moov|mdat|wide|free)/s.test(magic)) return await endsInBox(file);
+  if (magic.startsWith('RIFF')) return await endsInChunk(file);
   if (head.readUInt32BE() === 0x1a45dfa3) return matroskaBytes(head) > file.size;
   if (head.readUInt32BE() === 0x3026b275) return asfBytes(head) > file.size;
   if (magic.startsWith('%PDF')) return endsInObject(await file.tail(1_024 ** 2));

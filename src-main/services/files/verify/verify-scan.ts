@@ -10,7 +10,7 @@ const textBytesMax = 64 * 1_024 ** 2;
 async function countPages({ locate, probe }: Conversion, path: string): Promise<number | null> {
   if (/\.pdf$/i.test(path)) return Number((await probe(['qpdf', '--show-npages', path]))?.stdout) || null;
   await using file = await openBytes(await locate(path));
-  return tiffPages(file);
+  return await tiffPages(file);
 }
 
 async function requireAllPages(conversion: Conversion, pages: number | null): Promise<void> {

@@ -27,6 +27,8 @@ import { policySchema, closedPolicy } from './owner-policy.ts';
 import { tailSchema, tailMessageBytesMax, leftoverPaths } from './tails.ts';
 import { managementChangeSchema } from '../../shared/contract/management.ts';
 
+const stampsByPath = z.array(z.tuple([z.string(), z.string()]));
+
 const version = z.literal(1);
 const port = count.check(z.gte(1), z.lte(65_535));
 
@@ -159,6 +161,14 @@ const machineRecords = {
       }),
     ),
     bytesMax: 64 * MiB,
+    ifDamaged: 'ignore',
+  }),
+  environmentSnapshot: defineRecord({
+    file: 'workspaces/*/stamps.json',
+    about:
+      'how the files of an environment looked after the installation and the set-up; without it, both are repeated',
+    format: json(z.object({ installed: stampsByPath, setUp: z.optional(stampsByPath) })),
+    bytesMax: 256 * MiB,
     ifDamaged: 'ignore',
   }),
   workspaceIndex: defineRecord({

@@ -16,6 +16,7 @@ import type { PeerRpc } from '../common/peer-rpc.ts';
 import { succeeds } from '../common/succeeds.ts';
 import type { Workspace } from '../files/workspaces/workspace.ts';
 import type { WorkspaceLease, Workspaces } from '../files/workspaces/workspaces.ts';
+import { EnvironmentSnapshot } from './environment-snapshot.ts';
 import { installEnvironment, type Installation } from './install-environment.ts';
 import type { PackageCache } from './package-cache.ts';
 import { totalBytes, unpackedFactor, type PackageDownloader } from './package-downloader.ts';
@@ -44,18 +45,25 @@ export function idOfBuild(build: Build): string {
 export interface EnvironmentRequest extends Pick<Installation, 'specs' | 'checks' | 'env' | 'isConfined'> {
   readonly submitter: NodeId;
   readonly build: Build;
-  /** Set for a job whose set-up may change the environment, which then gets one of its own. */
-  readonly setupKey?: string | undefined;
+  /** Identifies the job, which gets a copy to itself. Users that only read leave it out, and share one. */
+  readonly writer?: string | undefined;
+  /** The folder of the workspace whose set-up belongs to the environment. What that installs may point into the folder. */
+  readonly setupIn?: string | undefined;
   /** Brings the packages into the store, and the installer if it is asked for. Called only for an installation. */
   readonly fetch: (needsInstaller: boolean, hold: BlobPin, signal: AbortSignal) => Promise<StoredBuild>;
   /** The runner for the submitter's processes, which may use `folder` for its own files. */
   readonly runnerIn: (folder: string) => Installation['runner'];
 }
 
-export interface InstalledEnvironment {
+interface InstalledEnvironment {
   readonly prefix: string;
   readonly variables: Readonly<Record<string, string>>;
   readonly installedAt: number;
+}
+
+export interface EnvironmentLease extends InstalledEnvironment, Disposable {
+  /** Runs a set-up on the packages as they were installed. Later jobs get what it leaves, unless it throws. */
+  setUp(run: () => Promise<void>): Promise<void>;
 }
 
 /** This machine cannot have the environment, whereas any other failure may pass. */
@@ -75,6 +83,10 @@ export interface EnvironmentsOptions {
 }
 
 interface OpenEnvironment {
+  /** The same for all copies of an environment. */
+  readonly pool: string;
+  readonly writer: string | undefined;
+  readonly workspace: Workspace;
   readonly ready: Promise<InstalledEnvironment>;
   users: number;
   cancelClosing: () => void;
@@ -82,12 +94,15 @@ interface OpenEnvironment {
 }
 
 /**
- * The environments on this machine. Each is a workspace whose set-up is the installation, and belongs to one submitter,
- * because tasks can change it.
+ * The environments on this machine. Each is a workspace whose set-up is the installation, and belongs to one submitter.
+ * Tasks can write to it, and nothing portable prevents that. So jobs that run at the same time get different copies, and a
+ * copy is restored before it passes to another job.
  */
 export class Environments {
   readonly #options: EnvironmentsOptions;
-  readonly #open = new Map<string, OpenEnvironment>();
+  readonly #open = new Set<OpenEnvironment>();
+  /** Null if a copy has only been read since it was restored. */
+  readonly #lastWriters = new WeakMap<Workspace, string | null>();
   readonly #stop = new AbortController();
 
   constructor(options: EnvironmentsOptions) {
@@ -101,23 +116,47 @@ export class Environments {
     return { isReady, hasInstaller: (await downloader.installedMicromamba()) !== null };
   }
 
+  /** Installs the first copy of an environment, without keeping it from other jobs. Throws a FailureError. */
+  async preinstall(request: EnvironmentRequest, signal: AbortSignal): Promise<void> {
+    const copies = this.#openCopies(request);
+    const exists = copies.length > 0 || this.#options.workspaces.isSetUp(request.submitter, idOf(request));
+    // A copy that is open for reading may still be being installed.
+    if (exists && copies.every(({ writer }) => writer !== undefined)) return;
+    using _ = await this.use({ ...request, writer: undefined }, signal);
+  }
+
   /**
    * Returns the environment, and keeps it until the result is disposed. Tasks that arrive together share one
    * installation, which goes on if they are moved or cancelled. Throws a FailureError.
    */
-  async use(request: EnvironmentRequest, signal: AbortSignal): Promise<InstalledEnvironment & Disposable> {
-    const id = idOfBuild(request.build) + (request.setupKey ?? '');
-    const key = `${request.submitter}/${id}`;
-    const open = this.#open.get(key) ?? this.#openNew(key, id, request);
+  async use(request: EnvironmentRequest, signal: AbortSignal): Promise<EnvironmentLease> {
+    const copies = this.#openCopies(request);
+    const own = copies.find(({ writer }) => writer === request.writer);
+    const idle = copies.find(({ users }) => users === 0);
+    if (own === undefined && idle !== undefined) {
+      await unlessAborted(succeeds(idle.ready), signal);
+      if (idle.users === 0) idle.close();
+      return this.use(request, signal);
+    }
+    const open = own ?? this.#openNew(request);
     open.users++;
     open.cancelClosing();
-    const release = (): void => {
-      if (--open.users === 0) open.cancelClosing = this.#options.clock.setTimer(lingerMs, open.close);
+    const closeLater = (): void => {
+      open.cancelClosing();
+      if (open.users === 0) open.cancelClosing = this.#options.clock.setTimer(lingerMs, open.close);
     };
     try {
-      return { ...(await unlessAborted(open.ready, signal)), [Symbol.dispose]: release };
+      return {
+        ...(await unlessAborted(open.ready, signal)),
+        setUp: (run) => this.#setUp(open.workspace, request, run, signal),
+        [Symbol.dispose]: () => {
+          open.users--;
+          closeLater();
+        },
+      };
     } catch (error) {
-      void succeeds(open.ready).then((isReady) => isReady && release());
+      open.users--;
+      void succeeds(open.ready).then((isReady) => isReady && closeLater());
       throw error;
     }
   }
@@ -131,42 +170,80 @@ export class Environments {
     }
   }
 
-  #openNew(key: string, id: string, request: EnvironmentRequest): OpenEnvironment {
-    const { submitter, specs } = request;
+  #openCopies(request: EnvironmentRequest): OpenEnvironment[] {
+    return [...this.#open].filter(({ pool }) => pool === poolOf(request));
+  }
+
+  #openNew(request: EnvironmentRequest): OpenEnvironment {
+    const { submitter, specs, writer } = request;
     const name = `env-${packageNameOf(specs[0] ?? '')
       .slice(0, 12)
       .replaceAll('.', '_')}`;
-    const lease = this.#options.workspaces.lease({ submitter, id, name, sharingKey: id, packages: specs });
+    const lease = this.#options.workspaces.lease({
+      submitter,
+      id: idOf(request),
+      name,
+      sharingKey: writer ?? '',
+      packages: specs,
+    });
     const open: OpenEnvironment = {
-      ready: this.#prepare(lease, id, request).catch(async (error: unknown) => {
+      ...{ pool: poolOf(request), writer, workspace: lease.workspace },
+      ready: this.#prepare(lease, request).catch(async (error: unknown) => {
         await lease.discard();
-        this.#open.delete(key);
+        this.#open.delete(open);
         throw error;
       }),
       users: 0,
       cancelClosing: () => undefined,
       close: () => {
-        if (this.#open.get(key) === open && this.#open.delete(key)) lease.release();
+        if (this.#open.delete(open)) lease.release();
       },
     };
-    this.#open.set(key, open);
+    this.#open.add(open);
     return open;
   }
 
-  async #prepare({ workspace, prepare }: WorkspaceLease, id: string, request: EnvironmentRequest) {
-    const prefix = join(workspace.folder, 'p');
+  async #prepare({ workspace, prepare }: WorkspaceLease, request: EnvironmentRequest): Promise<InstalledEnvironment> {
+    const { writer = null } = request;
     await prepare(async () => {
-      await workspace.update([], { ignore: { exclude: [], git: [] }, fetch: async (entries) => entries });
-      await workspace.setUp(id, async () => ({
-        activation: { variables: await this.#install(workspace, prefix, request), installedAt: Date.now() },
-      }));
+      await update(workspace);
+      if (this.#lastWriters.get(workspace) !== writer) await this.#restore(workspace, 'latest');
+      await this.#installIfMissing(workspace, request, Date.now(), this.#stop.signal);
+      this.#lastWriters.set(workspace, writer);
     });
-    return { prefix, variables: {}, installedAt: 0, ...workspace.record.activation };
+    return { prefix: prefixOf(workspace), variables: {}, installedAt: 0, ...workspace.record.activation };
   }
 
-  async #install({ directory }: Workspace, prefix: string, request: EnvironmentRequest) {
+  async #setUp(workspace: Workspace, request: EnvironmentRequest, run: () => Promise<void>, signal: AbortSignal) {
+    await this.#restore(workspace, 'installed');
+    // With a new time, the set-up that follows would count as lost.
+    await this.#installIfMissing(workspace, request, workspace.record.activation?.installedAt ?? 0, signal);
+    await run();
+    await this.#snapshotOf(workspace).take('setUp');
+  }
+
+  /** Removes an installation that cannot be restored. */
+  async #restore(workspace: Workspace, stage: 'installed' | 'latest'): Promise<void> {
+    if (await this.#snapshotOf(workspace).restore(stage)) return;
+    await workspace.forgetSetup();
+    await update(workspace);
+  }
+
+  #installIfMissing(workspace: Workspace, request: EnvironmentRequest, installedAt: number, signal: AbortSignal) {
+    return workspace.setUp(idOf(request), async () => {
+      const variables = await this.#install(workspace, request, signal);
+      // Only now, because removing the installer's hard links has changed every ctime.
+      await this.#snapshotOf(workspace).take('installed');
+      return { activation: { variables, installedAt } };
+    });
+  }
+
+  #snapshotOf(workspace: Workspace): EnvironmentSnapshot {
+    return new EnvironmentSnapshot(workspace, this.#options.store.statReader);
+  }
+
+  async #install(workspace: Workspace, request: EnvironmentRequest, signal: AbortSignal) {
     const { store, cache, downloader, programPath, takes, glibc } = this.#options;
-    const { signal } = this.#stop;
     const [needed, own] = [request.build.glibc, request.build.glibc && glibc()];
     if (needed !== undefined && !(own && satisfiesVersion(own, { sign: '>=', version: needed })))
       throw new InstallError(fail('precondition-failed', msg('packages.needsGlibc', { version: needed })).failure);
@@ -174,7 +251,7 @@ export class Environments {
     if (!(await takes(bytes)))
       throw new InstallError(fail('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) })).failure);
     const micromamba = await downloader.installedMicromamba();
-    const [hold, scratch] = [store.hold(), join(directory, 'tmp')];
+    const [hold, scratch] = [store.hold(), join(workspace.directory, 'tmp')];
     try {
       const build = await request.fetch(micromamba === null, hold, signal);
       try {
@@ -186,7 +263,7 @@ export class Environments {
         return await installEnvironment({
           ...request,
           build,
-          prefix,
+          prefix: prefixOf(workspace),
           scratch,
           micromamba,
           runner,
@@ -203,6 +280,12 @@ export class Environments {
     }
   }
 }
+
+const idOf = ({ build, setupIn = '' }: EnvironmentRequest): string => idOfBuild(build) + setupIn;
+const poolOf = (request: EnvironmentRequest): string => `${request.submitter}/${idOf(request)}`;
+const prefixOf = ({ folder }: Workspace): string => join(folder, 'p');
+const update = (workspace: Workspace): Promise<unknown> =>
+  workspace.update([], { ignore: { exclude: [], git: [] }, fetch: async (entries) => entries });
 
 export const filesToInstall = ({ packages, installer }: StoredBuild, needsInstaller: boolean): readonly StoredPin[] =>
   needsInstaller ? [...packages, ...installer] : packages;

@@ -43,6 +43,10 @@ export const activated = (env: Variables, prefix: string, variables: Variables):
   CONDA_PREFIX: prefix,
   // Python would otherwise prefer what the machine's owner has installed with pip.
   PYTHONNOUSERSITE: '1',
+  // pip --user, R and npm -g would otherwise install into the owner's home, where every job finds the result.
+  PYTHONUSERBASE: prefix,
+  R_LIBS_USER: join(prefix, 'lib', 'R', 'library'),
+  NPM_CONFIG_PREFIX: prefix,
   ...env,
   PATH: [variables['PATH'], env['PATH']].filter(Boolean).join(delimiter),
 });

@@ -20,7 +20,7 @@ import type { AttemptWork } from '../../common/attempt-work.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { TaskFiles } from '../../files/copies/task-files.ts';
 import type { Workspaces } from '../../files/workspaces/workspaces.ts';
-import type { Environments } from '../../environments/environments.ts';
+import type { EnvironmentLease, Environments } from '../../environments/environments.ts';
 import type { AttachedTasks } from '../attach/attached-tasks.ts';
 import type { TaskDiskSpace } from './task-disk-space.ts';
 
@@ -65,9 +65,9 @@ export interface AttemptContext {
   readonly runner: Pick<ProcessRunner, 'start'>;
   /** Like `runner`, for processes that outlive the attempt and have a folder of their own. */
   readonly runnerIn: (folder: string) => Pick<ProcessRunner, 'start'>;
-  readonly environments: Pick<Environments, 'use'>;
-  /** When the environment in which the attempt runs was installed. */
-  readonly installedAt?: number;
+  readonly environments: Pick<Environments, 'preinstall' | 'use'>;
+  /** The environment in which the attempt runs. */
+  readonly environment?: Pick<EnvironmentLease, 'installedAt' | 'setUp'>;
   /** Whether the process runs in the sandbox and sees nothing outside its folder. */
   readonly isConfined: boolean;
   /** Whether the submitter runs on Windows. */

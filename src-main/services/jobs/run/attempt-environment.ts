@@ -1,24 +1,37 @@
 import { dirname } from 'node:path';
-import { formatPackageNames, specOn, versionIn } from '../../../../shared/domain/environment.ts';
+import { formatPackageNames, specOn, versionIn, type Build } from '../../../../shared/domain/environment.ts';
 import { fail } from '../../../../shared/domain/failure.ts';
+import { knownPrograms } from '../../../../shared/domain/known-programs.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { ProcessRequest } from '../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
-import { filesToInstall, InstallError } from '../../environments/environments.ts';
+import {
+  filesToInstall,
+  InstallError,
+  type EnvironmentLease,
+  type EnvironmentRequest,
+} from '../../environments/environments.ts';
 import { activated } from '../../environments/install-environment.ts';
 import { asStagedFile } from '../../environments/package-cache.ts';
 import { ownPlatform } from '../../environments/package-downloader.ts';
 import type { AttemptContext } from './attempt-context.ts';
 import { baseEnvironment } from './task-environment.ts';
 
-export interface AttemptEnvironment extends Disposable {
+export interface AttemptEnvironment {
+  /** Identifies the job, unless it only reads the environment. */
+  readonly writer: string | undefined;
+  /** Takes a copy of the environment, which belongs to the workspace `setupIn` if that is given. Throws a FailureError. */
+  enter(setupIn?: string): Promise<EnteredEnvironment>;
+}
+
+export interface EnteredEnvironment extends Disposable {
   /** The attempt's context, in which the environment's programs are found first. */
   readonly context: AttemptContext;
 }
 
-/** Installs a job's environment unless this machine has it. Null if the job needs none here. Throws a FailureError. */
-export async function enterEnvironment(
+/** Installs a job's environment ahead of its turn, if it has no set-up. Null if the job needs none here. Throws a FailureError. */
+export async function prepareEnvironment(
   work: AttemptWork,
   manifest: JobManifest,
   context: AttemptContext,
@@ -35,23 +48,38 @@ export async function enterEnvironment(
     });
     throw new InstallError(fail('precondition-failed', message).failure);
   }
-  const installed = await context.environments.use(
-    {
-      ...{ submitter: work.submitter, build, specs, checks, env: baseEnvironment },
-      ...{ isConfined: context.isConfined, runnerIn: context.runnerIn },
-      setupKey:
-        work.spec.setup === undefined ? undefined : `${work.spec.workspace ?? ''}${manifest.workspace?.setupKey ?? ''}`,
-      fetch: async (needsInstaller, hold, installing) => {
-        const files = filesToInstall(build, needsInstaller).map(asStagedFile);
-        hold.keep(files.map(({ hash }) => hash));
-        context.progressed('fetching');
-        await context.fetchFiles(work, files, installing);
-        return build;
-      },
+  const { argv, setup } = work.spec;
+  // The converters that recipes run install nothing.
+  const onlyReads = setup === undefined && knownPrograms.get(argv[0] ?? '')?.download !== undefined;
+  const writer = onlyReads ? undefined : `${work.key.job}/${work.manifest}/${work.round ?? 0}`;
+  const request: EnvironmentRequest = {
+    ...{ submitter: work.submitter, build, specs, checks, env: baseEnvironment },
+    ...{ isConfined: context.isConfined, runnerIn: context.runnerIn },
+    writer,
+    fetch: async (needsInstaller, hold, installing) => {
+      const files = filesToInstall(build, needsInstaller).map(asStagedFile);
+      hold.keep(files.map(({ hash }) => hash));
+      context.progressed('fetching');
+      await context.fetchFiles(work, files, installing);
+      return build;
     },
-    signal,
-  );
-  const { prefix, variables, installedAt } = installed;
+  };
+  if (setup === undefined) await context.environments.preinstall(request, signal);
+  return {
+    writer,
+    enter: async (setupIn) => {
+      const lease = await context.environments.use({ ...request, setupIn }, signal);
+      return { [Symbol.dispose]: lease[Symbol.dispose], context: contextIn(lease, { work, build, script }, context) };
+    },
+  };
+}
+
+function contextIn(
+  environment: EnvironmentLease,
+  { work, build, script }: { readonly work: AttemptWork; readonly build: Build; readonly script: string | undefined },
+  context: AttemptContext,
+): AttemptContext {
+  const { prefix, variables } = environment;
   const inside = (request: ProcessRequest): ProcessRequest => ({
     ...request,
     argv:
@@ -62,15 +90,12 @@ export async function enterEnvironment(
     folders: [...(request.folders ?? [request.cwd]), dirname(prefix)],
   });
   return {
-    [Symbol.dispose]: installed[Symbol.dispose],
-    context: {
-      ...context,
-      installedAt,
-      runner: { start: (request) => context.runner.start(inside(request)) },
-      hasProgram: async (program, path) =>
-        (script !== undefined && program === work.spec.argv[0]) ||
-        context.hasProgram(program, activated({ PATH: path ?? '' }, prefix, variables)['PATH']),
-      versionOf: async (program) => versionIn(build, program) ?? context.versionOf(program),
-    },
+    ...context,
+    environment,
+    runner: { start: (request) => context.runner.start(inside(request)) },
+    hasProgram: async (program, path) =>
+      (script !== undefined && program === work.spec.argv[0]) ||
+      context.hasProgram(program, activated({ PATH: path ?? '' }, prefix, variables)['PATH']),
+    versionOf: async (program) => versionIn(build, program) ?? context.versionOf(program),
   };
 }

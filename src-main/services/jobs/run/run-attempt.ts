@@ -14,7 +14,7 @@ import { isInLeftoverSample, recordLeftoverFiles } from '../../files/task-folder
 import { isWorthReusing, type TaskInputs } from '../../files/task-folders/work-folders.ts';
 import { formatPackageNames } from '../../../../shared/domain/environment.ts';
 import { InstallError } from '../../environments/environments.ts';
-import { enterEnvironment } from './attempt-environment.ts';
+import { prepareEnvironment } from './attempt-environment.ts';
 import { fetchInputs } from './fetch-inputs.ts';
 import { diskFilledUp, ranOutOfSpace } from './full-disk.ts';
 import { GpusFilledError } from './gpu-allocator.ts';
@@ -58,17 +58,9 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
     const sent = [...manifest.shared, ...own];
     const invalidReason = findUnsupportedPath(sent);
     if (invalidReason !== null) return broken(msg('run.cannotCreateFiles', { reason: invalidReason }), true);
-    using environment = await enterEnvironment(work, manifest, context, signal);
-    context = environment?.context ?? context;
-    const missing = await findMissingExecutable(work.spec, context);
-    if (missing !== null) return missingRequirement(missing);
-    if (
-      sent.length > 0 &&
-      work.spec.setup === undefined &&
-      !inputsIncludeExecutable(work.spec, sent) &&
-      (await isExecutableMissing(work, item, context))
-    )
-      return notStarted(executableNotFound(work), work, item, context);
+    const environment = await prepareEnvironment(work, manifest, context, signal);
+    const lacking = environment === null ? await checkExecutables(work, item, sent, context) : null;
+    if (lacking !== null) return lacking;
     workspace = manifest.workspace && new TaskWorkspace(work, manifest.workspace, context);
     // A workspace fetches only the files that it lacks.
     const hasOwnFolder = workspace?.runsInPlace !== true;
@@ -85,6 +77,16 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
     if (hasOwnFolder && !reusesFolder) await prepareFolder(work, files, context).catch(blameSource);
     let startedAt = 0;
     const exit = await context.withCapacity(work, signal, async (variables) => {
+      // Only tasks that have a slot take a copy of the environment, so that those in the queue need no more copies.
+      using entered =
+        work.spec.setup === undefined
+          ? await environment?.enter()
+          : await workspace?.enterEnvironment(environment, files);
+      if (entered !== undefined) {
+        ({ context } = entered);
+        const end = await checkExecutables(work, item, sent, context);
+        if (end !== null) return end;
+      }
       const program = (lock: TaskLock | null): Promise<ProcessExit | AttemptEnd> => {
         [startedAt, since] = [Date.now(), context.clock.now()];
         return runProcess(work, { manifest, item, lock, variables, hold, files, workspace }, context, signal);
@@ -93,7 +95,7 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
       await context.diskSpace.start(work, signal);
       // The released reserve is for the logs, not for the tasks that were queued here.
       if (context.disk.state === 'low') return waitsForSpace;
-      return work.spec.lock === null ? program(null) : context.underLock(work, work.spec.lock, signal, program);
+      return await (work.spec.lock === null ? program(null) : context.underLock(work, work.spec.lock, signal, program));
     });
     if ('outcome' in exit) {
       if (await context.disk.wasFullSince(since)) await context.disk.reportNoSpace();
@@ -141,6 +143,21 @@ export async function runAttempt(work: AttemptWork, machine: AttemptContext, sig
     hold.release();
     pin.release();
   }
+}
+
+/** How the attempt ends if an executable is missing; otherwise null. */
+async function checkExecutables(
+  work: AttemptWork,
+  item: TaskItem,
+  sent: readonly StagedEntry[],
+  context: AttemptContext,
+): Promise<AttemptEnd | null> {
+  const missing = await findMissingExecutable(work.spec, context);
+  if (missing !== null) return missingRequirement(missing);
+  const mustBeInstalled = sent.length > 0 && work.spec.setup === undefined && !inputsIncludeExecutable(work.spec, sent);
+  return mustBeInstalled && (await isExecutableMissing(work, item, context))
+    ? notStarted(executableNotFound(work), work, item, context)
+    : null;
 }
 
 async function prepareFolder(work: AttemptWork, files: TaskInputs, context: AttemptContext): Promise<void> {

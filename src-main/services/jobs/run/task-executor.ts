@@ -103,7 +103,7 @@ export interface TaskExecutorOptions {
   readonly versionOf: ExecutableVersionProbe;
   readonly held: Pick<TaskFiles, 'put' | 'latestCheckpoint'>;
   readonly workspaces: Workspaces;
-  readonly environments: Pick<Environments, 'use' | 'stop'>;
+  readonly environments: Pick<Environments, 'preinstall' | 'use' | 'stop'>;
   readonly attached: AttachedTasks;
   readonly gpus: GpuAllocator;
   readonly services: TaskServices;

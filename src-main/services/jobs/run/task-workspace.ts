@@ -25,6 +25,7 @@ import { UnreturnedFiles } from '../../files/workspaces/unreturned-files.ts';
 import { InstalledLinks } from '../../files/workspaces/installed-files.ts';
 import type { WorkspaceLease } from '../../files/workspaces/workspaces.ts';
 import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
+import type { AttemptEnvironment, EnteredEnvironment } from './attempt-environment.ts';
 import { broken, outcomeOf } from './attempt-outcomes.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import { realFolder } from '../../files/ledger/runs.ts';
@@ -58,8 +59,9 @@ export class TaskWorkspace {
   readonly runsInPlace: boolean;
   readonly #work: AttemptWork;
   readonly #details: WorkspaceDetails;
-  readonly #context: AttemptContext;
+  #context: AttemptContext;
   #lease: WorkspaceLease | null = null;
+  #environment: EnteredEnvironment | null = null;
   #mirrored: Mirrored = new Map();
   #links: InstalledLinks | null = null;
   /** The files of the set-up before the command, and the paths that it has added among them. */
@@ -82,6 +84,28 @@ export class TaskWorkspace {
     return this.runsInPlace && this.#lease !== null ? this.#lease.workspace.folder : this.#context.folder.work;
   }
 
+  /** Chooses a copy of the workspace, once. It is shared only with tasks that name the same `job`, or none. */
+  #reserve({ shared }: Pick<TaskInputs, 'shared'>, job = ''): WorkspaceLease {
+    const { root, setupKey } = this.#details;
+    return (this.#lease ??= this.#context.workspaces.lease({
+      submitter: this.#work.submitter,
+      id: this.#work.spec.workspace ?? '',
+      name: sanitizePath(win32.basename(root).replace(/^\.*$/, 'project'), process.platform),
+      sharingKey: this.runsInPlace ? null : setupKey + keyOfList(shared) + job,
+    }));
+  }
+
+  /** Enters the environment that belongs to this copy and its set-up. It is released only together with the copy. */
+  async enterEnvironment(
+    environment: AttemptEnvironment | null,
+    inputs: TaskInputs,
+  ): Promise<EnteredEnvironment | undefined> {
+    if (environment === null) return undefined;
+    this.#environment = await environment.enter(this.#reserve(inputs, environment.writer).workspace.directory);
+    this.#context = this.#environment.context;
+    return { context: this.#context, [Symbol.dispose]: () => undefined };
+  }
+
   /** Updates the workspace and sets it up. `request` describes the task's process; the result is how to start it there. */
   async enter(
     { shared, own }: TaskInputs,
@@ -90,17 +114,10 @@ export class TaskWorkspace {
     signal: AbortSignal,
   ): Promise<ProcessRequest> {
     const [work, context] = [this.#work, this.#context];
-    const { workspace: id = '', workdir, setup } = work.spec;
+    const { workdir, setup } = work.spec;
     const { root, ignore, setupKey } = this.#details;
     const entries = this.runsInPlace ? [...shared, ...own] : shared;
-    const sharingKey = this.runsInPlace ? null : setupKey + keyOfList(shared);
-    const name = sanitizePath(win32.basename(root).replace(/^\.*$/, 'project'), process.platform);
-    const { workspace, prepare } = (this.#lease = context.workspaces.lease({
-      submitter: work.submitter,
-      id,
-      name,
-      sharingKey,
-    }));
+    const { workspace, prepare } = this.#reserve({ shared });
     const fetch = async (missing: readonly StagedEntry[]): Promise<readonly StagedEntry[]> => {
       hold.keep(filesOf(missing).map(({ hash }) => hash));
       await context.fetchFiles(work, missing, signal);
@@ -113,7 +130,7 @@ export class TaskWorkspace {
       this.#mirrored = await workspace.update(entries, { ignore, fetch });
       if (setup !== undefined)
         // What a set-up has put into an environment is gone when that is installed again.
-        await workspace.setUp(setupKey + String(context.installedAt ?? ''), () =>
+        await workspace.setUp(setupKey + String(context.environment?.installedAt ?? ''), () =>
           this.#runSetup(setup, workspace.folder, request, signal),
         );
     });
@@ -207,6 +224,7 @@ export class TaskWorkspace {
   }
 
   release(): void {
+    this.#environment?.[Symbol.dispose]();
     this.#lease?.release();
   }
 
@@ -218,6 +236,12 @@ export class TaskWorkspace {
       throw earlier.error;
     }
     failedSetups.delete(spec);
+    const run = (): Promise<void> => this.#runSetupCommand(setup, folder, request, signal);
+    await (context.environment?.setUp(run) ?? run());
+  }
+
+  async #runSetupCommand(setup: string, folder: string, request: ProcessRequest, signal: AbortSignal): Promise<void> {
+    const [{ spec, key, round = 0 }, context] = [this.#work, this.#context];
     // Standard output is for the command alone.
     const argv = process.platform === 'win32' ? ['cmd', '/c', `(${setup}) 1>&2`] : ['sh', '-ec', `exec >&2; ${setup}`];
     const cwd = await subfolder(folder, this.#details.setupDir);

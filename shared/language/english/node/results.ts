@@ -23,6 +23,8 @@ export const results = {
   'results.unrequestedFiles':
     'Task {job}.{index} returned files that the job did not ask for, which were left out: {names}{more}.',
   'results.needSpace': 'Task {job}.{index} has {size} of results: free some space on this disk for them.',
+  'results.moreRemarks':
+    'Only the first {max} notices are listed. Those about a converted file are also at the end of its task’s output.',
   'results.linkSkipped': '{path} is a link that points outside its folder and was skipped.',
   'results.wouldChangeSettings': '{path} would change your settings; the result is {other}.',
   'results.renamed': '{path} of {owner} was renamed to {other}.',

@@ -31,13 +31,14 @@ export const split = {
     'Its frame rate varies, so pieces would repeat or drop other frames. FFmpeg’s -fps_mode passthrough avoids that.',
   'split.interlaced': 'It is interlaced, and deinterlacing needs the neighbouring frames.',
   'split.notInMp4': 'Left out of the MP4 file: {parts}. Keep the original if you need them.',
+  'split.tracksUnknown': 'The worker has no working ffprobe, so tracks and tags may have been left out unnoticed.',
   'split.lostVideo': 'further video track ({track})',
   'split.lostSound': 'audio track ({track})',
   'split.lostSubtitles': 'subtitle track ({track})',
   'split.lostAttachment': 'attachment ({track})',
   'split.lostData': 'data track ({track})',
   'split.lostStyling': 'subtitle layout ({track})',
-  'split.lostFlags': 'track flag {flags} ({track})',
+  'split.lostFlags': 'track flag {roles} ({track})',
   'split.pdfStructure':
     'It has bookmarks, links between pages, forms, tags, layers or encryption, which pieces would lose.',
   'split.pdfResultStructure':

@@ -26,6 +26,8 @@ export const results: Record<keyof typeof english, string> = {
   'results.unrequestedFiles':
     'Aufgabe {job}.{index} hat etwas mitgebracht, das der Auftrag nicht verlangt hat; es wurde weggelassen: {names}<t>{more}</t>.',
   'results.needSpace': 'Aufgabe {job}.{index} bringt {size} mit: Schaff dafür etwas Platz auf dieser Platte.',
+  'results.moreRemarks':
+    'Nur die ersten {max} Hinweise werden aufgeführt. Die zu einer umgewandelten Datei stehen auch am Ende der Ausgabe ihrer Aufgabe.',
   'results.linkSkipped': '{path} ist ein Link aus seinem Ordner hinaus und wurde weggelassen.',
   'results.wouldChangeSettings': '{path} würde deine Einstellungen ändern; das Ergebnis heißt {other}.',
   'results.renamed': '{path} von <t>{owner}</t> wurde in {other} umbenannt.',

@@ -31,13 +31,15 @@ export const split: Record<keyof typeof english, string> = {
     'Die Bildrate schwankt, daher würden in Stücken andere Bilder wiederholt oder ausgelassen. FFmpegs -fps_mode passthrough vermeidet das.',
   'split.interlaced': 'Es besteht aus Halbbildern, und zu deren Umwandlung werden die benachbarten Bilder gebraucht.',
   'split.notInMp4': 'In der MP4-Datei fehlen: {parts}. Behalte das Original, falls du sie brauchst.',
+  'split.tracksUnknown':
+    'Dem ausführenden Rechner fehlt ein funktionierendes ffprobe, daher können Spuren und Metadaten unbemerkt fehlen.',
   'split.lostVideo': 'weitere Videospur ({track})',
   'split.lostSound': 'Tonspur ({track})',
   'split.lostSubtitles': 'Untertitelspur ({track})',
   'split.lostAttachment': 'Anhang ({track})',
   'split.lostData': 'Datenspur ({track})',
   'split.lostStyling': 'Gestaltung der Untertitel ({track})',
-  'split.lostFlags': 'Spurmarkierung {flags} ({track})',
+  'split.lostFlags': 'Spurmarkierung {roles} ({track})',
   'split.pdfStructure':
     'Lesezeichen, Verweise zwischen Seiten, Formulare, Tags, Ebenen oder die Verschlüsselung gingen in Stücken verloren.',
   'split.pdfResultStructure':

@@ -27,11 +27,14 @@ const mediaSchema = z.object({
 export type Media = z.infer<typeof mediaSchema>;
 export type Stream = Media['streams'][number];
 
-export async function probeMedia(path: string, { run }: Pick<FormatContext, 'run'>): Promise<Media> {
-  return mediaSchema.parse(
-    JSON.parse(await run([...ffprobe, '-of', 'json', '-show_format', '-show_streams', '-show_chapters', path])),
-  );
-}
+export const probeCommand = (path: string): readonly string[] => [
+  ...ffprobe,
+  ...['-of', 'json', '-show_format', '-show_streams', '-show_chapters', path],
+];
+export const parseMedia = (json: string): Media => mediaSchema.parse(JSON.parse(json));
+
+export const probeMedia = async (path: string, { run }: Pick<FormatContext, 'run'>): Promise<Media> =>
+  parseMedia(await run(probeCommand(path)));
 
 /** Cover art is a video stream too. */
 export const isPicture = (stream: Stream): boolean =>

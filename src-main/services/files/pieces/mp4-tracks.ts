@@ -96,7 +96,7 @@ function lostDetails(stream: Stream, writesRoles: boolean): readonly Text[] {
   );
   return [
     ...(/^(ass|ssa)$/.test(stream.codec_name ?? '') ? [msg('split.lostStyling', { track })] : []),
-    ...(flags.length === 0 ? [] : [msg('split.lostFlags', { flags: flags.join('+'), track })]),
+    ...(flags.length === 0 ? [] : [msg('split.lostFlags', { roles: flags.join('+'), track })]),
   ];
 }
 

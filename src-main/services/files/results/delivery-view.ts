@@ -62,7 +62,7 @@ export function describeDelivery(
     pending,
     folder: record?.folder ?? '',
     error,
-    remarks: [...joinFailures(tasks, { id, record }), ...(record?.remarks ?? [])].slice(0, remarksMax),
+    remarks: firstRemarks([...joinFailures(tasks, { id, record }), ...(record?.remarks ?? [])]),
     ...(deferred.length === 0 ? {} : { deferred: summarizeDeferred(deferred) }),
   };
 }
@@ -81,3 +81,8 @@ export function describeFolderWait(
   if (!machine.ownsHold || arranged?.held !== true || counts.waiting === 0) return null;
   return { reason: msg('results.backlog', { path: path() }), hint: machine.reasonFor('unwritable')?.reason ?? '' };
 }
+
+const firstRemarks = (remarks: Text[]): Text[] =>
+  remarks.length < remarksMax
+    ? remarks
+    : [...remarks.slice(0, remarksMax), msg('results.moreRemarks', { max: remarksMax })];

@@ -1,6 +1,7 @@
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
 import { isTruncated } from './truncation.ts';
 
 export interface ProbeOutput {
@@ -21,8 +22,9 @@ export interface Conversion {
   addFile(extension: string, bytes: Uint8Array): Promise<string>;
   /** Runs a program under the same rules as the task's command. Null if it is not installed. */
   probe(argv: readonly string[]): Promise<ProbeOutput | null>;
+  readonly versionOf: ExecutableVersionProbe;
   /** Runs the task's command, and returns its standard error. Throws if it fails. */
-  run(adapt?: (argv: readonly string[]) => readonly string[]): Promise<string>;
+  run(adapt?: (argv: readonly string[]) => readonly string[] | Promise<readonly string[]>): Promise<string>;
   /** Tells the user something about the source, without failing the task. */
   remark(text: Text): void;
 }

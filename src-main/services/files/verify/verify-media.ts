@@ -4,7 +4,9 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { renameFile } from '../../../os/single-files.ts';
 import { isAudio } from '../pieces/media-probe.ts';
+import { isFitted } from '../pieces/mp4-tracks.ts';
 import { reject, rejectDamage, requireWholeResult, requireWholeSource, type Conversion } from './conversion.ts';
+import { fitVideoCommand } from './fit-video-command.ts';
 import { countedLengths, findShortTrack, lengthsOf, statedLengths, type MediaLengths } from './media-lengths.ts';
 
 const lostPicture =
@@ -37,7 +39,10 @@ export async function verifyMedia(conversion: Conversion): Promise<void> {
   const types = isAudio(conversion.result) ? ['audio'] : ['video', 'audio'];
   const source = conversion.isPiece ? null : await inspectSource(conversion);
   if (!types.includes('video') && isSilent(source)) return conversion.remark(msg('verify.noSound'));
-  checkDecoding(conversion, await conversion.run());
+  checkDecoding(
+    conversion,
+    await conversion.run((argv) => (isFitted(argv) ? fitVideoCommand(argv, conversion) : argv)),
+  );
   await requireWholeResult(conversion);
   const result = source && (await statedLengths(conversion, conversion.result));
   if (source === null || result === null || findShortTrack(source, result, types) === null) return;

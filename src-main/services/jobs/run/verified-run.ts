@@ -1,23 +1,24 @@
 /** Runs the command of a task with `--verify` between the checks for its program. */
 import { randomUUID } from 'node:crypto';
-import { readFile, stat, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, stat, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { JobSpec, TaskItem } from '../../../../shared/domain/task.ts';
-import { phrase, type Text } from '../../../../shared/language/message.ts';
+import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import type { ProcessExit, ProcessRequest } from '../../../ports/process-runner.ts';
 import { expandPlaceholders, placeholdersIn } from '../../common/placeholders.ts';
+import { succeeds } from '../../common/succeeds.ts';
 import { realPath } from '../../files/inputs/folder-walk.ts';
 import { pathWithin } from '../../files/inputs/path-matching.ts';
 import { reject, type Conversion, type ProbeOutput } from '../../files/verify/conversion.ts';
 import { verifiers } from '../../files/verify/verifiers.ts';
 import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
 import { wrapNonUtf8Arguments } from './non-utf8-arguments.ts';
-import { quotedCommand } from './task-command.ts';
+import { forInstalledFfmpeg, quotedCommand } from './task-command.ts';
 
 export type VerifiedExit = ProcessExit & {
   /** Why the task has failed although its command has not. */
@@ -66,6 +67,7 @@ export async function runVerified(
     isPiece: unit === 'piece',
     locate: (path) => locate(request.cwd, path),
     probe: (argv) => probe(task, argv),
+    versionOf: task.context.versionOf,
     remark: (text) => remarks.push(phrase`${name}: ${text}`),
     addFile: async (extension, bytes) => {
       const path = `./.skein-${randomUUID()}.${extension}`;
@@ -75,8 +77,11 @@ export async function runVerified(
     run: async (adapt) => {
       task.signal.throwIfAborted();
       // A command with a name that is not UTF-8 has been wrapped in a shell.
-      const argv = request.argv[0] === spec.argv[0] ? request.argv : quotedCommand(spec.argv, item, 'never');
-      const end = await runCommand(adapt ? wrapNonUtf8Arguments(adapt(argv)) : request.argv);
+      const argv =
+        request.argv[0] === spec.argv[0]
+          ? request.argv
+          : await forInstalledFfmpeg(quotedCommand(spec.argv, item, 'never'), task.context.versionOf);
+      const end = await runCommand(adapt ? wrapNonUtf8Arguments(await adapt(argv)) : request.argv);
       if ('outcome' in end || end.type !== 'exited' || end.exitCode !== 0) throw new ProcessEnded(end);
       exit = end;
       return readOutput(request.stderrPath);
@@ -84,7 +89,10 @@ export async function runVerified(
   };
   try {
     await verifier(conversion);
-    return { ...exit, remarks };
+    if (remarks.length === 0) return exit;
+    // A job lists only its first remarks.
+    await succeeds(appendFile(request.stderrPath, remarks.map((text) => `skein: ${english(text)}\n`).join('')));
+    return { ...exit, remarks, isSilent: false };
   } catch (error) {
     if (error instanceof ProcessEnded) return 'outcome' in error.end ? error.end : { ...error.end, hasNoResult: true };
     if (error instanceof FailureError && error.failure.code === 'bad-input')

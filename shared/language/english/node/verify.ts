@@ -8,6 +8,7 @@ export const verify = {
   'verify.resultIncomplete': 'the result is incomplete or cannot be read',
   'verify.noFile': 'the task’s folder has no file {path}',
   'verify.noSound': 'This file has no sound, so it has no result.',
+  'verify.hdrPhoto': 'This is an HDR photo, and its copy looks duller. Keep the original.',
   'verify.noSpeech': 'No speech was recognised.',
   'verify.smallFlaw': 'A packet of this file is incomplete. Play the result before you delete the original.',
   'verify.noProbe': 'Its length was not checked, because the worker has no ffprobe.',

@@ -10,6 +10,7 @@ export const verify: Record<keyof typeof english, string> = {
   'verify.resultIncomplete': 'das Ergebnis ist unvollständig oder nicht lesbar',
   'verify.noFile': 'im Ordner der Aufgabe fehlt die Datei {path}',
   'verify.noSound': 'Diese Datei hat keinen Ton und daher kein Ergebnis.',
+  'verify.hdrPhoto': 'Dies ist ein HDR-Foto, und seine Kopie wirkt blasser. Behalte das Original.',
   'verify.noSpeech': 'Es wurde keine Sprache erkannt.',
   'verify.smallFlaw':
     'Ein Paket dieser Datei ist unvollständig. Spiele das Ergebnis ab, bevor du das Original löschst.',

@@ -56,16 +56,21 @@ const parseClock = (clock = 'unknown'): number => clock.split(':').reduce((sum, 
 export async function countedLengths({ probe, source }: Conversion, stated: MediaLengths): Promise<MediaLengths> {
   const entries = ['-show_entries', 'packet=stream_index,pts_time,dts_time,duration_time,flags'];
   const listing = (await probe(['ffprobe', '-v', 'error', '-of', 'csv=p=0', ...entries, stated.path]))?.stdout ?? '';
-  const counted = new Map<number, { first: number; last: number; sum: number; longestStep: number }>();
+  const counted = new Map<
+    number,
+    { first: number; last: number; sum: number; previous: number; longestStep: number }
+  >();
   let end = 0;
   for (const [, index, pts, dts, duration, flags = ''] of listing.matchAll(/^(\d+),(.+?),(.+?),(.+?),(\w+)/gm)) {
     const [time, seconds] = [Number(pts === 'N/A' ? dts : pts), Number(duration) || 0];
     // Discarded packets, and those before the first key frame, are never shown.
     if (Number.isNaN(time) || flags.includes('D') || !(counted.has(Number(index)) || flags.includes('K'))) continue;
-    const track = counted.get(Number(index)) ?? { first: time, last: time, sum: 0, longestStep: 0 };
+    const track = counted.get(Number(index)) ?? { first: time, last: time, sum: 0, previous: 0, longestStep: 0 };
     track.longestStep = Math.max(track.longestStep, time - track.last);
     track.last = Math.max(track.last, time);
-    track.sum += seconds;
+    // MP4 stores a gap in the sound as one long packet.
+    track.sum += Math.min(seconds, track.previous);
+    track.previous = seconds;
     counted.set(Number(index), track);
     // The last frame of a slide show may last as long as the others, whatever its packet says.
     end = Math.max(end, time + Math.max(seconds, track.longestStep));

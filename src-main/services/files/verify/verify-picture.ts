@@ -1,6 +1,7 @@
 import { msg } from '../../../../shared/language/msg.ts';
 import { reject, rejectDamage, requireWholeResult, requireWholeSource, type Conversion } from './conversion.ts';
 import { openBytes } from './file-bytes.ts';
+import { colourOptions } from './picture-colours.ts';
 
 /** The warnings after which a decoder fills the rest of a picture with grey. Others are about metadata. */
 export const lostPixels =
@@ -14,7 +15,8 @@ const endings: Readonly<Record<string, string>> = { ffd8: 'ffd9', '8950': '6082'
 export async function verifyPicture(conversion: Conversion): Promise<void> {
   await requireWholeSource(conversion);
   await using source = await openBytes(await conversion.locate(conversion.source));
-  const log = await conversion.run();
+  const options = await colourOptions(conversion, source);
+  const log = await conversion.run((argv) => argv.toSpliced(-1, 0, ...options));
   rejectDamage(log, lostPixels);
   if (!(await source.tail(65_536)).includes(paddedEnd)) rejectDamage(log, unusedData);
   await requireWholeResult(conversion);

@@ -28,7 +28,8 @@ command: >-
 uses: ffmpeg[{codec},aac]
 each-file: '{videos}'
 split: auto # a few long videos are cut into pieces, so that all machines help
-exclude: ['*-[0-9]*[0-9]p.mp4', '*-[0-9]*[0-9]p (from *'] # results of earlier runs
+exclude: ['@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/']
+skip-results: '*-[0-9]*[0-9]p.mp4'
 list-skipped: true
 output: '{unique}-{height}p.mp4'
 verify: true

@@ -17,7 +17,7 @@ FIELDS = """
     gitignore gpus inputs interactive isFollowed isPiece keepRunning list listSkipped lock matrix mayReadInPlace
     memoryBytes name namedFiles needs newOnly noCopy noOutput notOn on onEnd once outputFolder outputs overwrite policy
     port prefer priority private project race recipe repeatable replicas resultsTo retries setup setupFiles skipOwnResults
-    skipResults slots split state stdin stdoutTo stopAfter ticket timeoutMs timeoutUsual umask uses verify webhook with
+    skipResults slots solveAgain split state stdin stdoutTo stopAfter ticket timeoutMs timeoutUsual umask uses verify webhook with
     workflow
 """.split()
 

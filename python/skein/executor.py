@@ -32,8 +32,8 @@ WORKERS_MAX = 128
 class Executor(concurrent.futures.Executor):
     """Runs functions on the machines of the swarm, in up to `max_workers` processes or as many as there are slots.
 
-    `python` is the interpreter on the workers. With `packages`, such as `["numpy"]`, they need none: they get this version of Python
-    and the packages from conda-forge. `options` are fields of a job, such as `needs="ram>=8G"`, `on="desk"`, `gpus=1`,
+    `python` is the interpreter on the workers. With `packages`, such as `["numpy"]` or `"environment.yml"`, they need none: they get
+    this version of Python and the packages. `options` are fields of a job, such as `needs="ram>=8G"`, `on="desk"`, `gpus=1`,
     `inputs=["data"]` or `setup="uv sync"`. A call whose machine is lost runs again on another, unless `once=True`. The other
     arguments are those of `ProcessPoolExecutor`.
     """
@@ -58,13 +58,14 @@ class Executor(concurrent.futures.Executor):
             raise TypeError("initializer must be a callable")
         fields = job_fields(options)
         if packages is not None:
-            fields["with"] = [packages] if isinstance(packages, str) else [os.fspath(package) for package in packages]
+            fields["with"] = [os.fspath(each) for each in ([packages] if isinstance(packages, (str, os.PathLike)) else packages)]
         # Files come back with each call, not at the end of the job.
         outputs = [posixpath.normpath(path).replace("**/", "*") for path in fields.pop("outputs", None) or ["."]]
         outputs = [] if fields.get("noOutput") else ["*" if pattern == "." else pattern for pattern in outputs]
         self._skein, self.pid = Skein(home), os.getpid()
         self._max_workers = min(max_workers or WORKERS_MAX, WORKERS_MAX)
         self._job = worker_job(python, {**fields, "createdFiles": False})
+        self._notices: set[str] = set()
         self._queue = CallQueue()
         self._workers: list[RemoteWorker] = []
         self._modules = ModuleSnapshot(pathlib.Path(self._job["cwd"]))
@@ -213,9 +214,16 @@ class Executor(concurrent.futures.Executor):
         capacity = min(self._max_workers, sum(count for name, count in slots.items() if name not in barred))
         count = min(capacity, len(self._queue.unfinished)) - sum(not worker.is_silent for worker in self._workers)
         if count > 0 and len(self._queue) > 0 and not self._cancelled:
-            job = self._skein.ask("tasks/submit", **self._submission(barred), each={"type": "range", "from": 1, "to": count})["job"]
+            submitted = self._skein.ask("tasks/submit", **self._submission(barred), each={"type": "range", "from": 1, "to": count})
+            # Later workers must get the same versions.
+            self._job.pop("solveAgain", None)
+            if "with" in self._job:
+                for notice in submitted["warnings"]:
+                    if notice not in self._notices:
+                        self._notices.add(notice)
+                        print(f"skein: {notice}", file=sys.stderr)
             for index in range(count):
-                self._workers.append(RemoteWorker(self._pool, job, index))
+                self._workers.append(RemoteWorker(self._pool, submitted["job"], index))
                 self._workers[-1].start()
 
     def _ask_who_leaves(self) -> None:

@@ -425,6 +425,15 @@ export const jobDetailSchema = z.object({
   prefer: z.optional(z.array(z.string())),
   /** The machine whose owner is holding up the job: it could run the job, and no other machine may. */
   owner: z.optional(nodeRefSchema),
+  /** The conda packages that the job has pinned. Absent on a machine that does not have its manifest. */
+  builds: z.optional(
+    z.array(
+      z.object({
+        platform: z.string(),
+        packages: z.array(z.object({ name: z.string(), version: z.string(), build: z.string() })),
+      }),
+    ),
+  ),
   manifest: z.string(),
   tasks: z.array(taskSchema),
   tasksTotal: z.number(),

@@ -55,6 +55,9 @@ export const specOn = <Spec extends { readonly environment?: JobEnvironment | un
   node: NodeId,
 ): Spec => (spec.environment?.ownProgramsOn?.includes(node) === true ? { ...spec, environment: undefined } : spec);
 
+/** Whether a value of `--with` names a file that lists packages. */
+export const isPackageFile = (value: string): boolean => /\.(ya?ml|txt)$/i.test(value);
+
 /** `python` for `python=3.12`. */
 export const packageNameOf = (spec: string): string => /^[\w.-]*/.exec(spec)?.[0] ?? '';
 

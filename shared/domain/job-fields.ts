@@ -184,8 +184,14 @@ export const jobFields = {
   },
   with: {
     flag: '--with <package>',
-    help: 'conda-forge package or environment.yml that the command needs, such as ffmpeg or python=3.12; downloaded once and installed on the machines that run the job; repeatable',
+    help: 'conda-forge package, environment.yml or requirements.txt that the command needs, such as ffmpeg or python=3.12; downloaded once and installed on the machines that run the job; repeatable',
     kind: { type: 'texts' },
+    copied: 'submission',
+  },
+  solveAgain: {
+    flag: '--solve-again',
+    help: 'get the newest versions that --with or --download allows, instead of those of earlier jobs',
+    kind: { type: 'switch' },
     copied: 'submission',
   },
   uses: {

@@ -1,18 +1,19 @@
 /** Package pins as they are stored and sent, and the requests with which machines share packages. */
 import * as z from 'zod/mini';
-import { packageChannel, packageSpecCharsMax, packageSpecsMax, platforms } from '../../shared/domain/environment.ts';
+import { packageChannel, packageSpecCharsMax, platforms } from '../../shared/domain/environment.ts';
 import { programUsesMax } from '../../shared/domain/known-programs.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { count, failureField, hashField, KiB, MiB, text } from './fields.ts';
 import { defineRequest, explained, message, noObservers } from './request-type.ts';
 
 const packagesMax = 2_000;
+export const solvedSpecsMax = 1_000;
 const listOf = <Value>(schema: z.ZodMiniType<Value>, lengthMax: number) =>
   z.array(schema).check(z.maxLength(lengthMax));
 
 /** A name and optionally a version and build. It cannot be an option, a file, an address or another channel. */
 export const packageSpecField = text(packageSpecCharsMax).check(
-  z.regex(/^[a-z0-9_][a-z0-9_.-]*(?:[ =<>!~][\w .*=<>!~,|+]*[\w*])?$/),
+  z.regex(/^[a-z0-9_][a-z0-9_.-]*(?:[ =<>!~][\w .*=<>!~,|+()]*[\w*)])?$/),
   z.refine((spec) => !/\.(conda|bz2|txt|ya?ml|lock|json)$/.test(spec)),
 );
 
@@ -37,8 +38,13 @@ export const environmentDetailsField = z.object({
   script: z.optional(text(20_000)),
 });
 
+/** A spec that may end in the platforms to which it applies. */
+const selectedSpecField = text(2 * packageSpecCharsMax).check(
+  z.refine((spec) => packageSpecField.safeParse(spec.replace(/ \[[\w,-]+\]$/, '')).success),
+);
+
 const solveRequest = {
-  specs: listOf(packageSpecField, packageSpecsMax).check(z.minLength(1)),
+  specs: listOf(selectedSpecField, solvedSpecsMax).check(z.minLength(1)),
   platforms: listOf(platformField, platforms.length).check(z.minLength(1)),
 };
 
@@ -80,7 +86,7 @@ export const environmentRequests = {
   solvePackages: defineRequest({
     service: 'solve-packages',
     who,
-    request: message(32 * KiB, z.object(solveRequest)),
+    request: message(128 * KiB, z.object({ ...solveRequest, again: z.optional(z.boolean()) })),
     response: explained(4 * MiB, z.union([failed, z.object({ builds })])),
     keepsAlive: true,
     perPeerMax: 2,

@@ -22,7 +22,7 @@ const jobFlagGroups: HelpGroups = {
   'Many tasks:':
     '--each-file --each-line --each-row --array --each --batch --split --null --each-machine --each-message --no-header --encoding --first-only --new-only',
   'Input files:': '--input --exclude --gitignore --list-skipped --skip-results --no-copy',
-  'Programs:': '--with --uses --download --setup --setup-files',
+  'Programs:': '--with --solve-again --uses --download --setup --setup-files',
   'Results:':
     '--output --no-output --stdout --keep-order --joblog --into --overwrite --expect-smaller --verify --results-to',
   'Where to run:': '--on --not-on --needs --prefer --policy --assign --race --no-race',

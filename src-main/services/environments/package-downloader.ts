@@ -62,7 +62,14 @@ export class PackageDownloader {
     return (await programPath('micromamba', process.env['PATH'] ?? '')).file;
   }
 
-  solve(specs: readonly string[], platforms: readonly Platform[], signal: AbortSignal): Promise<readonly Build[]> {
+  /** With `again`, the channel's index is read anew. */
+  solve(
+    specs: readonly string[],
+    platforms: readonly Platform[],
+    again: boolean,
+    signal: AbortSignal,
+  ): Promise<readonly Build[]> {
+    if (again) void this.#cleanUp();
     return this.#run(async () => {
       const channel = await this.#openChannel(signal);
       return solvePlatforms((wanted, platform) => channel.solve(wanted, platform, signal), specs, platforms);

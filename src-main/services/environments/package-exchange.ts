@@ -25,7 +25,7 @@ import { installerFiles } from './micromamba-release.ts';
 import type { PackageCache } from './package-cache.ts';
 import { ownPlatform, totalBytes, type PackageDownloader } from './package-downloader.ts';
 
-type PackageLock = ValueOfRecord<typeof records.packageLocks>[number];
+export type PackageLock = ValueOfRecord<typeof records.packageLocks>[number];
 
 /** After this time, a job that may download gets the channel's current versions. */
 const lockFreshMs = 30 * 24 * 3_600_000;
@@ -51,6 +51,14 @@ export interface PackageExchangeOptions {
   readonly changed: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
+}
+
+export interface SolveOptions {
+  /** Whether to replace the result of an earlier solve. */
+  readonly again: boolean;
+  /** Solved instead if the specs have no solution. */
+  readonly fallback?: readonly string[] | undefined;
+  readonly signal: AbortSignal;
 }
 
 interface Operation {
@@ -83,10 +91,11 @@ export class PackageExchange {
       return result.ok ? result.value : { failure: result.failure };
     };
     rpc.serve(requests.findPackages, async ({ pins }) => ({ blobs: await cache.find(pins) }));
-    rpc.serve(requests.solvePackages, ({ specs, platforms }, { peer }, signal) =>
+    rpc.serve(requests.solvePackages, ({ specs, platforms, again = false }, { peer }, signal) =>
       trusts(peer)
         ? answer(async () => ({
-            builds: await this.#lock(specs, platforms, () => downloader.solve(specs, platforms, signal)),
+            builds: (await this.#lock(specs, platforms, again, () => downloader.solve(specs, platforms, again, signal)))
+              .builds,
           }))
         : null,
     );
@@ -121,21 +130,37 @@ export class PackageExchange {
   }
 
   /** Returns a build for each platform that has one. */
-  solve(name: string, specs: readonly string[], platforms: readonly Platform[], signal: AbortSignal) {
+  solve(
+    name: string,
+    specs: readonly string[],
+    platforms: readonly Platform[],
+    options: SolveOptions,
+  ): Promise<PackageLock> {
+    const { again, fallback = [], signal } = options;
     const { rpc, downloader, connected, trusts } = this.#options;
     // Whoever solves chooses the code that this machine will run as its own job.
-    const solve = (): Promise<readonly Build[]> =>
+    const solve = (wanted: readonly string[]): Promise<readonly Build[]> =>
       this.#throughGateway(connected().filter(trusts), {
         here: async () => {
           await this.#borrowMicromamba(signal);
-          return downloader.solve(specs, platforms, signal);
+          return downloader.solve(wanted, platforms, again && wanted === specs, signal);
         },
         at: async (node) =>
           unlessFailed(
-            await rpc.ask(requests.solvePackages, node, { specs: [...specs], platforms: [...platforms] }, signal),
+            await rpc.ask(
+              requests.solvePackages,
+              node,
+              { specs: [...wanted], platforms: [...platforms], again },
+              signal,
+            ),
           ).builds,
       });
-    return this.#lock(specs, platforms, () => this.#track({ name, bytes: 0, total: 0 }, solve));
+    const solveEither = async (): Promise<readonly Build[]> => {
+      const exact = await toResult(() => solve(specs));
+      const hasFallback = fallback.length > 0 && !isDeepStrictEqual(fallback, specs);
+      return !exact.ok && exact.failure.code === 'bad-input' && hasFallback ? solve(fallback) : unwrapResult(exact);
+    };
+    return this.#lock(specs, platforms, again, () => this.#track({ name, bytes: 0, total: 0 }, solveEither));
   }
 
   /** The files, if all of them are on this machine. */
@@ -246,18 +271,23 @@ export class PackageExchange {
     );
   }
 
-  /** An old lock is better than none, so it is used if solving fails. */
-  #lock(specs: readonly string[], platforms: readonly Platform[], solve: () => Promise<readonly Build[]>) {
-    return this.#solving.run(specs.toSorted().join(), async (): Promise<PackageLock['builds']> => {
+  /** An old lock is better than none, so it is used if solving fails, unless the user asked for a new one. */
+  #lock(
+    specs: readonly string[],
+    platforms: readonly Platform[],
+    again: boolean,
+    solve: () => Promise<readonly Build[]>,
+  ) {
+    return this.#solving.run(specs.toSorted().join(), async (): Promise<PackageLock> => {
       const [known, solvedAt] = [this.#findLock(specs, platforms), this.#options.clock.wall()];
-      if (known !== undefined && solvedAt - known.solvedAt < lockFreshMs) return known.builds;
+      if (!again && known !== undefined && solvedAt - known.solvedAt < lockFreshMs) return known;
       const solved = await toResult(solve);
-      if (!solved.ok && known !== undefined) return known.builds;
+      if (!solved.ok && !again && known !== undefined) return known;
       const builds = unwrapResult(solved).map((build) => ({ ...build, packages: build.packages.map(plainPin) }));
       const lock = { specs: specs.toSorted(), platforms: [...platforms], builds, solvedAt };
       this.#locks = [lock, ...this.#locks.filter((other) => other !== known)].slice(0, locksMax);
       await this.#record.write(this.#locks);
-      return builds;
+      return lock;
     });
   }
 

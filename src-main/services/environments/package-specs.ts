@@ -1,52 +1,99 @@
-import { resolve } from 'node:path';
-import * as z from 'zod/mini';
-import { packageChannel, packageSpecsMax } from '../../../shared/domain/environment.ts';
+/** Conda's match specs, reduced to the name, version and build that the solver is given. */
+import { packageChannel, packageNameOf, parsePackageFile, type Build } from '../../../shared/domain/environment.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { packageSpecField } from '../../formats/environments.ts';
-import { readListFile } from '../../os/read-list-file.ts';
+import { specsOn } from './platform-selectors.ts';
 
-const environmentFile = z.object({
-  channels: z.nullish(z.array(z.string())),
-  dependencies: z.array(z.union([z.string(), z.object({ pip: z.unknown() })])),
-});
+const typedCharsMax = 1_000;
 
-/** Conda's own exports name `defaults`, and conda-forge builds the same packages. */
-const acceptedChannels = new Set([packageChannel, 'defaults', 'nodefaults']);
+/** `conda-forge` for its address or one of its platform folders. Other addresses lose their password or token. */
+export const channelNameOf = (text: string): string =>
+  text
+    .replace(/\/\/[^/]*@/, '//')
+    .replace(/\/t\/[^/]+/, '')
+    .replace(/^https?:\/\/(conda\.anaconda\.org|repo\.anaconda\.com|(repo\.)?prefix\.dev)\//, '')
+    .replace(/(\/(noarch|(linux|osx|win)-\w+))?\/?$/, '');
 
-/** Turns the values of `--with`, which are packages or environment files in `cwd`, into package specs. Throws `bad-input`. */
-export async function readPackageSpecs(values: readonly string[], cwd: string): Promise<readonly string[]> {
-  const typed: string[] = [];
-  for (const value of values)
-    typed.push(
-      ...(/\.ya?ml$/i.test(value) ? await readEnvironmentFile(value, cwd) : value.trim().split(/[,\s]+(?=[a-z_])/i)),
-    );
-  const specs = [...new Set(typed.filter((text) => text !== '').map(parsePackageSpec))];
-  if (specs.length <= packageSpecsMax) return specs;
-  throw usageError(msg('packages.tooMany', { max: packageSpecsMax }), msg('packages.nameOnlyDirect'));
+/** Conda's own exports name Anaconda's channels, and conda-forge builds the same packages. */
+const anacondaChannel = /^(defaults|anaconda|(pkgs\/)?(main|r))$/;
+
+export interface MatchSpec {
+  readonly spec: string;
+  readonly channel: string;
+  /** The fields that `spec` cannot express, such as `numpy[md5]`. */
+  readonly ignored: readonly string[];
 }
 
-export function parsePackageSpec(typed: string): string {
-  const [, channel = packageChannel, text = ''] = /^(?:([\w-]+)::)?(.*)$/s.exec(typed.trim()) ?? [];
-  if (channel !== packageChannel) throw otherChannel(channel);
-  const spec = text.replace(/^[\w.-]+/, (name) => name.toLowerCase()).replace(/ *([=<>!~,|]+) */g, '$1');
-  if (packageSpecField.safeParse(spec).success) return spec;
-  throw usageError(msg('packages.invalidSpec', { text: typed }), msg('packages.specExamples'));
+/** Throws `bad-input`, also for a package that must come from another channel. */
+export function parseMatchSpec(typed: string): MatchSpec {
+  const invalid = () =>
+    usageError(msg('packages.invalidSpec', { text: typed.slice(0, typedCharsMax) }), msg('packages.specExamples'));
+  if (typed.length > typedCharsMax) throw invalid();
+  const [, source, text = '', brackets = ''] =
+    /^(?:([^\s[]+)::)?([^[]*)(?:\[(.*)\])?$/.exec(withoutAddress(typed.trim())) ?? [];
+  const field = /(\w+) *= *(?:"([^"]*)"|'([^']*)'|([^\s,'"]+))/g;
+  if (/[^\s,]/.test(brackets.replace(field, ''))) throw invalid();
+  const {
+    channel: named = source ?? packageChannel,
+    version,
+    build,
+    ...others
+  } = Object.fromEntries([...brackets.matchAll(field)].map(([, key = '', ...values]) => [key, values.join('')]));
+  const channel = named === '*' ? packageChannel : channelNameOf(named);
+  if (channel !== packageChannel && !anacondaChannel.test(channel))
+    throw usageError(msg('packages.otherChannel', { channel }), msg('packages.usePip'));
+
+  const plain = normalized(text);
+  const parts = partsOf(plain);
+  const spec =
+    version === undefined && build === undefined
+      ? plain
+      : normalized(`${parts.name} ${version ?? (parts.version || '*')} ${build ?? parts.build}`);
+  if (!packageSpecField.safeParse(spec).success) throw invalid();
+  const ignored = [...Object.keys(others), ...(/\/(linux|osx|win)-\w+$/.test(named) ? ['subdir'] : [])];
+  return { spec, channel, ignored: ignored.map((key) => `${parts.name}[${key}]`) };
 }
 
-const otherChannel = (channel: string): Error =>
-  usageError(msg('packages.otherChannel', { channel }), msg('packages.useSetup'));
+/** The address of a package file, as in `conda list --explicit`, stands for that build. */
+function withoutAddress(text: string): string {
+  const [, folder, file = ''] = /^(https?:\S+)\/([^/]+\.(?:conda|tar\.bz2))(?:#[\w:]+)?$/.exec(text) ?? [];
+  const { name, version, build } = parsePackageFile(file.replaceAll('%21', '!').replaceAll('%2B', '+'));
+  return folder === undefined ? text : `${channelNameOf(folder)}::${name}==${version}=${build}`;
+}
 
-async function readEnvironmentFile(name: string, cwd: string): Promise<readonly string[]> {
-  const text = await readListFile(resolve(cwd, name), { name: '--with', source: name, encoding: undefined });
-  const { parseDocument } = await import('yaml');
-  const document = parseDocument(text, { schema: 'failsafe' });
-  const file = document.errors.length === 0 ? environmentFile.safeParse(document.toJS()).data : undefined;
-  if (file === undefined || file.dependencies.length === 0)
-    throw usageError(msg('packages.invalidFile', { name }), msg('packages.fileExample'));
-  const other = file.channels?.find((channel) => !acceptedChannels.has(channel));
-  if (other !== undefined) throw otherChannel(other);
-  const specs = file.dependencies.filter((entry) => typeof entry === 'string');
-  if (specs.length === file.dependencies.length) return specs;
-  throw usageError(msg('packages.pipSection', { name }), msg('packages.useSetup'));
+const normalized = (text: string): string =>
+  text
+    .trim()
+    .replace(/[ \t]+/g, ' ')
+    .replace(/^[\w.-]+/, (name) => name.toLowerCase())
+    .replace(/ *([=<>!~,|]+) */g, '$1');
+
+/** `version` keeps its operator. */
+function partsOf(spec: string): { readonly name: string; readonly version: string; readonly build: string } {
+  const name = packageNameOf(spec);
+  const rest = spec.slice(name.length);
+  const [, version = rest, build = ''] = /^(.*[\w*)])[ =]([\w.*+]+)$/.exec(rest) ?? [];
+  return { name, version, build };
+}
+
+/** Runtimes of one system and internals of Anaconda's channels. An export lists them, and the solver adds their equivalents. */
+const systemPackage =
+  /^(_.*|.*_(linux|osx|win)-\w+|lib(gcc|stdcxx|gfortran\d*)(-ng)?|libgomp|libcxx(abi)?|libnsl|libuuid|libxcrypt|libedit|ncurses|readline|appnope|vc|vc\d+_runtime|vcomp\d+|vs\d+_runtime|ucrt|icc_rt|intel-openmp|m2w64-.*|msys2-.*|pywin32|(py)?winpty|wincertstore|win_inet_pton|numpy-base)$/;
+
+const isExactBuild = (build: string): boolean => /^[^*]+$/.test(build);
+
+/** A spec of an exported environment without what ties it to one system or channel; none for a system package. */
+export function portableSpecs(spec: string): readonly string[] {
+  const { name, version, build } = partsOf(spec);
+  return systemPackage.test(name) && /^==?\d/.test(version) ? [] : [isExactBuild(build) ? name + version : spec];
+}
+
+/** The names of the specs that were left out of a build, or that it has with another build string. */
+export function inexactPackages(specs: readonly string[], { platform, packages }: Build): readonly string[] {
+  const solved = new Map(packages.map(({ file }) => parsePackageFile(file)).map(({ name, build }) => [name, build]));
+  return specsOn(specs, platform)
+    .map(partsOf)
+    .filter(({ name, build }) => (isExactBuild(build) ? solved.get(name) !== build : !solved.has(name)))
+    .flatMap(({ name }) => (name.startsWith('__') ? [] : name));
 }

@@ -1,5 +1,6 @@
 import { packageNameOf, versionIn, type Build, type Platform } from '../../../shared/domain/environment.ts';
 import { FailureError, toResult, type Failure } from '../../../shared/domain/failure.ts';
+import { specsOn } from './platform-selectors.ts';
 
 type Solve = (specs: readonly string[], platform: Platform) => Promise<Build>;
 
@@ -19,7 +20,7 @@ export async function solvePlatforms(
 ): Promise<readonly Build[]> {
   let firstFailure: Failure | undefined;
   const tryToSolve = async (wanted: readonly string[], platform: Platform): Promise<Build[]> => {
-    const solved = await toResult(() => solve(wanted, platform));
+    const solved = await toResult(() => solve(specsOn(wanted, platform), platform));
     if (solved.ok) return [solved.value];
     if (solved.failure.code !== 'bad-input') throw new FailureError(solved.failure);
     firstFailure ??= solved.failure;
@@ -29,14 +30,16 @@ export async function solvePlatforms(
   for (const platform of platforms) newest.push(...(await tryToSolve(specs, platform)));
   if (newest.length === 0 && firstFailure !== undefined) throw new FailureError(firstFailure);
 
+  const [first = [], ...others] = newest.map(({ platform }) => specsOn(specs, platform));
+  const common = first.filter((spec) => others.every((list) => list.includes(spec)));
   let best: Build[] = [];
-  for (const [key, [model]] of Map.groupBy(newest, (build) => versionsOf(specs, build).join())) {
+  for (const [key, [model]] of Map.groupBy(newest, (build) => versionsOf(common, build).join())) {
     if (model === undefined || best.length === newest.length) break;
     const matching: Build[] = [];
     for (const build of newest)
-      if (versionsOf(specs, build).join() === key) matching.push(build);
-      else matching.push(...(await tryToSolve([...specs, ...versionsOf(specs, model)], build.platform)));
-    const agreeing = matching.filter((build) => versionsOf(specs, build).join() === key);
+      if (versionsOf(common, build).join() === key) matching.push(build);
+      else matching.push(...(await tryToSolve([...specs, ...versionsOf(common, model)], build.platform)));
+    const agreeing = matching.filter((build) => versionsOf(common, build).join() === key);
     if (agreeing.length > best.length) best = agreeing;
   }
   return best;

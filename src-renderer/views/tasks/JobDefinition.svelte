@@ -69,6 +69,10 @@
             >{name}={value}</code
           >{/each}{/if}
     </dd>
+    {#each detail.builds ?? [] as { platform, packages } (platform)}
+      <dt>{t('newJob.packages')}</dt>
+      <dd><code>{platform}: {packages.map(({ name, version }) => `${name}=${version}`).join(' ')}</code></dd>
+    {/each}
     <dt>{t('jobs.submittedFrom')}</dt>
     <dd>{detail.job.submitter.name}</dd>
     <dt>{t('jobs.manifest')}</dt>

@@ -59,10 +59,17 @@ export async function localChannel(packages: Package[]) {
   );
   const downloads: string[] = [];
   const offline = new Set<string>();
+  /** Files that are not published yet, and the names of the channels that were asked for. */
+  const [unlisted, asked] = [new Set<string>(), new Set<string>()];
   const server = createServer(({ url = '', method }, response) => {
-    const [, machine = '', , subdir = '', file = ''] = url.split('/');
+    const [, machine = '', name = '', subdir = '', file = ''] = url.split('/');
+    asked.add(name);
     if (offline.has(machine)) return void response.destroy();
-    const listed = { 'packages.conda': Object.fromEntries(records.filter(([, record]) => record.subdir === subdir)) };
+    const listed = {
+      'packages.conda': Object.fromEntries(
+        records.filter(([archive, record]) => record.subdir === subdir && !unlisted.has(archive)),
+      ),
+    };
     const body =
       file === 'repodata.json'
         ? JSON.stringify({ info: { subdir }, packages: {}, ...listed })
@@ -72,5 +79,13 @@ export async function localChannel(packages: Package[]) {
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = (machine: string) => `http://127.0.0.1:${(server.address() as AddressInfo).port}/${machine}`;
-  return { archives, downloads, offline, address, close: () => void server.close().closeAllConnections() };
+  return {
+    archives,
+    downloads,
+    offline,
+    unlisted,
+    asked,
+    address,
+    close: () => void server.close().closeAllConnections(),
+  };
 }

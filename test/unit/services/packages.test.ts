@@ -8,10 +8,12 @@ import { specOn, versionIn, type Build, type Platform } from '../../../shared/do
 import { FailureError, usageError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { formatProgramUse, parseProgramUse } from '../../../shared/domain/known-programs.ts';
-import { parsePackageSpec, readPackageSpecs } from '../../../src-main/services/environments/package-specs.ts';
+import { readPackageRequest } from '../../../src-main/services/environments/package-request.ts';
+import { parseMatchSpec } from '../../../src-main/services/environments/package-specs.ts';
 import { solvePlatforms } from '../../../src-main/services/environments/solve-platforms.ts';
 
 describe('the values of --with', () => {
+  const readPackageSpecs = async (values: string[], cwd: string) => (await readPackageRequest(values, cwd))?.specs;
   const fromFile = async (content: string | Buffer) => {
     const folder = await mkdtemp(join(tmpdir(), 'skein-with-'));
     onTestFinished(() => rm(folder, { recursive: true }));
@@ -37,8 +39,10 @@ describe('the values of --with', () => {
   });
 
   it.each([
-    ['dependencies: [pip, { pip: [torch] }]', 'lists packages for pip'],
-    ['channels: [bioconda]\ndependencies: [samtools]', 'not from bioconda'],
+    ['dependencies: [pip, { npm: [left-pad] }]', 'invalid entry “npm”'],
+    ['dependencies: &a [*a]', 'is not an environment file'],
+    ['dependencies: [a]\nvariables: [b]', 'invalid entry “variables”'],
+    ['dependencies: [bioconda::samtools]', 'not from bioconda'],
     ['dependencies: [', 'is not an environment file'],
     ['name: empty', 'is not an environment file'],
   ])('are refused with the cause: %s', (text, cause) => expect(fromFile(text)).rejects.toThrow(cause));
@@ -66,12 +70,12 @@ describe('the values of --with', () => {
       fc.property(fc.array(fc.oneof(fc.constantFrom(...parts), fc.string())), (typed) => {
         let spec;
         try {
-          spec = parsePackageSpec(typed.join(''));
+          spec = parseMatchSpec(typed.join('')).spec;
         } catch (error) {
           return void expect(error).toBeInstanceOf(FailureError);
         }
         expect(spec).not.toMatch(/^-|[/\\:[\n@]|\.(conda|txt)$/);
-        expect(parsePackageSpec(spec)).toBe(spec);
+        expect(parseMatchSpec(spec).spec).toBe(spec);
       }),
       { seed: 1, numRuns: 2_000 },
     );

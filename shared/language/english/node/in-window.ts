@@ -127,7 +127,6 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'network.chooseHighPort': 'Start Skein on a port above 1023.',
   'network.chooseOwnAddress': 'Start Skein on one of its addresses.',
   'packages.nameOnlyDirect': 'Name only those that the command uses itself.',
-  'packages.useSetup': 'Enter a command for the others under --setup, such as: pip install NAME',
   'recovery.addAbandonFlag': 'Confirm that these are gone for good: {machines}',
   'run.useInputFlag': 'to send your own file, enter {program} under --input',
   'schedule.givePlanNumber': 'Choose it on the Tasks page.',

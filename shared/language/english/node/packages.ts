@@ -4,12 +4,29 @@ export const packages = {
   'packages.tooMany': 'a job can name at most {max} packages',
   'packages.nameOnlyDirect': 'Name only those that the command uses itself: conda env export --from-history',
   'packages.invalidSpec': '“{text}” is not a package',
-  'packages.specExamples': 'Examples: ffmpeg, python=3.12, "numpy>=2", environment.yml',
+  'packages.specExamples': 'Examples: ffmpeg, python=3.12, "numpy>=2", environment.yml, requirements.txt',
   'packages.otherChannel': 'packages come only from conda-forge, not from {channel}',
-  'packages.useSetup': 'Install the others with a set-up, such as: --setup "pip install NAME"',
   'packages.invalidFile': '{name} is not an environment file with a list of dependencies',
   'packages.fileExample': 'It needs a line such as: dependencies: [python=3.12, numpy]',
-  'packages.pipSection': '{name} lists packages for pip, which Skein cannot pin',
+  'packages.usePip': 'Leave out the channel if conda-forge has the package, or list it for pip in a requirements.txt.',
+  'packages.invalidKey': '{name} has an invalid entry “{key}”',
+  'packages.keyExamples':
+    'Channels, platforms, dependencies and pip are lists. Variables are lines such as NAME: value.',
+  'packages.ignoredKeys': 'Ignored in {name}: {keys}.',
+  'packages.channelsUnused': 'All conda packages come from conda-forge. These channels are not used: {names}.',
+  'packages.mayNeedChannel':
+    'Packages come only from conda-forge, not from {names}. Try other versions, or move the package to the pip section.',
+  'packages.otherBuilds':
+    'The exported builds cannot be installed from conda-forge. Other builds of the same versions are used, and system packages are chosen anew: {names}.',
+  'packages.notListed': 'the platforms of the environment file do not include {system}',
+  'packages.addPlatform': 'Add {names} to that list, or remove the list.',
+  'packages.noCuda':
+    'The conda-forge builds that Skein installs lack CUDA. To use the graphics card, install a CUDA build with pip.',
+  'packages.pathMissing': '{name} names {path}, but there is no such file or Python project',
+  'packages.checkPath': 'Correct the path, or name the package and its version instead.',
+  'packages.pathNotSent': '{name} names {path}, which is not sent: pip looks for it on each machine.',
+  'packages.sendingOutside': 'Sending {path} for pip, from outside the job’s folder.',
+  'packages.secretInList': '{name} seems to contain a password or token, which is sent with the job’s files.',
   'packages.notPinnable': 'the channel has no SHA-256 for {file}',
   'packages.wrongHash': '{file} does not have its pinned SHA-256',
   'packages.checkMirror':

@@ -6,12 +6,31 @@ export const packages: Record<keyof typeof english, string> = {
   'packages.tooMany': 'ein Auftrag kann höchstens {max} Pakete nennen',
   'packages.nameOnlyDirect': 'Nenne nur die, die der Befehl selbst nutzt.',
   'packages.invalidSpec': '„{text}“ ist kein Paket',
-  'packages.specExamples': 'Beispiele: ffmpeg, python=3.12, "numpy>=2", environment.yml',
+  'packages.specExamples': 'Beispiele: ffmpeg, python=3.12, "numpy>=2", environment.yml, requirements.txt',
   'packages.otherChannel': 'Pakete kommen nur von conda-forge, nicht von {channel}',
-  'packages.useSetup': 'Trag für die anderen einen Befehl unter --setup ein, etwa: pip install NAME',
   'packages.invalidFile': '{name} ist keine Umgebungsdatei mit einer Liste von Abhängigkeiten',
   'packages.fileExample': 'Sie braucht eine Zeile wie: dependencies: [python=3.12, numpy]',
-  'packages.pipSection': '{name} nennt Pakete für pip, deren Versionen Skein nicht festlegen kann',
+  'packages.usePip':
+    'Lass den Kanal weg, wenn conda-forge das Paket hat, oder trage es für pip in eine requirements.txt ein.',
+  'packages.invalidKey': '{name} hat einen ungültigen Eintrag „{key}“',
+  'packages.keyExamples':
+    'channels, platforms, dependencies und pip sind Listen. Variablen sind Zeilen wie NAME: Wert.',
+  'packages.ignoredKeys': 'In {name} nicht beachtet: {keys}.',
+  'packages.channelsUnused': 'Alle conda-Pakete kommen von conda-forge. Diese Kanäle werden nicht verwendet: {names}.',
+  'packages.mayNeedChannel':
+    'Pakete kommen nur von conda-forge, nicht von {names}. Versuche andere Versionen, oder verschiebe das Paket in den Abschnitt für pip.',
+  'packages.otherBuilds':
+    'Die exportierten Ausgaben lassen sich nicht von conda-forge installieren. Es werden andere Ausgaben derselben Versionen verwendet und Systempakete neu gewählt: {names}.',
+  'packages.notListed': 'die Plattformen der Umgebungsdatei enthalten {system} nicht',
+  'packages.addPlatform': 'Ergänze {names} in dieser Liste, oder entferne die Liste.',
+  'packages.noCuda':
+    'Den Ausgaben von conda-forge, die Skein installiert, fehlt CUDA. Installiere für die Grafikkarte eine Ausgabe mit CUDA über pip.',
+  'packages.pathMissing': '{name} nennt {path}, aber dort liegt weder eine solche Datei noch ein Python-Projekt',
+  'packages.checkPath': 'Korrigiere den Pfad, oder nenne stattdessen das Paket und seine Version.',
+  'packages.pathNotSent': '{name} nennt {path}, das nicht gesendet wird: pip sucht es auf jedem Rechner.',
+  'packages.sendingOutside': '{path} wird für pip gesendet, obwohl es außerhalb des Auftragsordners liegt.',
+  'packages.secretInList':
+    '{name} scheint ein Passwort oder Token zu enthalten, das mit den Dateien des Auftrags gesendet wird.',
   'packages.notPinnable': 'der Kanal hat keine SHA-256-Prüfsumme für {file}',
   'packages.wrongHash': '{file} hat nicht die festgelegte SHA-256-Prüfsumme',
   'packages.checkMirror':

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join, posix, relative, resolve, sep } from 'node:path';
 import type { Command } from 'commander';
+import { isPackageFile } from '../../../../shared/domain/environment.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { Submission } from '../../../../shared/contract/tasks.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
@@ -96,7 +97,7 @@ async function projectSubmission(context: CliContext, flags: RunFlags): Promise<
     inputs: [...(defaults.inputs ?? []), ...absolute(given.inputs)],
     exclude: [...(defaults.exclude ?? []), ...exclude],
     ...(given.setupFiles && { setupFiles: absolute(given.setupFiles) }),
-    ...(given.with && { with: given.with.map((value) => (/\.ya?ml$/i.test(value) ? resolve(cwd, value) : value)) }),
+    ...(given.with && { with: given.with.map((value) => (isPackageFile(value) ? resolve(cwd, value) : value)) }),
     project: { workdir, setupDir: given.setup === undefined ? '.' : workdir },
   };
 }

@@ -293,6 +293,11 @@ function printDetail(context: CliContext, detail: JobDetail): void {
     ...(cores === undefined ? [] : [formatCountOf(cores, 'core')]),
   ];
   if (takes.length > 0) fields.push(['each takes', takes.join(', ')]);
+  for (const { platform, packages } of detail.builds ?? []) {
+    const list = `${platform}: ${packages.map(({ name, version }) => `${name}=${version}`).join(' ')}`;
+    for (const { 0: line, index } of list.matchAll(/\S.{0,99}(?= |$)|\S+/g))
+      fields.push([index === 0 ? 'packages' : '', line]);
+  }
   if (detail.notOn !== undefined) fields.push(['not on', detail.notOn.map(({ name }) => name).join(', ')]);
   if (detail.prefer !== undefined) fields.push(['prefers', detail.prefer.join(', ')]);
   if (job.after !== undefined) fields.push(['after', job.after.join(', ')]);

@@ -70,9 +70,10 @@ import { inputSizeHint } from './store/input-size-hint.ts';
 import { checkFirstOnly, planFirstTaskOnly } from './plan/first-task-only.ts';
 import { withJobDependencies } from './reuse/job-dependencies.ts';
 import { withEnvironment, withOneEncoder } from './check/job-environment.ts';
-import { surveyPrograms, unsolvedEnvironment } from './check/program-survey.ts';
+import { surveyPrograms } from './check/program-survey.ts';
 import type { EnvironmentParts } from '../../environments/environment-parts.ts';
-import { readPackageSpecs } from '../../environments/package-specs.ts';
+import { readPackageRequest } from '../../environments/package-request.ts';
+import { withPackages } from './plan/package-plan.ts';
 import { withRaceIfPossible } from './plan/race-option.ts';
 import { signJob } from '../job-signature.ts';
 import { probePlacementOutlook, outlookWarnings, machinesToSkip, type ExecutableProbe } from '../executable-probe.ts';
@@ -168,7 +169,7 @@ async function advertiseInputs({ manifests, exchange }: SubmitDependencies, mani
 
 async function submit(
   peer: SubmitDependencies,
-  { stdin, ticket, mayReadInPlace = false, ...input }: CheckedSubmission,
+  { stdin, ticket, mayReadInPlace = false, solveAgain = false, ...input }: CheckedSubmission,
   messages: ClaimedMessages | null,
   { signal, timeoutMs, readings, recorded, numbered, destination, hold }: SubmitOptions & { readonly hold: BlobPin },
   adjust = (plan: SubmissionPlan): SubmissionPlan => plan,
@@ -181,7 +182,12 @@ async function submit(
     jobId((await submit(peer, first, null, { signal, readings, hold }, change)).job);
   let plan = adjust(await planFor(peer, submission, messages, { signal, submit: submitFirst }));
   const survey = await surveyPrograms(peer, plan, submission);
-  plan = await withEnvironment(peer, plan, survey, { download: input.download === true, hold, signal });
+  plan = await withEnvironment(peer, plan, survey, {
+    download: input.download === true,
+    again: solveAgain,
+    hold,
+    signal,
+  });
   const storage = await chooseInputStorage(
     peer,
     plan,
@@ -337,9 +343,9 @@ export async function planFor(
       results.length === 0 ? resolved : { ...resolved, argv: expandResultsPlaceholder(resolved, results) },
     ),
   );
-  const packages = await readPackageSpecs(submission.with ?? [], asked.cwd);
-  if (packages.length > 0 || submission.download === true)
-    requireLevel(peer, packages.length > 0 ? '--with' : msg('feature.downloadingPrograms'), level35);
+  const packages = await readPackageRequest(submission.with ?? [], asked.cwd);
+  if (packages !== null || submission.download === true)
+    requireLevel(peer, packages !== null ? '--with' : msg('feature.downloadingPrograms'), level35);
   const planned = await planSubmission(
     withoutPermissions(submission),
     peer.store.statReader,
@@ -348,10 +354,7 @@ export async function planFor(
     results,
     (files) => findEarlierResults(peer, files, submission.skipResults),
   ).catch((error: unknown) => blameMissingDisk(peer.ledger, submission, error));
-  const whole =
-    packages.length === 0
-      ? planned
-      : { ...planned, spec: { ...planned.spec, environment: unsolvedEnvironment(packages) } };
+  const whole = packages === null ? planned : await withPackages(peer.store, planned, submission, packages);
   const { level } = peer.replica.state().levels;
   const selected = await withWorkspace(peer, await withCreatedFiles(whole, submission, level), submission);
   const current = await withCurrentInputs(peer, submission, selected, { upstream, gathered: results });

@@ -34,6 +34,7 @@ import type { JobManager } from '../job-manager.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
 import { placementConstraintsView } from '../submit/parse/placement-constraints.ts';
 import type { Replica } from '../../replica/replica.ts';
+import { solvedPackages } from './solved-packages.ts';
 import { unreachableReason, type AbsenceDependencies } from './unreachable-reason.ts';
 import { bottleneckOf } from './job-bottleneck.ts';
 import { failedFirstPage } from './failed-first-page.ts';
@@ -163,6 +164,7 @@ export function jobDetail(
   return {
     job: jobView(peer, job),
     ...bottleneckOf(peer, job),
+    ...solvedPackages(manifest),
     argv: [...job.spec.argv],
     env: { ...job.spec.env },
     outputs: [...job.spec.outputs],

@@ -11,6 +11,7 @@ import {
   type StoredBuild,
 } from '../../../../../shared/domain/environment.ts';
 import { fallbackOnFailure, usageError } from '../../../../../shared/domain/failure.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { formatProgramUse } from '../../../../../shared/domain/known-programs.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
@@ -22,16 +23,17 @@ import { nodeRef } from '../../../common/name-resolution.ts';
 import { idOfBuild } from '../../../environments/environments.ts';
 import { installerFiles } from '../../../environments/micromamba-release.ts';
 import { totalBytes } from '../../../environments/package-downloader.ts';
+import type { SolveOptions } from '../../../environments/package-exchange.ts';
+import { inexactPackages } from '../../../environments/package-specs.ts';
 import { type SubmissionPlan } from '../plan/submission-plan.ts';
 import {
-  membersOf,
   platformOfMember,
-  platformsOf,
   unsolvedEnvironment,
   type JobEnvironmentDependencies,
   type Need,
   type ProgramSurvey,
 } from './program-survey.ts';
+import { solveNeed } from './solve-need.ts';
 
 /** The builds, if their packages are on this machine already. */
 async function storedBuilds(peer: JobEnvironmentDependencies, need: Need, hold?: BlobPin): Promise<Build[] | null> {
@@ -78,9 +80,8 @@ export async function previewEnvironment(
 const suitableNodes = (missing: ProgramSurvey['missing']): NodeId[] =>
   [...missing].flatMap(([node, { length }]) => (length === 0 ? node : []));
 
-interface Operation {
+interface Operation extends SolveOptions {
   readonly hold: BlobPin;
-  readonly signal: AbortSignal;
 }
 
 /** Adds the environment to a plan, and downloads what is missing if the submission allows it. Throws a FailureError. */
@@ -100,16 +101,22 @@ export async function withEnvironment(
     const size = forTasks.megabytes * forTasks.platforms.length;
     return { ...plan, remarks: [...plan.remarks, msg('packages.couldDownload', { name: forTasks.title, size })] };
   }
-  const { builds, readyOn } = provided;
+  const { builds, readyOn, solvedAt } = provided;
+  const { packages: request, workspace } = plan;
+  const inexact = [...new Set(builds.flatMap((build) => inexactPackages(request?.specs ?? [], build)))];
   const leftOut = forTasks.nodes.flatMap((node) => {
     const platform = platformOfMember(peer, node);
     if (platform === null || builds.some((build) => build.platform === platform)) return [];
-    const reason = msg('packages.noBuild', { names: forTasks.title, system: platformNames[platform] });
+    const system = platformNames[platform];
+    const reason =
+      request?.platforms.includes(platform) === false
+        ? msg('packages.notListed', { system })
+        : msg('packages.noBuild', { names: forTasks.title, system });
     return msg('packages.leftOut', { name: nodeRef(peer.membership, node).name, reason });
   });
   const script = forTasks.script && (await readFile(join(examplesFolder, forTasks.script), 'utf8'));
   const environment = {
-    packages: forTasks.specs,
+    packages: plan.spec.environment?.packages ?? forTasks.specs,
     platforms: builds.map(({ platform }) => platform),
     bytes: Math.max(...builds.map(({ packages }) => totalBytes(packages))),
     readyOn,
@@ -119,8 +126,13 @@ export async function withEnvironment(
     ...plan,
     spec: { ...plan.spec, environment },
     environment: { builds, checks: uses.map(formatProgramUse), script },
+    // Whenever conda's packages are solved again, so are pip's.
+    ...(workspace &&
+      request &&
+      request.pip.length > 0 && { workspace: { ...workspace, setupKey: `${workspace.setupKey}${solvedAt}` } }),
     remarks: [
       ...plan.remarks,
+      ...(inexact.length === 0 ? [] : [msg('packages.otherBuilds', { names: formatNameList(inexact) })]),
       ...leftOut,
       ...(script ? [msg('packages.substituted', { program: plan.spec.argv[0] ?? '', name: forTasks.title })] : []),
     ],
@@ -139,14 +151,16 @@ async function provideBuilds(
   need: Need,
   nodes: readonly NodeId[],
   mayDownload: boolean,
-  { hold, signal }: Operation,
-): Promise<{ readonly builds: readonly StoredBuild[]; readonly readyOn: readonly NodeId[] } | null> {
+  { hold, signal, again }: Operation,
+): Promise<{
+  readonly builds: readonly StoredBuild[];
+  readonly readyOn: readonly NodeId[];
+  readonly solvedAt: number;
+} | null> {
   const { packages, self } = peer;
-  // Solving for all members keeps the versions the same when the next job is for other machines.
-  const known = [...new Set([...platformsOf(peer, membersOf(peer)), ...need.platforms])];
-  const solved = mayDownload
-    ? await packages.solve(need.title, need.specs, known, signal)
-    : await storedBuilds(peer, need, hold);
+  const { builds: solved, solvedAt } = mayDownload
+    ? await solveNeed(peer, need, { again, signal })
+    : { builds: await storedBuilds(peer, need, hold), solvedAt: 0 };
   if (solved === null) return null;
   const builds = solved.filter(({ platform }) => need.platforms.includes(platform));
   if (builds.length === 0) {
@@ -177,5 +191,5 @@ async function provideBuilds(
     const installer = (await packages.stored(installerFor(build.platform), hold)) ?? [];
     stored.push({ ...build, packages: (await packages.stored(build.packages, hold)) ?? [], installer });
   }
-  return { builds: stored, readyOn: [...statuses].flatMap(([node, { isReady }]) => (isReady ? node : [])) };
+  return { builds: stored, solvedAt, readyOn: [...statuses].flatMap(([node, { isReady }]) => (isReady ? node : [])) };
 }

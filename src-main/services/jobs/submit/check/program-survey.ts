@@ -23,6 +23,7 @@ import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
 import { whyIneligible, type Worker } from '../../../../core/tasks/placement.ts';
 import type { EnvironmentParts } from '../../../environments/environment-parts.ts';
 import { ownPlatform } from '../../../environments/package-downloader.ts';
+import type { PackageRequest } from '../../../environments/package-request.ts';
 import { withInputFeatures } from '../../../environments/program-features.ts';
 import { isAudio, isVideo } from '../../../files/pieces/media-probe.ts';
 import type { OutlookDependencies } from '../../executable-probe.ts';
@@ -37,6 +38,8 @@ export interface Need {
   readonly platforms: readonly Platform[];
   /** An estimate for one platform. */
   readonly megabytes: number;
+  /** Present for the packages of `--with`. */
+  readonly request?: PackageRequest;
 }
 
 export interface ProgramSurvey {
@@ -89,8 +92,8 @@ export async function surveyPrograms(
   const uses = named.slice(0, programUsesMax).map((text) => withInputFeatures(parseProgramUse(text), paths));
   const isSupported = peer.replica.state().levels.level >= level35;
   const forSplit = split === undefined || !isSupported ? [] : await splitTools(peer, paths, split);
-  if (spec.environment !== undefined)
-    return { missing: new Map(), uses, forSplit, forTasks: requestedPackages(peer, spec, spec.environment.packages) };
+  if (plan.packages !== undefined)
+    return { missing: new Map(), uses, forSplit, forTasks: requestedPackages(peer, spec, plan.packages) };
   // With its own PATH or a set-up, a job may bring the programs itself.
   if (uses.length === 0 || spec.env['PATH'] !== undefined || spec.setup !== undefined)
     return { missing: new Map(), uses, forSplit, forTasks: null };
@@ -134,8 +137,11 @@ function needOf(program: string, platforms: readonly Platform[]): Need {
 function requestedPackages(
   peer: OutlookDependencies,
   spec: JobSpec,
-  specs: readonly string[],
+  request: PackageRequest,
 ): ProgramSurvey['forTasks'] {
+  const { specs } = request;
+  // Machines of unlisted platforms are left out later, with a notice.
+  const anywhere = { ...spec, environment: unsolvedEnvironment(specs) };
   const online = new Map(peer.jobs.view.workers().map((worker) => [worker.node, worker]));
   const allowed = membersOf(peer).filter(
     (node) =>
@@ -144,10 +150,10 @@ function requestedPackages(
   );
   const willing = allowed.filter((node) => {
     const worker = online.get(node);
-    return worker === undefined || worker.slots === 0 || wouldRun(peer, spec, worker);
+    return worker === undefined || worker.slots === 0 || wouldRun(peer, anywhere, worker);
   });
   const nodes = [willing, allowed].find(({ length }) => length > 0) ?? [peer.self];
-  return { title: formatPackageNames(specs), specs, nodes, platforms: platformsOf(peer, nodes), megabytes: 0 };
+  return { title: formatPackageNames(specs), specs, request, nodes, platforms: platformsOf(peer, nodes), megabytes: 0 };
 }
 
 async function splitTools(peer: JobEnvironmentDependencies, paths: readonly string[], split: string): Promise<Need[]> {

@@ -11,9 +11,11 @@ const jobFileBytesMax = 65_536;
 /** Warns of secrets that other members can read: in the command, in variables, or in a job file among the inputs. */
 export async function withSecretWarnings(
   plan: SubmissionPlan,
-  { argv, setup = '', env, webhook }: CheckedSubmission,
+  { argv, setup = '', webhook }: CheckedSubmission,
 ): Promise<SubmissionPlan> {
-  const variables = Object.entries(env).flatMap(([name, value]) => (isSecretVariable(name, value) ? name : []));
+  const variables = Object.entries(plan.spec.env).flatMap(([name, value]) =>
+    isSecretVariable(name, value) ? name : [],
+  );
   const files = webhook === undefined ? [] : await jobFilesWith(webhook, plan);
   return {
     ...plan,

@@ -22,6 +22,7 @@ import { mayBeLongJob } from '../../../../core/tasks/long-jobs.ts';
 import type { SplitFile } from '../../../../formats/job-inputs.ts';
 import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { paddedIndex, placeholdersIn, type PlaceholderValues } from '../../../common/placeholders.ts';
+import type { PackageRequest } from '../../../environments/package-request.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { packLines } from '../../../files/manifests/long-list.ts';
 import { checkResultsFolder } from '../../../files/results/results-folder-errors.ts';
@@ -78,6 +79,8 @@ export interface SubmissionPlan {
   }[];
   /** A compact list that replaces `items` for jobs with very many tasks. */
   readonly long?: CompactElementList | undefined;
+  /** What `--with` asks for, and the files whose change makes pip run again. */
+  readonly packages?: PackageRequest & { readonly pipFiles: readonly SelectedFile[] };
   readonly environment?: EnvironmentDetails;
   readonly workspace?: WorkspaceDetails;
   /** The topmost paths of a project that its ignore rules leave out. */
@@ -373,12 +376,16 @@ function specOf(
     ...(submission.assign === undefined ? {} : { assign: submission.assign }),
     ...(claimedMessages === null || claimedMessages.claimed === null ? {} : { messages: claimedMessages.claimed }),
   };
+  checkSpecSize(spec);
+  return spec;
+}
+
+export function checkSpecSize(spec: JobSpec): void {
   const bytes = Buffer.byteLength(JSON.stringify(spec));
   if (bytes > jobSpecBytesMax)
     refuse(
       fail('limit-reached', msg('submit.commandTooLarge', { bytes, max: jobSpecBytesMax }), msg('submit.useInputFile')),
     );
-  return spec;
 }
 
 function stopOf({ stopAfter }: CheckedSubmission): Pick<JobSpec, 'stopAfter'> {

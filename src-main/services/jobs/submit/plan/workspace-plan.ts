@@ -40,14 +40,18 @@ export async function withWorkspace(
   plan: SubmissionPlan,
   submission: CheckedSubmission,
 ): Promise<SubmissionPlan> {
-  const { cwd, project, setup, noOutput } = submission;
+  const { cwd, project, noOutput } = submission;
+  const { setup } = plan.spec;
   if (project === undefined && setup === undefined) return plan;
   const { entries, ignore, ignored } =
     project === undefined
       ? { entries: [], ignore: { exclude: [], git: [] }, ignored: [] }
       : await selectProjectFiles(peer, submission);
   const { workdir, setupDir = workdir ?? '.' } = project ?? {};
-  const needed = setup === undefined ? [] : await setupFiles(peer, submission, setupDir, [...entries, ...plan.shared]);
+  const needed =
+    (submission.setup ?? submission.setupFiles) === undefined || setup === undefined
+      ? []
+      : await setupFiles(peer, submission, setupDir, [...entries, ...plan.shared]);
   // `--input .git` asks for the history, with that of submodules.
   const asked = plan.shared.flatMap(({ path }) => /^(.*\/)?\.git(?=$|\/objects\/)/.exec(path)?.[0] ?? []);
   const dotGits = ignored.filter((path) => isInGitFolder(path) && (asked.includes('.git') || asked.includes(path)));
@@ -72,7 +76,12 @@ export async function withWorkspace(
     shared,
     ...(project && { isPerTask: false, unsent: ignored.filter((path) => !added.has(path)).slice(0, unsentMax) }),
     inputBytes: plan.inputBytes + bytesOf(shared) - bytesOf(plan.shared),
-    workspace: { root: cwd, ignore, setupDir, setupKey: await hashOfSetup(`${setup}\0${setupDir}`, needed) },
+    workspace: {
+      root: cwd,
+      ignore,
+      setupDir,
+      setupKey: await hashOfSetup(`${setup}\0${setupDir}`, [...needed, ...(plan.packages?.pipFiles ?? [])]),
+    },
     spec: {
       ...plan.spec,
       workspace: id,

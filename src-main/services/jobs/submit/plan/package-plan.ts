@@ -1,0 +1,63 @@
+/** Applies `--with` to a plan: its packages, its variables, and a set-up for pip. Nothing is solved here. */
+import { createHash } from 'node:crypto';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { packageSpecsMax } from '../../../../../shared/domain/environment.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import { expandPlaceholders } from '../../../common/placeholders.ts';
+import type { PackageRequest } from '../../../environments/package-request.ts';
+import { taskItemAt } from '../../../files/manifests/long-list.ts';
+import { unsolvedEnvironment } from '../check/program-survey.ts';
+import { PipFiles } from '../select/pip-files.ts';
+import { checkSpecSize, valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
+
+/** Throws a FailureError. */
+export async function withPackages(
+  store: ContentStore,
+  plan: SubmissionPlan,
+  submission: CheckedSubmission,
+  request: PackageRequest,
+): Promise<SubmissionPlan> {
+  const pip = new PipFiles(store, submission);
+  const install = await pip.select(request.pip);
+  const added = new Map(pip.entries.map((entry) => [entry.path, entry]));
+  for (const { path } of plan.shared) added.delete(path);
+  const variables = Object.entries(request.variables).map(([name, value]) => [name, literal(value, plan)] as const);
+  const spec = {
+    ...plan.spec,
+    env: { ...Object.fromEntries(variables), ...plan.spec.env },
+    environment: { ...unsolvedEnvironment(abridged(request.specs)), platforms: request.platforms },
+    ...(install !== undefined && { setup: inSequence(install, plan.spec.setup) }),
+  };
+  checkSpecSize(spec);
+  const usesGpu = spec.gpus !== undefined || spec.needs?.some((need) => /^(gpu|vram)\b/i.test(need)) === true;
+  return {
+    ...plan,
+    spec,
+    packages: { ...request, pipFiles: pip.installed },
+    shared: [...plan.shared, ...added.values()],
+    inputBytes: [...added.values()].reduce(
+      (sum, entry) => sum + (entry.type === 'file' ? entry.bytes : 0),
+      plan.inputBytes,
+    ),
+    remarks: [...(usesGpu ? [msg('packages.noCuda')] : []), ...request.remarks, ...pip.remarks, ...plan.remarks],
+  };
+}
+
+/** Works in sh and in cmd.exe. In sh, a comment or a here-document would swallow a parenthesis on its last line. */
+const inSequence = (first: string, second: string | undefined): string =>
+  second === undefined ? first : `${first} && ( ${second}${/\s#|\n/.test(second) ? '\n' : ' '})`;
+
+/** The log has no room for a whole export. A digest of the rest still tells different environments apart. */
+function abridged(specs: readonly string[]): readonly string[] {
+  if (specs.length <= packageSpecsMax) return specs;
+  const rest = specs.slice(packageSpecsMax - 1);
+  const digest = createHash('sha256').update(rest.join('\n')).digest('hex').slice(0, 16);
+  return [...specs.slice(0, packageSpecsMax - 1), `and-${rest.length}-more=${digest}`];
+}
+
+/** Escapes what a worker would take for a placeholder. */
+function literal(value: string, { items: [first], long }: SubmissionPlan): string {
+  const task = first === undefined ? (taskItemAt({ items: [], long }, 0) ?? { index: 0 }) : valuesOfItem(first);
+  return value.replace(/(?<!\$)\{[^{}]*\}/g, (text) => (expandPlaceholders(text, task) === text ? text : `{${text}}`));
+}

@@ -1,0 +1,138 @@
+/** Merges a job's requirements into one file whose paths are valid on a worker, and selects what they point to. */
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { basename, dirname, join, posix, resolve } from 'node:path';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { readListFile } from '../../../../os/read-list-file.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import { holdsSecret } from '../../../common/secret-text.ts';
+import type { PackageRequest } from '../../../environments/package-request.ts';
+import { isPipArchive, parseRequirements, type PathUse } from '../../../environments/pip-requirements.ts';
+import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { handedFiles } from './handed-files.ts';
+import { selectInputs } from './input-files.ts';
+
+const projectFiles = ['pyproject.toml', 'setup.py', 'setup.cfg'];
+const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
+
+type ListName = 'requirements' | 'constraints';
+
+/** Methods throw a FailureError. */
+export class PipFiles {
+  readonly entries: SelectedEntry[] = [];
+  /** Those of the entries whose change needs another installation. */
+  readonly installed: SelectedFile[] = [];
+  readonly remarks: Text[] = [];
+  readonly #store: ContentStore;
+  readonly #submission: CheckedSubmission;
+  readonly #setupDir: string;
+  readonly #lists: Record<ListName, string[]> = { requirements: [], constraints: [] };
+  readonly #included = new Set<string>();
+
+  constructor(store: ContentStore, submission: CheckedSubmission) {
+    this.#store = store;
+    this.#submission = submission;
+    this.#setupDir = submission.project?.setupDir ?? submission.project?.workdir ?? '.';
+  }
+
+  /** Returns the set-up command, which needs no quoting in any shell; undefined if there is nothing to install. */
+  async select(sources: PackageRequest['pip']): Promise<string | undefined> {
+    const { cwd, project } = this.#submission;
+    for (const { file, text } of sources) {
+      // Conda starts pip in the folder of the environment file.
+      const bases = [...(/\.ya?ml$/i.test(file) ? [] : [resolve(cwd, project?.workdir ?? '.')]), dirname(file)];
+      await this.#read('requirements', file, text, bases);
+    }
+    if (this.#lists.requirements.length === 0) return undefined;
+    const constraints = this.#lists.constraints.length === 0 ? '' : ` -c ${await this.#storeList('constraints')}`;
+    return `python -m pip install --no-input --disable-pip-version-check -r ${await this.#storeList('requirements')}${constraints}`;
+  }
+
+  /** Pip looks for lists and links beside `file`, but for packages in its working folder, which is one of `bases`. */
+  async #read(list: ListName, file: string, text: string, bases: readonly string[]): Promise<void> {
+    if (holdsSecret(text)) this.remarks.push(msg('packages.secretInList', { name: basename(file) }));
+    for (const line of parseRequirements(text)) {
+      if (typeof line === 'string') {
+        this.#lists[list].push(line);
+        continue;
+      }
+      const { use, format } = line;
+      const path = line.path.replace(/^~(?=\/)/, homedir);
+      const isPackage = use === 'package' || use === 'editable';
+      const found = (isPackage ? bases : [dirname(file), ...bases])
+        .map((base) => resolve(base, path))
+        .find((at) =>
+          isPackage && !isPipArchive(at) ? projectFiles.some((name) => existsSync(join(at, name))) : existsSync(at),
+        );
+      const names = { name: basename(file), path };
+      if (use === 'index' || (use === 'links' && (found === undefined || /\.html?$/i.test(path)))) {
+        this.remarks.push(msg('packages.pathNotSent', names));
+        this.#lists[list].push(format(path));
+      } else if (found === undefined) throw usageError(msg('packages.pathMissing', names), msg('packages.checkPath'));
+      else if (use === 'requirements' || use === 'constraints') await this.#include(use, found, bases);
+      else this.#lists[list].push(format(await this.#send(use, found)));
+    }
+  }
+
+  async #include(list: ListName, file: string, bases: readonly string[]): Promise<void> {
+    if (this.#included.has(list + file)) return;
+    this.#included.add(list + file);
+    if (this.#pathInJob(file) === null) this.remarks.push(msg('packages.sendingOutside', { path: file }));
+    await this.#read(
+      list,
+      file,
+      await readListFile(file, { name: '--with', source: file, encoding: undefined }),
+      bases,
+    );
+  }
+
+  #pathInJob(absolute: string): string | null {
+    const { cwd } = this.#submission;
+    return absolute === resolve(cwd) ? '.' : pathWithin(cwd, absolute);
+  }
+
+  /** Returns the path as the set-up sees it. */
+  async #send(use: PathUse, absolute: string): Promise<string> {
+    const { cwd, exclude, project } = this.#submission;
+    const inside = this.#pathInJob(absolute);
+    if (inside === null) this.remarks.push(msg('packages.sendingOutside', { path: absolute }));
+    const target = inside ?? `.skein-pip-${shortHash(absolute)}/${basename(absolute)}`;
+    const isProject = use !== 'links' && !isPipArchive(absolute);
+    const paths =
+      isProject || isPipArchive(absolute)
+        ? [absolute]
+        : (await readdir(absolute).catch(() => [])).filter(isPipArchive).map((name) => join(absolute, name));
+    const { entries, remarks } = await selectInputs(paths, 'shared', {
+      statReader: this.#store.statReader,
+      cwd: inside === null ? dirname(absolute) : resolve(cwd),
+      ...(isProject && { exclude: ['__pycache__/', '.venv/', ...(exclude ?? [])], gitignore: true }),
+    });
+    // `here` sends its project anyway, by its own rules.
+    const isSent = isProject && inside !== null && project !== undefined;
+    if (!isSent) this.remarks.push(...remarks);
+    for (const selected of entries) {
+      const entry = inside === null ? { ...selected, path: `${posix.dirname(target)}/${selected.path}` } : selected;
+      if (!isSent) this.entries.push(entry);
+      if (entry.type === 'file' && (use !== 'editable' || projectFiles.includes(posix.basename(entry.path))))
+        this.installed.push(entry);
+    }
+    return `./${posix.relative(`/${this.#setupDir}`, `/${target}`)}`;
+  }
+
+  /** The name depends on the content, so other requirements make another command. */
+  async #storeList(list: ListName): Promise<string> {
+    // Without the byte order mark, pip on Windows assumes the system's code page.
+    const text = `\ufeff${this.#lists[list].join('\n')}\n`;
+    const name = `.skein-${list}-${shortHash(text)}.txt`;
+    const path = posix.join(this.#setupDir, name);
+    const { hash, bytes } = unwrapResult(await this.#store.putBytes(Buffer.from(text)));
+    this.entries.push(...handedFiles([{ path, hash, at: 0, bytes, mode: 0o644, modifiedMs: null }]));
+    return name;
+  }
+}

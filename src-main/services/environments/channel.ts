@@ -214,6 +214,8 @@ function unsolvable(text: string, platform: Platform): Failure {
 
 function failureOf(text: string): Failure {
   if (/No space left|not enough space/i.test(text)) return fail('disk-full', msg('packages.diskFull')).failure;
+  if (/^Error parsing (MatchSpec|version)/m.test(text))
+    return fail('bad-input', oneLine(text), msg('packages.specExamples')).failure;
   if (/SHA256|File not valid|incorrect downloads/i.test(text))
     return wrongHash(/[\w.+!-]+\.(conda|tar\.bz2)/.exec(text)?.[0] ?? packageChannel);
   const [, network] = /(?:Download error \(\d+\)|Transfer finalized,) ([^[\n]+)/.exec(text) ?? [];

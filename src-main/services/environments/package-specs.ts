@@ -67,7 +67,9 @@ const normalized = (text: string): string =>
     .trim()
     .replace(/[ \t]+/g, ' ')
     .replace(/^[\w.-]+/, (name) => name.toLowerCase())
-    .replace(/ *([=<>!~,|]+) */g, '$1');
+    .replace(/ *([=<>!~,|]+) */g, '$1')
+    // micromamba finds nothing for `numpy=1.26 py312_0`.
+    .replace(/^([\w.-]+=[\w.*!+]+) (?=[\w*])/, '$1=');
 
 /** `version` keeps its operator. */
 function partsOf(spec: string): { readonly name: string; readonly version: string; readonly build: string } {
@@ -86,7 +88,9 @@ const isExactBuild = (build: string): boolean => /^[^*]+$/.test(build);
 /** A spec of an exported environment without what ties it to one system or channel; none for a system package. */
 export function portableSpecs(spec: string): readonly string[] {
   const { name, version, build } = partsOf(spec);
-  return systemPackage.test(name) && /^==?\d/.test(version) ? [] : [isExactBuild(build) ? name + version : spec];
+  return systemPackage.test(name) && /^==?\d/.test(version)
+    ? []
+    : [isExactBuild(build) ? name + version.replace(/^=(?=[\w.!+]+$)/, '==') : spec];
 }
 
 /** The names of the specs that were left out of a build, or that it has with another build string. */

@@ -113,6 +113,7 @@ with skein.Executor(1, packages=pathlib.Path("requirements.txt"), on="bob") as p
     expect(await sh('! skein run --with needs.yml -- true 2>&1')).toMatch(/“samtools”.*not from bioconda/s);
     expect(await sh('! skein run --with windows.yml -- tool 2>&1')).toContain('platforms of the environment file');
     expect(await sh('skein submit --dry-run --gpus 1 --with tool -- tool 2>&1 || true')).toContain('lack CUDA');
+    expect(await sh('! skein run --with "tool>=>1" -- tool 2>&1')).toContain('Examples: ffmpeg');
     expect([...channel.asked]).toEqual(['conda-forge']);
   });
 

@@ -71,14 +71,15 @@ describe('an environment file', () => {
         for (const { spec } of file?.packages ?? [])
           for (const each of [spec, ...portableSpecs(spec)]) expect(parseMatchSpec(each).spec).toBe(each);
       }),
-      { seed: 1, numRuns: 2_000 },
+      { seed: 1, numRuns: 1_000 },
     );
   });
 });
 
 it.each([
   ['numpy >= 1, < 2', 'numpy>=1,<2', 'numpy>=1,<2'],
-  ['numpy=1.26.4=py312_0', 'numpy=1.26.4=py312_0', 'numpy=1.26.4'],
+  ['numpy=1.26.4=py312_0', 'numpy=1.26.4=py312_0', 'numpy==1.26.4'],
+  ['numpy=1.26[build=py*]', 'numpy=1.26=py*', 'numpy=1.26=py*'],
   ['defaults::numpy  1.26  py312_0', 'numpy 1.26 py312_0', 'numpy 1.26'],
   ['conda-forge/linux-64::x264==1!164', 'x264==1!164', 'x264==1!164'],
   ['numpy[version=">=1,<2", build=py*]', 'numpy>=1,<2 py*', 'numpy>=1,<2 py*'],

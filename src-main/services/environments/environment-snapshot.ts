@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { fallbackOnFailure } from '../../../shared/domain/failure.ts';
+import { FailureError, fallbackOnFailure } from '../../../shared/domain/failure.ts';
 import { records } from '../../formats/records.ts';
 import { removeTree } from '../../os/own-folders.ts';
 import type { FileStat, FileStatReader } from '../../ports/file-stats.ts';
 import { StoredRecord } from '../../store/record.ts';
-import { scanTree, type TreeScan } from '../files/workspaces/scan-tree.ts';
+import { readFailure } from '../common/file-failure.ts';
 import type { Workspace } from '../files/workspaces/workspace.ts';
 
 /** Python and Fontconfig write these in normal use, and check them against their sources. */
@@ -12,7 +12,7 @@ const cache = /\/(__pycache__|var\/cache\/fontconfig)$/;
 
 /** Any write changes the ctime, also one by root or through a hard link. The device is left out because a reboot may change it. */
 const stampOf = ({ type, mode, inode, bytes, modifiedMs, changedMs }: FileStat): string =>
-  type === 'folder' ? `${mode}` : `${inode} ${bytes} ${modifiedMs} ${changedMs}`;
+  type === 'folder' ? `${mode}/${changedMs}` : `${inode} ${bytes} ${modifiedMs} ${changedMs}`;
 
 /** How the files of an environment looked after its installation, and after a job's set-up. */
 export class EnvironmentSnapshot {
@@ -27,8 +27,7 @@ export class EnvironmentSnapshot {
   }
 
   async take(stage: 'installed' | 'setUp'): Promise<void> {
-    const { found } = await this.#scan((path) => !cache.test(path));
-    const stamps = [...found].map(([path, stat]): [string, string] => [path, stampOf(stat)]);
+    const stamps = await this.#stampsIn('.');
     await this.#record.write(
       stage === 'installed'
         ? { installed: stamps }
@@ -40,16 +39,44 @@ export class EnvironmentSnapshot {
   async restore(stage: 'installed' | 'latest'): Promise<boolean> {
     const { installed = [], setUp } = (await this.#record.read().catch(fallbackOnFailure(null))) ?? {};
     if (stage === 'installed' && setUp !== undefined) await this.#record.write({ installed });
-    const stamps = new Map(stage === 'installed' ? installed : (setUp ?? installed));
-    const scan = await this.#scan((path) => stamps.has(path)).catch(fallbackOnFailure(null));
-    if (stamps.size === 0 || scan?.found.size !== stamps.size) return false;
-    if ([...scan.found].some(([path, stat]) => stamps.get(path) !== stampOf(stat))) return false;
-    for (const path of scan.ignored.keys())
-      if (!cache.test(path) && !(await removeTree(join(this.#folder, path)))) return false;
-    return true;
+    const stamps = stage === 'installed' ? installed : (setUp ?? installed);
+    const added = stamps.length === 0 ? null : await this.#addedTo(new Map(stamps)).catch(() => null);
+    for (const path of added ?? []) if (!(await removeTree(join(this.#folder, path)))) return false;
+    return added !== null;
   }
 
-  #scan(override: (path: string) => boolean): Promise<TreeScan> {
-    return scanTree(this.#folder, { statReader: this.#statReader, ignore: { exclude: [], git: [] }, override });
+  /** The topmost new paths; null if a known one has changed. Each job waits for this, so only changed folders are listed. */
+  async #addedTo(stamps: ReadonlyMap<string, string>): Promise<string[] | null> {
+    const stats = await this.#statReader.stat(Array.from(stamps.keys(), (path) => `${this.#folder}/${path}`));
+    const folders = ['.'];
+    for (const [at, [path, stamp]] of [...stamps].entries()) {
+      const stat = stats[at];
+      if (!stat) return null;
+      const isSame = stampOf(stat) === stamp;
+      if (stat.type === 'folder' ? !stamp.startsWith(`${stat.mode}/`) : !isSame) return null;
+      // Windows does not update the times of folders on every file system.
+      if (stat.type === 'folder' && (!isSame || process.platform === 'win32')) folders.push(path);
+    }
+    const listings = await Promise.all(folders.map((folder) => this.#list(folder)));
+    return listings.flat().flatMap(({ path }) => (stamps.has(path) ? [] : path));
+  }
+
+  async #stampsIn(folder: string): Promise<[string, string][]> {
+    const entries = await this.#list(folder);
+    const below = await Promise.all(
+      entries.filter(({ stat }) => stat.type === 'folder').map(({ path }) => this.#stampsIn(path)),
+    );
+    return [...entries.map(({ path, stat }): [string, string] => [path, stampOf(stat)]), ...below.flat()];
+  }
+
+  async #list(folder: string): Promise<{ readonly path: string; readonly stat: FileStat }[]> {
+    const absolute = join(this.#folder, folder);
+    const { names, founds } = await this.#statReader
+      .list(absolute, Number.MAX_SAFE_INTEGER)
+      .catch((error: unknown) => Promise.reject(new FailureError(readFailure(absolute, error))));
+    return names.flatMap((name, at) => {
+      const [path, stat] = [`${folder}/${name}`, founds[at]];
+      return stat && !cache.test(path) ? { path, stat } : [];
+    });
   }
 }

@@ -41,14 +41,12 @@ export interface Installation {
 export const activated = (env: Variables, prefix: string, variables: Variables): Variables => ({
   ...variables,
   CONDA_PREFIX: prefix,
-  // Python would otherwise prefer what the machine's owner has installed with pip.
-  PYTHONNOUSERSITE: '1',
-  // pip --user, R and npm -g would otherwise install into the owner's home, where every job finds the result.
-  PYTHONUSERBASE: prefix,
+  // Python, R and npm would otherwise load packages from the owner's home, and install them there for every job.
+  PYTHONUSERBASE: join(prefix, '.local'),
   R_LIBS_USER: join(prefix, 'lib', 'R', 'library'),
   NPM_CONFIG_PREFIX: prefix,
   ...env,
-  PATH: [variables['PATH'], env['PATH']].filter(Boolean).join(delimiter),
+  PATH: [variables['PATH'], join(prefix, '.local', 'bin'), env['PATH']].filter(Boolean).join(delimiter),
 });
 
 /** Returns the variables that the packages set. Throws a FailureError. The build's blobs must be in the store. */

@@ -81,7 +81,11 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     attemptsHome: join(root, 'attempts'),
     exchange,
     held: { put: () => Promise.reject(new Error('no task here leaves files')), latestCheckpoint: async () => null },
-    environments: { use: () => Promise.reject(new Error('no job here has packages')), stop: async () => undefined },
+    environments: {
+      preinstall: async () => undefined,
+      use: () => Promise.reject(new Error('no job here has packages')),
+      stop: async () => undefined,
+    },
     workspaces: new Workspaces(join(root, 'workspaces'), store, silentLogger),
     attached: new AttachedTasks(bulk, localSockets, clock),
     gpus: new GpuAllocator(Promise.resolve([])),

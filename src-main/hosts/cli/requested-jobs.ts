@@ -1,6 +1,7 @@
 import { dirname, resolve } from 'node:path';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { isWorkflow, parseScheduleOptions, type JobSchedule } from '../../../shared/domain/plan.ts';
+import { systemFolders } from '../../../shared/domain/system-folders.ts';
 import { listBytesMax, decodeListFile, readListFile } from '../../os/read-list-file.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { promptUser, isYes, requireTerminal } from './prompt.ts';
@@ -174,6 +175,9 @@ function applyOverrides(read: Submission, overrides: Partial<Submission>, here: 
   const overridden =
     overrides.noOutput === true ? { outputs: [] } : overrides.outputs === undefined ? {} : { noOutput: false };
   const submission = { ...read, ...cliDefaults(), ...overridden, ...overrides, env: { ...read.env, ...overrides.env } };
+  // Leaving out one more folder must not bring back the recycle bins.
+  if (overrides.exclude !== undefined)
+    submission.exclude = [...systemFolders.filter((folder) => read.exclude?.includes(folder)), ...overrides.exclude];
   if (resolve(submission.cwd) === here || overrides.cwd !== undefined) return submission;
   const { each, inputs } = overrides;
   const absolute = (paths: readonly string[]): string[] => paths.map((path) => resolve(here, path));

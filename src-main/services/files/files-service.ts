@@ -5,6 +5,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
 import { FailureError, unwrapResult, fail, type FailureCode } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
+import { systemFolders } from '../../../shared/domain/system-folders.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
@@ -17,9 +18,6 @@ import { InputPatterns } from './inputs/input-patterns.ts';
 import { selectFiles } from './inputs/file-selection.ts';
 import { tasksPerJobMax } from '../../core/machine/limits.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
-
-/** Hidden files, and the thumbnails, snapshots and recycle bins of a NAS or of Windows. */
-const unwanted = ['.*', '@eaDir/', '#recycle/', '#snapshot/', '$RECYCLE.BIN/', '$Recycle.Bin/'];
 
 const entriesMax = 500;
 
@@ -37,7 +35,7 @@ export function createFilesService(
       const options = {
         statReader,
         cwd,
-        inputs: new InputPatterns(cwd, { exclude: unwanted }),
+        inputs: new InputPatterns(cwd, { exclude: ['.*', ...systemFolders] }),
         filesMax: tasksPerJobMax,
       };
       const { entries } = unwrapResult(await selectFiles(paths, { ...options, foldersWhole: true, mayMiss: true }));

@@ -4,7 +4,7 @@ const colorants = {
   9: [0.67348, 0.27904, -0.00194, 0.16566, 0.67534, 0.02998, 0.12505, 0.04561, 0.79684],
   12: [0.51512, 0.2412, -0.00105, 0.29198, 0.69225, 0.04189, 0.1571, 0.06657, 0.78407],
 } as const;
-const names = { 1: 'sRGB', 9: 'BT.2020', 12: 'Display P3' } as const;
+const names = { 1: 'sRGB', 9: 'BT.2020', 12: 'DisplayP3' } as const;
 const d50 = [0.9642, 1, 0.82491];
 const srgbCurve = [2.4, 1 / 1.055, 0.055 / 1.055, 1 / 12.92, 0.04045];
 
@@ -49,7 +49,7 @@ export function iccProfile(primaries: keyof typeof colorants): Buffer {
     size,
     0,
     version,
-    'mntrRGB XYZ ',
+    ...['mntr', 'RGB ', 'XYZ '],
     ...date,
     'acsp',
     Buffer.alloc(28),

@@ -33,7 +33,7 @@ async function describe({ probe, source }: Conversion): Promise<string> {
     '-ping',
     source,
     '-format',
-    '%[colorspace] %[profiles] ',
+    '%[colorspace],%[profiles],',
     'info:',
   ];
   return (await probe(argv))?.stdout ?? '';

@@ -19,7 +19,7 @@ const undecodedPacketsMax = 2;
 /** FFmpeg skips what it cannot decode and exits with 0. With `-xerror` it would also stop at harmless flaws. */
 function checkDecoding({ remark }: Conversion, stderr: string): void {
   // What comes before is from probing, which may start in the middle of a frame. Indented lines are tags.
-  const log = stderr.slice(Math.max(0, stderr.indexOf('Stream mapping:'))).replace(/^ .*: .*/gm, '');
+  const log = stderr.slice(Math.max(0, stderr.search(/^Stream mapping:/m))).replace(/^ .*: .*/gm, '');
   rejectDamage(log, lostPicture);
   const count = [...log.matchAll(undecodedPacket)].reduce((sum, [, repeats = 0]) => sum + 1 + Number(repeats), 0);
   if (count > undecodedPacketsMax) reject(msg('verify.undecoded', { count }));

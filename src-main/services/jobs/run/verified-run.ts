@@ -36,7 +36,7 @@ class ProcessEnded extends Error {
   readonly end: ProcessExit | AttemptEnd;
 
   constructor(end: ProcessExit | AttemptEnd) {
-    super('a process of a verified task did not succeed');
+    super();
     this.end = end;
   }
 }

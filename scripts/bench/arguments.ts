@@ -245,6 +245,7 @@ const lanFolders = ({ keep, checkout }: Values) => ({
 function speedupOptions(values: Values): SpeedupOptions {
   return {
     rows: rows(values, workloadNames),
+    rounds: count(values, 'rounds'),
     linkMegabits: (values.link ?? '50,200,1000').split(',').map((link) => count({ ...values, link }, 'link')),
     contenders: values['no-rivals'] ? ['skein'] : rows(values, contenderNames, 'contender'),
     ...lanFolders(values),

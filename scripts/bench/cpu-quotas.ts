@@ -29,6 +29,8 @@ export class CpuQuotas {
       writeFileSync(join(folder, 'cpu.cfs_period_us'), String(periodUs));
       writeFileSync(join(folder, 'cpu.cfs_quota_us'), String(quotaUs));
     } else writeFileSync(join(folder, 'cpu.max'), `${quotaUs} ${periodUs}`);
+    // Other programs on this computer get what the machines leave.
+    writeFileSync(join(folder, isV1 ? 'cpu.shares' : 'cpu.weight'), isV1 ? '28672' : '2800');
     return ['/bin/sh', '-c', 'echo $$ > "$0" && exec "$@"', join(folder, 'cgroup.procs')];
   }
 

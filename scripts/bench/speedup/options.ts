@@ -11,6 +11,8 @@ export interface SpeedupOptions {
   readonly contenders: readonly Contender[];
   /** A folder that keeps inputs and reference results for later runs, and each row's logs and attempts. */
   readonly keep: string | undefined;
+  /** How often Skein and GNU Parallel run in each row. */
+  readonly rounds: number;
   readonly checkout: string | undefined;
 }
 

@@ -16,7 +16,7 @@ import { measureLink, measureSpeeds } from './capacity.ts';
 import { runParallel, runSkein, runXargs, type LocalRun } from './contenders.ts';
 import { lowerBoundSeconds } from './lower-bound.ts';
 import { contenderNames, type SpeedupOptions, type WorkloadName } from './options.ts';
-import { judgeSpeedup, type SpeedupRow } from './targets.ts';
+import { judgeSpeedup, mediansOf, type SpeedupRow } from './targets.ts';
 import { verifyResults } from './verify-results.ts';
 import { workloads } from './workloads.ts';
 
@@ -29,13 +29,18 @@ interface Bench {
   readonly folder: string;
   /** Command prefixes that limit a process to a machine's share. */
   readonly quotas: Readonly<Record<MachineName, readonly string[]>>;
-  readonly results: { speeds: number[]; readonly rows: SpeedupRow[]; readonly failed: FailedStep[] };
+  readonly results: {
+    speeds: number[];
+    readonly rows: SpeedupRow[];
+    readonly rounds: SpeedupRow[];
+    readonly failed: FailedStep[];
+  };
 }
 
 /** Prints the table to standard error and one JSON document to standard output. */
 export async function runSpeedup(options: SpeedupOptions): Promise<number> {
   checkHost(options);
-  const results: Bench['results'] = { speeds: [], rows: [], failed: [] };
+  const results: Bench['results'] = { speeds: [], rows: [], rounds: [], failed: [] };
   await withTempFolder('speedup', [], async (temporary) => {
     const groups = new CpuQuotas(100);
     const quota = (name: MachineName) => groups.inside(name, shares[name]);
@@ -54,7 +59,8 @@ export async function runSpeedup(options: SpeedupOptions): Promise<number> {
   for (const { what, why } of results.failed) logProgress(`FAILED: ${what}: ${why}`);
   const caveats = [
     'the machines are cgroups and network namespaces of one computer, and share its disk and memory',
-    'each time is one run of the whole command; Skein has its default settings, and GNU Parallel reuses its ssh connections',
+    'Skein and GNU Parallel take turns, and their times are medians of the whole command; xargs runs once',
+    'Skein has its default settings, and GNU Parallel reuses its ssh connections',
     'the bound assumes that files are sent uncompressed, and that sending, cutting and joining use no processor time',
   ];
   const head = { v: 1, kind: 'SpeedupBench', at: new Date().toISOString(), machine: hostInfo() };
@@ -101,7 +107,13 @@ async function measureWorkload(bench: Bench, name: WorkloadName): Promise<void> 
   );
   const megabytes = round(local.tasks.reduce((sum, task) => sum + task.inputBytes, 0) / 1e6, 0);
   logProgress(`bench: ${name}, ${megabytes} MB, xargs: ${round(local.seconds, 1)} s`);
-  for (const megabits of bench.options.linkMegabits) await measureRow(bench, name, megabits, { ...local, folder });
+  for (const megabits of bench.options.linkMegabits) {
+    const rounds: SpeedupRow[] = [];
+    while (rounds.length < bench.options.rounds)
+      rounds.push(await measureRow(bench, name, megabits, { ...local, folder }));
+    bench.results.rounds.push(...rounds);
+    bench.results.rows.push({ workload: name, megabits, ...mediansOf(rounds) });
+  }
 }
 
 async function measureRow(
@@ -109,7 +121,7 @@ async function measureRow(
   name: WorkloadName,
   megabits: number,
   local: LocalRun & { readonly folder: string },
-): Promise<void> {
+): Promise<SpeedupRow> {
   const { options, results, quotas } = bench;
   const workload = workloads[name];
   const keep = join(bench.folder, `${name}-${megabits}`);
@@ -123,7 +135,6 @@ async function measureRow(
   const bytesPerSecond = await measureLink(laptop.host, desktop.host);
   const bound = lowerBoundSeconds(local.tasks, { speeds: results.speeds, bytesPerSecond }, 'pieces' in workload);
   const seconds: SpeedupRow['seconds'] = { xargs: round(local.seconds), bound: round(bound) };
-  results.rows.push({ workload: name, megabits, bytesPerSecond, seconds });
   const outputs = local.tasks.map((task) => task.output);
   for (const contender of options.contenders.filter((one) => one !== 'xargs')) {
     const step = `${name}, ${megabits} Mbit/s, ${contender}`;
@@ -136,4 +147,5 @@ async function measureRow(
       logProgress(`bench: ${step}: ${round(took, 1)} s`);
     });
   }
+  return { workload: name, megabits, bytesPerSecond, seconds };
 }

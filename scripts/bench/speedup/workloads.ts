@@ -28,6 +28,8 @@ function recipe(name: string, chosen: Readonly<Record<string, string>> = {}): Om
 }
 
 const ffmpeg = 'ffmpeg -nostdin -v error';
+const frames = (file: string): string =>
+  `"$(ffprobe -v error -select_streams V -count_packets -show_entries stream=nb_read_packets -of csv=p=0 ${file})"`;
 const videos = recipe('videos', { height: '480' });
 
 export const workloads: Readonly<Record<WorkloadName, Workload>> = {
@@ -35,9 +37,10 @@ export const workloads: Readonly<Record<WorkloadName, Workload>> = {
   film: {
     writeInputs: writeFilm,
     ...videos,
+    // Like Skein, the script encodes the sound while the pieces run, and counts the frames of the result.
     pieces: {
-      cut: `${ffmpeg} -i film.mov -an -c copy -f segment -segment_time 5 -reset_timestamps 1 piece%03d.mov`,
-      join: `printf 'file %s\\n' piece*.mp4 > list && ${ffmpeg} -f concat -i list -i film.mov -map 0:v -map 1:a -c copy -movflags +faststart film-480p.mp4`,
+      cut: `${ffmpeg} -i film.mov -an -c copy -f segment -segment_time 5 -reset_timestamps 1 piece%03d.mov && { ${ffmpeg} -i film.mov -vn -c:a aac sound.m4a & }`,
+      join: `wait && printf 'file %s\\n' piece*.mp4 > list && ${ffmpeg} -f concat -i list -i sound.m4a -map 0:v -map 1:a -c copy -movflags +faststart film-480p.mp4 && test ${frames('film.mov')} = ${frames('film-480p.mp4')}`,
     },
   },
   clips: { writeInputs: writeClips, ...videos },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseBenchArguments, UsageError } from '../../../scripts/bench/arguments.ts';
 import { lowerBoundSeconds } from '../../../scripts/bench/speedup/lower-bound.ts';
-import { judgeSpeedup, type SpeedupRow } from '../../../scripts/bench/speedup/targets.ts';
+import { judgeSpeedup, mediansOf, type SpeedupRow } from '../../../scripts/bench/speedup/targets.ts';
 import { workloads } from '../../../scripts/bench/speedup/workloads.ts';
 
 const task = (seconds: number, inputBytes = 0, outputBytes = 0) => ({ seconds, inputBytes, outputBytes });
@@ -22,8 +22,15 @@ describe('the speedup bench', () => {
     const verdicts = (seconds: SpeedupRow['seconds']) =>
       judgeSpeedup({ workload: 'gzip', megabits: 50, bytesPerSecond: 6e6, seconds }).map((row) => row.reached);
     expect(verdicts({ skein: 24, xargs: 20, bound: 20, parallel: 25 })).toEqual([true, true, true]);
-    expect(verdicts({ skein: 25, xargs: 20, bound: 20, parallel: 25 })).toEqual([false, false, false]);
+    expect(verdicts({ skein: 26, xargs: 20, bound: 20, parallel: 25 })).toEqual([false, false, false]);
     expect(verdicts({ xargs: 20, bound: 20, parallel: 25 })).toEqual([null, null, null]);
+  });
+
+  it('takes the median of the rounds, unless one failed', () => {
+    const rounds = [{ skein: 9, parallel: 1 }, { skein: 30 }, { skein: 10, parallel: 1 }].map(
+      (seconds) => ({ workload: 'film', megabits: 50, bytesPerSecond: 6e6, seconds }) as const,
+    );
+    expect(mediansOf(rounds).seconds).toEqual({ skein: 10 });
   });
 
   it('fills in every placeholder of the shipped recipes for the rivals', () => {

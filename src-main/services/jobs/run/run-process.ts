@@ -67,7 +67,8 @@ export async function runProcess(
     memoryBytes: spec.memoryBytes,
     cores: spec.cores,
     outlivesLease: !context.isLeased,
-    yields: work.submitter !== context.self,
+    // A submitter's own tasks must not starve the node that sends the other machines their inputs.
+    yields: work.submitter !== context.self || (work.taskCount > 1 && (spec.files?.ownBytes ?? 0) > 0),
   };
   const request = (await workspace?.enter(files, plain, hold, stop)) ?? plain;
   return runVerified({ spec, item, request, context, signal: stop }, (command) =>

@@ -42,6 +42,8 @@ const plannedPieceSchema = z.discriminatedUnion('type', [
     seconds: z.number(),
     /** Null for the last piece. */
     count: z.nullable(z.int()),
+    /** For a predicted piece, whose `first` and `count` are unknown: the time of the next piece's first packet. */
+    until: z.optional(z.number()),
     /** The times of earlier key frames to seek to, nearest first. */
     seeks: z.array(z.number()),
     leavesSound: z.boolean(),
@@ -85,5 +87,7 @@ export const jobSourcesSchema = z.object({
   copy: z.enum(['always', 'if-room', 'never']),
   /** Set while they are copied for a client that does not know the job's number yet. */
   isUnannounced: z.optional(z.boolean()),
+  /** Set until a scan of the files has confirmed the tasks' pieces. */
+  isPredicted: z.optional(z.boolean()),
 });
 export type JobSources = z.infer<typeof jobSourcesSchema>;

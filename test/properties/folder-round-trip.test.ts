@@ -86,6 +86,7 @@ beforeAll(async () => {
   delivery = new ResultDelivery({
     pieces: {
       join: () => expect.unreachable('nothing is split'),
+      check: () => Promise.resolve(),
       canJoin: async () => true,
       spill: () => expect.unreachable('nothing is split'),
     },

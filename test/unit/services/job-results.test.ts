@@ -61,6 +61,7 @@ describe('results', () => {
     new ResultDelivery({
       pieces: {
         join: () => expect.unreachable('nothing is split'),
+        check: () => Promise.resolve(),
         canJoin: async () => true,
         spill: () => expect.unreachable('nothing is split'),
       },

@@ -27,7 +27,7 @@ async function cutter() {
     }
     return all;
   };
-  return { root, select, cut };
+  return { root, select, cut, pieces, operation, store };
 }
 
 describe('pieces that are cut on demand', { timeout: 120_000 }, () => {
@@ -71,5 +71,57 @@ describe('pieces that are cut on demand', { timeout: 120_000 }, () => {
     const planned = await packets(true);
     expect(planned).toHaveLength(3);
     expect(planned).toEqual(await packets(false));
+  });
+});
+
+describe('predicted pieces', { timeout: 120_000 }, () => {
+  it('of a text are those of its scan', async () => {
+    const { select, pieces, operation } = await cutter();
+    const texts = fc.string({ unit: fc.constantFrom(...'ab\n'), minLength: 5, maxLength: 40 });
+    await fc.assert(
+      fc.asyncProperty(texts, fc.integer({ min: 1, max: 9 }), async (text, amount) => {
+        const file = await select('in.txt', text);
+        const request = {
+          size: { unit: 'bytes', amount },
+          hasHeader: true,
+          results: [],
+          command: [],
+          isInPlace: true,
+        } as const;
+        expect(await pieces.predict(file, request, operation)).toEqual(await pieces.cut(file, request, operation));
+      }),
+      { seed: 1, numRuns: 50 },
+    );
+  });
+
+  it.skipIf(!isUsable('ffmpeg')).each([
+    ['mov', 30],
+    ['mkv', 250],
+  ])('of a .%s file with groups of %i frames are those of its scan', async (ending, group) => {
+    const { root, select, pieces, operation, store } = await cutter();
+    const ffmpeg = async (words: string) =>
+      unwrapResult(await runTool(`ffmpeg -v error ${words}`.split(' '), { cwd: root }));
+    await ffmpeg(
+      `-f lavfi -i testsrc=s=32x32:r=30000/1001 -f lavfi -i sine=r=8000 -t 80 -c:a aac -g ${group} in.${ending}`,
+    );
+    const file = await select(`in.${ending}`);
+    const request = {
+      size: { unit: 'parts', amount: 3 },
+      hasHeader: false,
+      results: ['out.mp4'],
+      command: [],
+      isInPlace: false,
+    } as const;
+    const [predicted, scanned] = [
+      await pieces.predict(file, request, operation),
+      await pieces.cut(file, request, operation),
+    ];
+    expect({ ...predicted, pieces: predicted.pieces.length }).toEqual({ ...scanned, pieces: 3 });
+    const packets = async (piece: (typeof scanned.pieces)[number]) => {
+      const { hash, at, bytes } = 'hash' in piece ? piece : await pieces.extract(file, piece, operation);
+      await select('piece', Buffer.from(unwrapResult(await store.read(hash, Infinity)).subarray(at, at + bytes)));
+      return ffmpeg('-i piece -c copy -f framecrc -');
+    };
+    for (const at of [0, 1]) expect(await packets(predicted.pieces[at]!)).toBe(await packets(scanned.pieces[at]!));
   });
 });

@@ -45,6 +45,7 @@ beforeEach(async () => {
     ledger,
     pieces: {
       join: () => expect.unreachable('nothing is split'),
+      check: () => Promise.resolve(),
       canJoin: async () => true,
       spill: () => expect.unreachable('nothing is split'),
     },

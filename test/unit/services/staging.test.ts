@@ -236,6 +236,7 @@ describe('files between submitter and worker', () => {
       new ResultDelivery({
         pieces: {
           join: () => expect.unreachable('nothing is split'),
+          check: () => Promise.resolve(),
           canJoin: async () => true,
           spill: () => expect.unreachable('nothing is split'),
         },

@@ -14,6 +14,10 @@ export const split = {
   'split.headerKeptOnce': 'Every piece’s result started with this line, so it was kept once as the header: {line}',
   'split.noCutPoint':
     '{name} is processed whole: it is short, or has no place where it can be cut without losing frames.',
+  'split.mispredicted': 'its file changed, or has to be cut differently',
+  'split.startedAgain':
+    'Job {job} started while its file was being read. This job replaces it, because the file changed or has to be cut differently.',
+  'split.notScanned': 'The submission ended before the file was cut into pieces. Submit the job again.',
   'split.usedWhole': '{name} is processed whole, on one machine: {reason}',
   'split.sourceGone':
     'The sound of {path} is needed to join its pieces, but that file was moved or changed. Put it back.',

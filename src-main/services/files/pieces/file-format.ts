@@ -40,6 +40,10 @@ export interface FileFormat {
   readonly units: readonly CutRequest['size']['unit'][];
   /** Returns the paths or the plans of the pieces. */
   cut(source: string, request: CutRequest, context: FormatContext): Promise<Cut<string | PlannedPiece>>;
+  /** Plans the pieces that `cut` is expected to make, reading little of the file. Null if only a scan can tell. */
+  predict?(source: string, request: CutRequest, context: FormatContext): Promise<Cut<PlannedPiece> | null>;
+  /** Verifies the result of piece number `at` ahead of the join, in which it has the same name. Throws what the join would. */
+  check?(name: string, at: number, split: SplitFile, context: FormatContext): Promise<void>;
   /** `pieces` and `target` are names in the context's folder. */
   join(pieces: readonly string[], target: string, split: SplitFile, context: FormatContext): Promise<void>;
 }

@@ -6,7 +6,7 @@ import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { SplitFile } from '../../../formats/job-inputs.ts';
 import type { FormatContext } from './file-format.ts';
-import { ffmpeg, isVideo, lengthToleranceSeconds, mainStream, spanOf } from './media-probe.ts';
+import { ffmpeg, isVideo, lengthToleranceSeconds, mainStream, probeMedia, spanOf, type Media } from './media-probe.ts';
 import { withParameterSets } from './parameter-sets.ts';
 import { replacePicture } from './replace-picture.ts';
 import { addSourceTracks } from './source-tracks.ts';
@@ -22,7 +22,7 @@ export async function joinMedia(
   context: FormatContext,
 ): Promise<void> {
   const starts = isVideo(target) && split.starts?.length === pieces.length ? split.starts : undefined;
-  const parts = await measureParts(pieces, context);
+  const parts = await measureParts(pieces, split, context);
   const [first = ''] = pieces;
   let seconds = parts.map((part) => part.seconds);
   if (starts === undefined) {
@@ -34,7 +34,7 @@ export async function joinMedia(
     const codec = /\.flac$/i.test(target) ? [] : ['-c', 'copy'];
     await context.run([...ffmpeg, ...concat, '-i', first, '-map', '0', '-map_metadata', '1', ...codec, target]);
   } else {
-    seconds = pieceLengths(parts, starts, split.end);
+    seconds = parts.map((part, at) => pieceLength(part, at, split));
     const picture = `picture${extname(target)}`;
     await context.run([
       ...ffmpeg,
@@ -55,7 +55,8 @@ export async function joinMedia(
       for (const [at, piece] of pictures.entries()) pictures[at] = await withParameterSets(piece, context);
     await writeList(pictures, seconds, context);
     const delayed = (offset = 0): string[] => ['-itsoffset', offset.toFixed(6), ...concat];
-    if (split.hasTracksInFirst === true) await replacePicture(first, delayed(parts[0]?.offset), target, context);
+    if (split.hasTracksInFirst === true)
+      await replacePicture(first, delayed(parts[0]?.offset), target, context, parts[0]?.media);
     else await addSourceTracks(split, delayed(starts[0]), target, context);
   }
   const [whole] = await measure([target], context);
@@ -70,6 +71,13 @@ export async function joinMedia(
     );
 }
 
+export async function checkMedia(name: string, at: number, split: SplitFile, context: FormatContext): Promise<void> {
+  const [part] = await measureParts([name], split, context);
+  if (part === undefined || !isVideo(name) || split.starts === undefined) return;
+  pieceLength(part, at, split);
+  if (at === 0) part.media ??= await probeMedia(name, context);
+}
+
 /** The main stream of a result. */
 interface Part {
   readonly description: string;
@@ -78,6 +86,8 @@ interface Part {
   /** When it starts, relative to the file's earliest stream. */
   readonly offset: number;
   readonly seconds: number;
+  /** All tracks of a first piece, if it was verified ahead of the join. */
+  media?: Media;
 }
 
 /** Starting FFmpeg takes longer than reading a piece, so one process lists the packets of several. */
@@ -104,29 +114,38 @@ async function measure(paths: readonly string[], { run }: FormatContext): Promis
   });
 }
 
-async function measureParts(pieces: readonly string[], context: FormatContext): Promise<readonly Part[]> {
-  const parts: Part[] = [];
-  for (let at = 0; at < pieces.length; at += inputsPerProcess)
-    parts.push(...(await measure(pieces.slice(at, at + inputsPerProcess), context)));
+/** The results that have been measured, by their names, which contain their hashes. After a restart, they are measured again. */
+const measured = new WeakMap<SplitFile, Map<string, Part>>();
+
+async function measureParts(
+  pieces: readonly string[],
+  split: SplitFile,
+  context: FormatContext,
+): Promise<readonly Part[]> {
+  const known = measured.get(split) ?? new Map<string, Part>();
+  measured.set(split, known);
+  for (const left = pieces.filter((name) => !known.has(name)); left.length > 0;) {
+    const names = left.splice(0, inputsPerProcess);
+    for (const [at, part] of (await measure(names, context)).entries()) known.set(names[at] ?? '', part);
+  }
+  const parts = pieces.flatMap((name) => known.get(name) ?? []);
   const [one = '', other] = new Set(parts.filter(({ frames }) => frames > 0).map(({ description }) => description));
   if (other !== undefined) throw mismatch(msg('split.unlikePieces', { one, other }));
   return parts;
 }
 
 /** The lengths are taken from the source, so that rounding errors do not add up. Throws if a result has another. */
-function pieceLengths(parts: readonly Part[], starts: readonly number[], end: number | undefined): number[] {
-  return parts.map((part, at) => {
-    const [from = 0, to = end ?? from + part.seconds] = [starts[at], starts[at + 1]];
-    // If the picture starts after the sound, an encoder may fill the gap with copies of the first frame.
-    const frame = part.seconds / part.frames;
-    const copies =
-      at > 0 || part.frames === 0
-        ? 0
-        : Math.min(Math.round(from / frame), Math.round((part.seconds - to + from) / frame));
-    const seconds = to - from + Math.max(0, copies) * frame;
-    checkLength(part, seconds);
-    return seconds;
-  });
+function pieceLength(part: Part, at: number, { starts = [], end }: SplitFile): number {
+  const [from = 0, to = end ?? from + part.seconds] = [starts[at], starts[at + 1]];
+  // If the picture starts after the sound, an encoder may fill the gap with copies of the first frame.
+  const frame = part.seconds / part.frames;
+  const copies =
+    at > 0 || part.frames === 0
+      ? 0
+      : Math.min(Math.round(from / frame), Math.round((part.seconds - to + from) / frame));
+  const seconds = to - from + Math.max(0, copies) * frame;
+  checkLength(part, seconds);
+  return seconds;
 }
 
 function checkLength({ seconds, frames }: Part, expected: number): void {

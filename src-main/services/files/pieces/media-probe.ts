@@ -13,7 +13,7 @@ const text = z.optional(z.string());
 const number = z.optional(z.number());
 const tags = z.optional(z.record(z.string(), z.string()));
 const mediaSchema = z.object({
-  format: z.object({ start_time: text, tags }),
+  format: z.object({ start_time: text, duration: text, tags }),
   chapters: z.array(z.unknown()),
   streams: z.array(
     z.object({
@@ -81,9 +81,14 @@ export interface Packet {
   readonly isHidden: boolean;
 }
 
-/** The packets of the main stream, in decoding order. */
-export async function listPackets(path: string, { run }: FormatContext): Promise<readonly Packet[]> {
+/** The packets of the main stream, in decoding order: all, or those in ffprobe's `intervals`. */
+export async function listPackets(
+  path: string,
+  { run }: FormatContext,
+  intervals?: readonly string[],
+): Promise<readonly Packet[]> {
   const entries = ['-show_entries', 'packet=pts_time,duration_time,size,flags'];
+  if (intervals !== undefined) entries.push('-read_intervals', intervals.join());
   const listing = await run([...ffprobe, '-of', 'csv=p=0', '-select_streams', mainStream(path), ...entries, path]);
   return [...listing.matchAll(/^([^,\n]+),([^,\n]+),(\d+),(\w+)/gm)].map(
     ([, seconds, duration, bytes, flags = '']) => ({

@@ -20,7 +20,7 @@ import { uncut, type Cut, type CutRequest, type FileFormat, type FormatContext }
 import { extractPackets, mediaFormat } from './media-format.ts';
 import { isAudio, isVideo } from './media-probe.ts';
 import { extractPages, pdfFormat } from './pdf-format.ts';
-import { canConcatenate, textFormat } from './text-format.ts';
+import { canConcatenate, extractRange, textFormat } from './text-format.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { listOwn, makeTemporaryFolder, removeTree } from '../../../os/own-folders.ts';
 
@@ -42,6 +42,9 @@ const unjoinable =
   /\.(gif|a?png|jpe?g|jxl|webp|avif|hei[cf]|tiff?|bmp|ico|psd|exr|svg|e?ps|djvu|zip|tar(\.\w+)?|t[gx]z|7z|rar|br|gpg|age|(doc|xls|ppt)[xm]?|od[tsp]|rtf|epub|parquet|arrow|feather|avro|orc|sqlite3?|(duck)?db|np[yz]|pkl|pickle|pt|h(df)?5|mat|rds|bam|m3u8|mpd|ogv|mxf|wma|caf)$/i;
 /** Results with one root, or with times and page numbers that would start again in every piece. */
 const structuredText = /\.(srt|vtt|ass|lrc|json|xml|x?html?|hocr)$/i;
+
+const unjoinableResult = (format: FileFormat, { results }: CutRequest): string | undefined =>
+  results.find((path) => unjoinable.test(path) || (format !== textFormat && structuredText.test(path)));
 
 /** A worker chose the path, so nothing but a plain extension reaches the tools. */
 const plainExtension = (path: string): string => /^\.\w+$/.exec(extname(path))?.[0] ?? '';
@@ -66,9 +69,7 @@ export class Pieces {
     const format = formatOf(file.path);
     if (!format.units.includes(request.size.unit))
       throw usageError(msg('split.wrongUnit', { name: readableName(file.path) }), msg('split.sizeExamples'));
-    const name = request.results.find(
-      (path) => unjoinable.test(path) || (format !== textFormat && structuredText.test(path)),
-    );
+    const name = unjoinableResult(format, request);
     if (name !== undefined) return uncut(msg('split.notJoinable', { name }));
     return this.#inFolder(request.isInPlace ? 0 : file.bytes, operation, async (context) => {
       const { pieces, ...details } = await format.cut(file.absolute, request, context);
@@ -81,18 +82,27 @@ export class Pieces {
     });
   }
 
-  /** Cuts a planned piece into the store. Pieces of text need no cutting: they are ranges of their file. */
-  extract(
-    { absolute }: SelectedFile,
-    piece: Exclude<PlannedPiece, { type: 'range' }>,
-    options: Omit<Operation, 'remark'>,
-  ): Promise<StoredFile> {
+  /** Plans the pieces that `cut` is expected to make. Returns none if only a scan can tell. */
+  async predict(file: SelectedFile, request: CutRequest, operation: Operation): Promise<Cut<PlannedPiece>> {
+    const format = formatOf(file.path);
+    if (!format.units.includes(request.size.unit) || unjoinableResult(format, request) !== undefined)
+      return { pieces: [] };
+    const cut = await this.#inFolder(0, operation, async (context) =>
+      format.predict?.(file.absolute, request, context),
+    );
+    return cut && cut.pieces.length > 1 ? cut : { pieces: [] };
+  }
+
+  /** Cuts a planned piece into the store. */
+  extract({ absolute }: SelectedFile, piece: PlannedPiece, options: Omit<Operation, 'remark'>): Promise<StoredFile> {
     const operation = { ...options, remark: () => undefined };
     return this.#inFolder(piece.bytes, operation, async (context) =>
       this.#keep(
         await (piece.type === 'pages'
           ? extractPages(absolute, piece, context)
-          : extractPackets(absolute, piece, context)),
+          : piece.type === 'range'
+            ? extractRange(absolute, piece, context)
+            : extractPackets(absolute, piece, context)),
         operation,
       ),
     );
@@ -107,6 +117,18 @@ export class Pieces {
       if (!canConcatenate(path, start)) return false;
     }
     return true;
+  }
+
+  /** Verifies the results of one task, so that the join need not. */
+  async check(results: readonly StagedEntry[], split: SplitFile, task: number, signal: AbortSignal): Promise<void> {
+    for (const file of filesOf(results)) {
+      const [format, name] = [formatOf(file.path), partName(file)];
+      if (format.check === undefined) continue;
+      await this.#inFolder(file.bytes, { signal, remark: () => undefined }, async (context) => {
+        unwrapResult(await this.#options.store.unpack([{ ...file, path: name, mode: 0o600 }], context.folder));
+        await format.check?.(name, task - split.first, split, context);
+      });
+    }
   }
 
   /** Writes results to the folder `outside` the home in which they will be joined, unless they are there already. */
@@ -187,7 +209,7 @@ export class Pieces {
 
   async #inFolder<Value>(
     bytes: number,
-    operation: Operation,
+    operation: Omit<Operation, 'hold'>,
     work: (context: FormatContext) => Promise<Value>,
   ): Promise<Value> {
     const { home, store } = this.#options;
@@ -200,7 +222,7 @@ export class Pieces {
 
   async #in<Value>(
     folder: string,
-    { remark, signal }: Operation,
+    { remark, signal }: Omit<Operation, 'hold'>,
     work: (context: FormatContext) => Promise<Value>,
   ): Promise<Value> {
     const run: FormatContext['run'] = async (argv) => {

@@ -28,8 +28,9 @@ export async function replacePicture(
   pictureInput: readonly string[],
   target: string,
   context: FormatContext,
+  probed?: Media,
 ): Promise<void> {
-  const media = await probeMedia(original, context);
+  const media = probed ?? (await probeMedia(original, context));
   const maps = tracksOf(media).flatMap((stream, at) => {
     return [
       ...['-map', isPicture(stream) ? '0:V:0' : `1:${stream.index}`],

@@ -1,6 +1,7 @@
-import { createReadStream, type PathLike } from 'node:fs';
+import { createReadStream, createWriteStream, type PathLike } from 'node:fs';
 import { appendFile, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import { usageError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { PlannedPiece, SplitFile } from '../../../formats/job-inputs.ts';
@@ -15,7 +16,7 @@ import {
   missingLineEnd,
   readStart,
 } from '../../../os/repeated-header.ts';
-import { checkPieceCount, uncut, type FileFormat } from './file-format.ts';
+import { checkPieceCount, uncut, type FileFormat, type FormatContext } from './file-format.ts';
 
 const highWaterMark = 1_024 * 1_024;
 const isTable = (path: string): boolean => /\.(csv|tsv)$/i.test(path);
@@ -54,6 +55,19 @@ export const textFormat: FileFormat = {
     return { pieces, header, lines: counted.lines - lineCount(header) };
   },
 
+  // Lines have to be counted, and whether a line break ends a row of a table depends on all quotes before it.
+  async predict(source, { size: { unit, amount } }, { signal }) {
+    const path = toFsPath(source);
+    if (unit !== 'bytes' || isTable(source) || (await readStart(path)).includes(0)) return null;
+    const [{ size }, pieces] = [await stat(path), new Array<PlannedPiece>()];
+    for (let start = 0; start < size;) {
+      const end = (await lineEndFrom(path, start + amount - 1, signal)) ?? size;
+      checkPieceCount(pieces.push({ type: 'range', bytes: end - start, headerBytes: 0, start, end }));
+      start = end;
+    }
+    return { pieces };
+  },
+
   async join(pieces, target, { header, lines, source }, { folder, signal, remark }) {
     const results: string[] = [];
     let common: string | undefined;
@@ -87,6 +101,30 @@ export const textFormat: FileFormat = {
     }
   },
 };
+
+async function lineEndFrom(path: PathLike, start: number, signal: AbortSignal): Promise<number | null> {
+  let at = start;
+  for await (const chunk of createReadStream(path, { start, signal }) as AsyncIterable<Buffer>) {
+    if (chunk.includes(0x0a)) return at + chunk.indexOf(0x0a) + 1;
+    at += chunk.length;
+  }
+  return null;
+}
+
+/** Copies one predicted piece, which has no header, and returns its path. */
+export async function extractRange(
+  source: string,
+  { start, end }: PlannedPiece & { type: 'range' },
+  { folder, signal }: FormatContext,
+): Promise<string> {
+  const path = join(folder, 'range');
+  await pipeline(
+    createReadStream(toFsPath(source), { start, end: end - 1, highWaterMark }),
+    createWriteStream(path, { mode: 0o600 }),
+    { signal },
+  );
+  return path;
+}
 
 /** A script may delete its inputs as soon as it has submitted them. */
 async function pathIfUnchanged({ absolute, bytes }: SplitFile['source']): Promise<PathLike | null> {

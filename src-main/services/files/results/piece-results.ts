@@ -26,7 +26,7 @@ export interface PieceResultsOptions {
   readonly replica: Replica;
   readonly store: ContentStore;
   readonly records: SubmissionRecords;
-  readonly pieces: Pick<Pieces, 'join' | 'spill' | 'canJoin'>;
+  readonly pieces: Pick<Pieces, 'join' | 'spill' | 'canJoin' | 'check'>;
   /** Whether the home's disk has space for `bytes`. */
   readonly takes: (bytes: number) => Promise<boolean>;
 }
@@ -57,9 +57,10 @@ export class PieceResults {
     if (split === undefined) return true;
     const joinOrSpill = async (): Promise<boolean> => {
       if (await this.#join(job, split, attempt.index, signal)) return true;
-      if (taskEndedBy(this.#options.replica.state().tasks, job.id, attempt.name) === null) return false;
+      const task = taskEndedBy(this.#options.replica.state().tasks, job.id, attempt.name);
+      if (task === null) return false;
       await this.#cancelIfUnjoinable(job, attempt.name);
-      await this.#spill(job, split, attempt.name);
+      if (!(await this.#rejectIfWrong(job, split, task, signal))) await this.#spill(job, split, attempt.name);
       return false;
     };
     if (!attempt.failed && !(await this.#joining.run(joinOrSpill))) return false;
@@ -76,11 +77,7 @@ export class PieceResults {
   /** Unless the patterns can give each piece's result its own name, the first result shows whether the rest is worth computing. */
   async #cancelIfUnjoinable(job: ResultsJob, name: string): Promise<void> {
     const { pieces, replica, records } = this.#options;
-    if (
-      job.spec.outputs.some((output) => /[*?[]/.test(output)) ||
-      (await pieces.canJoin(await this.#resultsOf(job, name)))
-    )
-      return;
+    if (hasPatterns(job) || (await pieces.canJoin(await this.#resultsOf(job, name)))) return;
     const reason = msg('split.cannotJoin');
     await records.recordRemarks(job.manifest, [reason, msg('split.runWhole')]);
     await replica.propose({
@@ -90,6 +87,24 @@ export class PieceResults {
       by: 'Skein',
       reason: english(reason),
     });
+  }
+
+  /** Verifies a result while other pieces run. What cannot be verified now is left to the join. */
+  async #rejectIfWrong(job: ResultsJob, split: SplitFile, task: Task, signal: AbortSignal): Promise<boolean> {
+    const { pieces, replica, takes } = this.#options;
+    const name = decidingAttemptName(task);
+    if (task.state !== 'succeeded' || hasPatterns(job) || job.record.spilled.has(name)) return false;
+    try {
+      const results = await this.#resultsOf(job, name);
+      if (await takes(totalFileBytes(results))) await pieces.check(results, split, task.index, signal);
+      return false;
+    } catch (error) {
+      return (
+        isPermanent(error) &&
+        !signal.aborted &&
+        succeeds(rejectResults(replica, job.id, [task], joinFailure(split, error)))
+      );
+    }
   }
 
   async #spill(job: ResultsJob, split: SplitFile, name: string): Promise<void> {
@@ -149,9 +164,7 @@ export class PieceResults {
     } catch (error) {
       // A folder that vanishes under a tool causes all kinds of errors.
       if (!isPermanent(error) || signal.aborted || (await absenceOf(record)) !== null) throw error;
-      const name = readableName(basename(split.source.absolute));
-      const reason = msg('split.joinFailed', { name, reason: error.failure.message });
-      if (!(await succeeds(rejectResults(replica, id, tasks, reason)))) throw error;
+      if (!(await succeeds(rejectResults(replica, id, tasks, joinFailure(split, error))))) throw error;
       await this.discard(job, split.first);
       return false;
     } finally {
@@ -165,6 +178,11 @@ export class PieceResults {
     return true;
   }
 }
+
+const hasPatterns = ({ spec }: ResultsJob): boolean => spec.outputs.some((output) => /[*?[]/.test(output));
+
+const joinFailure = ({ source }: SplitFile, { failure }: FailureError): Text =>
+  msg('split.joinFailed', { name: readableName(basename(source.absolute)), reason: failure.message });
 
 /** Whether the results themselves are at fault, and not a disk, a missing file or a missing tool. */
 const isPermanent = (error: unknown): error is FailureError =>

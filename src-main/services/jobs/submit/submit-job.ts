@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { namingJob } from '../../../../shared/contract/submit-job.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { assumedPeakBytes } from '../../../../shared/domain/known-programs.ts';
-import { english, type Text } from '../../../../shared/language/message.ts';
+import { distinctTexts, english, type Text } from '../../../../shared/language/message.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
@@ -23,6 +23,7 @@ import { pieceBytes, tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { checkFeatureLevel } from '../../../core/node/level-gate.ts';
 import { commandTable } from '../../../core/state-machine/command-table.ts';
 import { checkPermission } from '../../../core/state-machine/permissions.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
 import type { JobSources } from '../../../formats/job-inputs.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
@@ -51,6 +52,7 @@ import type { ProposeOptions } from '../../replica/replica.ts';
 import { withoutPermissions, withScenes, type ScenePlanDependencies } from './blender/plan-scenes.ts';
 import type { ReadingJobOptions } from './blender/reading-job.ts';
 import { blameMissingDisk, missingDiskOf, recordDisks, requireResultsDisk } from './check/missing-disks.ts';
+import { withEarlyPieces, type SplitPlan } from './plan/early-pieces.ts';
 import { withVerification } from './plan/verification.ts';
 import {
   withClaimedMessages,
@@ -94,7 +96,7 @@ import type { Pieces } from '../../files/pieces/pieces.ts';
 import { checkWebhook, type JobHooks } from '../job-hooks.ts';
 import { inBatches } from './plan/batches.ts';
 import { handedFiles, usesHandedFiles } from './select/handed-files.ts';
-import { checkSplit, withPieces } from './plan/split-files.ts';
+import { checkSplit } from './plan/split-files.ts';
 import { withWorkspace, workspacePreference, type WorkspacePlanDependencies } from './plan/workspace-plan.ts';
 import { jobSourceOf } from './store/job-source.ts';
 import { withSecretWarnings } from './check/secret-warnings.ts';
@@ -169,11 +171,13 @@ async function advertiseInputs({ manifests, exchange }: SubmitDependencies, mani
 
 async function submit(
   peer: SubmitDependencies,
-  { stdin, ticket, mayReadInPlace = false, solveAgain = false, ...input }: CheckedSubmission,
+  asked: CheckedSubmission,
   messages: ClaimedMessages | null,
-  { signal, timeoutMs, readings, recorded, numbered, destination, hold }: SubmitOptions & { readonly hold: BlobPin },
+  options: SubmitOptions & { readonly hold: BlobPin; readonly scansFirst?: boolean },
   adjust = (plan: SubmissionPlan): SubmissionPlan => plan,
 ): ReturnType<SkeinServices['tasks']['submit']> {
+  const { stdin, ticket, mayReadInPlace = false, solveAgain = false, ...input } = asked;
+  const { signal, timeoutMs, readings, recorded, numbered, destination, hold } = options;
   requireSubmitter(peer);
   if (destination === undefined) await requireResultsDisk(peer.ledger, input);
   const hasInput = stdin !== undefined && peer.replica.state().levels.level >= level32;
@@ -199,15 +203,26 @@ async function submit(
     isUrgent: plan.isFollowed && input.project === undefined,
     missing: survey.missing,
   });
+  await using scanning = new AsyncDisposableStack();
+  let confirm: SplitPlan['confirm'];
   if (input.split !== undefined) {
     const found = await probing;
     const workers = peer.jobs.view.workers().filter((worker) => whyIneligible(found, worker) === null);
-    plan = await withPieces(
+    // After a wrong prediction, the tasks run again in another job. The first pieces are stored twice.
+    const mayPredict =
+      options.scansFirst !== true &&
+      recorded === undefined &&
+      traitsOf(plan.spec).mayRepeat &&
+      plan.resultsTo === undefined &&
+      peer.replica.state().levels.level >= level35 &&
+      (isInPlace || (await peer.inputReader.hasRoomFor(2 * plan.inputBytes)));
+    const split = await withEarlyPieces(
       peer,
       { ...plan, isPerTask: needsFolderPerTask(plan) },
-      { split: input.split, workers, isInPlace, hold, signal },
+      { split: input.split, workers, isInPlace, mayPredict, hold, signal },
     );
-    plan = withOneEncoder(plan);
+    ({ confirm } = scanning.use(split));
+    plan = withOneEncoder(split.plan);
   }
   if (input.isPiece === true || (plan.splits?.length ?? 0) > 0)
     plan = forPieces(plan, peer.replica.state().levels.level);
@@ -216,15 +231,20 @@ async function submit(
   using meter = readings.follow(ticket, plan.inputBytes);
   const reading = { signal, progress: meter.progress, onUnstableFile: (path: string) => void unfinished.add(path) };
   const copy: JobSources['copy'] = isInPlace ? 'never' : mayReadInPlace ? 'if-room' : 'always';
-  const isUnannounced = storage.own === 'copy-meanwhile' && numbered === undefined && recorded === undefined;
+  const isPredicted = confirm !== undefined;
+  const isUnannounced =
+    isPredicted || (storage.own === 'copy-meanwhile' && numbered === undefined && recorded === undefined);
   const manifest = await storeSubmission(peer, plan, input, {
     ...reading,
     hold,
-    storage,
+    storage: isPredicted && !isInPlace ? { ...storage, own: 'copy-meanwhile' } : storage,
     patterns: input.each.type === 'files' ? input.each.globs.map((glob) => resolve(input.cwd, glob)) : [],
     destination,
-    onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced }),
+    onUncopied: (hash, sources) =>
+      peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced, isPredicted }),
   });
+  if (isPredicted) scanning.use(peer.inputReader.duringScan(manifest, plan.splits));
+  else await peer.hooks.add(manifest, input);
   const outlook = await probing;
   const lacking = machinesToSkip(peer, outlook);
   const spec = {
@@ -256,17 +276,35 @@ async function submit(
   const remarks = isInPlace
     ? [input.noCopy === true ? msg('submit.notCopied') : msg('files.readInPlace', { size: byteAmount(inputBytes) })]
     : [];
-  // The caller may delete its files once this returns, so it waits for the copy while the first tasks run.
-  if (storage.own === 'copy-meanwhile')
+  const started = { ...job, id: answer.job };
+  // The caller may delete its files once this returns, so it waits for the scan or the copy while the first tasks run.
+  if (confirm !== undefined) {
+    const scanned = await confirm()
+      .then(async (found) => {
+        if (found === null) return withdrawMispredicted(peer, started.id);
+        await peer.hooks.add(manifest, input);
+        await peer.inputReader.adoptScan(started, found.items, hold);
+        return found;
+      })
+      .catch(async (error: unknown) => {
+        throw await cancelUncopied(peer, started, error);
+      });
+    await scanning.disposeAsync();
+    if (scanned === null) {
+      const again = await submit(peer, asked, messages, { ...options, numbered: undefined, scansFirst: true }, adjust);
+      return { ...again, warnings: [msg('split.startedAgain', { job: started.id }), ...(again.warnings ?? [])] };
+    }
+    plan = { ...plan, remarks: distinctTexts([...scanned.remarks, ...plan.remarks]) };
+  } else if (storage.own === 'copy-meanwhile')
     await peer.inputReader
-      .copyAll({ ...job, id: answer.job }, reading)
+      .copyAll(started, reading)
       .catch((error: unknown) => {
         if (signal.aborted ? recorded === undefined : !mayReadInPlace) throw error;
         remarks.push(msg('submit.notCopied'));
       })
       .then(() => (isUnannounced ? clearUnannounced(peer, manifest) : undefined))
       .catch(async (error: unknown) => {
-        throw await cancelUncopied(peer, { id: answer.job, manifest }, error);
+        throw await cancelUncopied(peer, started, error);
       });
   if (plan.spec.private !== true && inputBytes > pieceBytes && !usesHandedFiles(input))
     void advertiseInputs(peer, manifest);
@@ -294,6 +332,15 @@ async function tasksOfRun(plan: SubmissionPlan, manifest: ContentHash): Promise<
     ...reused,
     { job: 0, run: runIdOf(manifest), tasks, ...(reused.length === 0 && { work: await workOf(plan) }) },
   ];
+}
+
+/** Cancels a job so that it can be submitted again. Throws a FailureError if the user has cancelled it already. */
+async function withdrawMispredicted({ replica }: SubmitDependencies, job: JobId): Promise<null> {
+  if (replica.state().tasks.job(job)?.state === 'cancelled')
+    throw new FailureError(fail('cancelled', msg('disk.readingCancelled')).failure);
+  const reason = english(msg('split.mispredicted'));
+  unwrapResult(await replica.propose({ type: 'tasks-cancelled', job, indices: null, by: 'Skein', reason }));
+  return null;
 }
 
 /** A submission that fails must leave no job running. Returns the error to report. */
@@ -446,7 +493,6 @@ async function storeSubmission(
       listsResults: isLongJob(plan),
       listsFew: plan.taskCount >= manyTasks && level >= level32,
     }),
-    peer.hooks.add(manifest, asked),
     recordDisks(peer.ledger, asked),
     peer.submissions.writeRequest(manifest, { ...asked, reused: plan.reused }),
   ]);

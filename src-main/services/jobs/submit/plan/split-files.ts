@@ -35,25 +35,30 @@ export function checkSplit({ split, each, outputs, batch, matrix, stdin, workflo
   });
 }
 
+export interface SplitDependencies {
+  readonly pieces: Pieces;
+  readonly store: ContentStore;
+}
+
+export interface SplitOptions {
+  readonly split: string;
+  /** The machines that can run the job now. */
+  readonly workers: readonly Worker[];
+  readonly isInPlace: boolean;
+  /** Plans the pieces from samples. If that is not possible, the plan stays as it is. */
+  readonly isPrediction?: boolean;
+  readonly hold: BlobPin;
+  readonly signal: AbortSignal;
+}
+
 /**
  * Replaces each file's task by one per piece. A piece has the path of its file, so the command and its outputs stay as they
- * are. `workers` are the machines that can run the job now. Throws a FailureError.
+ * are. Throws a FailureError.
  */
 export async function withPieces(
-  { pieces: cutter, store }: { readonly pieces: Pieces; readonly store: ContentStore },
+  { pieces: cutter, store }: SplitDependencies,
   plan: SubmissionPlan,
-  {
-    split,
-    workers,
-    isInPlace,
-    ...operation
-  }: {
-    readonly split: string;
-    readonly workers: readonly Worker[];
-    readonly isInPlace: boolean;
-    readonly hold: BlobPin;
-    readonly signal: AbortSignal;
-  },
+  { split, workers, isInPlace, isPrediction = false, ...operation }: SplitOptions,
 ): Promise<SubmissionPlan> {
   const isAuto = split === 'auto';
   const slots = workers.reduce((sum, worker) => sum + worker.slots, 0);
@@ -78,14 +83,17 @@ export async function withPieces(
     const results = plan.spec.outputs.map((output) => expandPlaceholders(output, values));
     const command = words.map(({ text }) => expandPlaceholders(text, values));
     const request = { size, results, command, isInPlace, hasHeader: !noHeader.test(split) };
-    const cutting = cutOneVersion(file, () => cutter.cut(file, request, { ...operation, remark }), store, {
-      ...operation,
-      onUnstableFile: (path) => remark(stillBeingWrittenWarning(path)),
-    });
+    const cutting = isPrediction
+      ? cutter.predict(file, request, { ...operation, remark })
+      : cutOneVersion(file, () => cutter.cut(file, request, { ...operation, remark }), store, {
+          ...operation,
+          onUnstableFile: (path) => remark(stillBeingWrittenWarning(path)),
+        });
     const { pieces, whyWhole, ...details } = await cutting.catch((error: unknown) => {
       if (!isAuto || operation.signal.aborted) throw error;
       return uncut(toFailure(error).message);
     });
+    if (isPrediction && pieces.length === 0) return plan;
     if (whyWhole !== undefined) remark(msg('split.usedWhole', { name: readableName(file.path), reason: whyWhole }));
     const { absolute, bytes, modifiedMs } = file;
     if (pieces.length > 0)

@@ -5,7 +5,7 @@ import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SignedPart } from '../../../../formats/fields.ts';
-import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
+import type { JobSources, SourceFile, SplitFile } from '../../../../formats/job-inputs.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import type { BlobPin, ContentStore, StagingOptions } from '../../../../ports/content-store.ts';
 import type { Signer } from '../../../../swarm/signature.ts';
@@ -26,11 +26,13 @@ import { isSameList, stagedFile } from '../../../../formats/staged-entries.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
 import type { SubmissionRecords } from '../../../files/results/submission-records.ts';
 import type { Replica } from '../../../replica/replica.ts';
+import type { PlannedItem } from '../plan/submission-plan.ts';
 import type { AbsentInputs } from './absent-inputs.ts';
 
 const pollMs = 500;
 /** More reads at once make a hard disk seek, and delay the first task. */
 const concurrentReads = 3;
+const concurrentParts = 64;
 /** A piece is cut when there is room for it, for a task that uses it here, and for results. */
 const roomPerPiece = 4;
 
@@ -49,7 +51,7 @@ export interface InputReaderOptions {
 type PartIndex = number | null;
 
 interface OpenJob extends PartedJob {
-  readonly sources: Promise<JobSources | undefined>;
+  sources: Promise<JobSources | undefined>;
   readonly stop: AbortController;
   /** The files read so far by path, so that all tasks get the same version of a file. */
   readonly versions: Map<string, StagedFile>;
@@ -66,6 +68,8 @@ interface OpenJob extends PartedJob {
 export class InputReader {
   readonly #options: InputReaderOptions;
   readonly #jobs = new Map<ContentHash, OpenJob>();
+  /** For jobs with predicted pieces: when their scan ends, and the tasks that wait for it. */
+  readonly #scans = new Map<ContentHash, { readonly ended: Promise<void>; readonly lastPieces: readonly number[] }>();
   readonly #locks = new KeyedMutex();
   readonly #reads = new KeyedLimiter(concurrentReads);
   readonly #awaited = new Set<Promise<unknown>>();
@@ -91,8 +95,62 @@ export class InputReader {
     return (await this.#options.records.readSources(manifest)) ?? undefined;
   }
 
+  /** Serves a job's predicted pieces until the result is disposed. The last of each file waits, so that nothing is joined yet. */
+  duringScan(manifest: ContentHash, splits: readonly SplitFile[] = []): Disposable {
+    const { promise: ended, resolve } = Promise.withResolvers<void>();
+    this.#scans.set(manifest, { ended, lastPieces: splits.map(({ first, count }) => first + count - 1) });
+    return {
+      [Symbol.dispose]: () => {
+        this.#scans.delete(manifest);
+        resolve();
+      },
+    };
+  }
+
+  /** Replaces predicted pieces by those of the scan, and lets the job survive restarts. Throws a FailureError. */
+  async adoptScan(of: PartedJob, items: readonly PlannedItem[], hold: BlobPin): Promise<void> {
+    const { records, store, signer } = this.#options;
+    const predicted = await this.sourcesOf(of.manifest);
+    if (predicted === undefined) return;
+    const copied = predicted.tasks.flatMap(([source], task) => {
+      const stored = items[task]?.file?.stored;
+      return source === undefined || stored === undefined ? [] : { task, file: stagedFile(source, stored) };
+    });
+    await forEachConcurrently(copied, concurrentParts, ({ task, file }) =>
+      this.#locks.run(`${of.id}.${task}`, async () => {
+        const known = await records.parts.get(of.manifest, task);
+        const hashes = known === null ? [] : filesOfPart(known).map(({ hash }) => hash);
+        hold.keep(hashes);
+        if (known === null || (await store.missing(hashes)).size > 0)
+          await records.parts.put(of.manifest, signPart(signer, of.manifest, task, [file]));
+      }),
+    );
+    // A piece that was copied has no source any more.
+    const tasks = predicted.tasks.map((files, task) => {
+      const piece = items[task]?.file?.piece;
+      return piece === undefined ? [] : files.map((source) => ({ ...source, piece }));
+    });
+    const sources = { ...predicted, tasks, isPredicted: false, isUnannounced: false };
+    await records.writeSources(of.manifest, sources);
+    this.#open(of).sources = Promise.resolve(sources);
+  }
+
   /** Makes inputs ready to be fetched, and returns their part. Throws an UnreadableInputError if the files are to blame. */
   async read(of: PartedJob, task: PartIndex): Promise<SignedPart | null> {
+    if (task === null) return this.#read(of, task);
+    const scan = this.#scans.get(of.manifest);
+    if (scan !== undefined) {
+      // If a piece cannot be cut singly, the scan has it, or knows what is wrong with the file.
+      const early = scan.lastPieces.includes(task) ? null : await this.#read(of, task).catch(() => null);
+      if (early !== null) return early;
+      await scan.ended;
+    }
+    if ((await this.#open(of).sources)?.isPredicted === true)
+      throw new UnreadableInputError(msg('split.notScanned'), false);
+    return this.#read(of, task);
+  }
+
+  async #read(of: PartedJob, task: PartIndex): Promise<SignedPart | null> {
     const { store, clock, absent } = this.#options;
     const job = this.#open(of);
     const pin = store.hold();
@@ -156,11 +214,12 @@ export class InputReader {
     const options = { hold, signal: job.stop.signal };
     return this.#locks.run(`${job.id}.${task}`, async () => {
       const sources = await sourcesFor(job, task);
-      if (task === null || sources.length === 0) {
+      if (task === null) {
         for (const source of sources) await referenceSource(source, store, options);
         return null;
       }
       const known = await records.parts.get(job.manifest, task);
+      if (sources.length === 0) return known;
       const earlier = known === null ? [] : filesOfPart(known);
       const files: StagedFile[] = [];
       for (const [at, source] of sources.entries())
@@ -188,7 +247,8 @@ export class InputReader {
     options.signal.throwIfAborted();
     if (known !== undefined) options.hold.keep([known.hash]);
     if (known !== undefined && (await store.has(known.hash))) return known;
-    if (piece !== undefined && piece.type !== 'range') {
+    const { copy } = (await job.sources) ?? {};
+    if (piece !== undefined && (piece.type !== 'range' || copy !== 'never')) {
       while (job.pins.size > Number(job.pins.has(null)) && !(await takes(roomPerPiece * piece.bytes)))
         await pause(clock, pollMs, options.signal);
       const file = await findUnchangedSource(source, store, options);
@@ -197,7 +257,6 @@ export class InputReader {
         .finally(() => findUnchangedSource(source, store, options));
       return stagedFile(source, stored);
     }
-    const { copy } = (await job.sources) ?? {};
     if (known !== undefined || copy === 'never' || (copy === 'if-room' && !(await takes(2 * source.bytes)))) {
       const current = known === undefined && piece === undefined ? await this.#withCurrentTime(job, source) : source;
       const stored = await referenceSource({ ...current, hash: known?.hash ?? current.hash }, store, options);

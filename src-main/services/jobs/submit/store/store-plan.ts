@@ -137,6 +137,7 @@ async function namedFolders(patterns: readonly string[]): Promise<ReadonlySet<st
 
 /** Returns a test for the tasks' own files that are read after the job has started. */
 async function laterFiles(plan: SubmissionPlan, { own }: InputStorage): Promise<(file: SelectedFile) => boolean> {
+  if (plan.items.some(({ file }) => file?.piece !== undefined)) return () => true;
   if (own !== 'copy-meanwhile') return () => own === 'in-place';
   // Small files are much faster in packs, and a file that another task's result may replace must be copied before that.
   const outputs = await outputsOfOthers(plan, plan.items);

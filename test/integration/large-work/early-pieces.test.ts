@@ -1,0 +1,86 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { isUsable } from '../../../scripts/example-tools.ts';
+import { household } from './household.ts';
+
+// The scan of a whole film waits while there is a file called `slow` beside it.
+const [tools, path] = [mkdtempSync(join(tmpdir(), 'skein-tools-')), process.env['PATH']];
+const ffprobe = `#!/bin/sh
+for film; do :; done
+case "$*" in *read_intervals*) ;; *packet=*) while test -e "\${film%/*}/slow"; do sleep .1; done;; esac
+PATH='${path}' exec ffprobe "$@"`;
+writeFileSync(join(tools, 'ffprobe'), ffprobe, { mode: 0o755 });
+process.env['PATH'] = `${tools}:${path}`;
+afterAll(() => {
+  process.env['PATH'] = path;
+  rmSync(tools, { recursive: true });
+});
+
+const { folder, machine, tasksOf } = household(['ada', 'bob'], { slots: 1 });
+const ffmpeg = 'ffmpeg -nostdin -v error -y';
+/** Padded, because a small file is scanned first. */
+const film = (picture: string) =>
+  `${ffmpeg} -f lavfi -i ${picture}=s=64x48 -f lavfi -i sine -t 6 -g 25 in.mp4; truncate -s 129M in.mp4`;
+const submit = (flags = '', script = 'cp {file} out.mp4') =>
+  `skein submit --each-file in.mp4 --split 2s --output out.mp4 ${flags} -- sh -c "${script}; echo >>$PWD/ran"`;
+const until = (condition: string) => `until ${condition}; do sleep .1; done`;
+const twoRan = until('test $(wc -l <ran) -ge 2');
+const content = (file: string) => `${ffmpeg} -i ${file} -map 0 -c:a copy -f streamhash -`;
+
+describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
+  it.each([
+    ['', 'rm in.mp4'],
+    ['--no-copy', 'touch in.mp4'],
+  ])('start during its scan, with the sound, and survive a restart after it %s', async (flags, change) => {
+    const { sh } = await folder({ slow: '', ran: '' });
+    const expected = await sh(`${film('testsrc')}; ${content('in.mp4')}`);
+    const submitted = sh(submit(flags, 'cp {file} out.mp4; test ! -e $PWD/fail || exit 1'));
+    await sh(`${twoRan}; touch fail; rm slow`);
+    const job = await submitted;
+    await sh(`${change}; ! skein wait ${job}`);
+    expect((await tasksOf(job)).map(({ state }) => state)).toEqual(['succeeded', 'succeeded', 'failed']);
+    await machine().kill();
+    await machine().start();
+    expect(await sh(`rm fail; skein retry ${job} >&2; skein wait ${job} >&2; ${content('out.mp4')}`)).toBe(expected);
+  });
+
+  it('are all from the new version if it changes during the scan', async () => {
+    const { sh } = await folder({ slow: '', ran: '' });
+    const said = sh(`${film('testsrc')}; ${submit("--wait --on-end 'echo $SKEIN_JOB_STATE >>ended'")} 2>&1`);
+    await sh(`${twoRan}; ${film('testsrc2')}; rm slow`);
+    expect(await said).toContain('This job replaces it');
+    expect(await sh(content('out.mp4'))).toBe(await sh(content('in.mp4')));
+    expect(await sh(`${until('test -s ended')}; cat ended`)).toBe('succeeded');
+  });
+
+  it('are never joined if the submitter dies during the scan', async () => {
+    const { sh } = await folder({ slow: '', ran: '' });
+    const submitted = sh(`${film('testsrc')}; ! ${submit()}`);
+    await sh(twoRan);
+    await machine().kill();
+    await submitted;
+    await machine().start();
+    expect(await sh('rm slow; skein wait last >&2 || echo $?')).toBe('11');
+    expect(await sh('skein retry last; skein wait last || skein show last; test ! -e out.mp4')).toContain(
+      'The submission ended',
+    );
+  });
+
+  it('are verified while others run', async () => {
+    const { sh } = await folder();
+    const script = `if mkdir $PWD/once; then cp $PWD/short.mp4 out.mp4; else ${until('test -e $PWD/go')}; cp {file} out.mp4; fi`;
+    await sh(`${film('testsrc')}; ${ffmpeg} -i in.mp4 -t 1 short.mp4; ${submit('', script)}`);
+    await expect.poll(async () => (await tasksOf('last')).map(({ state }) => state)).toContain('failed');
+    await sh('touch go; skein wait last || skein retry last; skein wait last');
+    expect(await sh(content('out.mp4'))).toBe(await sh(content('in.mp4')));
+  });
+});
+
+it.each(['', '--no-copy'])('the pieces of a large text have every line once %s', async (flags) => {
+  const { sh } = await folder();
+  await sh(`seq -f %0999g 135000 >in.txt
+    skein submit --wait --each-file in.txt --split 20M --stdout out.txt ${flags} -- cut -c 990-`);
+  expect(await sh('cksum <out.txt')).toBe(await sh('cut -c 990- in.txt | cksum'));
+});

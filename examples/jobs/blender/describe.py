@@ -16,8 +16,8 @@ import bpy
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from project import Project, external_libraries, open_scene, setup_of
-from references import nodes_of, point_caches_of, references_of, strips_of, used_blocks
+from project import Project, open_scene, setup_of, used_libraries
+from references import computes_path, nodes_of, point_caches_of, references_of, strips_of, used_blocks
 
 # Opening a file can change it.
 RUNS_SCRIPTS = bpy.context.preferences.filepaths.use_scripts_auto_execute
@@ -32,6 +32,7 @@ def describe(project: Project) -> dict[str, Any]:
         "isVideo": scene.render.is_movie_format,
         "hasPicture": has_picture(scene, blocks),
         "hasScripts": has_scripts(blocks),
+        "computesPaths": any(computes_path(node) for block in blocks for node in nodes_of(block)),
         "runsScripts": RUNS_SCRIPTS,
         "layers": list(layers_of(scene)),
         "simulations": list(simulations_of(project, blocks)),
@@ -40,10 +41,9 @@ def describe(project: Project) -> dict[str, Any]:
 
 
 def files_of(project: Project, blocks: list[Any]) -> Iterator[dict[str, Any]]:
-    used = {block.library for block in blocks}
-    for library in external_libraries():
+    for library in used_libraries(blocks):
         path, is_relative = project.original(library.filepath), library.filepath.startswith("//")
-        yield {"path": path, "members": [], "isLibrary": True, "isOptional": library not in used, "isRelative": is_relative}
+        yield {"path": path, "members": [], "isLibrary": True, "isOptional": False, "isRelative": is_relative}
     for each in references_of(blocks):
         path = project.original(each.path, each.library)
         yield {

@@ -11,7 +11,7 @@ import bpy
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from outputs import redirect_outputs
-from project import Project, external_libraries, is_at, open_scene, setup_of
+from project import Project, is_at, open_scene, setup_of, used_libraries
 from references import references_of, used_blocks
 
 file, _, text = sys.argv[sys.argv.index("--") + 1 :]
@@ -23,8 +23,7 @@ def loaded() -> None:
     project.relocate_libraries()
     scene = bpy.context.scene
     blocks = used_blocks(scene)
-    used = {block.library for block in blocks}
-    needed = {project.original(library.filepath) for library in external_libraries() if library in used}
+    needed = {project.original(library.filepath) for library in used_libraries(blocks)}
     for each in list(references_of(blocks)):
         original = project.original(each.path, each.library)
         copy = project.copy_of(original)

@@ -30,7 +30,10 @@ class Project:
         owner = self.scene if library is None else self.original(library.filepath)
         if path.startswith("//"):
             path = "./" + path[2:]
-        path = re.sub(r"^\\\\", "/unc/", re.sub(r"^([A-Za-z]):", lambda drive: "/" + drive[1].lower(), path))
+        elif path.startswith("\\\\"):
+            path = "/unc/" + path[2:]
+        elif re.match("[A-Za-z]:", path):
+            path = "/" + path[0].lower() + path[2:]
         return posixpath.normpath(posixpath.join(posixpath.dirname(owner), path.replace("\\", "/")))
 
     def copy_of(self, original: str) -> str:
@@ -65,8 +68,13 @@ def external_libraries() -> list[Any]:
     return [each for each in bpy.data.libraries if not each.packed_file and not getattr(each, "is_archive", False)]
 
 
+def used_libraries(blocks: list[Any]) -> list[Any]:
+    used = {block.library for block in blocks}
+    return [library for library in external_libraries() if library in used]
+
+
 def is_at(path: str, library: Any, place: str) -> bool:
-    return os.path.normpath(bpy.path.abspath(path, library=library)) == os.path.normpath(place)
+    return os.path.normpath(str(bpy.path.abspath(path, library=library))) == os.path.normpath(place)
 
 
 def _folded(name: str) -> str:
@@ -75,7 +83,7 @@ def _folded(name: str) -> str:
 
 def open_scene(path: str, loaded: Callable[[], Value], use_scripts: bool = False) -> Value:
     """Calls `loaded` before Blender first evaluates the scene, which reads and writes caches."""
-    outcomes: list[Any] = []
+    outcomes: list[Value | Exception] = []
 
     def handler(*_: Any) -> None:
         try:

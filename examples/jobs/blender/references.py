@@ -40,7 +40,7 @@ def used_blocks(scene: Any) -> list[Any]:
             if block not in found and not isinstance(block, (bpy.types.Brush, bpy.types.Library)):
                 found.add(block)
                 pending.append(block)
-    return sorted(found, key=lambda block: block.name_full)
+    return sorted(found, key=lambda block: str(block.name_full))
 
 
 def nodes_of(block: Any) -> Any:
@@ -49,7 +49,7 @@ def nodes_of(block: Any) -> Any:
 
 
 def strips_of(block: Any) -> Any:
-    editor = getattr(block, "sequence_editor", None)
+    editor: Any = getattr(block, "sequence_editor", None)
     # Renamed in 4.4.
     return editor.strips_all if hasattr(editor, "strips_all") else getattr(editor, "sequences_all", ())
 
@@ -81,6 +81,11 @@ def references_of(blocks: list[Any]) -> Iterator[Reference]:
             found += _point_cache_files(block.rigidbody_world.point_cache)
         library = block.library
         yield from (each._replace(library=library) if each.name else each for each in found if each.path)
+
+
+def computes_path(node: Any) -> bool:
+    """The import nodes of 4.5 can get their path from other nodes."""
+    return any(socket.is_linked and _file_property_names(socket.bl_rna) for socket in node.inputs)
 
 
 def _file(holder: Any, name: str) -> Reference:

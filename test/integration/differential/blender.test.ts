@@ -97,3 +97,8 @@ describe.skipIf(!canHide || !isUsable('blender') || !isUsable('ffmpeg'))(
     });
   },
 );
+
+it.skipIf(!isUsable('/usr/bin/python3'))('the scripts for Blender type-check', () => {
+  const args = ['-m', 'mypy', '--strict', '--ignore-missing-imports', '--cache-dir=/dev/null', 'examples/jobs/blender'];
+  expect(spawnSync('/usr/bin/python3', args, { encoding: 'utf8' }).stdout).toMatch(/^Success/);
+});

@@ -16,6 +16,8 @@ export const blender = {
     '{format} holds only the final picture of {scene}, without these layers and passes: {layers}. To keep them: format=scene',
   'blender.scriptsOff':
     'The scripts and Python drivers of {scene} do not run. They do if “Auto Run Python Scripts” is on in Blender on this machine.',
+  'blender.computedPaths':
+    'Nodes in {scene} compute which files to import. Those are sent only if you name them with --input.',
   'blender.libraries': 'Not rendered, because other scenes use them as libraries: {names}',
   'blender.noCamera': 'Not rendered, because there is no camera: {names}',
   'blender.addCamera': 'Add a camera to the scene, or choose another file.',

@@ -18,6 +18,8 @@ export const blender: Record<keyof typeof english, string> = {
     '{format} enthält nur das fertige Bild von {scene}, ohne diese Ebenen und Passes: {layers}. Das Format der Szene behält sie.',
   'blender.scriptsOff':
     'Die Skripte und Python-Treiber von {scene} laufen nicht. Sie laufen, wenn Blender auf diesem Rechner Python-Skripte automatisch ausführen darf.',
+  'blender.computedPaths':
+    'Nodes in {scene} berechnen, welche Dateien sie importieren. Diese werden nur geschickt, wenn du sie unter --input nennst.',
   'blender.libraries': 'Nicht gerendert, weil andere Szenen sie als Bibliothek nutzen: {names}',
   'blender.noCamera': 'Nicht gerendert, weil es keine Kamera gibt: {names}',
   'blender.addCamera': 'Füge der Szene eine Kamera hinzu oder wähle eine andere Datei.',

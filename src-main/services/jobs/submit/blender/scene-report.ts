@@ -28,6 +28,7 @@ const reportSchema = z.object({
   isVideo: z.boolean(),
   hasPicture: z.boolean(),
   hasScripts: z.boolean(),
+  computesPaths: z.boolean(),
   runsScripts: z.boolean(),
   layers: z.array(name),
   /** Not baked, unless there are files in the folder `bake`. */

@@ -77,3 +77,10 @@ it('a schedule creates the folder again that was moved away after its last run',
     mv out monday; skein plan now nightly; eventually test -e out/r; skein plan remove nightly`);
   expect(await sh('cat out/r')).toBe('made');
 });
+
+it('a job that has been overtaken does not replace the results of its repetition', async () => {
+  const { sh } = await folder({ source: 'old' });
+  const submit = `skein submit --overwrite --input source --output r -- sh -c "until grep -q new source '$PWD/r'; do sleep .1; done; cp source r"`;
+  await sh(`first=$(${submit}); printf new >source; skein wait $(${submit}); skein wait $first`);
+  expect(await sh('cat r r?*')).toBe('newold');
+});

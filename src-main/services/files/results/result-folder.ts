@@ -52,6 +52,8 @@ export interface ResultSource {
   sent(): Promise<ReadonlyMap<string, StagedEntry>>;
   /** With `newOnly`, whether the file is the same command's result for another input. */
   isFromSkippedTask?(path: string): Promise<boolean>;
+  /** Whether the file is the result of a later submission of the same command, which has overtaken this one. */
+  isFromLaterRun?(path: string): Promise<boolean>;
   /** If the file at `path` is an unmodified result, returns its producer in the format of `from`; otherwise null. */
   broughtBy(path: string): Promise<{ readonly name: string; readonly isThisTask: boolean } | null>;
 }
@@ -323,7 +325,8 @@ export class ResultFolder {
   async #isFromOtherTask(path: string): Promise<boolean> {
     const { isUnnamed, submittedAt, overwrite } = this.#source;
     if (isUnnamed && overwrite && (await this.#source.isFromSkippedTask?.(path)) === true) return true;
-    return isUnnamed && (await lstat(toFsPath(path))).ctimeMs > submittedAt;
+    if ((await lstat(toFsPath(path))).ctimeMs <= submittedAt) return false;
+    return isUnnamed || (await this.#source.isFromLaterRun?.(path)) === true;
   }
 
   async #mayReplace(path: string, name: string, before: StagedEntry | undefined): Promise<boolean> {

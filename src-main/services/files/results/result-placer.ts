@@ -116,6 +116,10 @@ export class ResultPlacer {
         const result = job.record.newOnly === true ? await this.#ledger.files.producerOf(path) : null;
         return result?.run.command === origin.run.command && result.argv !== placed[0]?.argv;
       },
+      isFromLaterRun: async (path) => {
+        const { run } = (await this.#ledger.files.producerOf(path)) ?? {};
+        return run?.command === origin.run.command && run.submittedAt > origin.run.submittedAt;
+      },
       broughtBy: async (path) => {
         const result = await this.#ledger.files.producerOf(path);
         if (result === null) return null;

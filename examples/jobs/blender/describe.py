@@ -16,7 +16,7 @@ import bpy
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from project import Project, open_scene, setup_of, used_libraries
+from project import Project, open_scene, engine_of, used_libraries
 from references import computes_path, nodes_of, point_caches_of, references_of, strips_of, used_blocks
 
 # Opening a file can change it.
@@ -28,14 +28,15 @@ def describe(project: Project) -> dict[str, Any]:
     blocks = used_blocks(scene)
     return {
         "frames": {"first": scene.frame_start, "last": scene.frame_end, "step": max(1, scene.frame_step)},
-        "setup": setup_of(scene),
+        "engine": engine_of(scene),
         "isVideo": scene.render.is_movie_format,
         "hasPicture": has_picture(scene, blocks),
         "hasScripts": has_scripts(blocks),
         "computesPaths": any(computes_path(node) for block in blocks for node in nodes_of(block)),
+        "stampsPath": scene.render.use_stamp and scene.render.use_stamp_filename,
         "runsScripts": RUNS_SCRIPTS,
         "layers": list(layers_of(scene)),
-        "simulations": list(simulations_of(project, blocks)),
+        "simulations": list(simulations_of(project, used_blocks(scene, with_overridden=False))),
         "references": list(files_of(project, blocks)),
     }
 

@@ -11,8 +11,8 @@ import bpy
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from outputs import redirect_outputs
-from project import Project, is_at, open_scene, setup_of, used_libraries
-from references import references_of, used_blocks
+from project import Project, is_at, open_scene, engine_of, used_libraries
+from references import references_of, set_path, used_blocks
 
 file, _, text = sys.argv[sys.argv.index("--") + 1 :]
 plan = json.loads(text)
@@ -28,15 +28,15 @@ def loaded() -> None:
         original = project.original(each.path, each.library)
         copy = project.copy_of(original)
         if each.name and not is_at(each.path, each.library, copy):
-            setattr(each.holder, each.name, copy + os.sep if each.is_folder else copy)
+            set_path(each, copy)
         if not each.is_optional:
             needed.add(original.rpartition("/")[0] if each.members and not each.is_folder else original)
     # Blender would render without them, and succeed.
     absent = sorted(path for path in needed if not os.path.exists(project.copy_of(path)))
     if len(absent) > plan.get("missing", 0):
         raise RuntimeError(f"{file} needs files that were not sent: {', '.join(absent[:5])}. Submit it again.")
-    if setup_of(scene) != plan.get("setup", setup_of(scene)):
-        raise RuntimeError(f"{file} needs {plan['setup']}, but Blender on this machine would use {setup_of(scene)}.")
+    if engine_of(scene) != plan.get("engine", engine_of(scene)):
+        raise RuntimeError(f"{file} needs {plan['engine']}, but Blender on this machine would use {engine_of(scene)}.")
     redirect_outputs(project, file, blocks)
 
 

@@ -106,7 +106,7 @@ def open_scene(path: str, loaded: Callable[[], Value], use_scripts: bool = False
     return outcomes[0]
 
 
-def setup_of(scene: Any) -> str:
-    """What Blender silently replaces if an add-on or a colour configuration is missing."""
+def engine_of(scene: Any) -> str:
+    """Blender silently uses another if its add-on is missing."""
     # EEVEE has another name from 4.2 to 4.5.
-    return f"{scene.render.engine.replace('_NEXT', '')} with {scene.view_settings.view_transform}"
+    return str(scene.render.engine).replace("_NEXT", "")

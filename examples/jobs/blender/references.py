@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import os
 import re
 from typing import Any, Iterator, NamedTuple
 
@@ -28,12 +29,13 @@ OCEAN_FILES = tuple(f"{part}_#.exr" for part in ("disp", "foam", "normal", "spra
 BAKE_FILES = ("meta/*", "blobs/*", "bdata/*")
 
 
-def used_blocks(scene: Any) -> list[Any]:
+def used_blocks(scene: Any, with_overridden: bool = True) -> list[Any]:
     """The data-blocks that the scene uses, directly or not."""
     uses: dict[Any, list[Any]] = {}
     for block, users in bpy.data.user_map().items():
         for user in users:
-            uses.setdefault(user, []).append(block)
+            if with_overridden or getattr(user.override_library, "reference", None) != block:
+                uses.setdefault(user, []).append(block)
     found, pending = {scene}, [scene]
     while pending:
         for block in uses.get(pending.pop(), ()):
@@ -79,8 +81,24 @@ def references_of(blocks: list[Any]) -> Iterator[Reference]:
             found += _modifier_files(modifier)
         if getattr(block, "rigidbody_world", None):
             found += _point_cache_files(block.rigidbody_world.point_cache)
+        found = [_with_views(each) for each in found]
         library = block.library
         yield from (each._replace(library=library) if each.name else each for each in found if each.path)
+
+
+def set_path(reference: Reference, path: str) -> None:
+    holder = reference.holder
+    if not isinstance(holder, bpy.types.Image) or not _has_views(holder):
+        setattr(holder, reference.name, path + os.sep if reference.is_folder else path)
+        return
+    # A stereo image has a hidden path for each eye. Blender derives them again when its format is set, but only if it has pixels.
+    source, colours = holder.source, holder.colorspace_settings.name
+    holder.source = "GENERATED"
+    holder.filepath_raw = path
+    holder.views_format = "INDIVIDUAL"
+    holder.source = source
+    if colours:
+        holder.colorspace_settings.name = colours
 
 
 def computes_path(node: Any) -> bool:
@@ -110,14 +128,24 @@ def _own_files(block: Any) -> Iterator[Reference]:
         yield file._replace(members=(name.replace("<UDIM>", "#").replace("<UVTILE>", "u#_v#"),))
     elif source in ("SEQUENCE", "TILED") or getattr(block, "is_sequence", False):
         yield file._replace(members=(re.sub(r"(\d+|#+)(?=\D*\.\w+$)", "#", name, count=1),))
-    elif getattr(block, "use_multiview", False) and block.views_format == "INDIVIDUAL":
-        suffixes = [view.file_suffix for view in bpy.context.scene.render.views if view.file_suffix]
-        own = "(" + "|".join(map(re.escape, suffixes)) + r")(?=\.\w+$)"
-        yield file._replace(members=tuple(re.sub(own, suffix, name) for suffix in suffixes))
     else:
         yield file
     if isinstance(block, bpy.types.CacheFile):
         yield from (_file(layer, "filepath") for layer in getattr(block, "layers", ()))
+
+
+def _has_views(holder: Any) -> bool:
+    return bool(getattr(holder, "use_multiview", False) and holder.views_format == "INDIVIDUAL")
+
+
+def _with_views(reference: Reference) -> Reference:
+    """A stereo picture or movie names the file of one eye."""
+    suffixes = [view.file_suffix for view in bpy.context.scene.render.views if view.file_suffix]
+    if not suffixes or not _has_views(reference.holder):
+        return reference
+    own = "(" + "|".join(map(re.escape, suffixes)) + r")(?=\.\w+$)"
+    names = reference.members or re.split(r"[\\/]", reference.path)[-1:]
+    return reference._replace(members=tuple(re.sub(own, suffix, name) for name in names for suffix in suffixes))
 
 
 @functools.lru_cache(maxsize=None)

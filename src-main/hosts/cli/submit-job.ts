@@ -28,7 +28,10 @@ export function warnOnce(context: CliContext, warnings: readonly string[]): void
 }
 
 /** Submits a job and meanwhile shows how much of its programs has been downloaded, and of its input read. */
-export async function submitWithProgress(context: CliContext, submission: Submission): Promise<Submitted> {
+export async function submitWithProgress(context: CliContext, asked: Submission): Promise<Submitted> {
+  // Blender takes its colours from this variable.
+  const { OCIO } = context.world.env;
+  const submission = OCIO && rendersProject(asked) ? { ...asked, env: { OCIO, ...asked.env } } : asked;
   const { client } = await context.node();
   // The files that a scene pulls in are listed before they are sent.
   if (rendersProject(submission)) warnOnce(context, (await client.tasks.preview(submission)).warnings ?? []);

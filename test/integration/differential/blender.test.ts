@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { isUsable } from '../../../scripts/example-tools.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
+import { writeFiles } from '../docs/user-shell.ts';
 import { household } from '../large-work/household.ts';
 import { makeProject, pixelsOfResults, renderLocally } from './blender-project.ts';
 
@@ -40,9 +41,9 @@ describe.skipIf(!canHide || !isUsable('blender') || !isUsable('ffmpeg'))(
       const sh = (script: string) => shell.sh(`cd ${root}/film; ${script}`);
       const originals = () => sh(`find .. -path ../swarm -prune -o -type f -exec cksum {} + | sort`);
       const before = await originals();
-      const expectLocalResult = async (files: number): Promise<void> => {
+      const expectLocalResult = async (files: number, variables = ''): Promise<void> => {
         expect(await originals()).toBe(before);
-        const local = await sh(`${renderLocally}; ${pixelsOfResults}`);
+        const local = await sh(`${variables} ${renderLocally}; ${pixelsOfResults}`);
         expect(await sh(`cd ../swarm; ${pixelsOfResults}`)).toBe(local);
         expect([local.split('\n').length, Number(await sh('find ../swarm -type f | wc -l'))]).toEqual([files, files]);
       };
@@ -78,6 +79,31 @@ describe.skipIf(!canHide || !isUsable('blender') || !isUsable('ffmpeg'))(
       const { sh, expectLocalResult } = await project('unbaked', 'missing', 'script');
       expect(await sh(`${submit} 2>&1`)).toMatch(
         /are missing.*maps\/lost.png.*not baked \(Cube\).*scripts .* do not run/s,
+      );
+      await expectLocalResult(3);
+    });
+
+    it('in stereo, with the studio’s colour configuration', async () => {
+      const { sh, expectLocalResult } = await project('stereo');
+      const config = `ocio_profile_version: 1
+search_path: luts
+roles: { default: raw, scene_linear: raw, data: raw, color_picking: raw, texture_paint: raw }
+displays: { sRGB: [!<View> { name: Standard, colorspace: warm }] }
+colorspaces:
+  - !<ColorSpace> { name: raw }
+  - !<ColorSpace> { name: warm, from_reference: !<FileTransform> { src: warm.cube, interpolation: linear } }`;
+      await writeFiles(projects, { 'studio.ocio': config, 'luts/warm.cube': 'LUT_1D_SIZE 2\n0.3 0 0\n1 1 0.5\n' });
+      await sh(`OCIO=${projects}/studio.ocio ${submit}`);
+      await expectLocalResult(6, `OCIO=${projects}/studio.ocio`);
+    });
+
+    it('waits for the only machine with Blender, which is paused', async () => {
+      const { sh, expectLocalResult } = await project();
+      await sh('on bob skein pause');
+      const peers = async () => (await machine('laptop').api.peers.list()).view.peers;
+      await expect.poll(peers).toContainEqual(expect.objectContaining({ name: 'bob', available: false }));
+      await sh(
+        `on laptop skein submit --saved blender --on laptop --on bob --into ../swarm; on bob skein resume; on laptop skein wait last`,
       );
       await expectLocalResult(3);
     });

@@ -107,6 +107,12 @@ if "textures" in wanted:
 if "movie" in wanted:
     os.system("ffmpeg -v error -f lavfi -i testsrc=s=32x32:r=2:d=4 -pix_fmt yuv420p film/tv.mp4")
     tile(5, os.path.abspath("film/tv.mp4"), "MOVIE")
+if "stereo" in wanted:
+    scene.render.use_multiview = True
+    picture("assets/eye_L.png", (1, 0, 0))
+    picture("assets/eye_R.png", (0, 1, 1))
+    tile(8, os.path.abspath("assets/eye_L.png"))
+    bpy.data.images["tile 8"].use_multiview = True
 if "missing" in wanted:
     tile(6, "//maps/lost.png")
 if "baked" in wanted or "unbaked" in wanted:

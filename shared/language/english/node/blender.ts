@@ -18,6 +18,11 @@ export const blender = {
     'The scripts and Python drivers of {scene} do not run. They do if “Auto Run Python Scripts” is on in Blender on this machine.',
   'blender.computedPaths':
     'Nodes in {scene} compute which files to import. Those are sent only if you name them with --input.',
+  'blender.stamp': '{scene} burns its file name into the frames. That will be the path of a copy.',
+  'blender.notOwnVersion': 'The frames are rendered with Blender {version}, not with this machine’s {own}.',
+  'blender.libraryTooNew':
+    'A library was saved with Blender {version}, and no available machine has that or a later one.',
+  'blender.installNewer': 'Install it, or wait until such a machine takes work.',
   'blender.libraries': 'Not rendered, because other scenes use them as libraries: {names}',
   'blender.noCamera': 'Not rendered, because there is no camera: {names}',
   'blender.addCamera': 'Add a camera to the scene, or choose another file.',

@@ -20,6 +20,11 @@ export const blender: Record<keyof typeof english, string> = {
     'Die Skripte und Python-Treiber von {scene} laufen nicht. Sie laufen, wenn Blender auf diesem Rechner Python-Skripte automatisch ausführen darf.',
   'blender.computedPaths':
     'Nodes in {scene} berechnen, welche Dateien sie importieren. Diese werden nur geschickt, wenn du sie unter --input nennst.',
+  'blender.stamp': '{scene} brennt den Dateinamen in die Bilder ein. Das wird der Pfad einer Kopie sein.',
+  'blender.notOwnVersion': 'Die Bilder werden mit Blender {version} gerendert, nicht mit {own} wie auf diesem Rechner.',
+  'blender.libraryTooNew':
+    'Eine Bibliothek wurde mit Blender {version} gespeichert, und kein verfügbarer Rechner hat diese oder eine neuere Version.',
+  'blender.installNewer': 'Installiere sie oder warte, bis ein solcher Rechner Arbeit annimmt.',
   'blender.libraries': 'Nicht gerendert, weil andere Szenen sie als Bibliothek nutzen: {names}',
   'blender.noCamera': 'Nicht gerendert, weil es keine Kamera gibt: {names}',
   'blender.addCamera': 'Füge der Szene eine Kamera hinzu oder wähle eine andere Datei.',

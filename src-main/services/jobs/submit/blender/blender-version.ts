@@ -6,9 +6,14 @@ import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { executableRequirements, satisfiesVersion } from '../../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
+import { nodeRef } from '../../../common/name-resolution.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { OutlookDependencies } from '../../executable-probe.ts';
-import { wouldRun } from '../check/program-survey.ts';
+import { membersOf, wouldRun } from '../check/program-survey.ts';
 
 /** More than one block of Zstandard. */
 const headBytes = 256 * 1_024;
@@ -79,4 +84,40 @@ export function chooseVersion(
     choices[0] ??
     null
   );
+}
+
+/** Restricts a job to one version. `slots` is how many of its tasks may run at a time. */
+export function pinVersion(
+  peer: OutlookDependencies,
+  spec: JobSpec,
+  least: string,
+  installations: readonly Installation[],
+): { readonly spec: JobSpec; readonly slots: number; readonly remarks: readonly Text[] } {
+  const { needs = [], notOn = [] } = spec;
+  const chosen = chooseVersion(installations, least, peer.self);
+  const own = installations.find(({ node }) => node === peer.self)?.version;
+  // If the machines that will render are away, only this one can say which version to wait for.
+  const isOwnUsable = own !== undefined && isAtLeast(own, least) && !needs.some((need) => need.startsWith('blender='));
+  const version = chosen?.version ?? (isOwnUsable ? own : undefined);
+  // The job would fail on the available machines before those return.
+  const available = peer.jobs.view.workers().flatMap((worker) => (wouldRun(peer, spec, worker) ? worker.node : []));
+  const waits =
+    chosen === null && membersOf(peer).some((node) => isJobAllowedOn(spec, node) && !available.includes(node));
+  const others = installations.flatMap((each) =>
+    each.slots === 0 || each.version === version ? [] : `${nodeRef(peer.membership, each.node).name} (${each.version})`,
+  );
+  return {
+    spec: {
+      ...spec,
+      needs: [...new Set([...needs, version === undefined ? `blender>=${least}` : `blender=${version}`])],
+      ...(waits && available.length > 0 && { notOn: [...notOn, ...available].sort() }),
+    },
+    slots: chosen?.slots ?? membersOf(peer).length,
+    remarks: [
+      ...(version && own && own !== version ? [msg('blender.notOwnVersion', { version, own })] : []),
+      ...(others.length > 0
+        ? [msg('blender.otherVersions', { version: version ?? least, names: formatNameList(others) })]
+        : []),
+    ],
+  };
 }

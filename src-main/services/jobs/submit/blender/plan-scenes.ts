@@ -6,7 +6,6 @@ import { flagsFor, formatNameList } from '../../../../../shared/domain/format-na
 import { rendersProject } from '../../../../../shared/domain/known-programs.ts';
 import { joined, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { nodeRef } from '../../../common/name-resolution.ts';
 import { realPath, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import { pathWithin } from '../../../files/inputs/path-matching.ts';
@@ -15,7 +14,15 @@ import type { OutlookDependencies } from '../../executable-probe.ts';
 import { refuseTogether } from '../parse/refuse-together.ts';
 import { withFiles } from '../plan/planned-files.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
-import { chooseVersion, findInstallations, isAtLeast, leastVersionFor, type Installation } from './blender-version.ts';
+import {
+  chooseVersion,
+  findInstallations,
+  isAtLeast,
+  leastVersionFor,
+  pinVersion,
+  type Installation,
+} from './blender-version.ts';
+import { findColourConfig } from './colour-config.ts';
 import { chunksOf, frameCount, framesPerChunk } from './frame-chunks.ts';
 import { fromPortable, ProjectLayout, scriptFiles, toPortable } from './project-paths.ts';
 import { runReadingJob, type ReadingJobDependencies, type ReadingJobOptions } from './reading-job.ts';
@@ -42,6 +49,7 @@ interface Project {
   readonly submission: CheckedSubmission;
   /** The real path of the submission's folder. */
   readonly folder: string;
+  readonly files: SceneFiles;
   readonly installations: readonly Installation[];
   /** Absent for a preview, which sends nothing. */
   readonly submitting: ReadingJobOptions | undefined;
@@ -65,30 +73,34 @@ export async function withScenes(
   if (!rendersProject(submission)) return plan;
   refuseTogether('blender', { '--batch': submission.batch !== undefined, '--split': submission.split !== undefined });
   const folder = await realFolder(resolve(submission.cwd));
-  const project = { submission, folder, submitting, installations: await findInstallations(peer, plan.spec) };
+  const files = new SceneFiles({
+    ...{ stats: peer.store.statReader, folder, isUpload: peer.jobUploads.contains(submission.cwd) },
+    allowed: submission.inputs.map((path) => resolve(folder, path)),
+  });
+  const project = { submission, folder, files, submitting, installations: await findInstallations(peer, plan.spec) };
   const all = await readScenes(peer, plan, project);
   const linked = linkedScenes(all, peer.jobUploads.contains(submission.cwd));
   const blank = all.filter((scene) => scene.report?.hasPicture === false && !linked.has(scene));
   const scenes = all.filter((scene) => !linked.has(scene) && !blank.includes(scene));
   if (scenes.length === 0)
     throw usageError(msg('blender.noCamera', { names: formatNameList(blank.map(nameOf)) }), msg('blender.addCamera'));
-  const { remarks, withheld } = reviewFiles(peer, scenes, project);
+  const colours = await findColourConfig(submission, folder, files);
+  const { remarks, withheld } = reviewFiles(peer, scenes, colours?.references ?? [], project);
 
   const least = await leastVersionFor(scenes.flatMap((scene) => [scene.file, ...librariesOf(scene)]));
-  const { need, slots, others } = versionFor(peer, least, project);
-  const { argv, needs = [] } = plan.spec;
+  const pinned = pinVersion(peer, plan.spec, least, project.installations);
+  const { argv } = plan.spec;
   const formatAt = argv.indexOf('-F');
   const format = (formatAt < 0 ? undefined : argv[formatAt + 1]) ?? ownFormat;
   const spec = {
-    ...plan.spec,
+    ...pinned.spec,
     argv: formatAt >= 0 && format === ownFormat ? argv.toSpliced(formatAt, 2) : argv,
-    needs: [...new Set([...needs, need])],
   };
   const unread = scenes.filter(({ report }) => report === null).map(nameOf);
   const notices = [
     ...remarks,
     ...listed(unread, (names) => msg(submitting ? 'blender.unread' : 'blender.readLater', { names })),
-    ...listed(others, (names) => msg('blender.otherVersions', { version: need.replace(/\D*/, ''), names })),
+    ...pinned.remarks,
     ...listed([...linked].map(nameOf), (names) => msg('blender.libraries', { names })),
     ...listed(blank.map(nameOf), (names) => msg('blender.noCamera', { names })),
     ...scenes.flatMap((scene) => remarksOn(scene, format)),
@@ -96,9 +108,10 @@ export async function withScenes(
   const inputs = await Promise.all(
     plan.shared.filter((entry) => entry.type === 'file').map((file) => asPortable(file, folder)),
   );
-  const { shared, items } = tasksOf(scenes, inputs, format, slots);
+  const { shared, items, layout } = tasksOf(scenes, [...inputs, ...(colours?.files ?? [])], format, pinned.slots);
+  const env = { ...spec.env, ...(colours && { OCIO: layout.pathOf(colours.path) }) };
   return withFiles(
-    { ...plan, spec, withheld, isPerTask: false, remarks: [...notices, ...plan.remarks] },
+    { ...plan, spec: { ...spec, env }, withheld, isPerTask: false, remarks: [...notices, ...plan.remarks] },
     { items, shared: [...(await scriptFiles(peer.store.statReader)), ...shared] },
   );
 }
@@ -115,22 +128,26 @@ async function asPortable(file: SelectedFile, folder: string): Promise<SelectedF
 async function readScenes(
   peer: ScenePlanDependencies,
   { items }: SubmissionPlan,
-  { submission, folder, installations, submitting }: Project,
+  { submission, folder, files, installations, submitting }: Project,
 ): Promise<Scene[]> {
   const selected = await Promise.all(
     items.flatMap((item) => (item.file === null ? [] : asPortable(item.file, folder).then((file) => ({ item, file })))),
   );
   // The result of an earlier step lies on a worker.
   const readable = selected.flatMap(({ file }) => (file.stored === undefined ? file : []));
-  const files = new SceneFiles({
-    ...{ stats: peer.store.statReader, folder, isUpload: peer.jobUploads.contains(submission.cwd) },
-    allowed: submission.inputs.map((path) => resolve(folder, path)),
-  });
   const least = await leastVersionFor(readable);
-  const chosen = chooseVersion(installations, least, peer.self);
-  const needs = `${submission.needs ?? ''},blender=${chosen?.version}`;
   const member: AskMember | null =
-    chosen && submitting ? (questions) => runReadingJob(peer, questions, { ...submission, needs }, submitting) : null;
+    submitting === undefined || chooseVersion(installations, least, peer.self) === null
+      ? null
+      : async (questions) => {
+          // A library may be newer than its scene.
+          const newest = await leastVersionFor([...readable, ...questions.flatMap(({ libraries }) => libraries)]);
+          const chosen = chooseVersion(installations, newest, peer.self);
+          if (chosen === null)
+            throw usageError(msg('blender.libraryTooNew', { version: newest }), msg('blender.installNewer'));
+          const needs = `${submission.needs ?? ''},blender=${chosen.version}`;
+          return runReadingJob(peer, questions, { ...submission, needs }, submitting);
+        };
   const isHere = installations.some(({ node, version }) => node === peer.self && isAtLeast(version, least));
   const answers = await peer.scenes.read(readable, files, isHere ? 'here' : member, submitting?.signal);
   const scenes: Scene[] = [];
@@ -152,6 +169,7 @@ async function readScenes(
 function reviewFiles(
   { jobUploads }: ScenePlanDependencies,
   scenes: readonly Scene[],
+  others: readonly FoundReference[],
   { submission: { cwd }, folder, submitting }: Project,
 ): { readonly remarks: readonly Text[]; readonly withheld: string[] } {
   const pathsOf = (references: readonly FoundReference[]): string[] => [
@@ -160,12 +178,12 @@ function reviewFiles(
   const namesOf = (references: readonly FoundReference[]): string[] => [
     ...new Set(
       references.map(({ path, members }) => {
-        const local = join(fromPortable(path), members.length === 1 ? members.join() : '');
+        const local = join(fromPortable(path), members.length <= 2 ? members.join(' + ') : '');
         return pathWithin(folder, local) ?? local;
       }),
     ),
   ];
-  const references = scenes.flatMap((scene) => scene.references);
+  const references = [...scenes.flatMap((scene) => scene.references), ...others];
   const missing = scenes.flatMap(missingOf);
   if (jobUploads.contains(cwd)) {
     const isFolder = jobUploads.contains(dirname(cwd));
@@ -187,31 +205,12 @@ function reviewFiles(
   return { remarks, withheld };
 }
 
-function versionFor(
-  { self, membership }: ScenePlanDependencies,
-  least: string,
-  { installations, submission }: Project,
-): { readonly need: string; readonly slots: number; readonly others: readonly string[] } {
-  const chosen = chooseVersion(installations, least, self);
-  // The machines that will render are offline, so only this one can say which version to wait for.
-  const own = installations.find(({ node, version }) => node === self && isAtLeast(version, least));
-  const isPinned = /blender\s*=/.test(submission.needs ?? '');
-  const version = chosen?.version ?? (isPinned ? undefined : own?.version);
-  return {
-    need: version === undefined ? `blender>=${least}` : `blender=${version}`,
-    slots: chosen?.slots ?? membership.members().length,
-    others: installations.flatMap((each) =>
-      each.slots === 0 || each.version === version ? [] : `${nodeRef(membership, each.node).name} (${each.version})`,
-    ),
-  };
-}
-
 function tasksOf(
   scenes: readonly Scene[],
   inputs: readonly SelectedFile[],
   format: string,
   slots: number,
-): Pick<SubmissionPlan, 'shared' | 'items'> {
+): Pick<SubmissionPlan, 'shared' | 'items'> & { readonly layout: ProjectLayout } {
   const layout = new ProjectLayout(
     [...inputs, ...scenes.flatMap((scene) => [scene.file, ...filesOf(scene)])].map(({ path }) => path),
   );
@@ -225,7 +224,7 @@ function tasksOf(
   const items = scenes.flatMap((scene, at) => {
     const { item, file, report } = scene;
     const project = JSON.stringify({
-      ...{ scene: file.path, root: layout.root, setup: report?.setup, runsScripts: report?.runsScripts },
+      ...{ scene: file.path, root: layout.root, engine: report?.engine, runsScripts: report?.runsScripts },
       missing: new Set(missingOf(scene).map(({ path }) => path)).size,
     });
     const namedFiles = needed[at]?.filter((each) => !isShared(each)) ?? [];
@@ -241,5 +240,5 @@ function tasksOf(
       },
     }));
   });
-  return { shared: needed[0]?.filter(isShared) ?? [], items: items.map((item, index) => ({ ...item, index })) };
+  return { layout, shared: needed[0]?.filter(isShared) ?? [], items: items.map((item, index) => ({ ...item, index })) };
 }

@@ -42,12 +42,12 @@ export class ProjectLayout {
 
   /** Gives files with portable paths their paths in the task's folder, and drops duplicates. */
   place(files: readonly SelectedFile[]): SelectedFile[] {
-    const placed = files.map((file) => ({ ...file, path: this.#pathOf(file.path) }));
+    const placed = files.map((file) => ({ ...file, path: this.pathOf(file.path) }));
     return [...new Map(placed.map((file) => [file.path, file])).values()];
   }
 
   /** Where letter case does not matter, the first spelling of a name is used. */
-  #pathOf(portable: string): string {
+  pathOf(portable: string): string {
     let path = `${taskScripts}/files`;
     for (const name of portable.split('/').slice(this.#depth)) {
       const next = posix.join(path, name);

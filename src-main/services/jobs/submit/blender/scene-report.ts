@@ -24,11 +24,12 @@ const reportSchema = z.object({
   frames: z
     .object({ first: frame, last: frame, step: z.int().check(z.gte(1)) })
     .check(z.refine((f) => f.first <= f.last)),
-  setup: name,
+  engine: name,
   isVideo: z.boolean(),
   hasPicture: z.boolean(),
   hasScripts: z.boolean(),
   computesPaths: z.boolean(),
+  stampsPath: z.boolean(),
   runsScripts: z.boolean(),
   layers: z.array(name),
   /** Not baked, unless there are files in the folder `bake`. */

@@ -58,12 +58,13 @@ export function whyInOrder(scene: Scene, format: string): Text | null {
 }
 
 export function remarksOn(scene: Scene, format: string): Text[] {
-  const { layers = [], hasScripts, runsScripts, computesPaths } = scene.report ?? {};
+  const { layers = [], hasScripts, runsScripts, computesPaths, stampsPath } = scene.report ?? {};
   const losesLayers = layers.length > 0 && format !== ownFormat && !format.endsWith('MULTILAYER');
   return [
     whyInOrder(scene, format),
     losesLayers && msg('blender.losesLayers', { scene: nameOf(scene), format, layers: joined(layers, '; ') }),
     computesPaths && msg('blender.computedPaths', { scene: nameOf(scene) }),
+    stampsPath && msg('blender.stamp', { scene: nameOf(scene) }),
     hasScripts && !runsScripts && msg('blender.scriptsOff', { scene: nameOf(scene) }),
   ].flatMap((remark) => remark || []);
 }

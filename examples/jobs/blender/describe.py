@@ -30,6 +30,7 @@ def describe(project: Project) -> dict[str, Any]:
         "frames": {"first": scene.frame_start, "last": scene.frame_end, "step": max(1, scene.frame_step)},
         "engine": engine_of(scene),
         "isVideo": scene.render.is_movie_format,
+        "hasOutputPath": scene.render.filepath.strip("/\\") not in ("", "tmp"),
         "hasPicture": has_picture(scene, blocks),
         "hasScripts": has_scripts(blocks),
         "computesPaths": any(computes_path(node) for block in blocks for node in nodes_of(block)),
@@ -43,8 +44,14 @@ def describe(project: Project) -> dict[str, Any]:
 
 def files_of(project: Project, blocks: list[Any]) -> Iterator[dict[str, Any]]:
     for library in used_libraries(blocks):
-        path, is_relative = project.original(library.filepath), library.filepath.startswith("//")
-        yield {"path": path, "members": [], "isLibrary": True, "isOptional": False, "isRelative": is_relative}
+        yield {
+            "path": project.original(library.filepath),
+            "members": [],
+            "isLibrary": True,
+            "hasObjects": any(block.library == library and isinstance(block, bpy.types.Object) for block in blocks),
+            "isOptional": False,
+            "isRelative": library.filepath.startswith("//"),
+        }
     for each in references_of(blocks):
         path = project.original(each.path, each.library)
         yield {

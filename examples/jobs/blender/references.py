@@ -125,7 +125,8 @@ def _own_files(block: Any) -> Iterator[Reference]:
     file = _file(block, "filepath_raw" if isinstance(block, bpy.types.Image) else "filepath")
     name = re.split(r"[\\/]", file.path)[-1]
     if source == "TILED" and "<" in name:
-        yield file._replace(members=(name.replace("<UDIM>", "#").replace("<UVTILE>", "u#_v#"),))
+        tiles = [(str(tile.number), f"u{(tile.number - 1) % 10 + 1}_v{(tile.number - 991) // 10}") for tile in block.tiles]
+        yield file._replace(members=tuple(name.replace("<UDIM>", udim).replace("<UVTILE>", uv) for udim, uv in tiles))
     elif source in ("SEQUENCE", "TILED") or getattr(block, "is_sequence", False):
         yield file._replace(members=(re.sub(r"(\d+|#+)(?=\D*\.\w+$)", "#", name, count=1),))
     else:

@@ -78,7 +78,7 @@ describe.skipIf(!canHide || !isUsable('blender') || !isUsable('ffmpeg'))(
     it('with a simulation that is not baked, a missing texture and a script', async () => {
       const { sh, expectLocalResult } = await project('unbaked', 'missing', 'script');
       expect(await sh(`${submit} 2>&1`)).toMatch(
-        /are missing.*maps\/lost.png.*not baked \(Cube\).*scripts .* do not run/s,
+        /are missing.*maps\/lost.png, maps\/coat.1002.png.*not baked \(Cube\).*scripts .* do not run/s,
       );
       await expectLocalResult(3);
     });

@@ -114,6 +114,9 @@ if "stereo" in wanted:
     tile(8, os.path.abspath("assets/eye_L.png"))
     bpy.data.images["tile 8"].use_multiview = True
 if "missing" in wanted:
+    picture("film/maps/coat.1001.png", (1, 1, 0))
+    tile(0, "//maps/coat.<UDIM>.png", "TILED")
+    bpy.data.images["tile 0"].tiles.new(1002)
     tile(6, "//maps/lost.png")
 if "baked" in wanted or "unbaked" in wanted:
     bpy.ops.mesh.primitive_cube_add(location=(0, 3, 0))

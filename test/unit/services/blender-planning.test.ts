@@ -5,6 +5,7 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { usualFoldersOf } from '../../../src-main/adapters/system/usual-folders.ts';
+import { Exclusions } from '../../../src-main/services/files/inputs/exclusions.ts';
 import { chooseVersion, savedVersionOf } from '../../../src-main/services/jobs/submit/blender/blender-version.ts';
 import { chunksOf, frameCount, framesPerChunk } from '../../../src-main/services/jobs/submit/blender/frame-chunks.ts';
 import { fromPortable, toPortable } from '../../../src-main/services/jobs/submit/blender/project-paths.ts';
@@ -82,7 +83,13 @@ it('finds Blender in its usual folders, the newest first', async () => {
 
 describe('a member that has read a scene', () => {
   async function sent(path: string, members: string[] = [], allowed: string[] = []) {
-    const files = new SceneFiles({ stats, folder: join(root, 'film'), isUpload: false, allowed });
+    const files = new SceneFiles({
+      stats,
+      folder: join(root, 'film'),
+      isUpload: false,
+      allowed,
+      exclusions: new Exclusions(join(root, 'film'), { exclude: ['*old*'] }),
+    });
     const found = await files.find(
       { path: join(root, path), members, isLibrary: false, isOptional: false, isRelative: true },
       false,
@@ -101,6 +108,10 @@ describe('a member that has read a scene', () => {
     ['film', ['*/*']],
   ])('gets nothing outside it through %s %j', async (path, members) => {
     expect(await sent(path, members)).toEqual([]);
+  });
+
+  it('gets no excluded file, nor one behind a link in an allowed folder', async () => {
+    expect([await sent('film/a(1)_old.png'), await sent('film', ['*/*'], [join(root, 'film')])]).toEqual([[], []]);
   });
 
   it('gets what the user has allowed, but no secret', async () => {

@@ -6,6 +6,7 @@ import { flagsFor, formatNameList } from '../../../../../shared/domain/format-na
 import { rendersProject } from '../../../../../shared/domain/known-programs.ts';
 import { joined, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
+import { Exclusions } from '../../../files/inputs/exclusions.ts';
 import { realPath, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import { pathWithin } from '../../../files/inputs/path-matching.ts';
@@ -30,6 +31,7 @@ import { isAtOrBelow, SceneFiles, type FoundReference } from './scene-files.ts';
 import type { AskMember, SceneReader } from './scene-reader.ts';
 import {
   filesOf,
+  gapsIn,
   librariesOf,
   linkedScenes,
   missingOf,
@@ -75,7 +77,8 @@ export async function withScenes(
   const folder = await realFolder(resolve(submission.cwd));
   const files = new SceneFiles({
     ...{ stats: peer.store.statReader, folder, isUpload: peer.jobUploads.contains(submission.cwd) },
-    allowed: submission.inputs.map((path) => resolve(folder, path)),
+    allowed: await Promise.all(submission.inputs.map((path) => realFolder(resolve(folder, path)))),
+    exclusions: new Exclusions(folder, submission),
   });
   const project = { submission, folder, files, submitting, installations: await findInstallations(peer, plan.spec) };
   const all = await readScenes(peer, plan, project);
@@ -191,15 +194,16 @@ function reviewFiles(
     const names = formatNameList(notDropped.map((path) => relative(folder, path)));
     if (notDropped.length > 0) throw usageError(msg('blender.notDropped', { names }), msg('blender.dropFolder'));
   }
-  const withheld = pathsOf(references.filter(({ isWithheld }) => isWithheld));
+  const withheld = [...new Set(references.flatMap((each) => each.withheld))];
   if (withheld.length > 0 && submitting)
     throw usageError(
       msg('blender.withheld', { names: joined(withheld, ', ') }),
       msg('blender.allowOutside', { flags: flagsFor('--input', withheld) }),
     );
   const outside = namesOf(references.filter(({ isOutside, files }) => isOutside && files.length > 0));
+  const absent = [...namesOf(missing), ...listed(namesOf(references.flatMap(gapsIn)), (names) => names)];
   const remarks = [
-    ...(missing.length === 0 ? [] : [msg('blender.missing', { names: joined(namesOf(missing), ', ') })]),
+    ...(absent.length === 0 ? [] : [msg('blender.missing', { names: joined(absent, ', ') })]),
     ...(outside.length === 0 ? [] : [msg('blender.outside', { names: joined(outside, ', ') })]),
   ];
   return { remarks, withheld };

@@ -5,6 +5,7 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { readFailure } from '../../../common/file-failure.ts';
+import type { Exclusions } from '../../../files/inputs/exclusions.ts';
 import { realPath, toSelectedFile, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { nodeStateIn } from '../../../files/inputs/node-state.ts';
 import { pathWithin } from '../../../files/inputs/path-matching.ts';
@@ -17,16 +18,17 @@ export interface FoundReference extends Reference {
   /** With portable paths. Empty if they are missing or withheld. */
   readonly files: readonly SelectedFile[];
   readonly isOutside: boolean;
-  /** Another member has asked for it, and the user has not allowed it. */
-  readonly isWithheld: boolean;
+  /** The local paths that another member has asked for, and that the user has not allowed. */
+  readonly withheld: readonly string[];
 }
 
 export interface SceneFilesOptions {
   readonly stats: FileStatReader;
   /** The real path of the submission's folder. */
   readonly folder: string;
+  readonly exclusions: Exclusions;
   readonly isUpload: boolean;
-  /** The files and folders outside it that the user has named. */
+  /** The real paths of the files and folders that the user has named. */
   readonly allowed: readonly string[];
 }
 
@@ -35,6 +37,8 @@ export const isAtOrBelow = (folder: string, path: string): boolean =>
 
 /** More would be no pattern of the scripts, and slow to match. */
 const wildcardsMax = 3;
+/** For more files, the user is asked about their folders. */
+const namedMax = 3;
 const listedMax = 10 * tasksPerJobMax;
 
 export class SceneFiles {
@@ -50,16 +54,30 @@ export class SceneFiles {
   async find(reference: Reference, isTrusted: boolean): Promise<FoundReference> {
     const { folder, allowed, isUpload } = this.#options;
     const local = fromPortable(reference.path);
-    const isAllowed = isTrusted || allowed.some((path) => isAtOrBelow(path, local));
-    const none = { ...reference, files: [], isOutside: !isAtOrBelow(folder, local), isWithheld: false };
+    const isAllowed = (wanted: string): boolean => isTrusted || allowed.some((path) => isAtOrBelow(path, wanted));
+    const none = { ...reference, files: [], isOutside: !isAtOrBelow(folder, local), withheld: [] };
     // Around an upload lies Skein's home, not the rest of the project.
     if (none.isOutside && isUpload && reference.isRelative && isAtOrBelow(dirname(dirname(folder)), local)) return none;
     // Even looking for a file on a network share signs in there.
-    if (none.isOutside && !isAllowed && local.startsWith('\\\\')) return { ...none, isWithheld: true };
+    if (none.isOutside && !isAllowed(local) && local.startsWith('\\\\')) return { ...none, withheld: [local] };
     const files = await this.#filesOf(reference);
     const isOutside = files.some(({ absolute }) => !isAtOrBelow(folder, absolute));
-    if (isOutside && !isAllowed) return { ...none, isOutside, isWithheld: true };
+    const withheld = files.flatMap(({ absolute }) =>
+      isAllowed(absolute) || this.#isOffered(absolute) ? [] : absolute,
+    );
+    if (withheld.length > 0)
+      return {
+        ...none,
+        withheld: withheld.length > namedMax ? [...new Set(withheld.map((path) => dirname(path)))] : withheld,
+      };
     return files.length === 0 ? none : { ...none, files, isOutside };
+  }
+
+  /** In the folder, and neither hidden nor excluded. */
+  #isOffered(path: string): boolean {
+    const { folder, exclusions, isUpload } = this.#options;
+    const inside = pathWithin(folder, path);
+    return inside !== null && !/(^|\/)\./.test(inside) && (isUpload || exclusions.excludedBy(path, false) === null);
   }
 
   #filesOf({ path, members }: Reference): Promise<SelectedFile[]> {

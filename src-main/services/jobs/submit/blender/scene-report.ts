@@ -13,6 +13,8 @@ const referenceSchema = z.object({
   /** If `path` is a folder: the files in it. `#` stands for a number, and `*` for any part of a name. */
   members: z.array(name),
   isLibrary: z.boolean(),
+  /** A library from which objects are linked. */
+  hasObjects: z.optional(z.boolean()),
   /** Its absence is no fault. */
   isOptional: z.boolean(),
   isRelative: z.boolean(),
@@ -26,13 +28,14 @@ const reportSchema = z.object({
     .check(z.refine((f) => f.first <= f.last)),
   engine: name,
   isVideo: z.boolean(),
+  hasOutputPath: z.boolean(),
   hasPicture: z.boolean(),
   hasScripts: z.boolean(),
   computesPaths: z.boolean(),
   stampsPath: z.boolean(),
   runsScripts: z.boolean(),
   layers: z.array(name),
-  /** Not baked, unless there are files in the folder `bake`. */
+  /** Not baked, unless the folder `bake` has the last frame. */
   simulations: z.array(z.object({ name, bake: z.optional(name) })),
   references: z.array(referenceSchema),
 });

@@ -29,16 +29,31 @@ export const librariesOf = ({ references }: Scene): SelectedFile[] =>
   references.flatMap(({ isLibrary, files }) => (isLibrary ? files : []));
 
 export const missingOf = ({ references }: Scene): FoundReference[] =>
-  references.filter(({ files, isOptional, isWithheld }) => files.length === 0 && !isOptional && !isWithheld);
+  references.filter(({ files, isOptional, withheld }) => files.length === 0 && !isOptional && withheld.length === 0);
 
-/** The scenes that another one links to, unless they link back. */
+/** The missing ones among several named files, such as tiles. */
+export function gapsIn(reference: FoundReference): FoundReference[] {
+  const found = new Set(reference.files.map(({ path }) => basename(path)));
+  const gaps = found.size === 0 ? [] : reference.members.filter((name) => !/[#*]/.test(name) && !found.has(name));
+  return gaps.map((name) => ({ ...reference, members: [name] }));
+}
+
+/** The scenes that another one links to, unless they link back or are shots that only lend a material. */
 export function linkedScenes(scenes: readonly Scene[], isUpload: boolean): Set<Scene> {
   // An uploaded library is a copy of the file that an absolute link names.
   const keyOf = ({ absolute, bytes }: SelectedFile): string => (isUpload ? `${basename(absolute)}/${bytes}` : absolute);
   const links = new Map(scenes.map((scene) => [scene, new Set(librariesOf(scene).map(keyOf))]));
   const uses = (user: Scene, used: Scene): boolean => links.get(user)?.has(keyOf(used.file)) === true;
   const rendered = scenes.filter(({ report }) => report?.hasPicture);
-  return new Set(scenes.filter((scene) => rendered.some((other) => uses(other, scene) && !uses(scene, other))));
+  const lenders = new Set(
+    rendered.flatMap(({ references }) =>
+      references.flatMap(({ hasObjects, files }) => (hasObjects ? files.map(keyOf) : [])),
+    ),
+  );
+  const isShot = ({ report, file }: Scene): boolean => report?.hasOutputPath === true && !lenders.has(keyOf(file));
+  return new Set(
+    scenes.filter((scene) => !isShot(scene) && rendered.some((other) => uses(other, scene) && !uses(scene, other))),
+  );
 }
 
 /** Why one task has to render all frames; null if there is no reason. */
@@ -46,7 +61,11 @@ export function whyInOrder(scene: Scene, format: string): Text | null {
   const { report } = scene;
   if (report === null) return null;
   const unbaked = report.simulations.filter(
-    ({ bake }) => !bake || !filesOf(scene).some(({ path }) => path.startsWith(`${bake}/`)),
+    ({ bake }) =>
+      !bake ||
+      !filesOf(scene).some(
+        ({ path }) => path.startsWith(`${bake}/meta/`) && Number.parseInt(basename(path), 10) >= report.frames.last,
+      ),
   );
   if (unbaked.length > 0)
     return msg('blender.notBaked', {

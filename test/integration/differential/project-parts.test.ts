@@ -14,9 +14,9 @@ async function expectLocalOutput(script: string, setup = 'true'): Promise<void> 
 
 it('names a link that leaves the project, and sends its target only on request', async () => {
   const { sh } = await folder({ 'sets/a': 'a', 'sets/b': 'b', 'p/code': '' });
-  const read = `-- sh -c 'cat data/* 2>&- || true' 2>&1`;
-  expect(await sh(`cd p; ln -s ../sets data; skein here ${read}`)).toMatch(
-    /not sent: data. To send them: --input data$/,
+  const read = `-- sh -c 'cat data/* 2>&- || true'`;
+  expect(await sh(`cd p; ln -s ../sets data; skein here ${read} 2>&1`)).toMatch(
+    /not sent: data. To send them: --input data$/m,
   );
   expect(await sh(`cd p; skein here --input data ${read}; skein here --input data/a ${read}`)).toBe('aba');
 });
@@ -47,4 +47,39 @@ it('returns what the tasks of a job write there', async () => {
     `skein submit --wait --array 1-3 --setup 'mkdir -p runs/logs; echo 7 > runs/seed' -- cp runs/seed runs/logs/{}`,
   );
   expect(await sh('grep -r . | sort | xargs')).toBe('runs/logs/1:7 runs/logs/2:7 runs/logs/3:7');
+});
+
+it('gives each job the set-up’s small files as they were made', async () => {
+  const { sh } = await folder();
+  const submit = `skein submit --wait --on bob --setup 'echo head > table' --into $n -- sh -c "echo $n >> table"`;
+  expect(await sh(`for n in 1 2; do ${submit} >&2; done; cat */table | xargs`)).toBe('head 1 head 2');
+});
+
+it('returns what tasks write into the workspace that their set-up has named', async () => {
+  const { sh } = await folder();
+  await sh(
+    `skein submit --wait --array 1-6 --setup 'pwd > root' -- sh -c 'sleep 0.1; cd "$(cat root)"; mkdir -p out; echo {} > out/{}'`,
+  );
+  expect(await sh('cat out/* | xargs')).toBe('1 2 3 4 5 6');
+});
+
+it.each([
+  ['many folders', 'seq -f out/%g 250 | xargs mkdir -p', 'echo r > out/7/r'],
+  ['a link', 'mkdir -p out/1; ln -s out/1 latest', 'echo r > latest/r'],
+  ['an edited input', 'sed -i s/old/new/ conf', 'mkdir -p out/1; cp conf out/1/r'],
+  ['a variable', 'echo $N > made', 'mkdir -p out/1; cp made out/1/r'],
+])('gives the local result twice after a set-up with %s', async (_, setup, command) => {
+  const run = async (script: string) =>
+    (await folder({ conf: 'old\n' })).sh(`for N in 1 2; do ${script}; cat out/*/r; rm -rf out latest; done`);
+  expect(await run(`skein submit --wait --on bob --env N=$N --setup '${setup}' -- sh -c '${command}' >&2`)).toBe(
+    await run(`${setup}; ${command}`),
+  );
+});
+
+it('keeps checkpoints in a folder of the set-up when a later set-up fails', async () => {
+  const { sh } = await folder({ '.gitignore': 'saved' });
+  const here = (more: string) => `skein here --on bob --setup 'mkdir -p saved; ${more}' --`;
+  expect(
+    await sh(`${here('')} touch saved/model; ${here('touch saved/half; false')} true || ${here('')} ls saved`),
+  ).toBe('model');
 });

@@ -1,20 +1,23 @@
 import { mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { IgnorePatterns, StagedEntry } from '../../../../shared/domain/task.ts';
 import { records } from '../../../formats/records.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import type { FileStamp } from '../../../ports/file-stats.ts';
+import { hasSameStat, type FileStamp } from '../../../ports/file-stats.ts';
 import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
+import { isSameFile } from '../manifests/compare-files.ts';
 import { isInstalled, isPackageFolder } from './installed-files.ts';
 import { updateMirror, type Mirrored } from './mirror.ts';
-import { scanTree } from './scan-tree.ts';
+import { parentsOf, scanTree } from './scan-tree.ts';
 import { removeFile } from '../../../os/single-files.ts';
-import { removeTree, isOwnPath } from '../../../os/own-folders.ts';
+import { removeIfEmpty, removeTree, isOwnPath } from '../../../os/own-folders.ts';
 
 type WorkspaceRecord = ValueOfRecord<typeof records.workspace>;
 
+/** Package managers rewrite these, which no task depends on. */
+const packageRecord = /[.-]lock(b|\.json|\.ya?ml)?$|package\.json$|\.egg-info\/|\.pyc$/;
 const clockTickMs = 20;
 const noPatterns: IgnorePatterns = { exclude: [], git: [] };
 
@@ -23,6 +26,8 @@ export class Workspace {
   readonly directory: string;
   /** As last measured. */
   bytes = 0;
+  /** The inputs that the set-up has changed since the last update. */
+  editedInputs: string[] = [];
   #measuredUse = -1;
   readonly #store: ContentStore;
   #record: WorkspaceRecord;
@@ -73,7 +78,7 @@ export class Workspace {
     });
     // The user may have deleted a file or folder of the set-up that had come back.
     const isLost = (path: string): boolean => isInstalled(installed, path) && this.#mirrored?.has(path) === false;
-    if (installed.length > 0 && [...before.keys()].some(isLost)) await this.#save({ setupKey: undefined });
+    if (installed.length > 0 && [...before.keys()].some(isLost)) await this.repeatSetup();
     return this.#mirrored;
   }
 
@@ -107,9 +112,32 @@ export class Workspace {
     this.#mirrored = mirrored;
   }
 
+  /** The next update undoes such edits, so the set-up has to make them again. */
+  async findEditedInputs(): Promise<void> {
+    const inputs = [...(this.#mirrored?.values() ?? [])].filter(({ entry }) => !packageRecord.test(entry.path));
+    const stats = await this.#store.statReader.stat(inputs.map(({ entry }) => join(this.folder, entry.path)));
+    this.editedInputs = [];
+    for (const [at, { entry, stamp }] of inputs.entries()) {
+      const now = stats[at];
+      if (entry.type !== 'file' || now?.type !== 'file' || hasSameStat(now, stamp)) continue;
+      const path = join(this.folder, entry.path);
+      if (isOwnPath(dirname(path)) && !(await isSameFile(path, entry, this.#store))) this.editedInputs.push(entry.path);
+    }
+    if (this.editedInputs.length > 0) await this.repeatSetup();
+  }
+
+  /** Has the next use run the set-up again, on top of what it has installed. */
+  repeatSetup(): Promise<void> {
+    return this.#save({ setupKey: undefined });
+  }
+
   /** Has the next use remove what the set-up installed, and run it again. */
   async forgetSetup(): Promise<void> {
-    if (this.#record.setupKey !== undefined) await this.#save({ setupKey: undefined, setupStartedAt: Date.now() });
+    const { setupKey, packages, installed } = this.#record;
+    if (setupKey === undefined) return;
+    await this.#save({ setupKey: undefined, setupStartedAt: Date.now() });
+    // Undoing a set-up spares a project's older folders.
+    if (packages === undefined) for (const path of installed) await succeeds(removeTree(join(this.folder, path)));
   }
 
   /** Records the end of a use. */
@@ -166,9 +194,23 @@ export class Workspace {
   }
 
   async #undoUnfinishedSetup(): Promise<void> {
-    if (this.#record.setupStartedAt === undefined) return;
-    for (const path of await this.#madeBySetup()) await removeTree(join(this.folder, path));
-    await this.#save({ setupStartedAt: undefined, installed: [] });
+    const { setupStartedAt, installed, packages } = this.#record;
+    if (setupStartedAt === undefined) return;
+    // The folders of an earlier set-up may hold what commands have written since, such as checkpoints.
+    const spared = packages === undefined ? installed.filter((path) => !isPackageFolder(this.folder, path)) : [];
+    const parents = parentsOf(spared);
+    const { found } = await scanTree(this.folder, {
+      ...{ statReader: this.#store.statReader, ignore: noPatterns, entriesMax: Infinity },
+      override: (path) => parents.has(path) || isInstalled(spared, path),
+    });
+    const touched = [...found].flatMap(([path, { type, changedMs }]) =>
+      type !== 'folder' && changedMs > setupStartedAt - clockTickMs && !this.#mirrored?.has(path) ? path : [],
+    );
+    const made = (await this.#madeBySetup()).filter((path) => !isInstalled(spared, path));
+    for (const path of [...touched, ...made]) await removeTree(join(this.folder, path));
+    for (const [path, { type }] of [...found].reverse())
+      if (type === 'folder' && !this.#mirrored?.has(path)) await removeIfEmpty(join(this.folder, path));
+    await this.#save({ setupStartedAt: undefined, installed: spared });
   }
 
   async #save(change: Partial<WorkspaceRecord>): Promise<void> {

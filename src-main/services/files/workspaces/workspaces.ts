@@ -26,6 +26,8 @@ export interface WorkspaceLease {
   readonly workspace: Workspace;
   /** Runs `work` unless another task that shares the workspace has already done so successfully. */
   prepare(work: () => Promise<void>): Promise<void>;
+  /** Call when the task's process has ended. If no other is left, runs `collect`, which returns whether the workspace was written to. */
+  finish(collect: (preparedAt: number) => Promise<boolean>): Promise<void>;
   release(): void;
   /** Releases the workspace and removes it. */
   discard(): Promise<void>;
@@ -35,7 +37,9 @@ interface Copy {
   readonly workspace: Workspace;
   users: number;
   sharingKey: string | null;
-  isPrepared: boolean;
+  preparedAt: number | null;
+  /** The leases whose process may be running. */
+  readonly running: Set<WorkspaceLease>;
 }
 
 /** The workspaces on this machine. Runs of a project at the same time get different copies. */
@@ -101,19 +105,28 @@ export class Workspaces {
         }),
       );
     const { workspace } = copy;
-    if (copy.users++ === 0) Object.assign(copy, { sharingKey, isPrepared: false });
-    return {
+    if (copy.users++ === 0) Object.assign(copy, { sharingKey, preparedAt: null });
+    const lease: WorkspaceLease = {
       workspace,
       prepare: (work) =>
         this.#mutex.run(workspace.directory, async () => {
-          if (!copy.isPrepared) await work();
-          copy.isPrepared = true;
+          if (copy.preparedAt === null) await work();
+          copy.preparedAt ??= Date.now();
+          copy.running.add(lease);
+        }),
+      finish: (collect) =>
+        this.#mutex.run(workspace.directory, async () => {
+          copy.running.delete(lease);
+          if (copy.running.size === 0 && copy.preparedAt !== null && (await collect(copy.preparedAt)))
+            copy.preparedAt = null;
         }),
       release: () => {
+        copy.running.delete(lease);
         if (--copy.users === 0) void this.#maintain(workspace.directory, () => workspace.close());
       },
       discard: () => this.#remove(workspace.directory),
     };
+    return lease;
   }
 
   /** Measures the workspaces that have been used, and removes those that have not been for a long time. */
@@ -148,7 +161,7 @@ export class Workspaces {
   }
 
   #add(workspace: Workspace): Copy {
-    const copy = { workspace, users: 0, sharingKey: null, isPrepared: false };
+    const copy = { workspace, users: 0, sharingKey: null, preparedAt: null, running: new Set<WorkspaceLease>() };
     this.#copies.set(workspace.directory, copy);
     return copy;
   }

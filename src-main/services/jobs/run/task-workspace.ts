@@ -133,10 +133,12 @@ export class TaskWorkspace {
         await workspace.setUp(setupKey + String(context.environment?.installedAt ?? ''), () =>
           this.#runSetup(setup, workspace.folder, request, signal),
         );
+      if (!this.runsInPlace) await workspace.findEditedInputs();
     });
     const { folder } = this;
     this.#links = this.runsInPlace ? null : new InstalledLinks(folder);
     await this.#links?.create(workspace.folder, workspace.record.installed);
+    await this.#links?.overlay(workspace.folder, workspace.editedInputs);
     const common = { ...request, folders: [workspace.folder, folder], appendsOutput: setup !== undefined };
     if (workdir === undefined) return common;
     this.#installed = await scanKept(folder, this.#mirrored, this.#mirrorOptions);
@@ -161,9 +163,17 @@ export class TaskWorkspace {
     this.#lease?.workspace.adopt(this.#addedToInstalled);
   }
 
-  /** Removes the links, so that they are not taken for results. */
+  /** Removes the links, so that they are not taken for results, and collects the results that lie in a shared workspace. */
   async unlink(): Promise<void> {
-    await this.#links?.remove();
+    const [links, lease] = [this.#links, this.#lease];
+    if (links === null || lease === null) return;
+    await links.remove();
+    const { folder, record } = lease.workspace;
+    await lease.finish(async (since) => {
+      const written = await links.collect(folder, record.installed, since, this.#context.store.statReader);
+      if (written === 'changed') await lease.workspace.repeatSetup();
+      return written !== 'nothing';
+    });
   }
 
   /** Stores what the command changed in the project, and the ignored files that `patterns` name. */

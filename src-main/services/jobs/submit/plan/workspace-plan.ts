@@ -66,6 +66,8 @@ export async function withWorkspace(
     .update(`${cwd}\0${project === undefined ? setup : ''}`)
     .digest('hex')
     .slice(0, 16);
+  const words = new Set(setup?.split(/\W+/));
+  const variables = Object.entries(plan.spec.env).filter(([name]) => words.has(name));
   // An earlier run has warned of the files that have not changed since.
   const warnedAt = lastJobIn(peer, id)?.submittedAt ?? 0;
   const secrets = entries
@@ -80,7 +82,10 @@ export async function withWorkspace(
       root: cwd,
       ignore,
       setupDir,
-      setupKey: await hashOfSetup(`${setup}\0${setupDir}`, [...needed, ...(plan.packages?.pipFiles ?? [])]),
+      setupKey: await hashOfSetup(
+        [`${setup}`, setupDir, ...Object.entries(plan.packages?.variables ?? {}), ...variables].join('\0'),
+        [...needed, ...(plan.packages?.pipFiles ?? [])],
+      ),
     },
     spec: {
       ...plan.spec,

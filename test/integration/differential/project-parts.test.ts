@@ -83,3 +83,10 @@ it('keeps checkpoints in a folder of the set-up when a later set-up fails', asyn
     await sh(`${here('')} touch saved/model; ${here('touch saved/half; false')} true || ${here('')} ls saved`),
   ).toBe('model');
 });
+
+it('installs a folder again when its code has changed', async () => {
+  await expectLocalOutput(
+    `mkdir lib; for n in 1 2; do echo $n > lib/a.py; here 'cat installed'; done`,
+    'pip() { cp $2/a.py installed; }; pip install ./lib',
+  );
+});

@@ -146,6 +146,9 @@ async function setupFiles(
     (await selectInputs(patterns, 'shared', selecting)).entries;
   if (listed !== undefined) return (await select(listed)).filter((entry) => entry.type === 'file');
   const named = new Set(setup.split(/[\s;&|<>='"]+/).map((word) => posix.join(setupDir, word)));
+  const copied = foldersCopiedByPip(setup).map((folder) => posix.join('/', setupDir, folder, '/'));
+  const isCopied = (path: string): boolean =>
+    /\.(py[ix]?|c|cpp|h|rs|cfg)$/.test(path) && copied.some((folder) => `/${path}`.startsWith(folder));
   const unsent =
     project !== undefined
       ? []
@@ -160,9 +163,21 @@ async function setupFiles(
             )
           ).shared,
         ];
-  return [...unsent, ...sent.filter(({ path }) => named.has(path) || dependencyList.test(path))].filter(
-    (entry) => entry.type === 'file',
-  );
+  return [
+    ...unsent,
+    ...sent.filter(({ path }) => named.has(path) || isCopied(path) || dependencyList.test(path)),
+  ].filter((entry) => entry.type === 'file');
+}
+
+/** Without `-e`, pip installs a copy of a folder's code, which an edit makes stale. */
+function foldersCopiedByPip(setup: string): string[] {
+  return [...setup.matchAll(/\bpip3? install ([^;&|\n]*)/g)].flatMap(([, args = '']) => {
+    const words = args.replaceAll(/['"]|\[.*?\]/g, '').split(/\s+/);
+    return words.filter(
+      (word, at) =>
+        /^\.$|^[^-].*\/|^\.\//.test(word) && !/^(-[etf]|--editable|--target|--find-links)$/.test(words[at - 1] ?? ''),
+    );
+  });
 }
 
 /** By content, because switching branches rewrites files without changing them. */

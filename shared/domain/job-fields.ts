@@ -278,9 +278,15 @@ export const jobFields = {
     kind: { type: 'switch' },
     copied: 'submission',
   },
+  allowDamaged: {
+    flag: '--allow-damaged',
+    help: 'with a recipe or --verify: convert what is left of a damaged file, and name it; no file is split',
+    kind: { type: 'switch' },
+    copied: 'submission',
+  },
   skipResults: {
     flag: '--skip-results <pattern>',
-    help: 'with --each-file: skip files with a name such as *-small.* if they lie beside their original or are known results',
+    help: 'with --each-file: skip files with a name such as *-small.* if this job would write them or they are known results',
     kind: { type: 'text' },
     copied: 'submission',
   },

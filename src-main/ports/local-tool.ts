@@ -7,6 +7,8 @@ export interface ToolOptions {
   readonly input?: string;
   /** The program describes a failure on its standard output, which is then returned whatever the exit code. */
   readonly reportsFailure?: boolean;
+  /** Receives the standard error once the program has ended. */
+  readonly onLog?: ((log: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

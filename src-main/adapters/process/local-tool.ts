@@ -17,7 +17,7 @@ function failureCodeOf({ code, signal }: ExecFileException, stderr: string): Fai
   return isStopped ? 'internal' : 'precondition-failed';
 }
 
-export const runTool: RunTool = (command, { cwd, env, input, signal, reportsFailure = false }) =>
+export const runTool: RunTool = (command, { cwd, env, input, signal, onLog, reportsFailure = false }) =>
   new Promise((resolve) => {
     const [program = '', ...args] = [command].flat();
     const options = {
@@ -29,6 +29,7 @@ export const runTool: RunTool = (command, { cwd, env, input, signal, reportsFail
       windowsHide: true,
     };
     const child = execFile(program, args, options, (error, stdout, stderr) => {
+      onLog?.(stderr);
       if (error === null || (reportsFailure && stdout !== '')) return resolve(ok(stdout));
       if (error.code === 'ENOENT') return resolve(fail('not-found', msg('run.programMissing', { program })));
       const reason = stderr.trim().split('\n').at(-1) || String(error.code ?? error.signal);

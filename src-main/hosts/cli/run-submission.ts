@@ -23,6 +23,7 @@ export const addRunFlags = (command: Command, without: readonly JobFieldName[] =
     'listSkipped',
     'skipResults',
     'verify',
+    'allowDamaged',
     'expectSmaller',
     ...without,
   ]).option('-t, --tty', 'run in a terminal, for shells, editors and colours; Enter ~ . disconnects');

@@ -77,7 +77,7 @@ export async function watchedFiles(
   const files = entries
     .filter((entry) => entry.type === 'file')
     .filter((file) => !isResult(file) && !unfinishedName.test(file.path));
-  const earlier = await findEarlierResults(peer, files, submission.skipResults);
+  const earlier = await findEarlierResults(peer, files, submission);
   return files.filter((file) => !earlier.has(file));
 }
 

@@ -52,6 +52,20 @@ describe.skipIf(process.platform !== 'linux' || !hasPrograms)('a recipe', { time
     expect(await reasons()).toEqual([damaged, damaged, damaged]);
   });
 
+  it('notices what pieces would hide, and converts a damaged video if asked to', async () => {
+    // The zeros start with a cluster, so that every packet that is left can be decoded.
+    const { submit } = await library(String.raw`film 6 6 '-cluster_time_limit 1000 a.mkv'
+      head -c $(LC_ALL=C grep -abo $'\x1fC\xb6u' a.mkv | cut -d: -f1 | sed -n 5p) a.mkv > half.mkv; truncate -r a.mkv half.mkv; rm a.mkv
+      ff -f lavfi -i testsrc2=s=96x64:d=40 -f lavfi -i sine=d=40 -itsoffset 15 -f lavfi -i sine=d=1 -map 0 -map 1 -map 2 -f vob late.mpg`);
+    const checked = await submit('videos --split 2s');
+    expect(checked.results).toEqual(['late-1080p.mp4']);
+    expect(checked.said).toContain('an audio track that starts late');
+    expect(await reasons()).toEqual([expect.stringContaining('--allow-damaged')]);
+    const allowed = await submit('videos --split 2s --new-only --allow-damaged');
+    expect(allowed.results).toEqual(['half-1080p.mp4']);
+    expect(allowed.said).toContain('half.mkv: Keep the original: the file is damaged');
+  });
+
   it('fails a result that is shorter than its source', async () => {
     const { sh } = await library('film 3 3 a.mov');
     await sh("skein submit --each-file a.mov --verify --output b.mp4 --wait -- ffmpeg -i '{file}' -t 1 b.mp4 || true");
@@ -78,11 +92,14 @@ describe.skipIf(process.platform !== 'linux' || !hasPrograms)('a recipe', { time
     const { sh, submit } = await library(`convert rose: a.jpg; convert rose: logo-small.png; cut_off a.jpg grey.jpg
       cp a.jpg a-small.jpeg; for bin in trip/@eaDir '#recycle' '$RECYCLE.BIN'; do mkdir -p $bin; cp a.jpg $bin; done`);
     expect((await submit('pictures format=jpg --exclude other', '--on ada')).results).toEqual([
+      'a-small-small.jpg',
       'a-small.jpg',
       'logo-small-small.jpg',
     ]);
     expect(await reasons()).toEqual([damaged]);
-    await sh('rm a.jpg a-small.jpeg grey.jpg');
+    await sh('rm a.jpg a-small.jpeg grey.jpg; convert rose: b.png; convert rose: b-small.jpg');
+    expect((await submit('pictures format=jpg --dry-run')).said).not.toContain('b-small-small');
+    await sh('rm b.png b-small.jpg');
     expect((await submit('pictures')).results).toEqual(['logo-small-small.webp']);
   });
 
@@ -110,10 +127,22 @@ describe.skipIf(process.platform !== 'linux' || !hasPrograms)('a recipe', { time
       expect(await shown(`${name}-small.${format}`), name).toEqual(colour.map((value) => expect.closeTo(value, -1.1)));
   });
 
+  it('makes a deep, transparent scan searchable, and names the comments that a PDF loses', async () => {
+    const { submit } = await library(`convert rose: -alpha on -depth 16 -density 100 a.tif
+      echo '%PDF-1.4
+      1 0 obj <</Type/Catalog/Pages 2 0 R>> endobj
+      2 0 obj <</Type/Pages/Count 1/Kids[3 0 R]>> endobj
+      3 0 obj <</Type/Page/Parent 2 0 R/MediaBox[0 0 50 50]/Annots[<</Subtype/Text/Contents(a)/Rect[1 1 9 9]>>]>> endobj
+      trailer <</Root 1 0 R/Size 4>>' > draft; qpdf --no-warn --warning-exit-0 draft b.pdf`);
+    const { said, results } = await submit('searchable-scans');
+    expect(results).toEqual(['a-searchable.pdf', 'b-searchable.pdf']);
+    expect(said).toContain('b.pdf: Left out of the result: comments');
+  });
+
   it('fails a scan that lacks a page, but compresses it', async () => {
     const { submit } = await library('convert rose: rose: -depth 8 a.tif; cut_off a.tif b.tif; rm a.tif');
     for (const recipe of ['searchable-scans', 'text-of-scans'])
-      expect(await submit(recipe)).toEqual({ said: damaged, results: [] });
+      expect([(await submit(recipe)).results, await reasons()]).toEqual([[], [damaged]]);
     expect((await submit('compress')).results).toEqual(['b.tif.tar.gz']);
   });
 });

@@ -57,6 +57,7 @@ export function addSplitCommand(program: Command, run: ActionFactory): void {
     'listSkipped',
     'skipResults',
     'verify',
+    'allowDamaged',
     'keepRunning',
     'replicas',
     'port',

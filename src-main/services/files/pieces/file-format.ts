@@ -11,7 +11,7 @@ export interface FormatContext {
   /** An empty folder that is deleted afterwards. */
   readonly folder: string;
   /** Runs a program in that folder. Throws a FailureError. */
-  readonly run: (argv: readonly string[]) => Promise<string>;
+  readonly run: (argv: readonly string[], onLog?: (log: string) => void) => Promise<string>;
   readonly remark: (text: Text) => void;
   readonly signal: AbortSignal;
 }

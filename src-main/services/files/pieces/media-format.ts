@@ -6,11 +6,11 @@ import type { PlannedPiece } from '../../../formats/job-inputs.ts';
 import { chooseCuts, seekMarginsSeconds, timesOfCuts } from './cut-points.ts';
 import { checkPieceCount, uncut, type FileFormat, type FormatContext } from './file-format.ts';
 import { checkMedia, joinMedia } from './join-media.ts';
-import { changesFrameTimes, whyMediaWhole } from './media-obstacles.ts';
+import { changesFrameTimes, whatPiecesWouldHide, whyMediaWhole } from './media-obstacles.ts';
 import {
   ffmpeg,
   isVideo,
-  listPackets,
+  scanPackets,
   mainStream,
   probeMedia,
   tracksOf,
@@ -33,7 +33,10 @@ export const mediaFormat: FileFormat = {
     const media = await probeMedia(source, context);
     const obstacle = whyMediaWhole(source, media, request);
     if (obstacle !== null) return uncut(obstacle);
-    const packets = await listPackets(source, context);
+    const scan = await scanPackets(source, context);
+    const hidden = whatPiecesWouldHide(media, scan);
+    if (hidden !== null) return uncut(hidden);
+    const { packets } = scan;
     const cuts = chooseCuts(packets, size);
     if (cuts.length === 0) {
       if (size.unit !== 'parts') context.remark(msg('split.noCutPoint', { name: basename(source) }));

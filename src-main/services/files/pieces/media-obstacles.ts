@@ -8,9 +8,12 @@ import {
   isMp4,
   isPicture,
   isVideo,
+  parseClock,
+  spanOf,
   tracksOf,
   type Media,
   type Packet,
+  type Scan,
   type Stream,
 } from './media-probe.ts';
 
@@ -57,6 +60,29 @@ export function whyMediaWhole(source: string, media: Media, { results, command }
   return name === undefined
     ? null
     : msg('split.wholeFileOption', { option: /^-(vn|shortest|copyts)$/.test(name) ? name : `${name} ${value}` });
+}
+
+/** Pieces are made of the packets that could be read, and so look complete. Only a task with the whole file notices a loss. */
+export function whatPiecesWouldHide({ format, streams }: Media, { packets, streamCount, errors }: Scan): Text | null {
+  const error = errors.split('\n').find((line) => line.startsWith(`[${format.format_name ?? ''} @`));
+  if (error !== undefined)
+    return msg('verify.damaged', {
+      detail: error
+        .replace(/^.*?\]/, '')
+        .trim()
+        .slice(0, 120),
+    });
+  if (streamCount > streams.length) return msg('split.moreThanOneTrack');
+  const picture = streams.find(isPicture);
+  const [seconds, expected] = [spanOf(packets).end, parseClock(picture?.duration ?? picture?.tags?.['DURATION'])];
+  // The last frame of a slide show may last as long as the others, whatever its packet says.
+  const pause = packets.reduce(
+    (most, packet, at) => Math.max(most, packet.seconds - (packets[at - 1] ?? packet).seconds),
+    0,
+  );
+  return seconds > 0 && seconds + pause < expected - 1
+    ? msg('verify.endsEarly', { seconds: Math.round(seconds), expected: Math.round(expected) })
+    : null;
 }
 
 /** In a copy of a Matroska file, cover art would become a second video. */

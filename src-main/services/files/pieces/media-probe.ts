@@ -13,14 +13,14 @@ const text = z.optional(z.string());
 const number = z.optional(z.number());
 const tags = z.optional(z.record(z.string(), z.string()));
 const mediaSchema = z.object({
-  format: z.object({ start_time: text, duration: text, tags }),
+  format: z.object({ start_time: text, duration: text, format_name: text, tags }),
   chapters: z.array(z.unknown()),
   streams: z.array(
     z.object({
       ...{ index: z.int(), codec_type: text, codec_name: text, disposition: z.record(z.string(), z.number()) },
       ...{ width: number, height: number, pix_fmt: text, r_frame_rate: text, sample_rate: text, channels: number },
-      ...{ start_time: text, codec_tag_string: text, field_order: text, tags },
-      side_data_list: z.optional(z.array(z.object({ rotation: number }))),
+      ...{ start_time: text, codec_tag_string: text, field_order: text, duration: text, tags },
+      side_data_list: z.optional(z.array(z.object({ rotation: number, side_data_type: text, type: text }))),
     }),
   ),
 });
@@ -81,21 +81,29 @@ export interface Packet {
   readonly isHidden: boolean;
 }
 
-/** The packets of the main stream, in decoding order: all, or those in ffprobe's `intervals`. */
-export async function listPackets(
-  path: string,
-  { run }: FormatContext,
-  intervals?: readonly string[],
-): Promise<readonly Packet[]> {
-  const entries = ['-show_entries', 'packet=pts_time,duration_time,size,flags'];
+export interface Scan {
+  readonly packets: readonly Packet[];
+  /** Includes the streams that start too late for a probe. */
+  readonly streamCount: number;
+  readonly errors: string;
+}
+
+/** Reads the packets of the main stream, in decoding order: all, or those in ffprobe's `intervals`. */
+export async function scanPackets(path: string, { run }: FormatContext, intervals?: readonly string[]): Promise<Scan> {
+  let errors = '';
+  const entries = ['-show_entries', 'packet=pts_time,duration_time,size,flags:format=nb_streams'];
   if (intervals !== undefined) entries.push('-read_intervals', intervals.join());
-  const listing = await run([...ffprobe, '-of', 'csv=p=0', '-select_streams', mainStream(path), ...entries, path]);
-  return [...listing.matchAll(/^([^,\n]+),([^,\n]+),(\d+),(\w+)/gm)].map(
+  const listing = await run(
+    [...ffprobe, '-of', 'csv=p=0', '-select_streams', mainStream(path), ...entries, path],
+    (log) => void (errors = log),
+  );
+  const packets = [...listing.matchAll(/^([^,\n]+),([^,\n]+),(\d+),(\w+)/gm)].map(
     ([, seconds, duration, bytes, flags = '']) => ({
       ...{ seconds: Number(seconds), duration: Number(duration) || 0, bytes: Number(bytes) },
       ...{ isKey: flags.includes('K'), isHidden: isVideo(path) && flags.includes('D') },
     }),
   );
+  return { packets, errors, streamCount: Number(listing.slice(-20).trim().split('\n').at(-1)) };
 }
 
 /** When the first packet is shown, and when the last one ends. */
@@ -108,3 +116,6 @@ export const spanOf = (
 
 /** How far the length of a result may be off. Containers do not reliably store how long the last frame lasts. */
 export const lengthToleranceSeconds = 0.1;
+
+export const parseClock = (clock = 'unknown'): number =>
+  clock.split(':').reduce((sum, part) => 60 * sum + Number(part), 0);

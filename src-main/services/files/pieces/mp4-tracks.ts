@@ -114,7 +114,7 @@ export function lostTrack(stream: Stream, { chapters }: Media): readonly Text[] 
 }
 
 /** The length of a remark is limited. */
-const partsPerRemark = 6;
+export const partsPerRemark = 6;
 
 export const lossRemarks = (path: string, lost: readonly Text[]): readonly Text[] =>
   describeLosses(lost).map((text) => phrase`${readableName(path)}: ${text}`);

@@ -225,8 +225,8 @@ export class Pieces {
     { remark, signal }: Omit<Operation, 'hold'>,
     work: (context: FormatContext) => Promise<Value>,
   ): Promise<Value> {
-    const run: FormatContext['run'] = async (argv) => {
-      const result = await this.#options.runTool(argv, { cwd: folder, signal });
+    const run: FormatContext['run'] = async (argv, onLog) => {
+      const result = await this.#options.runTool(argv, { cwd: folder, signal, onLog });
       if (result.ok || result.failure.code !== 'not-found') return unwrapResult(result);
       throw new FailureError({ ...result.failure, hint: msg('split.installTools') });
     };

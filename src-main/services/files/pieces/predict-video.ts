@@ -3,7 +3,7 @@ import type { PlannedPiece } from '../../../formats/job-inputs.ts';
 import { chooseCuts, seekMarginsSeconds, stepOf, timesOfCuts } from './cut-points.ts';
 import type { Cut, CutRequest, FormatContext } from './file-format.ts';
 import { changesFrameTimes, whyMediaWhole } from './media-obstacles.ts';
-import { isVideo, listPackets, probeMedia, spanOf, type Packet } from './media-probe.ts';
+import { isVideo, scanPackets, probeMedia, spanOf, type Packet } from './media-probe.ts';
 
 /** Formats with an index, in which no time occurs twice. */
 const seekable = /\.(mp4|m4v|mov|mkv|webm)$/i;
@@ -27,7 +27,7 @@ export async function predictVideo(
   if (!(duration > edgeSeconds) || whyMediaWhole(source, media, request) !== null) return null;
   const sample = async (intervals: readonly string[]): Promise<readonly Packet[]> => {
     const all = [`%+${edgeSeconds}`, ...intervals, `${(duration - edgeSeconds).toFixed(3)}%`];
-    const packets = await listPackets(source, context, all);
+    const { packets } = await scanPackets(source, context, all);
     return [...new Map(packets.map((packet) => [packet.seconds, packet])).values()];
   };
   const ends = await sample([]);

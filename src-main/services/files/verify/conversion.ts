@@ -1,7 +1,8 @@
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
-import type { Text } from '../../../../shared/language/message.ts';
+import { distinctTexts, joined, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
+import { partsPerRemark } from '../pieces/mp4-tracks.ts';
 import { isTruncated } from './truncation.ts';
 
 export interface ProbeOutput {
@@ -27,6 +28,8 @@ export interface Conversion {
   run(adapt?: (argv: readonly string[]) => readonly string[] | Promise<readonly string[]>): Promise<string>;
   /** Tells the user something about the source, without failing the task. */
   remark(text: Text): void;
+  /** Rejects a source of which a part is lost. With `--allow-damaged`, only tells the user. */
+  damaged(reason: Text): void;
 }
 
 /** Runs a conversion, and throws a FailureError if it must not count. Without a call of `run`, it succeeds with no result. */
@@ -36,16 +39,21 @@ export function reject(reason: Text): never {
   throw new FailureError(fail('bad-input', reason).failure);
 }
 
-/** Rejects the source if a line of a program's log matches. */
-export function rejectDamage(log: string, damage: RegExp): void {
+/** The source is damaged if a line of a program's log matches. */
+export function checkLog({ damaged }: Conversion, log: string, damage: RegExp): void {
   const detail = damage.exec(log)?.[0];
-  if (detail !== undefined) reject(msg('verify.damaged', { detail: detail.trim().slice(0, 120) }));
+  if (detail !== undefined) damaged(msg('verify.damaged', { detail: detail.trim().slice(0, 120) }));
 }
 
-export async function requireWholeSource({ source, locate }: Conversion): Promise<void> {
-  if (await isTruncated(await locate(source))) reject(msg('verify.truncated'));
+export async function checkSourceEnd({ source, locate, damaged }: Conversion): Promise<void> {
+  if (await isTruncated(await locate(source))) damaged(msg('verify.truncated'));
 }
 
 export async function requireWholeResult({ result, locate }: Conversion): Promise<void> {
   if (await isTruncated(await locate(result))) reject(msg('verify.resultIncomplete'));
+}
+
+export function nameLosses({ remark }: Conversion, lost: readonly Text[]): void {
+  for (const parts of Map.groupBy(distinctTexts(lost), (_, at) => Math.floor(at / partsPerRemark)).values())
+    remark(msg('verify.leftOut', { parts: joined(parts, ', ') }));
 }

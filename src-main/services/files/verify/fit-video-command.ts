@@ -3,6 +3,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { isInterlaced, parseMedia, probeCommand, type Stream } from '../pieces/media-probe.ts';
 import { describeLosses, mainPicture, mp4Tracks } from '../pieces/mp4-tracks.ts';
 import type { Conversion } from './conversion.ts';
+import { lossesInTracks } from './media-losses.ts';
 
 const replacedOptions = ['-map', '-vf', '-c:v', '-crf', '-movflags'];
 
@@ -18,7 +19,8 @@ export async function fitVideoCommand(argv: readonly string[], conversion: Conve
   const media = parseMedia(probed.stdout);
   const picture = mainPicture(media);
   const { options, lost } = mp4Tracks(media, !(await versionOf('ffmpeg'))?.startsWith('4.'));
-  for (const text of describeLosses(lost)) remark(text);
+  const inTracks = await lossesInTracks(conversion, media, valueOf('-c:v') ?? 'h264');
+  for (const text of [lost, inTracks].flatMap(describeLosses)) remark(text);
   const pictureOptions =
     picture === undefined
       ? []

@@ -1,6 +1,7 @@
 /** Compares the lengths of tracks. Headers are cheap but may be estimates, so packets are counted before a file is rejected. */
 import * as z from 'zod/mini';
 import { msg } from '../../../../shared/language/msg.ts';
+import { parseClock } from '../pieces/media-probe.ts';
 import { reject, type Conversion } from './conversion.ts';
 
 const toleranceSeconds = 0.5;
@@ -50,10 +51,11 @@ export async function statedLengths({ probe, source }: Conversion, path: string)
   return { path, tracks, seconds: isEstimate ? NaN : Number(format.duration) };
 }
 
-const parseClock = (clock = 'unknown'): number => clock.split(':').reduce((sum, part) => 60 * sum + Number(part), 0);
-
 /** Reads all packets without decoding them. Rejects a source whose tracks all end before the length that it states. */
-export async function countedLengths({ probe, source }: Conversion, stated: MediaLengths): Promise<MediaLengths> {
+export async function countedLengths(
+  { probe, source, damaged }: Conversion,
+  stated: MediaLengths,
+): Promise<MediaLengths> {
   const entries = ['-show_entries', 'packet=stream_index,pts_time,dts_time,duration_time,flags'];
   const listing = (await probe(['ffprobe', '-v', 'error', '-of', 'csv=p=0', ...entries, stated.path]))?.stdout ?? '';
   const counted = new Map<
@@ -77,7 +79,7 @@ export async function countedLengths({ probe, source }: Conversion, stated: Medi
   }
   const isSource = stated.path === source;
   if (isSource && end < stated.seconds - 2 * toleranceSeconds)
-    reject(msg('verify.endsEarly', { seconds: rounded(end), expected: rounded(stated.seconds) }));
+    damaged(msg('verify.endsEarly', { seconds: rounded(end), expected: rounded(stated.seconds) }));
   const tracks = stated.tracks.map((track) => {
     const { first = 0, last = 0, sum = 0 } = counted.get(track.index) ?? {};
     // A result need not keep the jumps in the timestamps of its source.

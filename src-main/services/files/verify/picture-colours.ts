@@ -2,7 +2,7 @@
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Conversion } from './conversion.ts';
 import type { FileBytes } from './file-bytes.ts';
-import { readHeifColours } from './heif-colours.ts';
+import { readHeifColours } from './heif-metadata.ts';
 import { iccProfile } from './icc-profile.ts';
 
 /** PQ and HLG. */

@@ -19,16 +19,20 @@ export async function isTruncated(path: string): Promise<boolean> {
   return file.size === 0 || (await tiffPages(file)) === Infinity;
 }
 
-async function endsInBox({ size, read }: FileBytes): Promise<boolean> {
+/** Phones append data of their own, which is not a box. */
+const endsInBox = async (file: FileBytes): Promise<boolean> =>
+  (await topBoxes(file)).some(({ type, end }) => end > file.size && /mdat|moo[vf]|meta/.test(type));
+
+export async function topBoxes({ size, read }: FileBytes): Promise<readonly { type: string; end: number }[]> {
+  const boxes = [];
   for (let [at, count] = [0, 0]; at < size && count < partsMax; count++) {
     const box = await read(at, 16);
     const bytes = box.readUInt32BE() === 1 ? Number(box.readBigUInt64BE(8)) : box.readUInt32BE();
     if (bytes < 8) break;
     at += bytes;
-    // Phones append data of their own, which is not a box.
-    if (at > size) return /mdat|moo[vf]|meta/.test(box.toString('latin1', 4, 8));
+    boxes.push({ type: box.toString('latin1', 4, 8), end: at });
   }
-  return false;
+  return boxes;
 }
 
 async function endsInChunk({ size, read }: FileBytes): Promise<boolean> {
@@ -45,7 +49,7 @@ async function endsInChunk({ size, read }: FileBytes): Promise<boolean> {
 }
 
 /** Where the segment ends; 0 for a live recording, whose size has all bits set. */
-function matroskaBytes(head: Buffer): number {
+export function matroskaBytes(head: Buffer): number {
   const at = head.subarray(0, 256).indexOf('18538067', 0, 'hex') + 4;
   const width = Math.clz32(head.readUInt8(at)) - 23;
   if (at < 4 || width > 8) return 0;

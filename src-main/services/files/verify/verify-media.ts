@@ -3,9 +3,11 @@ import { basename, dirname, extname, join, posix } from 'node:path';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { renameFile } from '../../../os/single-files.ts';
-import { isAudio } from '../pieces/media-probe.ts';
+import { isAudio, isVideo } from '../pieces/media-probe.ts';
 import { isFitted } from '../pieces/mp4-tracks.ts';
-import { reject, rejectDamage, requireWholeResult, requireWholeSource, type Conversion } from './conversion.ts';
+import { nameLosses, checkLog, requireWholeResult, type Conversion } from './conversion.ts';
+import { findContainerDamage } from './container-damage.ts';
+import { lossesInLog, unusedSound } from './media-losses.ts';
 import { fitVideoCommand } from './fit-video-command.ts';
 import { countedLengths, findShortTrack, lengthsOf, statedLengths, type MediaLengths } from './media-lengths.ts';
 
@@ -17,17 +19,23 @@ const undecodedPacket =
 const undecodedPacketsMax = 2;
 
 /** FFmpeg skips what it cannot decode and exits with 0. With `-xerror` it would also stop at harmless flaws. */
-function checkDecoding({ remark }: Conversion, stderr: string): void {
+function checkDecoding(conversion: Conversion, stderr: string): void {
   // What comes before is from probing, which may start in the middle of a frame. Indented lines are tags.
   const log = stderr.slice(Math.max(0, stderr.search(/^Stream mapping:/m))).replace(/^ .*: .*/gm, '');
-  rejectDamage(log, lostPicture);
-  const count = [...log.matchAll(undecodedPacket)].reduce((sum, [, repeats = 0]) => sum + 1 + Number(repeats), 0);
-  if (count > undecodedPacketsMax) reject(msg('verify.undecoded', { count }));
-  if (count > 0 || /corrupt input packet|File ended prematurely/.test(log)) remark(msg('verify.smallFlaw'));
+  checkLog(conversion, log, lostPicture);
+  const hasPicture = isVideo(conversion.result);
+  if (hasPicture && /New video stream/.test(log)) conversion.damaged(msg('verify.appended'));
+  nameLosses(conversion, lossesInLog(log, hasPicture));
+  const count = [
+    ...log.replace(/Invalid UTF-8 in decoded subtitles.*\s+Error.*/g, '').matchAll(undecodedPacket),
+  ].reduce((sum, [, repeats = 0]) => sum + 1 + Number(repeats), 0);
+  if (count > undecodedPacketsMax) conversion.damaged(msg('verify.undecoded', { count }));
+  if (count > 0 || /corrupt input packet|File ended prematurely/.test(log)) conversion.remark(msg('verify.smallFlaw'));
 }
 
 async function inspectSource(conversion: Conversion): Promise<MediaLengths | null> {
-  await requireWholeSource(conversion);
+  const damage = await findContainerDamage(await conversion.locate(conversion.source));
+  if (damage !== null) conversion.damaged(damage);
   const source = await statedLengths(conversion, conversion.source);
   if (source === null) conversion.remark(msg('verify.noProbe'));
   return source;
@@ -39,10 +47,9 @@ export async function verifyMedia(conversion: Conversion): Promise<void> {
   const types = isAudio(conversion.result) ? ['audio'] : ['video', 'audio'];
   const source = conversion.isPiece ? null : await inspectSource(conversion);
   if (!types.includes('video') && isSilent(source)) return conversion.remark(msg('verify.noSound'));
-  checkDecoding(
-    conversion,
-    await conversion.run((argv) => (isFitted(argv) ? fitVideoCommand(argv, conversion) : argv)),
-  );
+  const log = await conversion.run((argv) => (isFitted(argv) ? fitVideoCommand(argv, conversion) : argv));
+  checkDecoding(conversion, log);
+  if (!types.includes('video')) nameLosses(conversion, await unusedSound(conversion, log));
   await requireWholeResult(conversion);
   const result = source && (await statedLengths(conversion, conversion.result));
   if (source === null || result === null || findShortTrack(source, result, types) === null) return;
@@ -51,7 +58,7 @@ export async function verifyMedia(conversion: Conversion): Promise<void> {
     await countedLengths(conversion, result),
     types,
   );
-  if (short !== null) reject(msg('verify.resultShort', short));
+  if (short !== null) conversion.damaged(msg('verify.resultShort', short));
 }
 
 export async function verifyTranscript(conversion: Conversion): Promise<void> {
@@ -62,6 +69,7 @@ export async function verifyTranscript(conversion: Conversion): Promise<void> {
   // Whisper hides FFmpeg's messages, and decoding twice costs little beside transcribing.
   const decoded = await probe(['ffmpeg', '-nostdin', '-nostats', '-i', source, '-vn', '-sn', '-f', 'null', '-']);
   checkDecoding(conversion, decoded?.stderr ?? '');
+  nameLosses(conversion, await unusedSound(conversion, decoded?.stderr ?? ''));
   await conversion.run();
   // Whisper has no option for the name, and would give take.mov and take.wav the same.
   const written = await locate(`${posix.dirname(result)}/${posix.parse(source).name}${extname(result)}`);

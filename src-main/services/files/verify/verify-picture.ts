@@ -1,7 +1,8 @@
 import { msg } from '../../../../shared/language/msg.ts';
-import { reject, rejectDamage, requireWholeResult, requireWholeSource, type Conversion } from './conversion.ts';
+import { nameLosses, reject, checkLog, requireWholeResult, checkSourceEnd, type Conversion } from './conversion.ts';
 import { openBytes } from './file-bytes.ts';
 import { colourOptions } from './picture-colours.ts';
+import { pictureLosses } from './picture-losses.ts';
 
 /** The warnings after which a decoder fills the rest of a picture with grey. Others are about metadata. */
 export const lostPixels =
@@ -13,12 +14,13 @@ const paddedEnd = Buffer.from(`${'00'.repeat(16)}ffd9`, 'hex');
 const endings: Readonly<Record<string, string>> = { ffd8: 'ffd9', '8950': '6082' };
 
 export async function verifyPicture(conversion: Conversion): Promise<void> {
-  await requireWholeSource(conversion);
+  await checkSourceEnd(conversion);
   await using source = await openBytes(await conversion.locate(conversion.source));
   const options = await colourOptions(conversion, source);
   const log = await conversion.run((argv) => argv.toSpliced(-1, 0, ...options));
-  rejectDamage(log, lostPixels);
-  if (!(await source.tail(65_536)).includes(paddedEnd)) rejectDamage(log, unusedData);
+  checkLog(conversion, log, lostPixels);
+  if (!(await source.tail(65_536)).includes(paddedEnd)) checkLog(conversion, log, unusedData);
+  nameLosses(conversion, await pictureLosses(source, conversion.result));
   await requireWholeResult(conversion);
   await using result = await openBytes(await conversion.locate(conversion.result));
   const ending = endings[(await result.read(0, 2)).toString('hex')];

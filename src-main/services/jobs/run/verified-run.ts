@@ -60,6 +60,7 @@ export async function runVerified(
     return runCommand(request.argv);
   const name = readableName(item.file);
   const remarks: Text[] = [];
+  let isDamaged = false;
   let exit: VerifiedExit = { type: 'exited', exitCode: 0, dropped: { stdout: 0, stderr: 0 }, hasNoResult: true };
   const conversion: Conversion = {
     source: `./${item.file}`,
@@ -69,6 +70,11 @@ export async function runVerified(
     probe: (argv) => probe(task, argv),
     versionOf: task.context.versionOf,
     remark: (text) => remarks.push(phrase`${name}: ${text}`),
+    damaged: (reason) => {
+      if (unit !== 'damaged-file') reject(msg('verify.mayAllow', { reason }));
+      if (!isDamaged) conversion.remark(msg('verify.allowed', { reason }));
+      isDamaged = true;
+    },
     addFile: async (extension, bytes) => {
       const path = `./.skein-${randomUUID()}.${extension}`;
       await writeFile(join(request.cwd, path), bytes, { flag: 'wx' });

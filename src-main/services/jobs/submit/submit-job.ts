@@ -53,7 +53,7 @@ import { withoutPermissions, withScenes, type ScenePlanDependencies } from './bl
 import type { ReadingJobOptions } from './blender/reading-job.ts';
 import { blameMissingDisk, missingDiskOf, recordDisks, requireResultsDisk } from './check/missing-disks.ts';
 import { withEarlyPieces, type SplitPlan } from './plan/early-pieces.ts';
-import { withVerification } from './plan/verification.ts';
+import { onVerifyingMachines, withVerification } from './plan/verification.ts';
 import {
   withClaimedMessages,
   type ClaimedMessages,
@@ -192,6 +192,7 @@ async function submit(
     hold,
     signal,
   });
+  if (input.verify === true) plan = await onVerifyingMachines(peer, plan, survey.missing);
   const storage = await chooseInputStorage(
     peer,
     plan,
@@ -205,7 +206,9 @@ async function submit(
   });
   await using scanning = new AsyncDisposableStack();
   let confirm: SplitPlan['confirm'];
-  if (input.split !== undefined) {
+  // The results of damaged pieces are too short to be joined.
+  const allowsDamage = input.verify === true && input.allowDamaged === true;
+  if (input.split !== undefined && !allowsDamage) {
     const found = await probing;
     const workers = peer.jobs.view.workers().filter((worker) => whyIneligible(found, worker) === null);
     // After a wrong prediction, the tasks run again in another job. The first pieces are stored twice.
@@ -226,7 +229,7 @@ async function submit(
   }
   if (input.isPiece === true || (plan.splits?.length ?? 0) > 0)
     plan = forPieces(plan, peer.replica.state().levels.level);
-  if (input.verify === true) plan = withVerification(plan, peer.replica.state().levels.level);
+  if (input.verify === true) plan = withVerification(plan, allowsDamage);
   const unfinished = new Set<string>();
   using meter = readings.follow(ticket, plan.inputBytes);
   const reading = { signal, progress: meter.progress, onUnstableFile: (path: string) => void unfinished.add(path) };
@@ -399,7 +402,7 @@ export async function planFor(
     (text) => resolveMember(peer.membership, text),
     messages,
     results,
-    (files) => findEarlierResults(peer, files, submission.skipResults),
+    (files) => findEarlierResults(peer, files, submission),
   ).catch((error: unknown) => blameMissingDisk(peer.ledger, submission, error));
   const whole = packages === null ? planned : await withPackages(peer.store, planned, submission, packages);
   const { level } = peer.replica.state().levels;

@@ -1,14 +1,22 @@
 import { usageError } from '../../../../../shared/domain/failure.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { upcomingLevel } from '../../../../core/levels/feature-levels.ts';
+import { level32, upcomingLevel } from '../../../../core/levels/feature-levels.ts';
+import { membersBelow } from '../../../../core/node/level-gate.ts';
+import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
+import { whyIneligible } from '../../../../core/tasks/placement.ts';
+import { levelViewOf } from '../../../common/feature-level-view.ts';
+import { nodeRef } from '../../../common/name-resolution.ts';
 import { placeholdersIn } from '../../../common/placeholders.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import { verifiers } from '../../../files/verify/verifiers.ts';
+import { probePlacementOutlook, type OutlookDependencies } from '../../executable-probe.ts';
 import { hasWildcard } from '../reuse/expected-outputs.ts';
-import type { SubmissionPlan } from './submission-plan.ts';
+import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 /** Marks the tasks of a job with `--verify` for their workers. Throws `bad-input` if they could not be checked. */
-export function withVerification(plan: SubmissionPlan, level: number): SubmissionPlan {
+export function withVerification(plan: SubmissionPlan, allowsDamage: boolean): SubmissionPlan {
   const { argv, outputs } = plan.spec;
   const isOneToOne = !hasWildcard(outputs[0] ?? '*') && plan.items.every(({ file, more }) => file !== null && !more);
   if (!verifiers.has(argv[0] ?? '') || !placeholdersIn(argv).includes('file') || !isOneToOne)
@@ -20,8 +28,29 @@ export function withVerification(plan: SubmissionPlan, level: number): Submissio
     ...plan,
     items: plan.items.map((item, at) => ({
       ...item,
-      named: { ...item.named, _verify: splitFileOf(plan.splits, at) ? 'piece' : 'file' },
+      named: {
+        ...item.named,
+        _verify: splitFileOf(plan.splits, at) ? 'piece' : allowsDamage ? 'damaged-file' : 'file',
+      },
     })),
-    remarks: level < upcomingLevel ? [...plan.remarks, msg('verify.olderMachines')] : plan.remarks,
   };
+}
+
+/** Older workers ignore the mark, so they are left out unless no other machine can run the job now. */
+export async function onVerifyingMachines(
+  peer: OutlookDependencies,
+  plan: SubmissionPlan,
+  missing: ReadonlyMap<NodeId, string[]>,
+): Promise<SubmissionPlan> {
+  const { level } = peer.replica.state().levels;
+  const older = membersBelow(upcomingLevel, levelViewOf(peer)).filter(
+    (node) => node !== peer.self && isJobAllowedOn(plan.spec, node),
+  );
+  if (level >= upcomingLevel || older.length === 0) return plan;
+  const spec = { ...plan.spec, notOn: [...(plan.spec.notOn ?? []), ...older].sort() };
+  const outlook = await probePlacementOutlook(peer, spec, plan.items[0] && valuesOfItem(plan.items[0]), { missing });
+  if (level < level32 || !peer.jobs.view.workers().some((worker) => whyIneligible(outlook, worker) === null))
+    return { ...plan, remarks: [...plan.remarks, msg('verify.olderMachines')] };
+  const names = formatNameList(older.map((node) => nodeRef(peer.membership, node).name));
+  return { ...plan, spec, remarks: [...plan.remarks, msg('verify.olderLeftOut', { names })] };
 }

@@ -6,12 +6,15 @@ import { ResultIndex, withoutRenameSuffix } from '../reuse/result-index.ts';
 
 /**
  * The files that `--skip-results` leaves out. A matching name is not enough, since an original may be called `logo-small.png`:
- * the file must lie beside its original, or be a result that this machine has delivered.
+ * the file must have the name that this job gives the result of a file beside it, or be a result that this machine has delivered.
  */
 export async function findEarlierResults(
   peer: ResultsPeer,
   files: readonly SelectedFile[],
-  pattern: string | undefined,
+  {
+    skipResults: pattern,
+    outputs: written = [],
+  }: { readonly skipResults?: string | undefined; readonly outputs?: readonly string[] | undefined },
 ): Promise<ReadonlySet<SelectedFile>> {
   if (pattern === undefined) return new Set();
   const matches = compileGlobMatcher(pattern);
@@ -23,7 +26,9 @@ export async function findEarlierResults(
       return [stem, stem + extname(path).replace('.', '-')];
     }),
   );
+  const endings = written.map((output) => basename(output).replace(/^.*[}*?\]]/, ''));
   const hasOriginal = (file: SelectedFile): boolean =>
+    (endings.length === 0 || endings.some((ending) => nameOf(file).endsWith(ending))) &&
     originals.has(join(dirname(file.path), nameOf(file).replace(/[-_][^-_]*$/, '')));
   const suspects = files.filter((file) => matches(nameOf(file)));
   const delivered = await ResultIndex.of(

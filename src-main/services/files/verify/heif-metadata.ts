@@ -14,13 +14,38 @@ export async function readHeifColours(file: FileBytes): Promise<{ icc?: Buffer |
     const boxes = colourBoxes(await readMeta(file));
     const find = (type: RegExp) => boxes.find((box) => type.test(box.toString('latin1', 0, 4)))?.subarray(4);
     const nclx = find(/nclx/);
+    const icc = find(/prof|rICC/);
     return {
-      icc: find(/prof|rICC/),
+      // libpng drops a profile with padding.
+      icc: icc?.subarray(0, icc.readUInt32BE()),
       nclx: nclx && { primaries: nclx.readUInt16BE(0), transfer: nclx.readUInt16BE(2) },
     };
   } catch (error) {
     // A box is missing or too short. The decoder decides whether the file is damaged.
     if (error instanceof RangeError) return {};
+    throw error;
+  }
+}
+
+/** Whether a HEIC file has other pictures than its main one. Tiles, thumbnails, and gain and depth maps do not count. */
+export async function hasFurtherPictures(file: FileBytes): Promise<boolean> {
+  try {
+    const meta = await readMeta(file);
+    const [pitm, iref, iinf] = [child(meta, 'pitm'), child(meta, 'iref'), child(meta, 'iinf')];
+    const [parts, width] = [new Set([pitm.readUIntBE(4, idBytes(pitm))]), idBytes(iref)];
+    for (const { type, body } of boxesIn(iref.subarray(4))) {
+      if (type === 'thmb' || type === 'auxl') parts.add(body.readUIntBE(0, width));
+      if (type === 'dimg')
+        for (let at = width + 2; at < body.length; at += width) parts.add(body.readUIntBE(at, width));
+    }
+    return [...boxesIn(iinf.subarray(4 + idBytes(iinf)))].some(({ body }) => {
+      const bytes = body[0] === 2 ? 2 : 4;
+      return (
+        /hvc1|av01|grid/.test(body.toString('latin1', 6 + bytes, 10 + bytes)) && !parts.has(body.readUIntBE(4, bytes))
+      );
+    });
+  } catch (error) {
+    if (error instanceof RangeError) return false;
     throw error;
   }
 }

@@ -1,0 +1,101 @@
+/** The checks of the recipes with the real programs, but without nodes. */
+import { spawnSync } from 'node:child_process';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { isUsable } from '../../../scripts/example-tools.ts';
+import { english } from '../../../shared/language/message.ts';
+import { findContainerDamage } from '../../../src-main/services/files/verify/container-damage.ts';
+import { reject } from '../../../src-main/services/files/verify/conversion.ts';
+import { verifiers } from '../../../src-main/services/files/verify/verifiers.ts';
+
+let cwd: string;
+
+function run([program = '', ...args]: readonly string[]) {
+  const { status, stdout, stderr } = spawnSync(program, args, { cwd, encoding: 'utf8' });
+  expect(status, stderr).toBe(0);
+  return { exitCode: 0, stdout, stderr };
+}
+const sh = (script: string) => run(['bash', '-ec', `ff() { ffmpeg -nostdin -v error "$@"; }; ${script}`]);
+
+async function remarksOf(source: string, result: string, codec = 'h264'): Promise<string> {
+  const remarks: string[] = [];
+  const options = result.endsWith('mp4') ? `-metadata skein_fit= -c:v ${codec} -c:s mov_text` : '-vn';
+  const argv = (
+    result.endsWith('webp') ? `convert ${source} ${result}` : `ffmpeg -y -i ${source} ${options} ${result}`
+  ).split(' ');
+  await verifiers.get(argv[0] ?? '')?.({
+    ...{ source, result, isPiece: false, damaged: reject },
+    locate: (path) => Promise.resolve(join(cwd, path)),
+    addFile: () => expect.unreachable(),
+    probe: (command) => Promise.resolve(run(command)),
+    versionOf: () => Promise.resolve('5.1'),
+    run: async (adapt) => run((await adapt?.(argv)) ?? argv).stderr,
+    remark: (text) => remarks.push(english(text)),
+  });
+  return remarks.join('\n');
+}
+
+async function edit(name: string, change: (bytes: Buffer) => Buffer): Promise<string> {
+  await writeFile(join(cwd, `edited-${name}`), change(await readFile(join(cwd, name))));
+  return `edited-${name}`;
+}
+const damageOf = async (...args: Parameters<typeof edit>) =>
+  english((await findContainerDamage(join(cwd, await edit(...args)))) ?? 'none');
+const insertBefore = (mark: string, text: string) => (bytes: Buffer) =>
+  Buffer.from(bytes.toString('latin1').replace(mark, text + mark), 'latin1');
+
+describe.skipIf(process.platform !== 'linux' || !isUsable('ffmpeg') || !isUsable('convert'))(
+  'a check',
+  { timeout: 120_000 },
+  () => {
+    beforeAll(async () => {
+      cwd = await mkdtemp(join(tmpdir(), 'skein-checks-'));
+      sh(`ff -f lavfi -i testsrc2=s=64x48:d=4 -f lavfi -i anullsrc=r=48000:d=4 a.mts -c:a pcm_bluray a.m2ts a.mpg -c:a pcm_dvd a.vob \
+      -c:a pcm_s16le a.avi a.mkv a.m2v -g 9 -movflags frag_keyframe+empty_moov a.mp4 -t 0.1 -f apng a.png -frames 1 a.jpg`);
+      return () => rm(cwd, { recursive: true });
+    }, 60_000);
+
+    it.each(['a.mts', 'a.m2ts', 'a.mpg', 'a.vob', 'a.avi', 'a.mp4'])(
+      'tells lost parts of %s from silence and padding',
+      async (name) => {
+        expect(await damageOf(name, (bytes) => Buffer.concat([bytes, Buffer.alloc(600)]))).toBe('none');
+        for (const end of [0.7, 1])
+          expect(
+            await damageOf(name, (bytes) => bytes.fill(0, bytes.length >> 1, Math.floor(end * bytes.length))),
+          ).toContain('zeros');
+      },
+    );
+
+    it.each(['a.mkv', 'a.mp4', 'a.avi'])('finds a recording that is appended to %s', async (name) => {
+      expect(await damageOf(name, (bytes) => Buffer.concat([bytes, bytes]))).toContain('second recording');
+    });
+
+    it('names the audio tracks that are not extracted', async () => {
+      sh('ff -i a.mkv -map 0:a -map 0:a -c copy -metadata:s:1 language=ger two.mkv');
+      expect(await remarksOf('two.mkv', 'out.flac')).toMatch(/result: audio track \(\w+, ger\)\./);
+    });
+
+    it('names what is lost of subtitles and of a 3D picture', async () => {
+      sh(String.raw`printf '1\n00:00:0%d,000 --> 00:00:04,000\n%b\n\n' 0 a 1 '\344' 2 '\366' 3 '\374' > a.srt
+      ff -i a.mkv -i a.srt -c copy -metadata:s:v stereo_mode=left_right odd.mkv`);
+      expect(await remarksOf('odd.mkv', 'out.mp4')).toMatch(/3D.*overlap.*UTF-8/s);
+    });
+
+    it('names captions and a date inside the picture’s stream', async () => {
+      const userData = '\0\0\x01\xb2GA94\x03\x41\xff\xfc\x94\x20\xff\0\0\x01\xb2\x9a\x66MDPM';
+      sh(`ff -fflags +genpts -i ${await edit('a.m2v', insertBefore('\0\0\x01\x01', userData))} -c copy -t 1 tv.mpg`);
+      expect(await remarksOf('tv.mpg', 'out.mp4', 'hevc')).toContain('recording date, closed captions');
+    });
+
+    it('names what a copy of a photo lacks', async () => {
+      sh('cat a.jpg a.mp4 > motion.jpg');
+      const iptc = '\xff\xed\0\x22Photoshop 3.0\x008BIM\x04\x04\0\0\0\0\0\x06\x1c\x02\x78\0\x01a';
+      expect(await remarksOf(await edit('a.jpg', insertBefore('\xff\xdb', iptc)), 'out.webp')).toContain('IPTC');
+      expect(await remarksOf('motion.jpg', 'out.webp')).toContain('motion photo');
+      expect(await remarksOf('a.png', 'out.webp')).toContain('frames');
+      expect(await remarksOf('a.jpg', 'out.webp')).toBe('');
+    });
+  },
+);

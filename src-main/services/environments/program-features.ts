@@ -46,6 +46,12 @@ export async function missingFeatures({ program, features }: ProgramUse, run: Ru
   return missing;
 }
 
+/** Skein 0.4 knows these video formats only by the names of their encoders. */
+export const withEncoderNames = (use: ProgramUse): ProgramUse => ({
+  ...use,
+  features: use.features.map((feature) => (/^(h264|hevc)$/.test(feature) ? (encoders[feature] ?? feature) : feature)),
+});
+
 /** Adds the features that reading these files takes. */
 export const withInputFeatures = (use: ProgramUse, paths: readonly string[]): ProgramUse =>
   use.program === 'convert' && paths.some((path) => /\.hei[cf]$/i.test(path))

@@ -24,7 +24,7 @@ import { whyIneligible, type Worker } from '../../../../core/tasks/placement.ts'
 import type { EnvironmentParts } from '../../../environments/environment-parts.ts';
 import { ownPlatform } from '../../../environments/package-downloader.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
-import { withInputFeatures } from '../../../environments/program-features.ts';
+import { withEncoderNames, withInputFeatures } from '../../../environments/program-features.ts';
 import { isAudio, isVideo } from '../../../files/pieces/media-probe.ts';
 import type { OutlookDependencies } from '../../executable-probe.ts';
 import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
@@ -89,7 +89,9 @@ export async function surveyPrograms(
     download === true && knownPrograms.get(program)?.download?.substitute === undefined && knownPrograms.has(program);
   const named = spec.environment === undefined ? (declared ?? (implied ? [program] : [])) : [];
   const paths = named.length > 0 || split !== undefined ? plan.items.flatMap(filesOfItem).map(({ path }) => path) : [];
-  const uses = named.slice(0, programUsesMax).map((text) => withInputFeatures(parseProgramUse(text), paths));
+  const uses = named
+    .slice(0, programUsesMax)
+    .map((text) => withInputFeatures(withEncoderNames(parseProgramUse(text)), paths));
   const isSupported = peer.replica.state().levels.level >= level35;
   const forSplit = split === undefined || !isSupported ? [] : await splitTools(peer, paths, split);
   if (plan.packages !== undefined)

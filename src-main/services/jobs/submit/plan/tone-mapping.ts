@@ -21,7 +21,8 @@ export async function withToneMapping<Item extends FileItem>(
   const [filled, unknown] = [new Array<Item>(), new Array<string>()];
   for (const item of items) {
     const range = await dynamicRangeOf(item.file.absolute);
-    if (range === null) unknown.push(item.file.path);
+    // The sample file of a preview is empty.
+    if (range === null && item.file.bytes > 0) unknown.push(item.file.path);
     filled.push({ ...item, named: { ...item.named, tonemap: toneMapFilters[range ?? 'sdr'] } });
   }
   const remarks = unknown.length === 0 ? [] : [msg('submit.unknownDynamicRange', { names: formatNameList(unknown) })];

@@ -44,7 +44,7 @@ function runMutant(mutant: Mutant): Verdict {
       ...(mutant.drill === true ? ['--drill'] : []),
       ...(mutant.alteration === true ? ['--alteration'] : []),
     ],
-    { encoding: 'utf8', maxBuffer: 64 * 1_024 * 1_024, timeout: 30 * 60_000 },
+    { encoding: 'utf8', maxBuffer: 64 * 1_024 * 1_024, timeout: 30 * 60_000 + mutant.seedsMax * 10_000 },
   );
   const found = /seed (\d+) FAILED[:,] (.*)/.exec(stdout);
   if (found !== null) return { caught: true, seeds: Number(found[1]), claim: (found[2] ?? '').slice(0, 150) };

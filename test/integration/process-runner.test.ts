@@ -335,16 +335,16 @@ describe.runIf(onLinux)('a process tree', () => {
       `import { ChildProcessRunner } from ${JSON.stringify(runnerUrl)};
        import { spawn } from 'node:child_process';
        const runner = new ChildProcessRunner({ stateDir: ${JSON.stringify(join(dir, 'owner'))} });
-       const mark = runner.guard.newMark();
-       const env = { ...process.env, SKEIN_TREE: 'another,' + mark };
-       const other = spawn('bash', ['-c', ${JSON.stringify(family)}], { cwd: ${JSON.stringify(dir)}, env, detached: true, stdio: 'ignore' });
-       runner.guard.watch({ pid: other.pid, mark });
-       await runner.start(${JSON.stringify(request(['bash', '-c', family]))});
        runner.rely(() => 60_000, 50);
        process.on('SIGUSR2', () => {
          runner.rely(() => 300, 50);
          process.kill(process.pid, 'SIGSTOP');
        });
+       const mark = runner.guard.newMark();
+       const env = { ...process.env, SKEIN_TREE: 'another,' + mark };
+       const other = spawn('bash', ['-c', ${JSON.stringify(family)}], { cwd: ${JSON.stringify(dir)}, env, detached: true, stdio: 'ignore' });
+       runner.guard.watch({ pid: other.pid, mark });
+       await runner.start(${JSON.stringify(request(['bash', '-c', family]))});
        setInterval(() => {}, 1_000);`,
     );
     const owner = spawn(process.execPath, [script], { stdio: 'ignore' });
@@ -352,6 +352,7 @@ describe.runIf(onLinux)('a process tree', () => {
     expect(alive(pids)).toHaveLength(6);
     owner.kill('SIGUSR2');
     await eventually('both trees are gone', () => alive(pids).length === 0);
+    expect(await allSuspended([owner.pid ?? 0])).toBe(true);
     owner.kill('SIGKILL');
   });
 

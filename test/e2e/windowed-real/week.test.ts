@@ -91,8 +91,9 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
     });
 
     it('a film is converted in pieces, and shown as one file', async () => {
+      // Long enough to be split, but cheap to encode: tasks have a lower priority than the other tests.
       sh(
-        'ffmpeg -v error -f lavfi -i testsrc2=s=640x360:d=130:r=10 -f lavfi -i sine=d=130 -preset ultrafast -g 20 Wedding.mov',
+        'ffmpeg -v error -f lavfi -i testsrc2=s=160x90:d=30:r=10 -f lavfi -i sine=r=8000:d=30 -preset ultrafast -g 20 Wedding.mov',
       );
       await laptop.drop(join(folder, 'Wedding.mov'));
       await laptop.click('Start', laptop.page.getByRole('form', { name: 'Convert video' }));
@@ -101,8 +102,9 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
       await laptop.inspect('film');
       await laptop.sees(/Wedding\.mov, .*B → .*B/, 150_000);
       await laptop.sees('1 file done');
+      expect((await nodes.laptop.api.tasks.list()).view.jobs[0]?.taskCount).toBeGreaterThan(1);
       const frames = 'ffprobe -v error -select_streams v -show_entries stream=nb_frames -of csv=p=0';
-      expect(sh(`${frames} Downloads/Skein/Wedding-1080p.mp4`)).toBe('1300\n');
+      expect(sh(`${frames} Downloads/Skein/Wedding-1080p.mp4`)).toBe('300\n');
     });
 
     it('a bad photo is named, repaired and run again', async () => {

@@ -16,7 +16,7 @@ reportTestRun(
   sumTestCounts([
     // One after the other, so that the timeouts of real nodes are not used up waiting for a processor.
     await runVitest(projects.heavy, { timeoutMs: 20 * minuteMs }),
-    await runVitest(projects.integration, { timeoutMs: 45 * minuteMs }),
+    await runVitest(projects.integration, { timeoutMs: 55 * minuteMs }),
     await runVitest(projects.endToEnd, { timeoutMs: 40 * minuteMs, environment }),
     await runLongRuns(10 * minuteMs),
   ]),

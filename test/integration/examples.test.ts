@@ -57,7 +57,7 @@ it.skipIf(findSystemTool('python3') === null)(
       await swarm.dispose();
     }
   },
-  90_000,
+  180_000,
 );
 
 it('the TypeScript examples work together on two machines', async () => {

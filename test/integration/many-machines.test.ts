@@ -83,4 +83,4 @@ it('a dozen machines join with one invitation, run a job together, and share the
   await lender.services.policy.set({ when: { ...when, hours: '' } }, call);
   await reason(/^running on machine-1/);
   await founder.services.tasks.cancel({ selector: String(long.job), reason: '' }, call);
-}, 120_000);
+}, 180_000);

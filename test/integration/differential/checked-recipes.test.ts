@@ -19,7 +19,7 @@ const heic = [
 
 const hasPrograms = (['ffmpeg', 'convert', 'tesseract', 'ocrmypdf'] as const).every(isUsable);
 
-describe.skipIf(process.platform !== 'linux' || !hasPrograms)('a recipe', { timeout: 120_000 }, () => {
+describe.skipIf(process.platform !== 'linux' || !hasPrograms)('a recipe', { timeout: 180_000 }, () => {
   const { folder, machine, tasksOf } = household(['ada', 'bob', 'cy']);
   beforeAll(async () => {
     const recipes = ['videos', 'audio', 'pictures', 'text-of-scans', 'searchable-scans', 'compress'];

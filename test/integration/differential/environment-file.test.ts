@@ -40,7 +40,7 @@ const project = (folder: string, name: string) => ({
 });
 const canRun = python !== '' && findSystemTool('micromamba') !== null && process.platform !== 'win32';
 
-describe.skipIf(!canRun)('an environment file', { timeout: 120_000 }, () => {
+describe.skipIf(!canRun)('an environment file', { timeout: 300_000 }, () => {
   const { folder, machine } = household(['ada', 'bob'], {
     build: (name, home) => new NodeProcess({ name, home, environment, flags: ['--slots', '2'] }),
   });

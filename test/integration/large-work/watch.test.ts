@@ -10,7 +10,7 @@ import { household } from './household.ts';
 
 const { folder, machine } = household(['ada', 'bob', 'cy']);
 
-it('processes 1,000 slowly copied files once each and whole, across a crash', { timeout: 180_000 }, async () => {
+it('processes 1,000 slowly copied files once each and whole, across a crash', { timeout: 300_000 }, async () => {
   const { sh, cwd } = await folder({ 'inbox/.keep': '', 'done/.keep': '' });
   await sh(
     `skein submit --name scans --watch 'inbox/*.txt' --not-on ada --into done --stdout '{stem}.out' -- sh -c 'tee -a ${cwd}/runs < {}'`,

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../shared/domain/ids.ts';
-import { lowestLevel, supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
+import { level35, level36, lowestLevel, supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import { chance, pick } from './random-streams.ts';
 import type { SimNode } from './sim-node.ts';
@@ -15,7 +15,7 @@ const updateWhenTooOldShare = 0.5;
 export class MixedVersions {
   readonly #world: World;
   readonly #random: Random;
-  /** The level of the older version: the first, or that of the latest release. */
+  /** The level of the older version: the first, or that of a recent release. */
   readonly #olderLevel: number;
   readonly #older = new Set<NodeId>();
   /** Machines that have reported being too old. */
@@ -25,7 +25,8 @@ export class MixedVersions {
   constructor(world: World) {
     this.#world = world;
     this.#random = world.forks.named('versions');
-    this.#olderLevel = pick(world.forks.named('older version'), [lowestLevel, supportedLevel - 1]);
+    const released = pick(world.forks.named('older release'), [level35, level36]);
+    this.#olderLevel = pick(world.forks.named('older version'), [lowestLevel, released]);
   }
 
   get isMixed(): boolean {

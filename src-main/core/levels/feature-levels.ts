@@ -22,8 +22,14 @@ export const level34 = 34;
 /** Skein 0.4: packages, racing attempts, sizes of single tasks, and manifests signed in parts. */
 export const level35 = 35;
 
+/**
+ * Skein 0.5: lease renewals without log entries, jobs that queue for locks, rejected results, memory estimates, and the
+ * early exclusion of failing workers.
+ */
+export const level36 = 36;
+
 /** Gates everything that the next release adds. */
-export const upcomingLevel = 36;
+export const upcomingLevel = 37;
 
 /** The highest level that this version supports. @alias */
 export const supportedLevel = upcomingLevel;

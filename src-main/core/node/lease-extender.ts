@@ -1,5 +1,5 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import { upcomingLevel } from '../levels/feature-levels.ts';
+import { level36 } from '../levels/feature-levels.ts';
 import type { Instant } from '../machine/time.ts';
 import type { Replica } from '../paxos/replica.ts';
 import type { LoggedRequest, Request } from '../state-machine/command.ts';
@@ -34,7 +34,7 @@ export class LeaseExtender {
   }
 
   get isEnabled(): boolean {
-    return this.#options.state().levels.level >= upcomingLevel;
+    return this.#options.state().levels.level >= level36;
   }
 
   /** Heartbeats are numbered within a term, so nothing carries over. */

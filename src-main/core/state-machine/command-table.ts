@@ -4,7 +4,7 @@ import type { KvOperation } from '../kv/commands.ts';
 import {
   lowestLevel,
   unreachableLevel,
-  upcomingLevel,
+  level36,
   level35,
   level32,
   firstJobLogLevel,
@@ -303,7 +303,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
         job.spec.assign === 'balanced' ? balancedJobInLog : null,
         isLongJob(job) ? longJobs : null,
         (job.number ?? job.attended ?? job.blocked) === undefined ? null : resilientJobs,
-        job.undelivered === undefined ? null : { ...resilientJobs, level: upcomingLevel },
+        job.undelivered === undefined ? null : { ...resilientJobs, level: level36 },
         job.lacking === undefined ? null : missingExecutables,
         job.signature === undefined ? null : signedJobs,
         requiredLevelIn(jobSpecFields, job.spec),
@@ -344,7 +344,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: onlyCoordinatorMay(msgToStore('stored.assignTasks')),
     isOwn: nobody,
     whenFull: true,
-    since: upcomingLevel,
+    since: level36,
     apply: locks.setJobQueued,
   },
   'tasks-taken': {
@@ -398,7 +398,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: (from, { submitter }) => submitter === from,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: () => ({ ...resilientJobs, level: upcomingLevel }),
+    requiredLevel: () => ({ ...resilientJobs, level: level36 }),
     apply: tasks.rejectResults,
   },
   'job-deleted': {

@@ -19,7 +19,7 @@ import {
   type JobSpec,
 } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { level35, level32, level3, firstJobLogLevel, level34, upcomingLevel } from '../levels/feature-levels.ts';
+import { level35, level32, level3, firstJobLogLevel, level34, level36 } from '../levels/feature-levels.ts';
 import { listedSizesMax } from '../tasks/task-sizes.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
 import {
@@ -132,8 +132,8 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   race: added(39, flag, { level: level35, what: '--race' }),
   isSearch: added(40, flag, { level: level35, what: '--split' }),
   environment: added(41, jobEnvironment, { level: level35, what: '--with' }),
-  repeatable: added(42, flag, { level: upcomingLevel, what: 'repeatable' }),
-  assumedBytes: added(43, count, { level: upcomingLevel, what: 'uses' }),
+  repeatable: added(42, flag, { level: level36, what: 'repeatable' }),
+  assumedBytes: added(43, count, { level: level36, what: 'uses' }),
   once: added(23, flag, { level: level32, what: msg('feature.once') }),
   assign: added(14, enumeration(assigners), { level: firstJobLogLevel, what: msg('feature.decentralized') }),
   messages: added(15, jobMessages, { level: level32, what: msg('feature.messageJob') }),

@@ -3,7 +3,7 @@
  * machine is a member, and to the log entries that those releases stored.
  */
 import { msgToStore } from '../../../shared/language/msg.ts';
-import { level34, level32, firstJobLogLevel, upcomingLevel } from '../levels/feature-levels.ts';
+import { level34, level32, firstJobLogLevel, level36 } from '../levels/feature-levels.ts';
 import type { LevelTable } from '../levels/level-table.ts';
 import { traitsOf } from '../tasks/job-kinds.ts';
 import { judgeLoss, lostAttemptsMax, type AttemptVerdict } from '../tasks/retry-policy.ts';
@@ -42,7 +42,7 @@ const rulesOf3: TaskRules = {
 };
 
 export function taskRulesOf({ levels: { level } }: { readonly levels: LevelTable }): TaskRules {
-  if (level >= level34) return level >= upcomingLevel ? taskRules : rulesOf34;
+  if (level >= level34) return level >= level36 ? taskRules : rulesOf34;
   return level >= level32 ? rulesOf32 : level >= firstJobLogLevel ? rulesOfNewJobLog : rulesOf3;
 }
 

@@ -4,7 +4,7 @@ import { submissionSchema, type JobSource, type JobTemplate } from '../../../../
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import { upcomingLevel } from '../../../core/levels/feature-levels.ts';
+import { level36 } from '../../../core/levels/feature-levels.ts';
 import { mayReadJob, type Job } from '../../../core/tasks/job.ts';
 import { sourcesPerRequestMax } from '../../../formats/job-requests.ts';
 import type { RequestType } from '../../../formats/request-type.ts';
@@ -123,9 +123,7 @@ export class JobInfo {
   #canAsk(node: NodeId): boolean {
     const { self, replica, isConnected } = this.#options;
     return (
-      node !== self &&
-      (replica.state().levels.versionOf(node)?.supports ?? upcomingLevel) >= upcomingLevel &&
-      isConnected(node)
+      node !== self && (replica.state().levels.versionOf(node)?.supports ?? level36) >= level36 && isConnected(node)
     );
   }
 

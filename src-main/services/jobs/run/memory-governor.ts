@@ -4,7 +4,7 @@ import type { MachineMemory } from '../../../../shared/domain/machine-memory.ts'
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { upcomingLevel } from '../../../core/levels/feature-levels.ts';
+import { level36 } from '../../../core/levels/feature-levels.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { JobFit, type TaskClaim } from '../../../core/tasks/memory/job-fit.ts';
@@ -365,7 +365,7 @@ export class MemoryGovernor {
 
   /** Older schedulers know nothing of memory, and would only assign the task here again. */
   #isUnderstood({ key }: AttemptWork): boolean {
-    return (this.#options.stores.of(key.job)?.state.levels.level ?? 0) >= upcomingLevel;
+    return (this.#options.stores.of(key.job)?.state.levels.level ?? 0) >= level36;
   }
 
   #isPlaceFor({ work }: Claim, neededBytes: number): boolean {

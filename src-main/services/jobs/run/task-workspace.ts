@@ -5,7 +5,7 @@ import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { ok, unwrapResult, type Result } from '../../../../shared/domain/failure.ts';
 import type { JobSpec, StagedEntry, StagedFile, WorkspaceDetails } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { level34, level35, upcomingLevel } from '../../../core/levels/feature-levels.ts';
+import { level34, level35, level36 } from '../../../core/levels/feature-levels.ts';
 import type { BlobPin } from '../../../ports/content-store.ts';
 import type { ProcessRequest } from '../../../ports/process-runner.ts';
 import { chainCmdLines } from '../../../windows/cmd-quoting.ts';
@@ -300,7 +300,7 @@ export class TaskWorkspace {
     if (exitCode === 0) return;
     const { outcome } = broken(msg('run.setupFailed', { exitCode, task: `${key.job}.${key.index}` }), false);
     const error = new SetupError({
-      outcome: context.level() < upcomingLevel ? outcome : { ...outcome, inSetup: true },
+      outcome: context.level() < level36 ? outcome : { ...outcome, inSetup: true },
       outputs: null,
     });
     failedSetups.set(spec, { error, round, tasks: new Set([key.index]) });

@@ -4,7 +4,7 @@ import { hasAlternatives } from '../../../../shared/domain/job-requirements.ts';
 import { assumedPeakBytes } from '../../../../shared/domain/known-programs.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { level32, level34, level35, upcomingLevel } from '../../../core/levels/feature-levels.ts';
+import { level32, level34, level35, level36 } from '../../../core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { checkFeatureLevel } from '../../../core/node/level-gate.ts';
 import { levelViewOf } from '../../common/feature-level-view.ts';
@@ -108,7 +108,7 @@ export async function planFor(
     ...(submission.repeatable === true && { repeatable: true }),
     ...(assumedBytes > 0 && { assumedBytes }),
   };
-  return withRaceIfPossible(level < upcomingLevel ? plan : { ...plan, spec: { ...plan.spec, ...hints } }, level);
+  return withRaceIfPossible(level < level36 ? plan : { ...plan, spec: { ...plan.spec, ...hints } }, level);
 }
 
 /** The file of `--stdout` is the last output, and `each-result` runs over files. */

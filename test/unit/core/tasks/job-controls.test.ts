@@ -2,7 +2,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { level35, upcomingLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { level35, level36 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
@@ -74,7 +74,7 @@ it('a job that has ended cannot be held', () => {
 
 it.each([
   [level35, undefined],
-  [upcomingLevel, true],
+  [level36, true],
 ])('at level %i, Skein’s hold is marked: %s, also in a snapshot', (level, automatic) => {
   log.submit(1);
   log.state.levels.initialize(level);

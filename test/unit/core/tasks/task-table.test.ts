@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { jobId, lockName } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
-import { level35, upcomingLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { level35, level36 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { jobsMax, tasksPerLongJobMax } from '../../../../src-main/core/machine/limits.ts';
 import type { AttemptKey } from '../../../../src-main/core/tasks/commands.ts';
 import { brokenAttemptsMax, lostAttemptsMax } from '../../../../src-main/core/tasks/retry-policy.ts';
@@ -208,7 +208,7 @@ describe('tasks in the log', () => {
   });
 
   it.each([
-    [upcomingLevel, 2],
+    [level36, 2],
     [level35, 1],
   ])('at level %i drop job %i when the first has only just ended, after a thousand others', (level, dropped) => {
     const { log, key } = oneLive();
@@ -228,7 +228,7 @@ describe('tasks in the log', () => {
   ])('keep results that may be undelivered: a submission by %s that names %j drops job %i', (by, named, dropped) => {
     const { log, key } = oneLive({ outputs: ['out'] });
     for (let count = 1; count < jobsMax; count++) log.submit(1);
-    log.state.levels.initialize(upcomingLevel);
+    log.state.levels.initialize(level36);
     const { spec, manifest } = log.job(1);
     const result = { ...key, outcome: exit(0), outputs: { manifest, fileCount: 1, bytes: 1 } };
     log.do({ type: 'attempts-finished', session: run('a'), results: [result] });

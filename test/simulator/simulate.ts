@@ -40,7 +40,8 @@ const usage = `simulate: whole swarms in virtual time, with faults, under checke
   --delivery         results on their way to a folder that fills up, vanishes and returns, with restarts
   --merges           diverged copies of a job log, merged in every order
   --speedup          a first job in --seeds N random households, against the submitter alone and the lower bound
-  --mutants          deliberate faults, and which checker catches each; --mutant NAME for one
+  --mutants          deliberate faults, and which checker catches each; --mutant NAME for one. Each is replayed
+                     at its recorded seed; --record finds and saves a new seed where that no longer catches it
   --histories DIR    what clients did and were told, a file a world
   --shipped-limits   windows and snapshot intervals as shipped; without it they are small`;
 
@@ -60,6 +61,7 @@ function parse() {
         twice: { type: 'boolean', default: false },
         mutants: { type: 'boolean', default: false },
         mutant: { type: 'string' },
+        record: { type: 'boolean', default: false },
         drill: { type: 'boolean', default: false },
         found: { type: 'boolean', default: false },
         alteration: { type: 'boolean', default: false },
@@ -210,5 +212,5 @@ if (values.help) {
     process.exitCode = 1;
 } else if (values.mutants) {
   const { runMutants } = await import('./mutants/run.ts');
-  if (!runMutants(values.mutant === undefined ? [] : [values.mutant])) process.exitCode = 1;
+  if (!runMutants(values.mutant === undefined ? [] : [values.mutant], values.record)) process.exitCode = 1;
 } else if (!(await runSeeds())) process.exitCode = 1;

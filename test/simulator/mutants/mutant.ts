@@ -15,6 +15,6 @@ export interface Mutant {
   readonly drill?: boolean;
   /** The bug shows only with memory corruption. */
   readonly alteration?: boolean;
-  /** The number of seeds within which the mutant must be caught. */
+  /** The number of seeds within which `--record` must find one that catches the mutant. */
   readonly seedsMax: number;
 }

@@ -1,53 +1,72 @@
 import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Mutant } from './mutant.ts';
 import { mutants } from './mutants.ts';
 
 const simulator = fileURLToPath(new URL('../simulate.ts', import.meta.url));
+/** For each mutant, a seed that catches it. Searching for all of them takes many times as long as replaying them. */
+const seedsFile = new URL('seeds.json', import.meta.url);
 
 interface Verdict {
-  readonly caught: boolean;
-  readonly seeds: number;
+  /** The seed that caught the mutant, or null if it survived. */
+  readonly seed: number | null;
   readonly claim: string;
 }
 
+export const recordedSeeds = (): Record<string, number> => JSON.parse(readFileSync(seedsFile, 'utf8')) as never;
+
 /**
- * Runs each mutant in its own process until a checker catches it, and prints which one did. Returns false if any
- * survives.
+ * Replays each mutant at its recorded seed, and prints which checker caught it. With `record`, a mutant that survives
+ * is searched from the first seed. Returns false if any is not caught.
  */
-export function runMutants(names: readonly string[]): boolean {
-  const seedsNeeded: number[] = [];
+export function runMutants(names: readonly string[], record: boolean): boolean {
   const chosen = mutants.filter((mutant) => names.length === 0 || names.includes(mutant.name));
+  let caught = 0;
   for (const mutant of chosen) {
-    const verdict = runMutant(mutant);
-    if (verdict.caught) seedsNeeded.push(verdict.seeds);
-    const outcome = verdict.caught ? `caught by seed ${verdict.seeds}` : `SURVIVED ${mutant.seedsMax} seeds`;
-    console.log(`${mutant.name.padEnd(34)} ${outcome.padEnd(22)} ${verdict.claim}`);
+    const replayed = replay(mutant);
+    const { seed, claim } = replayed.seed === null && record ? searchAndRecord(mutant) : replayed;
+    if (seed !== null) caught += 1;
+    const outcome = seed === null ? 'SURVIVED' : `caught by seed ${seed}`;
+    console.log(`${mutant.name.padEnd(34)} ${outcome.padEnd(22)} ${claim}`);
   }
-  seedsNeeded.sort((left, right) => left - right);
-  const median = seedsNeeded[Math.floor(seedsNeeded.length / 2)] ?? 0;
-  const worst = seedsNeeded.at(-1) ?? 0;
-  console.log(`${chosen.length} mutants, ${seedsNeeded.length} caught; seeds needed: median ${median}, worst ${worst}`);
-  return seedsNeeded.length === chosen.length;
+  console.log(`${chosen.length} mutants, ${caught} caught`);
+  if (caught < chosen.length && !record)
+    console.log('A change to a protocol can change the course of a seed. Run: npm run simulate -- --mutants --record');
+  return caught === chosen.length;
 }
 
-function runMutant(mutant: Mutant): Verdict {
+function replay(mutant: Mutant): Verdict {
+  const seed = recordedSeeds()[mutant.name];
+  return seed === undefined ? { seed: null, claim: 'no seed is recorded' } : runSeeds(mutant, seed, 1);
+}
+
+function searchAndRecord(mutant: Mutant): Verdict {
+  const verdict = runSeeds(mutant, 1, mutant.seedsMax);
+  if (verdict.seed !== null) {
+    const seeds = { ...recordedSeeds(), [mutant.name]: verdict.seed };
+    const names = mutants.map(({ name }) => name).sort();
+    writeFileSync(seedsFile, `${JSON.stringify(seeds, names, 2)}\n`);
+  }
+  return verdict;
+}
+
+/** Runs the mutant in its own process, which stops at the first seed that fails. */
+function runSeeds(mutant: Mutant, first: number, count: number): Verdict {
   const { stdout, stderr } = spawnSync(
     process.execPath,
     [
       simulator,
-      '--mutant',
-      mutant.name,
-      '--seeds',
-      String(mutant.seedsMax),
+      `--mutant=${mutant.name}`,
+      `--from=${first}`,
+      `--seeds=${count}`,
       ...(mutant.simulation === undefined ? [] : [`--${mutant.simulation}`]),
       ...(mutant.drill === true ? ['--drill'] : []),
       ...(mutant.alteration === true ? ['--alteration'] : []),
     ],
-    { encoding: 'utf8', maxBuffer: 64 * 1_024 * 1_024, timeout: 30 * 60_000 + mutant.seedsMax * 10_000 },
+    { encoding: 'utf8', maxBuffer: 64 * 1_024 * 1_024, timeout: 30 * 60_000 + count * 10_000 },
   );
   const found = /seed (\d+) FAILED[:,] (.*)/.exec(stdout);
-  if (found !== null) return { caught: true, seeds: Number(found[1]), claim: (found[2] ?? '').slice(0, 150) };
-  const failure = stdout.includes(' 0 failed') ? '' : `the run itself failed: ${stderr.slice(-300)}`;
-  return { caught: false, seeds: mutant.seedsMax, claim: failure };
+  if (found !== null) return { seed: Number(found[1]), claim: (found[2] ?? '').slice(0, 150) };
+  return { seed: null, claim: stdout.includes(' 0 failed') ? '' : `the run itself failed: ${stderr.slice(-300)}` };
 }

@@ -1,5 +1,5 @@
-# How the desktop app is packaged. The programs are bundled (scripts/build-desktop.ts), so no node_modules is packed.
-# scripts/package-desktop.ts adds the headless package as resources/skein, the homepage and the postinst script.
+# How the desktop app is packaged. The programs are bundled (scripts/build/build-desktop.ts), so no node_modules is packed.
+# scripts/package/package-desktop.ts adds the headless package as resources/skein, the homepage and the postinst script.
 appId: net.skein.desktop
 productName: Skein
 copyright: MIT licensed

@@ -1,14 +1,14 @@
-/** `node scripts/run.mjs TASK [ARGS…]`: sets up the clone if necessary, then runs the task on Node 24. */
+/** `node scripts/run.mjs FOLDER/TASK [ARGS…]`: sets up the clone if necessary, then runs the task on Node 24. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { report, root, StartError } from './machine.cjs';
-import { runOn } from './run-on.cjs';
-import { setUp } from './set-up.mjs';
+import { report, root, StartError } from './launch/machine.cjs';
+import { runOn } from './launch/run-on.cjs';
+import { setUp } from './launch/set-up.mjs';
 
 const elsewhere = { simulate: 'test/simulator/simulate.ts' };
 
 async function main([task, ...args]) {
-  if (task === undefined || !/^[a-z][a-z0-9-]*$/.test(task)) {
+  if (task === undefined || !/^[a-z][a-z0-9/-]*$/.test(task)) {
     throw new StartError('no task was named', 'see "scripts" in package.json for the tasks there are');
   }
   const candidates = [join(root, 'scripts', `${task}.ts`)];

@@ -6,19 +6,19 @@
  */
 const { existsSync } = require('fs');
 const { join } = require('path');
-const { machineEnvironment, newNode, nodeMajor, nodeTooOld, report, root } = require('./machine.cjs');
+const { machineEnvironment, newNode, nodeMajor, nodeTooOld, report, root } = require('./launch/machine.cjs');
 
 async function run() {
   const isClone = existsSync(join(root, 'src-main'));
   // The CLI itself runs on Node 20, which saves a process. The processes it starts need a newer version.
   if (nodeMajor < 20 && newNode() !== undefined) {
-    require('./run-on.cjs').runOn(newNode(), __filename, process.argv.slice(2), process.env);
+    require('./launch/run-on.cjs').runOn(newNode(), __filename, process.argv.slice(2), process.env);
     return;
   }
   // A clone can be set up on Node 18.
   if (nodeMajor < (isClone ? 18 : 20)) throw nodeTooOld();
   const program = isClone
-    ? await require('./built-command-line.cjs').builtCommandLine()
+    ? await require('./launch/built-command-line.cjs').builtCommandLine()
     : join(root, 'out', 'cli', 'main.cjs');
   const node = newNode();
   if (node === undefined) throw nodeTooOld();

@@ -37,7 +37,7 @@ jobs:
         run: |
           if [ "$RUNNER_OS" = Windows ]; then unzip -q ../dist/headless/*.zip; else tar -xf ../dist/headless/*.tar.gz; fi
           mv skein-*/ headless
-      - run: node scripts/smoke.ts --package .cache/headless --packages --recipe
+      - run: node scripts/install/smoke.ts --package .cache/headless --packages --recipe
       - if: runner.os == 'Windows'
         run: .cache/headless/skein.cmd version
       - name: Collect the packages
@@ -74,18 +74,18 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install -y xvfb fuse3 ./dist/Skein-*.deb
-          xvfb-run -a node scripts/smoke.ts --app /opt/Skein/skein-desktop --package /opt/Skein/resources/skein \
+          xvfb-run -a node scripts/install/smoke.ts --app /opt/Skein/skein-desktop --package /opt/Skein/resources/skein \
             --peer dist/*-unpacked/resources/skein --packages --recipe --update 'sudo dpkg --install dist/Skein-*.deb'
           sudo apt-get remove -y skein-desktop
       - name: Try the AppImage and the archive
         if: runner.os == 'Linux'
         run: |
-          xvfb-run -a node scripts/smoke.ts --app "$PWD"/dist/Skein-*.AppImage --package dist/*-unpacked/resources/skein --packages
+          xvfb-run -a node scripts/install/smoke.ts --app "$PWD"/dist/Skein-*.AppImage --package dist/*-unpacked/resources/skein --packages
           mkdir .cache/app
           tar -xf dist/Skein-*.tar.gz -C .cache/app --strip-components 1
           sudo chown root .cache/app/chrome-sandbox
           sudo chmod 4755 .cache/app/chrome-sandbox
-          xvfb-run -a node scripts/smoke.ts --app .cache/app/skein-desktop --package .cache/app/resources/skein
+          xvfb-run -a node scripts/install/smoke.ts --app .cache/app/skein-desktop --package .cache/app/resources/skein
 
       - name: Try the disk image, and update from the archive
         if: runner.os == 'macOS'
@@ -95,7 +95,7 @@ jobs:
           ditto .cache/image/Skein.app $app
           hdiutil detach -force .cache/image
           codesign --verify --deep --strict $app
-          node scripts/smoke.ts --app $app/Contents/MacOS/Skein --package $app/Contents/Resources/skein \
+          node scripts/install/smoke.ts --app $app/Contents/MacOS/Skein --package $app/Contents/Resources/skein \
             --peer dist/mac*/Skein.app/Contents/Resources/skein --packages --recipe \
             --update "rm -rf $app && ditto -x -k dist/Skein-*.zip /Applications"
 
@@ -108,7 +108,7 @@ jobs:
           $app = "$env:LOCALAPPDATA\Programs\Skein"
           Start-Process -Wait $installer '/S /FIREWALL'
           if (@(Get-NetFirewallRule -DisplayName Skein).Count -ne 2) { throw 'the firewall rules are missing' }
-          node scripts/smoke.ts --app "$app\Skein.exe" --package "$app\resources\skein" --peer dist/win-unpacked/resources/skein `
+          node scripts/install/smoke.ts --app "$app\Skein.exe" --package "$app\resources\skein" --peer dist/win-unpacked/resources/skein `
             --packages --recipe --home "$env:LOCALAPPDATA\skein" --update "$installer /S"
           if ($LASTEXITCODE -ne 0) { throw 'the smoke test failed' }
           Start-Process -Wait "$app\Uninstall Skein.exe" '/S'
@@ -135,7 +135,7 @@ jobs:
         with: { node-version: 24 }
       - uses: actions/download-artifact@v7
         with: { path: release, merge-multiple: true }
-      - run: node scripts/draft-release.ts "$GITHUB_REF_NAME" release
+      - run: node scripts/package/draft-release.ts "$GITHUB_REF_NAME" release
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import type { SkeinClient } from '../../shared/contract/client.ts';
-import { buildNodeBundle } from '../build-desktop.ts';
+import { buildNodeBundle } from '../build/build-desktop.ts';
 import { LocalSwarm } from '../swarm/local-swarm.ts';
 import { NodeProcess, until } from '../swarm/node-process.ts';
 import {

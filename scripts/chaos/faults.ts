@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../src-main/core/machine/random.ts';
-import { findSystemTool } from '../system-tools.ts';
+import { findSystemTool } from '../tools/system-tools.ts';
 import { whyIsolationUnavailable } from './isolation.ts';
 import { whyFaultLibraryUnavailable, type ChaosMachine } from './machines.ts';
 import type { ChaosOptions, FaultKind } from './options.ts';

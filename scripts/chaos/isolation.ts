@@ -1,5 +1,5 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { findSystemTool } from '../system-tools.ts';
+import { findSystemTool } from '../tools/system-tools.ts';
 
 /** Runs a short command synchronously and returns its output. Throws with its standard error if it fails. */
 export function runCommand(command: string, ...args: readonly string[]): string {

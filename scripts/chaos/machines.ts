@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LocalSwarm } from '../swarm/local-swarm.ts';
 import { NodeProcess } from '../swarm/node-process.ts';
-import { findSystemTool } from '../system-tools.ts';
+import { findSystemTool } from '../tools/system-tools.ts';
 import { runCommand } from './isolation.ts';
 import type { ChaosOptions } from './options.ts';
 import type { ChaosRecorder } from './chaos-recorder.ts';

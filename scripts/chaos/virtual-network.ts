@@ -1,5 +1,5 @@
 import { mkdirSync } from 'node:fs';
-import { findSystemTool } from '../system-tools.ts';
+import { findSystemTool } from '../tools/system-tools.ts';
 import { runCommand } from './isolation.ts';
 
 /** The names are long because iproute2 reads short ones as abbreviations of its keywords. */

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { runCommand } from '../chaos/isolation.ts';
-import { findSystemTool } from '../system-tools.ts';
+import { findSystemTool } from '../tools/system-tools.ts';
 
 const isRoot = process.getuid?.() === 0;
 

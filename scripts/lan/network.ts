@@ -1,5 +1,5 @@
 import { whyIsolationUnavailable } from '../chaos/isolation.ts';
-import { findSystemTool } from '../system-tools.ts';
+import { findSystemTool } from '../tools/system-tools.ts';
 import { Namespace } from './namespace.ts';
 
 export interface Addressing {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { buildNodeBundle } from '../../scripts/build-desktop.ts';
+import { buildNodeBundle } from '../../scripts/build/build-desktop.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { NodeProcess } from '../../scripts/swarm/node-process.ts';
 import { controlPath } from '../../src-main/hosts/cli/control-socket-path.ts';

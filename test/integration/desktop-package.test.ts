@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
-import { listAsar } from '../../scripts/asar-listing.ts';
+import { listAsar } from '../../scripts/package/asar-listing.ts';
 import { languageNames } from '../../shared/language/languages.ts';
 
 const run = promisify(execFile);
@@ -18,7 +18,7 @@ it.skipIf(process.platform !== 'linux')(
     onTestFinished(() => rm(output, { recursive: true, force: true }));
     // With a path that names no Electron, none is downloaded.
     const env = { ...process.env, ELECTRON_PATH: join(output, 'none') };
-    await run(process.execPath, [join(root, 'scripts/package.ts'), '--dir', '--output', output], { env });
+    await run(process.execPath, [join(root, 'scripts/package/package.ts'), '--dir', '--output', output], { env });
 
     const app = join(output, process.arch === 'x64' ? 'linux-unpacked' : `linux-${process.arch}-unpacked`);
     const { version } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8')) as { version: string };

@@ -4,9 +4,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
-import { explainFailedStart, findElectron } from '../../scripts/electron-binary.ts';
+import { explainFailedStart, findElectron } from '../../scripts/tools/electron-binary.ts';
 
-const provider = new URL('../../scripts/electron-binary.ts', import.meta.url);
+const provider = new URL('../../scripts/tools/electron-binary.ts', import.meta.url);
 
 it.skipIf(findElectron() !== null).each([
   [404, /could not be downloaded.*404/],

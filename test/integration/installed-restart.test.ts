@@ -1,7 +1,7 @@
 import { cp, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildNodeBundle } from '../../scripts/build-desktop.ts';
+import { buildNodeBundle } from '../../scripts/build/build-desktop.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { defaultProgram, NodeProcess, sourceProgram } from '../../scripts/swarm/node-process.ts';
 import { version } from '../../src-main/services/common/version.ts';

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { killModelProcesses, runModelProcess } from '../../scripts/model-processes.ts';
+import { killModelProcesses, runModelProcess } from '../../scripts/models/model-processes.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skein-model-programs-'));
 afterAll(() => {

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { findSystemTool } from '../../scripts/system-tools.ts';
+import { findSystemTool } from '../../scripts/tools/system-tools.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until } from '../../scripts/swarm/node-process.ts';
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { isUsable } from '../../scripts/example-tools.ts';
+import { isUsable } from '../../scripts/tools/example-tools.ts';
 
 const hasPrograms = (['convert', 'tesseract', 'ocrmypdf', 'pdftotext'] as const).every(isUsable);
 

@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { failureOf } from '../../shared/contract/client.ts';
 import { connect as connectClient, type Skein } from '../../src-main/hosts/client/main.ts';
-import { findSystemTool } from '../../scripts/system-tools.ts';
+import { findSystemTool } from '../../scripts/tools/system-tools.ts';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, mkdir, readdir, realpath, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { findSystemTool } from '../../scripts/system-tools.ts';
-import { wineCache } from '../../scripts/wine.ts';
+import { findSystemTool } from '../../scripts/tools/system-tools.ts';
+import { wineCache } from '../../scripts/tools/wine.ts';
 import { runWindows, windowsPackage, windowsPath, wineEnvironment, type CommandOutput } from './wine.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -1,10 +1,10 @@
-/** Runs Windows programs under the Wine that `scripts/test-windows.ts` has set up. */
+/** Runs Windows programs under the Wine that `scripts/test/test-windows.ts` has set up. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, open, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { wineCache } from '../../scripts/wine.ts';
+import { wineCache } from '../../scripts/tools/wine.ts';
 
 /** Wine's drive Z: is the root of the Linux file system. */
 export const windowsPath = (path: string): string => `Z:${path.replaceAll('/', '\\')}`;

@@ -1,6 +1,6 @@
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { findSystemTool } from '../../system-tools.ts';
+import { findSystemTool } from '../../tools/system-tools.ts';
 import type { MissingTool } from '../system-under-test.ts';
 import { timeShell } from './time-shell.ts';
 import type { Sshd } from './sshd.ts';

@@ -29,7 +29,7 @@ export async function runFiles(options: FilesOptions): Promise<number> {
     return measure(options, createThrottledHosts(machinesMax, options.linkMegabits));
   const reason = whyLinksUnavailable();
   if (reason !== null) throw new Error(`no links of their own for machines here: ${reason}`);
-  const script = fileURLToPath(new URL('../../bench.ts', import.meta.url));
+  const script = fileURLToPath(new URL('../bench.ts', import.meta.url));
   // The child uses this as its temporary folder, so its files are removed even if it is killed.
   const folder = await mkdtemp(join(tmpdir(), 'skein-links-'));
   try {

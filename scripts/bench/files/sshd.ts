@@ -1,7 +1,7 @@
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { findSystemTool } from '../../system-tools.ts';
+import { findSystemTool } from '../../tools/system-tools.ts';
 import { until } from '../../swarm/node-process.ts';
 import { freePorts, ServerProcess } from '../rivals/server-process.ts';
 import { timeShell } from './time-shell.ts';

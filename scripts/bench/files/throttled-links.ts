@@ -1,6 +1,6 @@
 import { whyIsolationUnavailable } from '../../chaos/isolation.ts';
 import { VirtualNetwork } from '../../chaos/virtual-network.ts';
-import { findSystemTool } from '../../system-tools.ts';
+import { findSystemTool } from '../../tools/system-tools.ts';
 
 /** The network namespace in which a machine's processes run, and the machine's address in it. */
 export interface BenchHost {

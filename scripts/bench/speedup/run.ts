@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Lan } from '../../lan/lan.ts';
-import { findSystemTool } from '../../system-tools.ts';
+import { findSystemTool } from '../../tools/system-tools.ts';
 import { withTempFolder } from '../cleanup.ts';
 import { CpuQuotas } from '../cpu-quotas.ts';
 import { whyLinksUnavailable } from '../files/throttled-links.ts';

@@ -1,7 +1,7 @@
 /** Messaging benchmark: compares calls, topics and queues across machines with NATS, and port forwarding with ssh. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { findSystemTool } from '../../system-tools.ts';
+import { findSystemTool } from '../../tools/system-tools.ts';
 import { LocalSwarm } from '../../swarm/local-swarm.ts';
 import { NodeProcess } from '../../swarm/node-process.ts';
 import { runRecordingFailure, type FailedStep } from '../record-failure.ts';

@@ -5,7 +5,7 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findSystemTool } from '../../system-tools.ts';
+import { findSystemTool } from '../../tools/system-tools.ts';
 import { LocalSwarm } from '../../swarm/local-swarm.ts';
 import { NodeProcess } from '../../swarm/node-process.ts';
 import { runRecordingFailure } from '../record-failure.ts';

@@ -1,6 +1,6 @@
 /**
  * The node's API as seen by client programs: each procedure takes its input and an optional abort signal.
- * `scripts/client-types.ts` expands these types into self-contained declarations, so that using them requires no other
+ * `scripts/build/client-types.ts` expands these types into self-contained declarations, so that using them requires no other
  * library.
  */
 import type { ContractProcedure, InferSchemaInput, InferSchemaOutput } from '@orpc/contract';

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { _electron, type ElectronApplication, type Page } from 'playwright-core';
-import { buildDesktop } from '../../../scripts/build-desktop.ts';
-import { buildRenderer } from '../../../scripts/build-renderer.ts';
-import { findElectron } from '../../../scripts/electron-binary.ts';
+import { buildDesktop } from '../../../scripts/build/build-desktop.ts';
+import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
+import { findElectron } from '../../../scripts/tools/electron-binary.ts';
 import { controlRequest } from '../../../src-main/hosts/cli/control-request.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { buildDesktop } from '../../../scripts/build-desktop.ts';
-import { buildRenderer } from '../../../scripts/build-renderer.ts';
-import { findChromium } from '../../../scripts/chromium.ts';
-import { stageHeadless } from '../../../scripts/package-headless.ts';
+import { buildDesktop } from '../../../scripts/build/build-desktop.ts';
+import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
+import { findChromium } from '../../../scripts/tools/chromium.ts';
+import { stageHeadless } from '../../../scripts/package/package-headless.ts';
 import { StandInApp } from './stand-in-app.ts';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');

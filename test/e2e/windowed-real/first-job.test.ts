@@ -3,11 +3,11 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { buildRenderer } from '../../../scripts/build-renderer.ts';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { Network, whyNoLan } from '../../../scripts/lan/network.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
-import { findSystemTool } from '../../../scripts/system-tools.ts';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import { chromiumPath, hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 import { RealWindow } from './real-window.ts';
 

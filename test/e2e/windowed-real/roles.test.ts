@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import type { Browser, Locator } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { buildRenderer } from '../../../scripts/build-renderer.ts';
+import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { household } from '../../integration/large-work/household.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';

@@ -3,7 +3,7 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildRenderer } from '../../../scripts/build-renderer.ts';
+import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
 import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../../scripts/swarm/node-process.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';

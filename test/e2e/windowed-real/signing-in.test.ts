@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { WebSocket } from 'ws';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildRenderer } from '../../../scripts/build-renderer.ts';
+import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { controlRequest } from '../../../src-main/hosts/cli/control-request.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { joinSwarm } from '../../../shared/contract/client.ts';
-import { buildRenderer } from '../../../scripts/build-renderer.ts';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
-import { findSystemTool } from '../../../scripts/system-tools.ts';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 import { RealWindow } from './real-window.ts';
 

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, assert, beforeAll, describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { writeFiles } from '../docs/user-shell.ts';
 import { household } from '../large-work/household.ts';

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { english } from '../../../shared/language/message.ts';
 import { findContainerDamage } from '../../../src-main/services/files/verify/container-damage.ts';
 import { reject } from '../../../src-main/services/files/verify/conversion.ts';

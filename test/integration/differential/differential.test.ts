@@ -1,6 +1,6 @@
 /** Runs generated scenarios locally and through a swarm. For more than this slice: `SEED=7 RUNS=50 npm test -- differential.test`. */
 import { describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import fc from '../../seeded-check.ts';
 import { household } from '../large-work/household.ts';
 import { commands, jobs, projects } from './job-scenarios.ts';

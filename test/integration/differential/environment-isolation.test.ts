@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
-import { findSystemTool } from '../../../scripts/system-tools.ts';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import { localChannel } from '../environments/local-channel.ts';
 import { household } from '../large-work/household.ts';
 

@@ -1,6 +1,6 @@
 /** Runs recipes on a library that gains and loses files between jobs. */
 import { describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { household } from '../large-work/household.ts';
 
 describe.skipIf(process.platform !== 'linux' || !isUsable('ffmpeg'))('a growing library', { timeout: 120_000 }, () => {

@@ -1,6 +1,6 @@
 /** The video recipe's results are compared with their sources, whole and in pieces. */
 import { describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { household } from '../large-work/household.ts';
 
 const { folder, tasksOf } = household(['ada', 'bob'], { slots: 1 });

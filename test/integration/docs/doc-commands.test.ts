@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { isUsable, programNames } from '../../../scripts/example-tools.ts';
+import { isUsable, programNames } from '../../../scripts/tools/example-tools.ts';
 import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../../scripts/swarm/node-process.ts';
 import { examples, jobFiles } from './doc-examples.ts';

@@ -3,7 +3,7 @@
  * files below, in a swarm with `laptop` and `render-box`. `tablet` is running but is not a member. Scripts that an
  * example calls as `./name` are generated.
  */
-import type { ProgramName } from '../../../scripts/example-tools.ts';
+import type { ProgramName } from '../../../scripts/tools/example-tools.ts';
 
 export const notRun: readonly (readonly [commands: RegExp, reason: string])[] = [
   [/^(sudo|npm|npx|tar|cd) /, 'installs, builds or changes the firewall; test:install and test:deb install for real'],

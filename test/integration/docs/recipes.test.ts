@@ -1,7 +1,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { basename, join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isUsable, type ProgramName } from '../../../scripts/example-tools.ts';
+import { isUsable, type ProgramName } from '../../../scripts/tools/example-tools.ts';
 import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import { root, UserShell, writeFiles } from './user-shell.ts';

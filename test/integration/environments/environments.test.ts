@@ -12,9 +12,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { macVersionForLinux, testedMicromamba } from '../../../scripts/bundled-micromamba.ts';
+import { macVersionForLinux, testedMicromamba } from '../../../scripts/package/bundled-micromamba.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
-import { findSystemTool } from '../../../scripts/system-tools.ts';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import { installerFiles } from '../../../src-main/services/environments/micromamba-release.ts';
 import { matchesPin } from '../../../src-main/services/environments/package-cache.ts';
 import { ownPlatform } from '../../../src-main/services/environments/package-downloader.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { gunzipSync, zstdCompressSync } from 'node:zlib';
-import { tarGzip, zip } from '../../../scripts/package-archives.ts';
+import { tarGzip, zip } from '../../../scripts/package/package-archives.ts';
 
 interface Package {
   name: string;

@@ -1,9 +1,9 @@
 import { spawn } from 'node-pty';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { household } from './household.ts';
 import { freePorts } from '../../../scripts/bench/rivals/server-process.ts';
-import { findSystemTool } from '../../../scripts/system-tools.ts';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 
 const { folder, machine, workerOf } = household(['ada', 'bob', 'cy']);
 

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { submissionSchema } from '../../../shared/contract/tasks.ts';
 import { root } from '../docs/user-shell.ts';
 import { household } from './household.ts';

@@ -1,7 +1,7 @@
 /** Every restriction of an owner, and the promise of `--private`, against every kind of job. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../../scripts/bench/rivals/server-process.ts';
-import { findSystemTool } from '../../../scripts/system-tools.ts';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import { household } from './household.ts';
 
 const { folder, machine } = household(['ada', 'bob', 'cy'], { slots: 16 });

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { SmallMemory } from '../../../scripts/swarm/small-memory.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { root, UserShell } from '../docs/user-shell.ts';

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { household } from './household.ts';
 
 const { folder, workerOf, tasksOf } = household(['ada', 'bob', 'cy'], { slots: 1 });

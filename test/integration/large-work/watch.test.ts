@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { unpackedTool } from '../../../scripts/system-tools.ts';
+import { unpackedTool } from '../../../scripts/tools/system-tools.ts';
 import { household } from './household.ts';
 
 const { folder, machine } = household(['ada', 'bob', 'cy']);

@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findSystemTool } from '../../../scripts/system-tools.ts';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import { isProcessAlive } from '../../../src-main/hosts/process-alive.ts';
 import { root, UserShell } from '../docs/user-shell.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { findSystemTool } from '../../../scripts/system-tools.ts';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 import { launchAgent } from '../../../src-main/hosts/cli/autostart.ts';
 import { nodeEntryPoint } from '../../../src-main/hosts/cli/node-process.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
-import { draftRelease } from '../../../scripts/draft-release.ts';
-import { platformOf } from '../../../scripts/package-headless.ts';
-import { nodePackages } from '../../../scripts/platform-packages.ts';
+import { draftRelease } from '../../../scripts/package/draft-release.ts';
+import { platformOf } from '../../../scripts/package/package-headless.ts';
+import { nodePackages } from '../../../scripts/package/platform-packages.ts';
 
 interface Job {
   readonly needs?: readonly string[];

@@ -3,8 +3,8 @@ import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { readFromTarGzip, tarGzip, zip, type ArchiveFile } from '../../../scripts/package-archives.ts';
-import { findSystemTool } from '../../../scripts/system-tools.ts';
+import { readFromTarGzip, tarGzip, zip, type ArchiveFile } from '../../../scripts/package/package-archives.ts';
+import { findSystemTool } from '../../../scripts/tools/system-tools.ts';
 
 const files: readonly ArchiveFile[] = [
   { path: 'skein/start', bytes: Buffer.from('#!/bin/sh\necho started\n'), isProgram: true },

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const runner = new URL('../../../scripts/run-on.cjs', import.meta.url).href;
+const runner = new URL('../../../scripts/launch/run-on.cjs', import.meta.url).href;
 
 /** Returns the PATH of a process started by `runOn`. */
 function pathUnder(env: Readonly<Record<string, string>>): readonly string[] {

@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { runNodeTool } from '../../../scripts/run-tool.ts';
-import { projects, readVitestReport } from '../../../scripts/test-suites.ts';
+import { runNodeTool } from '../../../scripts/tools/run-tool.ts';
+import { projects, readVitestReport } from '../../../scripts/test/test-suites.ts';
 
 const root = join(import.meta.dirname, '../../..');
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isUsable } from '../../../scripts/example-tools.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
 import type { SelectedFile } from '../../../src-main/services/files/inputs/folder-walk.ts';

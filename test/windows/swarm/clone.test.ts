@@ -2,7 +2,7 @@ import { globSync } from 'node:fs';
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { readFromTarGzip } from '../../../scripts/package-archives.ts';
+import { readFromTarGzip } from '../../../scripts/package/package-archives.ts';
 import { clone, inClone, mountClone } from '../clone.ts';
 import { succeed } from './mixed-swarm.ts';
 
@@ -35,6 +35,8 @@ describe('in a fresh clone on Windows', { timeout: 20 * 60_000 }, () => {
     await writeFile(join(electron, 'locales', 'en-US.pak'), '');
     await cp(join(clone, 'node_modules/electron-winstaller/vendor/rcedit.exe'), join(electron, 'electron.exe'));
     await run('npm run package -- --dir --electron-dist .cache/electron');
-    expect(await run('node scripts/smoke.ts --package dist/win-unpacked/resources/skein')).toContain('ran on peer');
+    expect(await run('node scripts/install/smoke.ts --package dist/win-unpacked/resources/skein')).toContain(
+      'ran on peer',
+    );
   });
 });

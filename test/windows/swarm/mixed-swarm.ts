@@ -4,8 +4,8 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
-import { builtFolder } from '../../../scripts/build-desktop.ts';
-import { linuxTools } from '../../../scripts/wine.ts';
+import { builtFolder } from '../../../scripts/build/build-desktop.ts';
+import { linuxTools } from '../../../scripts/tools/wine.ts';
 import { until } from '../../../scripts/swarm/node-process.ts';
 import { runLinux, runWindows, windowsCli, windowsNode, windowsPath, type CommandOutput } from '../wine.ts';
 

@@ -1,0 +1,27 @@
+/**
+ * The `prepare` script, run by `npm pack` and by installs from a git URL. Builds the CLI, the node process, the client
+ * library and the UI.
+ */
+import { copyFile, mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { buildHeadless, builtFolder } from './build-desktop.ts';
+import { buildRenderer } from './build-renderer.ts';
+import { writeClientTypes } from './client-types.ts';
+import { nodePackages, koffiFiles } from '../package/platform-packages.ts';
+
+/**
+ * Windows needs koffi to kill process trees and to protect named pipes, so it is bundled even for installs that omit
+ * optional dependencies.
+ */
+async function addKoffiForWindows(into: string): Promise<void> {
+  await mkdir(into, { recursive: true });
+  await copyFile(new URL('../../assets/LICENSE-koffi', import.meta.url), join(into, 'LICENSE-koffi'));
+  for (const node of (await nodePackages()).filter(({ os }) => os === 'win32'))
+    for (const [path, bytes] of await koffiFiles(node))
+      if (path.endsWith('.node')) await writeFile(join(into, `koffi-win32-${node.cpu}.node`), bytes);
+}
+
+await buildRenderer();
+await buildHeadless();
+await writeClientTypes(join(builtFolder, 'client'));
+await addKoffiForWindows(join(builtFolder, 'native'));

@@ -1,0 +1,78 @@
+/** Runs electron-builder with the parts of its configuration that electron-builder.yml cannot express. */
+import { spawnSync } from 'node:child_process';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { platformOf, stageHeadless } from './package-headless.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+
+export interface DesktopOptions {
+  readonly system: 'linux' | 'win' | 'mac';
+  /** The folder of an unpacked Electron for that system. */
+  readonly electronDist: string;
+  /** Fuses are bits inside Electron's executable, which a stand-in does not have. */
+  readonly isStandIn: boolean;
+  /** The CPU of that Electron: `x64` or `arm64`. */
+  readonly arch: string;
+  /** electron-builder's targets, such as `dir`; none means those of electron-builder.yml. */
+  readonly targets: readonly string[];
+  readonly output: string;
+}
+
+/** Packs the existing build in `out/`. */
+export async function packDesktop(options: DesktopOptions): Promise<void> {
+  const { archFromString, build, Platform } = await import('electron-builder');
+  const platform = Platform.fromString(options.system);
+  await build({
+    projectDir: root,
+    targets: platform.createTarget([...options.targets], archFromString(options.arch)),
+    // Merged into electron-builder.yml, which electron-builder finds by itself.
+    config: {
+      directories: { output: options.output },
+      electronDist: options.electronDist,
+      ...(options.isStandIn ? { electronFuses: null } : {}),
+      extraMetadata: { homepage: homepageOf(process.env['SKEIN_HOMEPAGE'], gitRemote()) },
+      deb: { afterInstall: await writeAfterInstall() },
+      // This hook runs before signing, so on macOS the bundled Node is signed with the app.
+      afterPack: ({ packager, appOutDir, electronPlatformName }) =>
+        stageHeadless(
+          join(packager.getResourcesDir(appOutDir), 'skein'),
+          platformOf({ os: electronPlatformName, cpu: options.arch }),
+        ),
+    },
+    publish: 'never',
+  });
+}
+
+/**
+ * electron-builder refuses to build a .deb without a homepage, and the project has no fixed one. A remote is used only if it is a web
+ * address, and never with its credentials. The top-level domain `invalid` is reserved for addresses that do not exist (RFC 2606).
+ */
+export function homepageOf(configured: string | undefined, remote: string): string {
+  if (configured !== undefined && configured !== '') return configured;
+  const url = URL.parse(remote);
+  return url?.protocol === 'https:' ? url.origin + url.pathname.replace(/\.git$/, '') : 'https://no-homepage.invalid';
+}
+
+function gitRemote(): string {
+  const { status, stdout } = spawnSync('git', ['remote', 'get-url', 'origin'], { cwd: root, encoding: 'utf8' });
+  return status === 0 ? stdout.trim() : '';
+}
+
+/**
+ * A custom postinst replaces electron-builder's, which installs the AppArmor profile that Chromium's sandbox needs on Ubuntu 24.04.
+ * So ours, which restarts `skein service on` nodes after an update, is appended to it.
+ */
+async function writeAfterInstall(): Promise<string> {
+  const builder = createRequire(import.meta.resolve('electron-builder'));
+  const parts = [
+    builder.resolve('app-builder-lib/templates/linux/after-install.tpl'),
+    join(root, 'assets/debian/services'),
+  ];
+  const file = join(root, '.cache', 'after-install.tpl');
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, (await Promise.all(parts.map((part) => readFile(part, 'utf8')))).join('\n'));
+  return file;
+}

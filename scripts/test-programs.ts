@@ -1,9 +1,0 @@
-/** `npm run test:programs [-- NAME]`: fresh machines run the recipes with real packages. Downloads about 1 GB from conda-forge. */
-import { provideMicromamba } from './bundled-micromamba.ts';
-import { findChromium } from './chromium.ts';
-import { provideExamplePrograms } from './example-tools.ts';
-import { minuteMs, reportTestRun, runVitest } from './test-suites.ts';
-
-provideExamplePrograms();
-const environment = { SKEIN_CHROMIUM: findChromium() ?? '', SKEIN_TEST_MICROMAMBA: await provideMicromamba() };
-reportTestRun(await runVitest(['programs'], { timeoutMs: 60 * minuteMs, args: process.argv.slice(2), environment }));

@@ -34,6 +34,7 @@ const kernel32 = {
   Process32NextW: ['int', 'intptr_t snapshot, void *entry'],
   QueryInformationJobObject: ['int', 'intptr_t job, int kind, void *info, uint32_t bytes, void *written'],
   SetFilePointerEx: ['int', 'intptr_t file, int64_t distance, void *offset, uint32_t from'],
+  SetHandleInformation: ['int', 'intptr_t handle, uint32_t mask, uint32_t flags'],
   SetInformationJobObject: ['int', 'intptr_t job, int kind, void *info, uint32_t bytes'],
   SetProcessAffinityMask: ['int', 'intptr_t process, uint64_t mask'],
   SetThreadExecutionState: ['uint32_t', 'uint32_t flags'],

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { FailureError, isFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 import { timeZoneFailure } from '../../os/local-time-zone.ts';
+import { stopHandleInheritance } from '../../windows/handle-inheritance.ts';
 import { homeFiles, homeActions } from '../home-folder.ts';
 import { makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
@@ -107,6 +108,8 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
   const logPath = join(context.home, homeFiles.log);
   const log = await open(logPath, 'a', 0o600);
   const logStart = (await log.stat()).size;
+  // On Windows, the node could not tell inherited handles from its own in order to close them.
+  stopHandleInheritance();
   const child = spawn(process.execPath, [nodeEntryPoint(), ...args], {
     cwd: rootFolder(),
     detached: true,

@@ -8,6 +8,7 @@ import { removeTree } from '../../os/own-folders.ts';
 import { holdProgramFiles, programCopies } from '../../os/program-files.ts';
 import { removeFile } from '../../os/single-files.ts';
 import { win32 } from '../../windows/win32.ts';
+import { dropInheritedDescriptors } from './inherited-descriptors.ts';
 import { updateLaunchAgent } from '../launch-agent.ts';
 import { rootFolder } from '../working-folder.ts';
 import { isNodeAnswering } from './control-socket.ts';
@@ -41,6 +42,7 @@ interface Restart {
 
 /** Runs the node until it is asked to stop. */
 async function run(options: NodeOptions): Promise<void> {
+  dropInheritedDescriptors();
   if (!import.meta.filename.endsWith('.ts')) holdProgramFiles(import.meta.dirname);
   process.chdir(rootFolder());
   refuseTakenNames(options.home, await takenNames(options.home));

@@ -1,9 +1,12 @@
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { chmod, readdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually, ClusterProcesses, overviewOf } from '../e2e/cluster/node-processes.ts';
 import { filesIn, lookalikes, plant } from '../user-files.ts';
+import type { SkeinClient } from '../../shared/contract/client.ts';
 import { deleteData } from '../../src-main/hosts/node/delete-data.ts';
 
 /**
@@ -12,6 +15,7 @@ import { deleteData } from '../../src-main/hosts/node/delete-data.ts';
  */
 const home = join(import.meta.dirname, '../fixtures/home-format-1.tar.gz');
 const originalResultsFolder = '/tmp/oldhome/out';
+const launcher = join(import.meta.dirname, '../../scripts/skein.cjs');
 
 let processes: ClusterProcesses;
 beforeEach(async () => {
@@ -80,8 +84,9 @@ async function replaceInFiles(folder: string, pattern: RegExp, text: string): Pr
 async function unpack(release: string, folder: string): Promise<string> {
   execFileSync('tar', ['-xzf', join(import.meta.dirname, `../fixtures/home-${release}.tar.gz`), '-C', folder]);
   const work = join(folder, 'work');
-  for (const part of ['submissions', 'plans'])
-    await replaceInFiles(join(folder, 'ada', part), /@WORK@/g, JSON.stringify(work).slice(1, -1));
+  const parts = ['submissions', 'plans', 'hooks', '.skein-ledger'].map((part) => join(folder, 'ada', part));
+  for (const part of parts.filter((path) => existsSync(path)))
+    await replaceInFiles(part, /@WORK@/g, JSON.stringify(work).slice(1, -1));
   return work;
 }
 
@@ -135,8 +140,7 @@ it('a home of Skein 0.3 opens with every kind of copy, and each reaches its dest
   await poll(() => Promise.all(['inputs', 'checkpoint'].map(stateOf))).toEqual(['succeeded', 'succeeded']);
   await client.disk.free();
   const take = ['--home', bob.home, 'queue', 'take', 'letters', '--until-empty', '--', 'cat'];
-  const skein = join(import.meta.dirname, '../../scripts/skein.cjs');
-  expect(execFileSync(process.execPath, [skein, ...take], { encoding: 'utf8' })).toBe('x'.repeat(20_000));
+  expect(execFileSync(process.execPath, [launcher, ...take], { encoding: 'utf8' })).toBe('x'.repeat(20_000));
 
   const ada = (await processes.start('ada')).connection.client;
   await ada.peers.connect({ address: (await overviewOf(bob)).self.addresses[0] ?? '' });
@@ -147,11 +151,8 @@ it('a home of Skein 0.3 opens with every kind of copy, and each reaches its dest
   await poll(async () => (await readdir(join(work, 'deferred'))).length).toBe(10_001);
 }, 120_000);
 
-// The only member, paused, with a job that waits. When it created the swarm, 0.4 moved two of the user's folders to left/.
-it('a home of Skein 0.4 opens with its permissions, plans, messages and hook, and knows what has been done', async () => {
-  const work = await unpack('d7492182', processes.folder);
-  await replaceInFiles(join(processes.folder, 'ada', 'hooks'), /@WORK@/g, JSON.stringify(work).slice(1, -1));
-  const { client } = (await processes.start('ada')).connection;
+/** Checks what the homes of 0.4 and 0.5 have in common. Each is the only member, paused, with a job that waits. */
+async function expectPermissionsPlansAndMessages(client: SkeinClient, work: string): Promise<void> {
   expect(await client.policy.get()).toMatchObject({ accepts: { from: 'everyone' }, management: true });
   await client.policy.resume();
   await poll(async () => (await readFile(join(work, 'ended'), 'utf8')).trim()).toBe('done');
@@ -166,14 +167,51 @@ it('a home of Skein 0.4 opens with its permissions, plans, messages and hook, an
   await poll(() => readdir(join(work, 'watched'))).toEqual(['one.out', 'two.out']);
   const { jobs } = (await client.tasks.list()).view;
   expect(jobs.filter(({ name }) => name === 'inbox').map(({ taskCount }) => taskCount)).toEqual([1, 1]);
-  expect(jobs.map(({ name }) => name)).not.toContain('gone');
+}
+
+// When it created the swarm, 0.4 moved two of the user's folders to left/.
+it('a home of Skein 0.4 opens with its permissions, plans, messages and hook, and knows what has been done', async () => {
+  const work = await unpack('d7492182', processes.folder);
+  const { client } = (await processes.start('ada')).connection;
+  await expectPermissionsPlansAndMessages(client, work);
+  expect((await client.tasks.list()).view.jobs.map(({ name }) => name)).not.toContain('gone');
 }, 90_000);
+
+/** A file of the ledger is named after the result folder that it describes, and `unpack` has moved those. */
+async function renameLedgerFiles(ledger: string): Promise<void> {
+  for (const path of (await readdir(ledger)).map((name) => join(ledger, name))) {
+    const folder = /"folder":"(.*?)"/.exec(await readFile(path, 'utf8'))?.[1] ?? '';
+    await rename(path, join(ledger, `folder-${createHash('sha256').update(folder).digest('hex').slice(0, 32)}`));
+  }
+}
+
+it('a home of Skein 0.5 opens with all that, its ledger, a saved secret, and a job that waits for a held lock', async () => {
+  const work = await unpack('5993bd88', processes.folder);
+  await renameLedgerFiles(join(processes.folder, 'ada', '.skein-ledger'));
+  const { home, connection } = await processes.start('ada');
+  const skein = (args: string): string =>
+    execFileSync(process.execPath, [launcher, '--home', home, ...args.split(' ')], { cwd: work, stdio: 'pipe' })
+      .toString()
+      .trim();
+  await expectPermissionsPlansAndMessages(connection.client, work);
+
+  await writeFile(join(work, 'in', 'c.txt'), 'gamma\n');
+  const selector = skein('submit --each-file in/*.txt --new-only --into copies --wait -- cp {file} {stem}.out');
+  expect((await connection.client.tasks.show({ selector })).view.job.taskCount).toBe(1);
+  expect(await readdir(join(work, 'copies'))).toEqual(['a.out', 'b.out', 'c.out']);
+  expect(skein('submit --saved greet --keep-order')).toBe('sesame');
+
+  expect(existsSync(join(work, 'locked', 'copy'))).toBe(false);
+  skein('lock release printer --token 13');
+  await poll(() => readFile(join(work, 'locked', 'copy'), 'utf8')).toBe('beta\n');
+}, 120_000);
 
 it.each([
   ['format-1', 'home', []],
   ['3e81837d', 'ada', []],
   ['39d9cd5d', 'bob', []],
   ['d7492182', 'ada', ['left/1798728304715/mail/letter.txt', 'left/1798728304715/plans/house.txt']],
+  ['5993bd88', 'ada', []],
 ])(
   'in the home %s, an update and an uninstall tell every file of Skein from the user’s',
   async (release, name, moved) => {

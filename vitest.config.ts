@@ -31,6 +31,7 @@ const heavy = [
 /** These replace the global timers. In a shared process they would also drive whatever an earlier file has left running. */
 const fakeTimers = [
   'test/unit/adapters/**/{dial-schedule,lease-watchdog,liveness,mdns,membership-sync,pausable-timeout}.test.ts',
+  'test/unit/client/silent-node.test.ts',
   'test/unit/services/blob-protocol.test.ts',
 ];
 

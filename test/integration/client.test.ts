@@ -215,22 +215,17 @@ describe('a node', () => {
     expect(error).toMatchObject({ code: 'not-running', hint: 'Start it with: skein daemon start' });
   });
 
-  it.skipIf(process.platform === 'win32')(
-    'that hangs makes the client treat its lock as lost before others can get it',
-    async () => {
-      const { leaseMs } = (await skein.lock('hang', () => skein.api.locks.show({ name: 'hang' }))).view.holder ?? {};
-      const startedAt = performance.now();
-      const code = codeOf(
-        skein.lock('hang', async ({ signal }) => {
-          process.kill(node.pid, 'SIGSTOP');
-          await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
-          process.kill(node.pid, 'SIGCONT');
-        }),
-      );
-      expect(await code).toBe('unknown-outcome');
-      expect(performance.now() - startedAt).toBeLessThan(0.75 * (leaseMs ?? 0));
-    },
-  );
+  // `silent-node.test.ts` checks, in virtual time, that this happens before others can get the lock.
+  it.skipIf(process.platform === 'win32')('that hangs makes the client treat its lock as lost', async () => {
+    const code = codeOf(
+      skein.lock('hang', async ({ signal }) => {
+        process.kill(node.pid, 'SIGSTOP');
+        await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
+        process.kill(node.pid, 'SIGCONT');
+      }),
+    );
+    expect(await code).toBe('unknown-outcome');
+  });
 
   it('that restarts is waited for, and watches and services resume', async () => {
     await skein.put('tide/level', '1');

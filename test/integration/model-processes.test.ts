@@ -21,9 +21,8 @@ function isAlive(pid: number): boolean {
 
 describe.runIf(process.platform === 'linux')('a model checker process', () => {
   it('is killed at its time limit', async () => {
-    const { stopped, seconds } = await runModelProcess('sleep', ['60'], folder, 100);
+    const { stopped } = await runModelProcess('sleep', ['3600'], folder, 100);
     expect(stopped).toBe('time limit');
-    expect(seconds).toBeLessThan(20);
   });
 
   it('is killed with its children when the check is interrupted, and no further process starts', async () => {

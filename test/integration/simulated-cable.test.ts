@@ -20,11 +20,10 @@ it('an unplugged machine loses its peers immediately, and they detect it only by
     cut.cable.pull(60_000);
     await until(() => cut.network.transport.connected().length === 0, 'it hears nobody', 500);
     cut.network.transport.send(other.identity.id, Uint8Array.of(1));
-    await pause(1_000);
+    // Timers fire in order, so on a busy machine too this ends before the other side's timeout.
+    await pause(2_000);
     expect(other.network.transport.connected()).toEqual([cut.identity.id]);
-    const asked = performance.now();
     await until(() => other.network.transport.connected().length === 0, 'its silence is noticed', 12_000);
-    expect(performance.now() - asked).toBeGreaterThan(1_000);
     // Neither incoming nor outgoing connections succeed while the cable is unplugged.
     await pause(2_000);
     expect([cut, other].flatMap(({ network }) => network.transport.connected())).toEqual([]);

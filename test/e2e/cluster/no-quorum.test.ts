@@ -43,18 +43,17 @@ describe('one of three node processes, without a quorum', () => {
     await eventually('the lock is held', 20_000, async () => (events.includes('granted') ? true : null));
 
     await Promise.all([processes.kill(three.of(1)), processes.kill(three.of(2))]);
-    const lostAt = performance.now();
-    await eventually('the holder is told', 2 * ttlMs, async () => (events.includes('lost') ? true : null));
+    // That both happen within the lease is checked in virtual time: `locks-service.test.ts`, `task-executor.test.ts`.
+    await eventually('the holder is told', 30_000, async () => (events.includes('lost') ? true : null));
     await reading;
     let before = await beats();
-    await eventually('the task is dead', 2 * ttlMs, async () => {
+    await eventually('the task is dead', 30_000, async () => {
       await new Promise((resolve) => setTimeout(resolve, 300));
       const now = await beats();
       const still = now === before;
       before = now;
       return still ? true : null;
     });
-    expect(performance.now() - lostAt).toBeLessThan(2 * ttlMs);
     const alone = await eventually('it says that there is no majority', 20_000, async () => {
       const view = await overviewOf(survivor);
       return view.state === 'no-quorum' ? view : null;

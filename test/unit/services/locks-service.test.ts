@@ -74,6 +74,16 @@ describe('a lock held through an API call', () => {
     expect(released()).toBe(1);
   });
 
+  it('is reported as lost before its lease ends if the session cannot be renewed', async () => {
+    const events = hold();
+    await events.next();
+    replica.held = true;
+    let reported: unknown;
+    void events.next().then(({ value }) => (reported = value));
+    await clock.advance(ttlMs - 1);
+    expect(reported).toMatchObject({ type: 'lost' });
+  });
+
   it('is not granted on a late response, only once the lease is reliable again', async () => {
     replica.held = true;
     let isTold = false;

@@ -15,7 +15,7 @@ const limits = {
 };
 const slow = { ...limits, testTimeout: 180_000, hookTimeout: 180_000 };
 
-/** Unit tests that take more than about five seconds. `npm run test:slow` runs them. */
+/** Unit tests that take more than about five seconds. `npm test` leaves them out. */
 const heavy = [
   'test/simulator/**/*.test.ts',
   'test/properties/{cut-records,membership,state-machine,work-folder-reuse}.test.ts',
@@ -23,10 +23,24 @@ const heavy = [
   'test/unit/cli/{autostart-service,daemon}.test.ts',
   'test/unit/scripts/package-desktop.test.ts',
   'test/unit/core/tasks/long-jobs.test.ts',
-  'test/unit/services/**/{blob-exchange,changed-outputs,job-log-storage,manifest-parts,planned-pieces}.test.ts',
+  'test/unit/services/**/{blob-exchange,changed-outputs,job-log-storage,manifest-parts}.test.ts',
   'test/unit/services/**/{glob-matcher,input-copies,ledger,retention}.test.ts',
   'test/unit/services/**/{replicator,sending,shell-quoting,skip-up-to-date,staging,task-executor}.test.ts',
 ];
+
+/** These encode or render. They run one at a time, because they would starve the timers of other tests' swarms. */
+const media = [
+  'test/unit/services/planned-pieces.test.ts',
+  'test/integration/searchable-pdf.test.ts',
+  'test/integration/differential/{blender,blender-reading,checked-recipes,damage-and-losses}.test.ts',
+  'test/integration/differential/{differential,growing-library,video-library}.test.ts',
+  'test/integration/docs/{doc-commands,recipes}.test.ts',
+  'test/integration/large-work/{broken-machine,early-pieces,split}.test.ts',
+  'test/e2e/windowed-real/{blender-drop,first-job,other-members,week}.test.ts',
+];
+
+/** The integration tests that run jobs from a user's shell. */
+const jobs = ['test/integration/{differential,docs,environments,large-work}/**/*.test.ts'];
 
 /** These replace the global timers. In a shared process they would also drive whatever an earlier file has left running. */
 const fakeTimers = [
@@ -55,12 +69,21 @@ export default defineConfig({
           name: 'node',
           ...unit,
           include: ['test/{unit,properties,acceptance,checkers}/**/*.test.ts'],
-          exclude: [...heavy, ...fakeTimers],
+          exclude: [...heavy, ...fakeTimers, ...media],
         },
       },
       { test: { name: 'fake-timers', ...unit, isolate: true, include: fakeTimers } },
       { test: { name: 'heavy', ...unit, ...slow, include: heavy } },
-      { test: { name: 'integration', ...integration, include: ['test/integration/**/*.test.ts'] } },
+      {
+        test: {
+          name: 'integration',
+          ...integration,
+          include: ['test/integration/**/*.test.ts'],
+          exclude: [...jobs, ...media],
+        },
+      },
+      { test: { name: 'jobs', ...integration, include: jobs, exclude: media } },
+      { test: { name: 'media', ...slow, include: media, maxWorkers: 1, sequence: { groupOrder: 4 } } },
       {
         plugins: [svelte({ configFile: 'src-renderer/svelte.config.js' })],
         test: { name: 'renderer', ...limits, maxWorkers, include: ['test/renderer/**/*.test.ts'] },
@@ -71,7 +94,17 @@ export default defineConfig({
           name: 'e2e',
           ...endToEnd,
           include: ['test/e2e/{cluster,electron,windowed-real}/**/*.test.ts'],
-          exclude: smoke,
+          exclude: [...smoke, ...media],
+        },
+      },
+      {
+        // The packaged app on real Electron: `npm run test:desktop`.
+        test: {
+          name: 'desktop',
+          include: ['test/desktop/*.test.ts'],
+          ...slow,
+          expect: { ...slow.expect, poll: { timeout: 60_000, interval: 200 } },
+          maxWorkers: 1,
         },
       },
       {

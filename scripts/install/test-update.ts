@@ -1,6 +1,7 @@
 /**
- * `npm run test:update -- FOLDER`: updates a busy swarm of an earlier release to this version, one machine at a time. FOLDER is that release's
- * installed package. Its command line remains the client throughout, as users' scripts would.
+ * `npm run test:update [-- FOLDER]`: updates a busy swarm of an earlier release to this version, one machine at a time. FOLDER is that
+ * release's installed package; by default, the last release is built from git. Its command line remains the client throughout, as users'
+ * scripts would.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -10,8 +11,9 @@ import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { LocalSwarm, untilSettled } from '../swarm/local-swarm.ts';
 import { NodeProcess, until } from '../swarm/node-process.ts';
+import { installLastRelease } from './last-release.ts';
 
-const release = resolve(process.argv[2] ?? assert.fail('usage: npm run test:update -- FOLDER'));
+const release = resolve(process.argv[2] ?? installLastRelease());
 const flags = ['--slots', '2'];
 const files = ['a', 'b', 'c', 'd', 'e', 'f'];
 const settleMs = 300_000;

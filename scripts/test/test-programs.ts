@@ -2,7 +2,8 @@
 import { provideMicromamba } from '../package/bundled-micromamba.ts';
 import { findChromium } from '../tools/chromium.ts';
 import { provideExamplePrograms } from '../tools/example-tools.ts';
-import { minuteMs, reportTestRun, runVitest } from './test-suites.ts';
+import { reportTestRun } from './test-counts.ts';
+import { minuteMs, runVitest } from './test-suites.ts';
 
 provideExamplePrograms();
 const environment = { SKEIN_CHROMIUM: findChromium() ?? '', SKEIN_TEST_MICROMAMBA: await provideMicromamba() };

@@ -20,7 +20,8 @@ import { provideMicromamba } from '../package/bundled-micromamba.ts';
 import { buildRenderer } from '../build/build-renderer.ts';
 import { stageHeadless } from '../package/package-headless.ts';
 import { fetchPackage } from '../package/platform-packages.ts';
-import { reportTestRun, readVitestReport, runVitest, sumTestCounts, type TestCounts } from './test-suites.ts';
+import { reportTestRun, readVitestReport, sumTestCounts, type TestCounts } from './test-counts.ts';
+import { runVitest } from './test-suites.ts';
 import { hasWine, linuxTools, runInWineChroot, wineCache } from '../tools/wine.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

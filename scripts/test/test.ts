@@ -1,20 +1,13 @@
 /** `npm test`: the fast unit tests, three real nodes and a few simulator seeds. `npm test -- NAME` runs matching files of any tier. */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  browserEnvironment,
-  minuteMs,
-  projects,
-  reportTestRun,
-  runSimulator,
-  runVitest,
-  sumTestCounts,
-} from './test-suites.ts';
+import { reportTestRun, sumTestCounts } from './test-counts.ts';
+import { browserEnvironment, minuteMs, projects, runSimulator, runVitest } from './test-suites.ts';
 
 const args = process.argv.slice(2);
 
 if (args.length > 0) {
-  const browserTests = globSync('test/e2e/{electron,windowed-*}/*.test.ts', {
+  const browserTests = globSync('test/e2e/windowed-*/*.test.ts', {
     cwd: join(import.meta.dirname, '../..'),
   });
   const needsBrowser = browserTests.some((file) => args.some((arg) => file.includes(arg)));
@@ -29,7 +22,7 @@ if (args.length > 0) {
   // The simulator uses one core, and the nodes mostly wait.
   const swarms = await Promise.all([
     runVitest(projects.smoke, { timeoutMs: 10 * minuteMs }),
-    runSimulator(['--seeds', '5'], 5 * minuteMs),
+    runSimulator('--seeds', '5'),
   ]);
   reportTestRun(sumTestCounts([unit, ...swarms]));
 }

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { runNodeTool } from '../../../scripts/tools/run-tool.ts';
-import { projects, readVitestReport } from '../../../scripts/test/test-suites.ts';
+import { readVitestReport } from '../../../scripts/test/test-counts.ts';
+import { projects } from '../../../scripts/test/test-suites.ts';
 
 const root = join(import.meta.dirname, '../../..');
 

@@ -1,0 +1,32 @@
+import { delimiter, join } from 'node:path';
+import type { Part } from './parts.ts';
+import { formatTestCounts, reportSlowest, reportTestRun, sumTestCounts, type TestCounts } from './test-counts.ts';
+import { minuteMs } from './test-suites.ts';
+
+/**
+ * Runs parts one after the other, so that the timeouts of real nodes are not used up waiting for a processor. Then
+ * prints the slowest files, the time of each part, and the total counts.
+ */
+export async function runParts(parts: readonly (readonly [string, Part])[]): Promise<void> {
+  // `npm run test:tools` downloads micromamba into this folder if the machine has none.
+  process.env['PATH'] += delimiter + join(import.meta.dirname, '../../.cache/micromamba');
+  const results: TestCounts[] = [];
+  const rows: string[] = [];
+  for (const [name, part] of parts) {
+    process.stdout.write(`\n=== ${name}\n`);
+    const startedAt = performance.now();
+    const counts = await part.run().catch((error: unknown) => failed(`${name}: ${String(error)}`));
+    const isEmpty = counts.passed + counts.failed + counts.skipped === 0;
+    results.push(isEmpty ? failed(`${name}: no test ran`) : counts);
+    rows.push(`${minutesSince(startedAt)}  ${name}: ${formatTestCounts(counts)}`);
+  }
+  const total = sumTestCounts(results);
+  reportSlowest(total);
+  process.stdout.write(`\n${rows.join('\n')}\n${minutesSince(0)}  in all\n`);
+  reportTestRun(total);
+}
+
+const failed = (why: string): TestCounts => ({ passed: 0, failed: 1, skipped: 0, failures: [why] });
+
+const minutesSince = (start: number): string =>
+  `${((performance.now() - start) / minuteMs).toFixed(1).padStart(6)} min`;

@@ -93,6 +93,8 @@ export const desktop = {
   'desktop.trayPaused': 'paused {minutes} min',
   'desktop.windowClosedHint': 'Your tasks keep running. Open the window again from the icon beside the clock.',
   'desktop.windowCrashing': 'The Skein window keeps crashing',
+  'desktop.replaceQuestion': '{name} already exists. Replace it?',
+  'desktop.replace': 'Replace',
   'desktop.saveFailed': '{name} could not be saved',
   'desktop.savingNeedsUpdate':
     'An older version of Skein is still running on this machine. Quit this app, open it again, and choose “Restart” if it asks. Then save the file again.',

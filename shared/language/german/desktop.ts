@@ -95,6 +95,8 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.trayPaused': 'noch {minutes} min pausiert',
   'desktop.windowClosedHint': 'Deine Aufgaben gehen weiter. Öffne das Fenster wieder über das Symbol neben der Uhr.',
   'desktop.windowCrashing': 'Das Fenster von Skein stürzt immer wieder ab',
+  'desktop.replaceQuestion': '{name} gibt es schon. Ersetzen?',
+  'desktop.replace': 'Ersetzen',
   'desktop.saveFailed': '{name} konnte nicht gespeichert werden',
   'desktop.savingNeedsUpdate':
     'Auf diesem Rechner läuft noch eine ältere Version von Skein. Beende diese App, öffne sie wieder und wähle „Neu starten“, falls sie fragt. Speichere die Datei dann noch einmal.',

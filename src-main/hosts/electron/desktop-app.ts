@@ -30,6 +30,9 @@ import { AppWindow } from './window.ts';
 const built = join(import.meta.dirname, '..');
 const assets = join(built, '..', 'assets');
 
+/** `writeText` returns a promise only from Electron 44 on. */
+const copyText = async (text: string): Promise<void> => clipboard.writeText(text);
+
 /** The desktop shell for one home's node: a window, a tray icon and menus. Electron's app must be ready. */
 export class DesktopApp {
   readonly #launch: AppLaunchOptions;
@@ -157,9 +160,9 @@ export class DesktopApp {
           policy.pause({ forMs: minutes === null ? null : minutes * 60_000 }),
         ),
       resume: () => withNode(t('desktop.resumeFailed'), ({ policy }) => policy.resume()),
-      copy: (text) => void reportFailure(t('desktop.clipboardFailed'), clipboard.writeText(text)),
+      copy: (text) => void reportFailure(t('desktop.clipboardFailed'), copyText(text)),
       copyJoinLink: () =>
-        withNode(t('desktop.inviteFailed'), async ({ swarm }) => clipboard.writeText((await swarm.invite({})).link)),
+        withNode(t('desktop.inviteFailed'), async ({ swarm }) => copyText((await swarm.invite({})).link)),
       start: () => this.#node.start(),
       quit: () => this.#askAndQuit(),
     };

@@ -1,3 +1,4 @@
+import { basename, dirname } from 'node:path';
 import { BrowserWindow, dialog, type MessageBoxOptions } from 'electron';
 import { failureOf } from '../../../shared/contract/client.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
@@ -67,6 +68,12 @@ export const askBeforeOpening = (url: URL) =>
   ask(
     { type: 'question', message: t('desktop.openLinkQuestion', { host: url.host }), detail: url.href },
     { open: t('common.open'), cancel: t('common.cancel') },
+  );
+
+export const askBeforeReplacing = (path: string) =>
+  ask(
+    { type: 'warning', message: t('desktop.replaceQuestion', { name: basename(path) }), detail: dirname(path) },
+    { replace: t('desktop.replace'), cancel: t('common.cancel') },
   );
 
 /** Some Linux desktops show no tray, where a hidden window would look like a closed app. */

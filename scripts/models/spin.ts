@@ -7,7 +7,7 @@ export interface ModelTools {
   readonly compiler: string;
 }
 
-/** Exit code of `models` when the tools are unavailable. `npm run test:protocols` treats it as skipped, not failed. */
+/** Exit code of `models` when the tools are unavailable. */
 export const modelToolsMissing = 3;
 
 const packageManagerMsMax = 5 * 60_000;

@@ -2,8 +2,8 @@
 
 /** Each matches `FILE: FULL NAME OF THE TEST`. */
 const expectedSkips = [
-  // Electron's binary is in no package registry. Where it is installed, the tests of its download cannot run.
-  /\/electron(-download)?\.test\.ts: /,
+  // Where Electron is installed, the tests of its download cannot run.
+  /\/electron-download\.test\.ts: /,
   // PowerShell is too large to install for each run.
   /\/shell-quoting\.test\.ts: a value in a script for PowerShell /,
   // CI runs as root, which can write to any folder.

@@ -16,6 +16,8 @@ export interface TestCounts {
   readonly skipped: number;
   /** One line per failure, repeated in the summary because a lot of output may follow the failure itself. */
   readonly failures?: readonly string[];
+  /** Repeated in the summary too, such as why a suite was skipped. */
+  readonly notes?: readonly string[];
   /** Of each test file or script. */
   readonly durations?: readonly { readonly name: string; readonly seconds: number }[];
 }
@@ -47,6 +49,7 @@ export function sumTestCounts(results: readonly TestCounts[]): TestCounts {
       failed: all.failed + one.failed,
       skipped: all.skipped + one.skipped,
       failures: [...(all.failures ?? []), ...(one.failures ?? [])],
+      notes: [...(all.notes ?? []), ...(one.notes ?? [])],
       durations: [...(all.durations ?? []), ...(one.durations ?? [])],
     }),
     { passed: 0, failed: 0, skipped: 0 },
@@ -66,6 +69,7 @@ export function formatTestCounts(counts: TestCounts): string {
 export function reportTestRun(counts: TestCounts): void {
   const proved = counts.passed > 0 && counts.failed === 0;
   if (counts.passed === 0 && counts.failed === 0) process.stdout.write('\nno test ran\n');
+  for (const note of counts.notes ?? []) process.stdout.write(`\nnote: ${note}`);
   for (const failure of counts.failures ?? []) process.stdout.write(`\nfailed: ${failure}`);
   process.stdout.write(`\n${formatTestCounts(counts)}\n`);
   process.exitCode = proved ? 0 : 1;

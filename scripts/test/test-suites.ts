@@ -40,7 +40,7 @@ export interface VitestOptions {
 /** Runs vitest over the named projects of `vitest.config.ts`. */
 export async function runVitest(names: readonly string[], options: VitestOptions): Promise<TestCounts> {
   const report = join(root, '.cache', `vitest-${names.join('-')}.json`);
-  if (names.some((name) => ![...projects.unit, ...projects.heavy].includes(name))) await buildForTests();
+  if (names.some((name) => ![...projects.unit, ...projects.heavy, 'desktop'].includes(name))) await buildForTests();
   await rm(report, { force: true });
   const result = await runNodeTool(
     'vitest',

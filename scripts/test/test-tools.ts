@@ -40,7 +40,7 @@ for (let tries = 0; tries < 2 && missing.length > 0 && mayInstallPackages(); tri
   missing = missingPackages();
 }
 
-// Without one on the PATH, this downloads the pinned release into `.cache/micromamba`, which `.ci/run` adds to the PATH.
+// Without one on the PATH, this downloads the pinned release into `.cache/micromamba`, which `run-parts.ts` adds to the PATH.
 const noMicromamba = await provideMicromamba()
   .then(provideTestedVersions)
   .then(

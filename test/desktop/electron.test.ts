@@ -1,89 +1,131 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+/** What the page can and cannot do, on the app exactly as it is packed. */
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { _electron, type ElectronApplication, type Page } from 'playwright-core';
-import { buildDesktop } from '../../../scripts/build/build-desktop.ts';
-import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
-import { findElectron } from '../../../scripts/tools/electron-binary.ts';
-import { controlRequest } from '../../../src-main/hosts/cli/control-request.ts';
+import type { Page } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { Computer, onLoopback } from './computer.ts';
+import type { RunningApp } from './running-app.ts';
 
-const root = fileURLToPath(new URL('../../..', import.meta.url));
-const program = findElectron();
-if (program === null) process.stdout.write('test/e2e/electron: skipped: no Electron binary\n');
+let computer: Computer;
+let app: RunningApp;
+let page: Page;
 
-describe.skipIf(program === null)(
-  `the desktop app in Electron${program === null ? ' (skipped: no Electron binary)' : ''}`,
-  () => {
-    let app: ElectronApplication;
-    let page: Page;
-    let folder = '';
+beforeAll(async () => {
+  computer = await Computer.create();
+  app = computer.openPackaged([...onLoopback, '--inspect=0'], { ELECTRON_RUN_AS_NODE: '1' });
+  page = await app.page();
+});
+afterEach(({ task }) => computer.saveIfFailed(task));
+afterAll(() => computer.dispose());
 
-    beforeAll(async () => {
-      await buildRenderer();
-      await buildDesktop();
-      folder = await mkdtemp(join(tmpdir(), 'skein-electron-'));
-      app = await _electron.launch({
-        executablePath: program ?? '',
-        args: [...(process.getuid?.() === 0 ? ['--no-sandbox'] : []), `--user-data-dir=${join(folder, 'data')}`, root],
-        env: { ...process.env, SKEIN_HOME: join(folder, 'home') },
-      });
-      page = await app.firstWindow();
-    });
-    afterAll(async () => {
-      await app?.close();
-      await controlRequest(join(folder, 'home'), 'POST', '/control/stop');
-      if (folder !== '') await rm(folder, { recursive: true, force: true, maxRetries: 20 });
-    });
+test('the window shows the pages with data from the node process', async () => {
+  await page.getByRole('button', { name: 'Create a swarm' }).waitFor();
+  expect(await page.evaluate('location.origin')).toBe('app://skein');
+});
 
-    test('the window shows the pages with data from the node process', async () => {
-      await page.getByRole('button', { name: 'Create a swarm' }).waitFor();
-      expect(new URL(page.url()).origin).toBe('app://skein');
-    });
+test('the fuses make the app ignore ELECTRON_RUN_AS_NODE and --inspect', async () => {
+  await expect.poll(() => app.isShown()).toBe(true);
+  expect(app.output).not.toContain('Debugger listening');
+});
 
-    test('the page is isolated from the preload and has no Node', async () => {
-      expect(
-        await page.evaluate(() => [
-          typeof (window as never as Record<string, unknown>)['require'],
-          typeof (window as never as Record<string, unknown>)['process'],
-        ]),
-      ).toEqual(['undefined', 'undefined']);
-      expect(await page.evaluate(() => Object.keys((window as never as { skein: object }).skein).sort())).toEqual([
-        'installCommand',
-        'loginItem',
-        'notify',
-        'pathsOf',
-        'pickFiles',
-        'platform',
-        'requestPort',
-        'saveResult',
-        'showFile',
-        'speak',
-        'startNode',
-      ]);
-    });
+test('the process of the page is in Chromium’s sandbox', async () => {
+  const session = await page.context().browser()?.newBrowserCDPSession();
+  const renderer = (await session?.send('SystemInfo.getProcessInfo'))?.processInfo.find(
+    ({ type }) => type === 'renderer',
+  );
+  const confinement = async (pid?: number) => {
+    const status = await readFile(`/proc/${pid}/status`, 'utf8');
+    return {
+      filters: Number(/^Seccomp_filters:(.*)/m.exec(status)?.[1]),
+      namespaces: Number(/^NSpid:(.*)/m.exec(status)?.[1]?.split('\t').length),
+    };
+  };
+  const [inner, outer] = await Promise.all([confinement(renderer?.id), confinement(app.pid)]);
+  expect(inner.filters).toBeGreaterThan(outer.filters);
+  expect(inner.namespaces).toBeGreaterThan(outer.namespaces);
+});
 
-    test('the page cannot navigate away, open a window or reach the network', async () => {
-      const before = page.url();
-      await page.evaluate(() => void (window.location.href = 'https://example.org/'));
-      expect(await page.evaluate(() => window.open('https://example.org/') === null)).toBe(true);
-      expect(
-        await page.evaluate(() =>
-          fetch('https://example.org/').then(
-            () => 'reached',
-            () => 'refused',
-          ),
-        ),
-      ).toBe('refused');
-      expect(page.url()).toBe(before);
-      expect(app.windows()).toHaveLength(1);
-    });
+test('the page has no Node, and only the functions that the preload exposes', async () => {
+  expect(await page.evaluate('[typeof require, typeof process, typeof ipcRenderer]')).toEqual(
+    Array(3).fill('undefined'),
+  );
+  // A new frame has the browser's own globals and no others.
+  const added = await page.evaluate(() => {
+    const frame = document.body.appendChild(document.createElement('iframe'));
+    const builtIn = Object.keys(frame.contentWindow ?? {});
+    frame.remove();
+    return Object.keys(window).filter((name) => !builtIn.includes(name) && !/^__(svelte|zod)/.test(name));
+  });
+  expect(added).toEqual(['skein']);
+  expect(await page.evaluate('Object.keys(window.skein).sort()')).toEqual([
+    'installCommand',
+    'loginItem',
+    'notify',
+    'pathsOf',
+    'pickFiles',
+    'platform',
+    'requestPort',
+    'saveResult',
+    'showFile',
+    'speak',
+    'startNode',
+  ]);
+});
 
-    test('permissions are denied', async () => {
-      expect(
-        await page.evaluate(() => navigator.permissions.query({ name: 'geolocation' }).then((status) => status.state)),
-      ).toBe('denied');
-    });
+// The journey drops a real folder, which has one.
+test('a file that the user did not drop or pick has no path', async () => {
+  expect(
+    await page.evaluate('window.skein.pathsOf([new File(["x"], "reel.mov"), "/etc/passwd", { name: "x" }, null])'),
+  ).toEqual([]);
+});
+
+test.each([
+  ['an unknown verb', 'window.skein.pickFiles("everything")'],
+  ['a title that is too long', 'window.skein.notify("x".repeat(1000), "")'],
+  ['a place outside the page', 'window.skein.notify("a", "", "/../other")'],
+  ['a path instead of a ticket', 'window.skein.saveResult("../other", "a")'],
+  ['a title that is no text', 'window.skein.notify({}, "")'],
+])('%s is refused', async (_what, call) => {
+  await expect(page.evaluate(call)).rejects.toThrow(/does not offer/);
+});
+
+test.each(['geolocation', 'camera', 'microphone', 'notifications', 'midi', 'clipboard-read'])(
+  'the permission %s is denied',
+  async (name) => {
+    expect(await page.evaluate(`navigator.permissions.query({ name: '${name}' }).then(({ state }) => state)`)).toBe(
+      'denied',
+    );
   },
 );
+
+test('the page cannot navigate away, open a window or reach a server that other programs reach', async () => {
+  const requested: unknown[] = [];
+  await using server = createServer((request, response) => {
+    requested.push(request.url);
+    response.writeHead(200, { 'access-control-allow-origin': '*', connection: 'close' }).end('reached');
+  });
+  const path = join(computer.folder, 'server');
+  await once(server.listen({ path, writableAll: true }), 'listening');
+  computer.desktop.start(['socat', 'TCP-LISTEN:8080,bind=127.0.0.1,fork', `UNIX-CONNECT:${path}`]);
+  const origin = 'http://localhost:8080';
+  const curl = () => computer.desktop.run('curl', '--silent', `${origin}/control`);
+  await expect.poll(curl).toBe('reached');
+
+  const fetched = (url: string) => page.evaluate(`fetch('${url}').then(() => 'reached', () => 'refused')`);
+  expect(await fetched(`${origin}/fetch`)).toBe('refused');
+  expect(await fetched('/index.html')).toBe('refused');
+  expect(await page.evaluate(`window.open('${origin}/window')`)).toBeNull();
+
+  const before = page.url();
+  const session = await page.context().newCDPSession(page);
+  await session.send('Page.enable');
+  const settled = new Promise((resolve) => session.once('Page.frameStoppedLoading', resolve));
+  await page.evaluate(`location.href = '${origin}/navigation'`);
+  await settled;
+  expect(await page.evaluate('location.href')).toBe(before);
+  expect(page.context().pages()).toHaveLength(1);
+  await curl();
+  expect(requested).toEqual(['/control', '/control']);
+});

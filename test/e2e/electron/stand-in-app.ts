@@ -23,7 +23,7 @@ export class StandInApp {
   #output = '';
 
   constructor(args: readonly string[], env: NodeJS.ProcessEnv, cwd: string) {
-    const child = fork(runner, args, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], execArgv: ['--expose-gc'], env, cwd });
+    const child = fork(runner, args, { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], execArgv: [], env, cwd });
     this.#child = child;
     child.on('message', (message) => this.#settle(message as Answer));
     for (const output of [child.stdout, child.stderr])
@@ -76,13 +76,6 @@ export class StandInApp {
     }
   }
 
-  async sees(text: string): Promise<void> {
-    await this.until(
-      async () => String(await this.ask('bodyText').catch(() => '')),
-      (body) => body.includes(text),
-    );
-  }
-
   async traySays(text: string): Promise<void> {
     await this.until(
       async () => String((await this.recorded('tray-tip')).at(-1)),
@@ -98,10 +91,6 @@ export class StandInApp {
     );
     await this.ask('answer', button);
     return `${box?.message ?? ''} ${box?.detail ?? ''}`;
-  }
-
-  signal(name: NodeJS.Signals): void {
-    this.#child.kill(name);
   }
 
   /** Waits until the app exits by itself, and returns its exit code. */

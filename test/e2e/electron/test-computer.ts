@@ -1,30 +1,27 @@
 import { execFile } from 'node:child_process';
-import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { buildDesktop } from '../../../scripts/build/build-desktop.ts';
-import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
-import { findChromium } from '../../../scripts/tools/chromium.ts';
 import { stageHeadless } from '../../../scripts/package/package-headless.ts';
 import { StandInApp } from './stand-in-app.ts';
 
-export const root = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
-export const chromium = findChromium();
+const root = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
 export const onLoopback = ['--listen', '127.0.0.1', '--no-mdns'];
 
 /** Builds the app and lays it out as an installer does, but without an archive. Returns the folder. */
 export async function installApp(): Promise<string> {
-  await buildRenderer();
   const folder = await mkdtemp(join(tmpdir(), 'Skein app-'));
   const [shell, headless] = [join(folder, 'resources', 'app'), join(folder, 'resources', 'skein')];
-  for (const path of ['package.json', 'out/renderer', 'assets/tray', 'assets/icons'])
+  for (const path of ['package.json', 'assets/tray', 'assets/icons'])
     await cp(join(root, path), join(shell, path), { recursive: true });
   await stageHeadless(headless);
   // Not built into the checkout, where test files that run side by side would disturb each other.
   await buildDesktop(join(headless, 'lib', 'out'));
-  for (const part of ['main', 'preload']) await rename(join(headless, 'lib', 'out', part), join(shell, 'out', part));
+  await mkdir(join(shell, 'out'));
+  await rename(join(headless, 'lib', 'out', 'main'), join(shell, 'out', 'main'));
   await writeFile(join(folder, 'skein-desktop'), 'not a program');
   return folder;
 }
@@ -54,22 +51,15 @@ export class Computer {
     return { PATH: '/usr/bin:/bin', SHELL: '/bin/sh', HOME: folder, XDG_DATA_HOME: join(folder, '.local', 'share') };
   }
 
-  /** Starts the app and does not wait for it. */
-  launch(args: readonly string[] = [], environment: NodeJS.ProcessEnv = {}): StandInApp {
+  async open(platform: NodeJS.Platform, args: readonly string[] = []): Promise<StandInApp> {
     const env = {
       ...this.#environment,
-      SKEIN_CHROMIUM: chromium ?? '',
       STAND_IN_APP: join(this.#installation, 'resources', 'app'),
       STAND_IN_EXECUTABLE: join(this.#installation, 'skein-desktop'),
-      ...environment,
+      STAND_IN_PLATFORM: platform,
     };
     const app = new StandInApp([...onLoopback, ...args], env, this.folder);
     this.#apps.push(app);
-    return app;
-  }
-
-  async open(args: readonly string[] = [], environment: NodeJS.ProcessEnv = {}): Promise<StandInApp> {
-    const app = this.launch(args, environment);
     await app.started();
     return app;
   }
@@ -93,10 +83,6 @@ export class Computer {
   async nodePid(home = this.home): Promise<number | null> {
     const status = await this.skeinAt(home, 'daemon', 'status', '--json').catch(() => 'null');
     return (JSON.parse(status) as { pid: number } | null)?.pid ?? null;
-  }
-
-  read(path: string): Promise<string> {
-    return readFile(join(this.folder, path), 'utf8').catch(() => '');
   }
 
   async dispose(): Promise<void> {

@@ -42,7 +42,10 @@ function replay(mutant: Mutant): Verdict {
 }
 
 function searchAndRecord(mutant: Mutant): Verdict {
-  const verdict = runSeeds(mutant, 1, mutant.seedsMax);
+  let verdict = runSeeds(mutant, 1, 1);
+  // In doubling ranges, because `--jobs` runs all the seeds of one scenario before it starts the next.
+  for (let first = 2; verdict.seed === null && first <= mutant.seedsMax; first *= 2)
+    verdict = runSeeds(mutant, first, Math.min(first, mutant.seedsMax - first + 1));
   if (verdict.seed !== null) {
     const seeds = { ...recordedSeeds(), [mutant.name]: verdict.seed };
     const names = mutants.map(({ name }) => name).sort();

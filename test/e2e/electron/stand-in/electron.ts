@@ -1,7 +1,6 @@
 /**
- * A fake of the main process's `electron` module, built on Node.js and Debian's Chromium. It rejects what Electron's
- * source rejects, but it is NOT Electron: it has no isolated worlds, sandbox, fuses or asar archive, so it proves
- * nothing about those.
+ * A fake of the main process's `electron` module, for what `test/desktop` cannot run: the branches for macOS and
+ * Windows, and behaviour of Electron after version 41. It rejects what Electron's source rejects.
  */
 import { EventEmitter } from 'node:events';
 import { requireReady } from './app.ts';
@@ -10,30 +9,39 @@ import { BrowserWindow } from './window.ts';
 
 export { app } from './app.ts';
 export { Menu, nativeImage, Tray } from './menus.ts';
-export { MessageChannelMain } from './message-ports.ts';
-export { ipcMain, session } from './session.ts';
 export { BrowserWindow };
 
-export const protocol = {
-  registerSchemesAsPrivileged(schemes: unknown) {
-    requireReady('protocol.registerSchemesAsPrivileged', false);
-    record('schemes', schemes);
+// The app imports these, but what it does with them is the same on every system.
+const ignore = (): void => undefined;
+export const [MessageChannelMain, Notification, shell] = [null, null, null];
+export const protocol = { registerSchemesAsPrivileged: ignore };
+export const session = {
+  defaultSession: {
+    on: ignore,
+    protocol: { handle: ignore },
+    webRequest: { onBeforeRequest: ignore },
+    setPermissionRequestHandler: ignore,
+    setPermissionCheckHandler: ignore,
+    setDevicePermissionHandler: ignore,
+    setBluetoothPairingHandler: ignore,
   },
 };
+
+type Handler = (event: unknown, request: unknown) => unknown;
+export const ipcMain = {
+  handler: ignore as Handler,
+  handle: (_channel: string, handler: Handler): void => void (ipcMain.handler = handler),
+};
 export const powerMonitor = Object.assign(new EventEmitter(), {
-  idleSeconds: 600,
-  getSystemIdleTime: (): number => powerMonitor.idleSeconds,
+  getSystemIdleTime: () => 600,
   isOnBatteryPower: () => true,
 }).on('newListener', () => requireReady('powerMonitor'));
 export const nativeTheme = Object.assign(new EventEmitter(), {
   shouldUseDarkColors: false,
   shouldUseDarkColorsForSystemIntegratedUI: false,
 });
-export const clipboard = { writeText: async (text: string) => record('clipboard', text) };
-export const shell = {
-  openExternal: async (address: string) => record('external', address),
-  showItemInFolder: (path: string) => record('shown', path),
-};
+/** From Electron 44 on, this returns a promise. */
+export const clipboard = { writeText: () => Promise.reject(new Error('the clipboard is busy')) };
 
 export interface MessageBox {
   readonly message: string;
@@ -57,24 +65,5 @@ export const dialog = {
     record('picker-folder', defaultPath);
     return { canceled: false, filePaths: ['/home/someone/picture.png'] };
   },
-  /** The user accepts the suggested path, unless it has the word “cancel”. */
-  showSaveDialog: async (_parent: BrowserWindow, { defaultPath }: { defaultPath: string }) =>
-    defaultPath.includes('cancel') ? { canceled: true, filePath: '' } : { canceled: false, filePath: defaultPath },
   showErrorBox: (title: string, content: string) => console.error(`${title}: ${content}`),
 };
-
-export class Notification extends EventEmitter {
-  /** As in Electron, showing a notification does not keep its object alive. */
-  static last: WeakRef<Notification> | null = null;
-  static isSupported = (): boolean => true;
-  readonly options: unknown;
-  constructor(options: unknown) {
-    super();
-    requireReady('Notification');
-    this.options = options;
-  }
-  show(): void {
-    Notification.last = new WeakRef(this);
-    record('notification', this.options);
-  }
-}

@@ -30,7 +30,6 @@ const labelsOf = (entries: readonly Entry[]): unknown[] =>
     .map((entry) => (entry.submenu === undefined ? (entry.label ?? '—') : [entry.label, labelsOf(entry.submenu)]));
 
 export class Menu {
-  static application: Menu | null = null;
   static popped: Menu | null = null;
   readonly entries: readonly Entry[];
 
@@ -43,10 +42,7 @@ export class Menu {
     return new Menu(template);
   }
 
-  static setApplicationMenu(menu: Menu): void {
-    Menu.application = menu;
-    record('app-menu', labelsOf(menu.entries));
-  }
+  static setApplicationMenu(): void {}
 
   popup(): void {
     Menu.popped = this;

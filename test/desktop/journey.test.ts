@@ -1,0 +1,160 @@
+/** The main job, on the app exactly as it is packed. Each test continues where the one before it ended. */
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Locator } from 'playwright-core';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { Network } from '../../scripts/lan/network.ts';
+import { Computer } from './computer.ts';
+import { dragFirstItem } from './file-manager.ts';
+import type { RunningApp } from './running-app.ts';
+
+const photos = ['IMG_1', 'IMG_2', 'IMG_3', 'IMG_4', 'IMG_5', 'IMG_6'];
+
+/** The real ImageMagick, which notes each photo and waits for the file `go`, so that the pages can be read in mid-job. */
+const heldConvert = (folder: string): string => `#!/bin/sh
+case "$*" in *IMG_*-resize*)
+  echo "$*" | grep -o 'IMG_[0-9]*.JPG' >>${folder}/started
+  until [ -e ${folder}/go ]; do sleep 0.2; done
+esac
+exec /usr/bin/convert "$@"
+`;
+
+interface Machine {
+  readonly computer: Computer;
+  readonly app: RunningApp;
+}
+
+let network: Network;
+const machines: Machine[] = [];
+let anna: Machine;
+let boris: Machine;
+let hasFailed = false;
+
+async function install(name: string): Promise<Machine> {
+  const computer = await Computer.create(name, (await network.addHost()).namespace);
+  await mkdir(join(computer.folder, 'bin'));
+  await writeFile(join(computer.folder, 'bin/convert'), heldConvert(computer.folder), { mode: 0o755 });
+  await writeFile(join(computer.folder, '.profile'), 'PATH=$HOME/bin:$PATH\n');
+  const machine = { computer, app: computer.openPackaged(['--slots', '1']) };
+  machines.push(machine);
+  return machine;
+}
+
+/** Clicks an entry of the navigation, and returns the page's content. */
+async function visit({ app }: Machine, name: string): Promise<Locator> {
+  const page = await app.page();
+  await page.getByRole('navigation').getByRole('link', { name }).first().click();
+  return page.getByRole('main');
+}
+
+/** Returns a function that reads the row that names `subject`, on a page of this machine. */
+async function rowOf(machine: Machine, pageName: string, subject: string) {
+  const row = (await visit(machine, pageName)).getByRole('row', { name: subject });
+  return () => row.innerText();
+}
+
+const startedOn = async ({ computer }: Machine): Promise<string[]> =>
+  (await computer.read('started')).match(/\S+/g) ?? [];
+
+beforeAll(async () => {
+  network = await Network.create();
+  anna = await install('anna');
+  boris = await install('boris');
+});
+beforeEach(({ skip }) => skip(hasFailed, 'an earlier step failed'));
+afterEach(async ({ task }) => {
+  hasFailed ||= task.result?.state === 'fail';
+  for (const { computer } of machines) await computer.saveIfFailed(task);
+});
+afterAll(async () => {
+  for (const { computer } of machines) await computer.dispose();
+  await network.dispose();
+});
+
+test('two new apps find each other, and pair by the same four words', async () => {
+  await anna.app.click('Start a swarm together with boris');
+  const wordsOn = async ({ app }: Machine) => (await app.page()).locator('.words span').allInnerTexts();
+  await expect.poll(() => wordsOn(anna)).toHaveLength(4);
+  await expect.poll(() => wordsOn(boris)).toEqual(await wordsOn(anna));
+  for (const { app } of [boris, anna]) await app.click(/^Same words/);
+  for (const { app } of machines) await app.click(/^Yes, for all/);
+  for (const { computer } of machines) await expect.poll(() => computer.skein('accept')).toContain('everyone');
+});
+
+test('a folder that is dragged from the file manager starts a job on both machines', async () => {
+  const { desktop, folder } = anna.computer;
+  await desktop.run('mkdir', '-p', 'Pictures/Holiday 2026');
+  for (const photo of photos)
+    await desktop.run(
+      'convert',
+      '-size',
+      '90x60',
+      'plasma:',
+      '-scale',
+      '1800x1200',
+      `Pictures/Holiday 2026/${photo}.JPG`,
+    );
+  const page = await anna.app.page();
+  await dragFirstItem(desktop, join(folder, 'Pictures'), page.getByText('Drop to choose'));
+  const recipe = page.getByRole('form', { name: 'Shrink photos' });
+  await recipe.getByText(/Runs on (anna and boris|boris and anna)/).waitFor();
+  expect(await recipe.innerText()).toContain('6 files');
+  await recipe.getByRole('button', { name: 'Start' }).click();
+  for (const machine of machines) await expect.poll(() => startedOn(machine)).toHaveLength(1);
+});
+
+test('in mid-job, Peers and Tasks show on both machines who works on which photo', async () => {
+  for (const viewer of machines)
+    for (const worker of machines) {
+      const { name } = worker.computer.desktop;
+      await expect.poll(await rowOf(viewer, 'Peers', name)).toContain('Working on 1 task');
+      await expect.poll(await rowOf(viewer, 'Tasks', 'Holiday 2026')).toContain('0 of 6 done, 2 running');
+      await viewer.app.click(/Holiday 2026$/);
+      const [photo = 'none'] = await startedOn(worker);
+      const item = (await viewer.app.page()).getByRole('listitem').filter({ hasText: photo });
+      await expect.poll(() => item.innerText()).toMatch(new RegExp(`${name}\\s+running`));
+    }
+});
+
+test('the results are the bytes that the same command gives locally', async () => {
+  for (const { computer } of machines) await writeFile(join(computer.folder, 'go'), '');
+  const { desktop, folder } = anna.computer;
+  await (await anna.app.page()).getByText(/^6 files\s+in\s+\//).waitFor();
+  const results = join(folder, 'Pictures/Holiday 2026');
+  const made = (await readdir(results)).filter((name) => !name.endsWith('.JPG'));
+  expect(made).toEqual(photos.map((photo) => `${photo}-small.webp`));
+  for (const photo of photos) {
+    const options = '-auto-orient -resize 1600x1600> -background white -alpha background'.split(' ');
+    await desktop.run('convert', join(results, `${photo}.JPG`), ...options, 'local.webp');
+    const local = await readFile(join(folder, 'local.webp'));
+    expect(local.equals(await readFile(join(results, `${photo}-small.webp`))), photo).toBe(true);
+  }
+});
+
+test('afterwards, Tasks shows the job as succeeded, and Peers shows idle machines', async () => {
+  for (const viewer of machines) {
+    await expect
+      .poll(await rowOf(viewer, 'Tasks', 'Holiday 2026'))
+      .toMatch(/all 6 tasks succeeded\s+(anna and boris|boris and anna)/);
+    for (const name of ['anna', 'boris']) await expect.poll(await rowOf(viewer, 'Peers', name)).toContain('Idle');
+  }
+});
+
+test('Locks shows who holds a lock and who waits, and follows as it is handed over', async () => {
+  const hold = ({ computer }: Machine) => computer.skein('lock', 'hold', 'printer', '--until-released');
+  const token = (await hold(boris)).trim();
+  const waiting = hold(anna);
+  for (const viewer of machines)
+    await expect.poll(await rowOf(viewer, 'Locks', 'printer')).toMatch(/Held by someone at boris.*anna waits/);
+  await boris.computer.skein('lock', 'release', 'printer', '--token', token);
+  await waiting;
+  for (const { app } of machines) await app.sees('Held by someone at anna, until it is released.');
+});
+
+test('another member’s task gets none of the app’s open files, with or without the sandbox', async () => {
+  for (const setting of ['on', 'off']) {
+    await anna.computer.skein('sandbox', setting);
+    // The last one is the folder that ls reads.
+    expect(await boris.computer.skein('run', '--on', 'anna', '--', 'ls', '/proc/self/fd')).toBe('0\n1\n2\n3\n');
+  }
+});

@@ -2,8 +2,8 @@
 # maintainer to publish. The draft names the others; "Re-run failed jobs" adds them.
 #
 # This workflow has never run on GitHub; it is linted with actionlint. The steps of "headless" were run on Debian 12, and
-# `npm run test:windows` runs the packaging scripts under Wine. Skein has not yet been started on real Electron, macOS
-# or Windows, so expect the tests to find problems.
+# `npm run test:windows` runs the packaging scripts under Wine. Skein has not yet been started on the pinned Electron,
+# macOS or Windows, so expect the tests to find problems.
 name: release
 on:
   push:

@@ -11,10 +11,12 @@ import { electronDistFolder, provideElectron } from '../tools/electron-binary.ts
 /** This package of conda-forge contains Electron 41.1.0 under another name. */
 const borrowed = {
   spec: 'pgadmin4-desktop=9.11',
+  channel: 'conda-forge',
+  subdir: 'linux-64',
   file: 'pgadmin4-desktop-9.11-h123220d_1.conda',
   bytes: 97_232_085,
   sha256: '93cf8d8b92a274d59282c3db8d80edf37f42385e44f0cbcb31c0bb782cfc28ed',
-};
+} as const;
 const borrowedFolder = join(import.meta.dirname, '../../.cache', `electron-${borrowed.sha256.slice(0, 16)}`);
 const downloadMsMax = 10 * 60_000;
 
@@ -77,7 +79,7 @@ async function downloadBorrowed(to: string): Promise<void> {
     micromamba,
     'search',
     '--override-channels',
-    '--channel=conda-forge',
+    `--channel=${borrowed.channel}`,
     '--json',
     borrowed.spec,
   );

@@ -91,7 +91,7 @@ describe('the desktop app and its node', () => {
   test('SIGTERM and --quit exit the app without a prompt, and its node keeps running', async () => {
     expect(await computer.launchAgain(['--quit'])).toBe(0);
     expect(await computer.nodePid()).toBeNull();
-    for (const end of [(app: RunningApp) => app.signal('SIGTERM'), () => computer.launchAgain(['--quit'])]) {
+    for (const end of [async (app: RunningApp) => app.signal('SIGTERM'), () => computer.launchAgain(['--quit'])]) {
       const app = await computer.open(['--hidden']);
       await app.traySays('No swarm yet');
       expect(await app.isShown()).toBe(false);

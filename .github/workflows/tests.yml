@@ -39,8 +39,6 @@ jobs:
       image: node:24-bookworm
       options: --privileged --init --shm-size=2g
     timeout-minutes: 60
-    env:
-      SKEIN_TEST_STRICT: '1'
     steps:
       - uses: actions/checkout@v6
         # The part "update" builds the last release from the history.
@@ -48,7 +46,6 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       # The runner's kernel otherwise denies ordinary users the namespaces of Chromium's sandbox.
       - run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
-      - run: npm run test:tools
       - run: npm run test:full -- ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v6

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { runNodeTool, type ToolResult } from '../tools/run-tool.ts';
 
-/** Generous, because CI runs the checks at the lowest priority beside the tests. */
+/** Only ends a check that hangs. */
 const stepMsMax = 60 * 60_000;
 /** Output is truncated, because one mistake can make the compiler print thousands of lines. */
 const linesShownMax = 60;

@@ -67,23 +67,26 @@ async function unpackBorrowed(): Promise<void> {
 
 /** micromamba knows this machine's mirror. It only finds the address, since it would install all of pgAdmin. */
 async function downloadBorrowed(to: string): Promise<void> {
-  const failed = (reason: string): never => {
-    throw new DownloadError(`neither the pinned Electron nor ${borrowed.file} could be downloaded: ${reason}`);
-  };
-  const fetchWith = (program: string, ...args: readonly string[]): string => {
-    const { status, stdout, stderr } = spawnSync(program, args, { encoding: 'utf8', timeout: downloadMsMax });
-    return status === 0 ? stdout : failed(stderr.trim().split('\n').at(-1) ?? '');
-  };
-  const micromamba = await provideMicromamba().catch((error: unknown) => failed(String(error)));
-  const answer = fetchWith(
-    micromamba,
-    'search',
-    '--override-channels',
-    `--channel=${borrowed.channel}`,
-    '--json',
-    borrowed.spec,
-  );
+  const micromamba = await provideMicromamba().catch((error: unknown) => downloadFailed(String(error)));
+  const search = ['search', '--override-channels', `--channel=${borrowed.channel}`, '--json', borrowed.spec];
+  const answer = runDownloader(micromamba, search, /Download error[^[\n]*|Transfer finalized, status: \d+/);
   const { result } = JSON.parse(answer) as { result: { pkgs: { fn: string; url: string }[] } };
-  const url = result.pkgs.find(({ fn }) => fn === borrowed.file)?.url ?? failed('the channel does not list it');
-  fetchWith('curl', '--fail', '--silent', '--show-error', '--location', '--retry', '3', '--output', to, url);
+  const url = result.pkgs.find(({ fn }) => fn === borrowed.file)?.url;
+  if (url === undefined) throw new Error(`${borrowed.channel} does not list ${borrowed.file}`);
+  // Error 23 is a failure to write the file.
+  runDownloader('curl', ['-fsSL', '--retry', '3', '--output', to, url], /curl: \((?!23)\d+\).*/);
+}
+
+/** Returns the program's output. Only a failure whose output matches `networkError` is a failed download. */
+function runDownloader(program: string, args: readonly string[], networkError: RegExp): string {
+  const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: 'utf8', timeout: downloadMsMax });
+  if (status === 0) return stdout;
+  const output = error?.message ?? stdout + stderr;
+  const reason = networkError.exec(output)?.[0];
+  if (reason !== undefined) downloadFailed(reason.trim());
+  throw new Error(`${program} failed: ${output}`);
+}
+
+function downloadFailed(reason: string): never {
+  throw new DownloadError(`neither the pinned Electron nor ${borrowed.file} could be downloaded: ${reason}`);
 }

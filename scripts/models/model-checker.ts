@@ -12,7 +12,7 @@ import type { ModelVariant } from './model-variants.ts';
 
 const modelsFolder = fileURLToPath(new URL('../../test/models/', import.meta.url));
 const depthMax = 200_000;
-/** CI builds at the lowest priority, beside tests that use every core. */
+/** Only ends a compiler that hangs. */
 const buildMsMax = 1_800_000;
 /** Only the end of a trace is shown, because that is where the violation happens. */
 const traceLinesShown = 60;

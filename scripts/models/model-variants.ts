@@ -10,7 +10,7 @@ export interface ModelVariant {
   readonly defines: readonly string[];
   /** If empty, all claims must hold in every state. Otherwise one of these claims must be violated. */
   readonly claims: readonly string[];
-  /** Whether CI runs this variant. */
+  /** Whether `--quick` runs this variant. */
   readonly quick: boolean;
   /** Compile without optimisation, because the variant has few states and a lot of code. */
   readonly builtPlainly: boolean;

@@ -11,7 +11,7 @@ import { findModelTools, modelToolsMissing, type ModelTools } from './spin.ts';
 
 const { values } = parseArgs({
   options: {
-    /** Only the variants that CI runs. */
+    /** Only the variants that are marked as quick. */
     quick: { type: 'boolean', default: false },
     /** Also the variants that need a lot of time or memory. */
     all: { type: 'boolean', default: false },

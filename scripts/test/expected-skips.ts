@@ -13,6 +13,6 @@ const expectedSkips = [
   /\/process-runner\.test\.ts: .*gets a low autogroup priority$/,
 ];
 
-/** `.ci/run` sets `SKEIN_TEST_STRICT`. Without it, any test may be skipped. */
+/** `.ci/run` and `test-full.ts` set `SKEIN_TEST_STRICT`. Without it, any test may be skipped. */
 export const maySkip = (test: string): boolean =>
   process.env['SKEIN_TEST_STRICT'] !== '1' || expectedSkips.some((pattern) => pattern.test(test));

@@ -29,6 +29,8 @@ export const scriptPart = (...commands: readonly string[]): Part => ({
   },
 });
 
+export const tools = scriptPart('scripts/test/test-tools.ts');
+
 /** Short runs of the tests that inject faults into real nodes. */
 export const faultRuns = [
   'scripts/chaos/test-crash.ts --kills 4 --seed 4',

@@ -83,7 +83,7 @@ export function reportSlowest({ durations = [] }: TestCounts): void {
     process.stdout.write(`${seconds.toFixed(0).padStart(6)} s  ${name}\n`);
 }
 
-export async function readVitestReport(file: string): Promise<TestCounts> {
+export async function readVitestReport(file: string, isExpected = maySkip): Promise<TestCounts> {
   if (!existsSync(file)) return { passed: 0, failed: 0, skipped: 0 };
   const report = JSON.parse(await readFile(file, 'utf8')) as VitestReport;
   // A file that fails to load has no failed test, but still counts as a failure.
@@ -100,7 +100,7 @@ export async function readVitestReport(file: string): Promise<TestCounts> {
     .filter(({ status }) => status !== 'failed')
     .flatMap(({ name, assertionResults }) =>
       assertionResults
-        .filter(({ status, fullName }) => status !== 'passed' && !maySkip(`${name}: ${fullName}`))
+        .filter(({ status, fullName }) => status !== 'passed' && !isExpected(`${name}: ${fullName}`))
         .map(({ fullName }) =>
           failureLine(name, fullName, 'was skipped, and is not in scripts/test/expected-skips.ts'),
         ),

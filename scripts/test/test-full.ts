@@ -1,5 +1,6 @@
 /** `npm run test:full [-- PART…]`: runs every test, or the named parts. `--list` prints their names as JSON. */
-import { parts } from './parts.ts';
+import { mayInstallPackages } from '../tools/system-tools.ts';
+import { parts, tools, type Part } from './parts.ts';
 import { runParts } from './run-parts.ts';
 
 const args = process.argv.slice(2);
@@ -10,4 +11,12 @@ if (args.includes('--list')) console.log(JSON.stringify(names));
 else if (unknown !== undefined) {
   console.error(`There is no part "${unknown}". The parts are: ${names.join(', ')}`);
   process.exitCode = 2;
-} else await runParts(Object.entries(parts).filter(([name]) => args.length === 0 || args.includes(name)));
+} else {
+  const chosen = Object.entries<Part>(parts).filter(([name]) => args.length === 0 || args.includes(name));
+  // Where every program can be installed, no test has a reason to be skipped.
+  if (mayInstallPackages()) {
+    process.env['SKEIN_TEST_STRICT'] = '1';
+    chosen.unshift(['npm run test:tools', tools]);
+  }
+  await runParts(chosen);
+}

@@ -20,6 +20,7 @@ import { provideMicromamba } from '../package/bundled-micromamba.ts';
 import { buildRenderer } from '../build/build-renderer.ts';
 import { stageHeadless } from '../package/package-headless.ts';
 import { fetchPackage } from '../package/platform-packages.ts';
+import { maySkip } from './expected-skips.ts';
 import { reportTestRun, readVitestReport, sumTestCounts, type TestCounts } from './test-counts.ts';
 import { runVitest } from './test-suites.ts';
 import { hasWine, linuxTools, runInWineChroot, wineCache } from '../tools/wine.ts';
@@ -59,7 +60,8 @@ async function runVitestOnWindows(): Promise<TestCounts> {
     timeoutMs,
   });
   process.stdout.write(output);
-  const counts = await readVitestReport(report);
+  // The integration tests that need POSIX are left out here, and run in another part.
+  const counts = await readVitestReport(report, (test) => test.includes('/test/integration/') || maySkip(test));
   return code !== 0 && counts.failed === 0
     ? { ...counts, failed: 1, failures: ['vitest on Windows: see above'] }
     : counts;

@@ -38,6 +38,7 @@ describe.runIf(process.platform === 'linux').each([
     expect(stdout.trim().split(/\s+/), stderr).toEqual(['0', '1', '2', '3']);
   });
 
+  // Started directly, it cannot tell the low descriptors from Node's own, since both are close-on-exec.
   if (isByCli)
     it('keeps none of them', async () => {
       const { pid } = JSON.parse(skein('daemon', 'status', '--json').stdout) as { pid: number };

@@ -12,7 +12,7 @@ import { english } from '../../shared/language/message.ts';
 import { baseLibp2pConfig } from '../../src-main/adapters/libp2p/create-node.ts';
 import { addressDialTimeoutMs } from '../../src-main/adapters/libp2p/limits.ts';
 import { frameBytesMax } from '../../src-main/core/machine/limits.ts';
-import { must, TestSwarm, until } from './libp2p-swarm.ts';
+import { must, quiet, TestSwarm, until } from './libp2p-swarm.ts';
 import type { TestMember } from './libp2p-swarm.ts';
 
 let swarm: TestSwarm;
@@ -158,12 +158,15 @@ test('an unknown service and an unreachable machine fail with peer-unreachable',
   });
 });
 
-test('a stopped machine is detected immediately, and reconnected when it restarts', async () => {
+test('a stopped machine is detected without waiting for a ping to time out, and reconnected when it restarts', async () => {
   const [first, second] = await startConnected(2);
   const seen: boolean[] = [];
   first.network.transport.onPeer((_peer, connected) => seen.push(connected));
+  const logged = vi.spyOn(quiet, 'info');
+  onTestFinished(() => logged.mockRestore());
   await second.network.stop();
-  await until(() => seen.includes(false), 'the loss is noticed', 2_000);
+  await until(() => seen.includes(false), 'the loss is noticed');
+  expect(logged.mock.calls.map(([message]) => message)).not.toContain('connection ended: no answer');
   must(await second.network.start());
   await until(() => seen.at(-1) === true, 'the return is noticed');
   expect(seen).toEqual([false, true]);

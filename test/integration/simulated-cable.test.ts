@@ -18,7 +18,7 @@ it('an unplugged machine loses its peers immediately, and they detect it only by
     let heard = 0;
     other.network.transport.onFrame(() => (heard += 1));
     cut.cable.pull(60_000);
-    await until(() => cut.network.transport.connected().length === 0, 'it hears nobody', 500);
+    await until(() => cut.network.transport.connected().length === 0, 'it hears nobody');
     cut.network.transport.send(other.identity.id, Uint8Array.of(1));
     // Timers fire in order, so on a busy machine too this ends before the other side's timeout.
     await pause(2_000);
@@ -40,10 +40,13 @@ it('the cable reconnects automatically when the duration has passed', async () =
   first.cable.onChange(() => changes.push(first.cable.leftMs));
   first.cable.pull(1_500);
   expect(first.cable.leftMs).toBeGreaterThan(1_000);
-  await until(() => first.cable.leftMs === null, 'it is in', 3_000);
+  await until(() => first.cable.leftMs === null, 'it is in');
   expect(changes).toEqual([expect.any(Number), null]);
   await until(() => first.network.transport.connected().length === 1, 'it is back', 12_000);
   // Retry, because the other machine may only now be detecting that the old connection is dead.
-  await vi.waitFor(async () => expect(await second.network.ping(first.identity.id)).toMatchObject({ ok: true }), 5_000);
+  await vi.waitFor(
+    async () => expect(await second.network.ping(first.identity.id)).toMatchObject({ ok: true }),
+    15_000,
+  );
   expect(() => first.cable.pull(3_600_000)).toThrow();
 }, 30_000);

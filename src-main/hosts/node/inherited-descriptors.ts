@@ -7,7 +7,10 @@ import { closeSync, readdirSync, readFileSync } from 'node:fs';
 import { O_CLOEXEC } from '../../os/libc.ts';
 import { stopHandleInheritance } from '../../windows/handle-inheritance.ts';
 
-/** For the start of the node process. The standard streams stay open. */
+/**
+ * For the start of the node process. The standard streams stay open, and so do the low descriptors that Node has
+ * marked. No task gets those, and a node that the command line has started has none.
+ */
 export function dropInheritedDescriptors(): void {
   stopHandleInheritance();
   if (process.platform !== 'linux') return;

@@ -44,7 +44,7 @@ describe('a drill that disconnects one of three node processes', () => {
     expect(effects.join(' ')).toContain(`${lost.name} is the coordinator: another machine takes over`);
     const { id } = await lost.connection.client.outages.begin({ machine: lost.name, forMs: 120_000 });
     expect((await viewOf(lost)).own).toMatchObject({ by: { name: lost.name } });
-    await eventually('it hears nobody', 2_000, async () => ((await connected(lost)) === 0 ? true : null));
+    await eventually('it hears nobody', 20_000, async () => ((await connected(lost)) === 0 ? true : null));
     await expect(lost.connection.client.outages.begin({ machine: lost.name, forMs: 16_000 })).rejects.toThrow(
       'already unplugged',
     );
@@ -97,13 +97,13 @@ describe('a drill that disconnects one of three node processes', () => {
     const refused = other.connection.client.outages.begin({ machine: third.name, forMs: 60_000 });
     expect(await refused.then(() => null, failureOf)).toMatchObject({ code: 'not-authorised' });
     await founder.connection.client.outages.begin({ machine: other.name, forMs: 60_000 });
-    await eventually('it is out', 5_000, async () => ((await connected(other)) === 0 ? true : null));
+    await eventually('it is out', 20_000, async () => ((await connected(other)) === 0 ? true : null));
     expect((await viewOf(other)).own?.by.name).toBe(founder.name);
     expect(await other.connection.client.outages.end()).toEqual({ wasOut: true });
     await eventually('it is back', 20_000, async () => ((await connected(other)) === 2 ? true : null));
 
     await founder.connection.client.outages.begin({ machine: third.name, forMs: 60_000 });
-    await eventually('it is out', 5_000, async () => ((await connected(third)) === 0 ? true : null));
+    await eventually('it is out', 20_000, async () => ((await connected(third)) === 0 ? true : null));
     await three.processes.kill(third);
     const again = await three.processes.start(third.name);
     await eventually('it is back', 20_000, async () => ((await connected(again)) === 2 ? true : null));

@@ -38,6 +38,9 @@ export const faultRuns = [
   'scripts/chaos/test-chaos.ts --minutes 0.33 --seed 5',
 ];
 
+/** It takes a third of the time under Wine, so it is a part of its own. */
+const windowsClone = 'test/windows/swarm/clone.test.ts';
+
 export const parts = {
   check: scriptPart('scripts/check/check.ts'),
   unit: { ...scriptPart('scripts/test/test.ts'), projects: [...projects.unit, ...projects.smoke] },
@@ -63,6 +66,7 @@ export const parts = {
   update: scriptPart('scripts/install/test-update.ts'),
   deb: scriptPart('scripts/install/test-deb.ts'),
   arm64: scriptPart('scripts/install/test-arm64.ts'),
-  windows: { ...scriptPart('scripts/test/test-windows.ts'), projects: ['mixed-swarm'] },
+  windows: { ...scriptPart(`scripts/test/test-windows.ts --exclude=${windowsClone}`), projects: ['mixed-swarm'] },
+  'windows-clone': scriptPart(`scripts/test/test-windows.ts ${windowsClone}`),
   programs: { ...scriptPart('scripts/test/test-programs.ts'), projects: ['programs'] },
 } satisfies Record<string, Part>;

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { simulateLockJobs } from './lock-jobs.ts';
 import { mutants } from './mutants/mutants.ts';
+import { recordedSeeds } from './mutants/run.ts';
 import { simulate } from './world.ts';
 
 const root = new URL('../../', import.meta.url);
@@ -26,6 +27,10 @@ describe('the mutants', () => {
   const pieces = mutants.flatMap(({ name, also = [], ...first }) =>
     [first, ...also].map((piece) => ({ name, ...piece })),
   );
+
+  it('each have a recorded seed', () => {
+    expect(Object.keys(recordedSeeds())).toEqual(mutants.map(({ name }) => name).sort());
+  });
 
   it.each(pieces)('$name matches its source snippet exactly once', ({ file, original }) => {
     expect(readFileSync(new URL(file, root), 'utf8').split(original).length).toBe(2);

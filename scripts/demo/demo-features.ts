@@ -195,11 +195,11 @@ async function runAssignedJob(
     return view.job.endedAt === null ? null : view;
   });
   const takers = new Map<string, number>();
-  for (const { attempts } of tasks)
-    for (const { node } of attempts) takers.set(node.name, (takers.get(node.name) ?? 0) + 1);
-  expect(
-    tasks.every(({ state, attempts }) => state === 'succeeded' && attempts.length === 1),
-    'not each ran once',
-  );
+  for (const { index, state, attempts } of tasks) {
+    // A slow machine hands back tasks that it has not started.
+    const runs = attempts.filter(({ moved, requeued }) => moved !== true || requeued === true);
+    expect(state === 'succeeded' && runs.length === 1, `task ${index} did not run once: ${JSON.stringify(attempts)}`);
+    for (const { node } of runs) takers.set(node.name, (takers.get(node.name) ?? 0) + 1);
+  }
   return `${tasks.length} tasks that ${how}, done by ${counted(takers)}`;
 }

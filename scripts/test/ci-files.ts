@@ -1,6 +1,6 @@
 /**
- * The slow test files that CI runs after `npm test`. For each subject they are the quickest, by measured duration, that
- * use real nodes, disks or programs. To make room for another, start from the slowest files that `.ci/run` prints.
+ * The slow test files that CI runs after `npm test`. Each subject has a test with real nodes, disks or programs,
+ * chosen by coverage and measured duration. To make room for another, start from the slowest files that `.ci/run` prints.
  */
 import { projects } from './test-suites.ts';
 

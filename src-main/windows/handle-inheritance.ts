@@ -3,7 +3,7 @@ import { win32 } from './win32.ts';
 const HANDLE_FLAG_INHERIT = 1;
 /** Handles are multiples of four. An inherited one keeps the value that it has in the parent. */
 const handleStep = 4;
-/** Win32 cannot list a process's handles, so this many are tried. Explorer has a few thousand. */
+/** Only this many values are tried, so a starter with more open handles could still pass one on. */
 const handlesMax = 16_384;
 
 /**

@@ -26,6 +26,7 @@ const modules = {
     '^shared/contract/',
     [...domain, ...language, npm('zod', '@orpc/contract', '@orpc/client', '@orpc/openapi')],
   ],
+  'shared-notifications': ['^shared/notifications/', [...domain, ...contract, ...language]],
   'core-machine': ['^src-main/core/machine/', domain],
   'core-ranks': ['^src-main/core/ranks/', [...domain, '^src-main/core/machine/']],
   'core-election': ['^src-main/core/election/', [...domain, '^src-main/core/(machine|ranks)/']],
@@ -132,7 +133,7 @@ const modules = {
       '^src-main/hosts/[a-z-]+\\.ts$',
       '^src-main/os/',
       '^src-main/hosts/cli/(node-connection|control-request|control-socket-path|web-socket-channel)\\.ts$',
-      npm('electron'),
+      npm('electron', 'zod'),
     ],
   ],
   preload: ['^src-main/preload/', [...domain, ...contract, ...language, npm('electron')]],
@@ -144,7 +145,7 @@ const modules = {
   'renderer-language': ['^src-renderer/language/', language],
   'renderer-state': [
     '^src-renderer/state/',
-    [...domain, ...contract, ...language, '^src-renderer/(api|format)/', npm('svelte', '@orpc', 'mediabunny')],
+    ['^shared/', '^src-renderer/(api|format)/', npm('svelte', '@orpc', 'mediabunny')],
   ],
   'renderer-api': ['^src-renderer/api/', [...domain, ...contract, ...language, npm('@orpc', 'svelte')]],
   'renderer-views': [
@@ -215,6 +216,7 @@ const typeModules = { ports: ['^src-main/ports/', [...domain, '^src-main/core/']
 const noNode = [
   'shared-domain',
   'shared-contract',
+  'shared-notifications',
   'preload',
   ...Object.keys(modules).filter((folder) => /^(core|renderer)-/.test(folder)),
 ];

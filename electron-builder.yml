@@ -14,8 +14,9 @@ files:
   - out/preload/**/*
   - out/renderer/**/*
   - assets/tray/**/*
-  - assets/icons/256x256.png
   - '!node_modules/**/*'
+extraResources:
+  - { from: assets/icons/256x256.png, to: icon.png }
 asar: true
 # The languages in shared/language. Without a locale's files, Chromium has no menus in it and app.getLocale() does not
 # report it.
@@ -74,7 +75,19 @@ mac:
   hardenedRuntime: false
   # Signing again would change its pinned SHA-256, and the node could no longer send it to members.
   signIgnore: ['/micromamba/micromamba$']
+  # The oldest version that both Electron and the bundled Node support.
+  minimumSystemVersion: '13.5'
   extendInfo:
+    # "Alternate" lists Skein under Open With, for types that macOS has an app for. "None" only accepts drops on the Dock.
+    CFBundleDocumentTypes:
+      - CFBundleTypeName: Media and folders
+        CFBundleTypeRole: Viewer
+        LSHandlerRank: Alternate
+        LSItemContentTypes: [public.folder, public.image, public.movie, public.audio, public.plain-text, com.adobe.pdf]
+      - CFBundleTypeName: Other files
+        CFBundleTypeRole: Viewer
+        LSHandlerRank: None
+        LSItemContentTypes: [public.data]
     NSLocalNetworkUsageDescription: Skein finds your other machines in this network, and works with them.
     # The service types of adapters/libp2p/mdns-services.ts.
     NSBonjourServices: [_skein._udp, _skein-nearby._udp]

@@ -20,15 +20,16 @@
   import { shortcutListener } from './views/parts/shortcuts.ts';
   import ArrivalBanner from './views/send/ArrivalBanner.svelte';
   import SendView from './views/send/SendView.svelte';
-  import WorkPermissionPrompt from './views/peers/WorkPermissionPrompt.svelte';
-  import JoinRequests from './views/peers/JoinRequests.svelte';
+  import WorkPermissionPrompt from './views/pairing/WorkPermissionPrompt.svelte';
+  import ClickedInvitation from './views/pairing/ClickedInvitation.svelte';
+  import PairingSequence from './views/pairing/PairingSequence.svelte';
   import ApprovalRequests from './views/peers/ApprovalRequests.svelte';
   import LocalDrill from './views/peers/LocalDrill.svelte';
   import PeersView from './views/peers/PeersView.svelte';
   import QueuesView from './views/queues/QueuesView.svelte';
   import ServicesView from './views/services/ServicesView.svelte';
   import SettingsView from './views/settings/SettingsView.svelte';
-  import JobNotificationToggle from './views/tasks/JobNotificationToggle.svelte';
+  import PageKeeper from './views/parts/PageKeeper.svelte';
   import LostLockNotices from './views/locks/LostLockNotices.svelte';
   import TasksView from './views/tasks/TasksView.svelte';
   import TableView from './views/table/TableView.svelte';
@@ -68,6 +69,25 @@
     settings: SettingsView,
   };
   const View = $derived(views[app.router.route.place]);
+  const isPairing = $derived(app.pairing.step !== null);
+
+  /** On the other pages, an item opens beside the list, which stays where it is. */
+  const shownPage = $derived.by(() => {
+    const { place, item } = app.router.route;
+    return place === 'tasks' || place === 'settings' ? `${place}/${item}` : place;
+  });
+  function scrollToTop(content: HTMLElement): void {
+    void shownPage;
+    content.scrollTop = 0;
+  }
+
+  $effect(() => {
+    const { client } = app.connection;
+    const abort = new AbortController();
+    // It fails with the connection, and the next one starts it again.
+    if (client !== null) app.news.follow(client, abort.signal).catch(() => undefined);
+    return () => abort.abort();
+  });
 </script>
 
 <svelte:window onkeydown={press} onstorage={() => app.news.reload()} />
@@ -93,29 +113,30 @@
     <NavigationRail />
     <div class="middle">
       <div>
-        <!-- The invitation sheet covers this area and shows join requests itself. -->
-        {#if app.router.route.item !== 'invite'}<JoinRequests />{/if}
-        <WorkPermissionPrompt swarm={overview.swarm.name} isUndecided={overview.self.undecided} />
+        {#if !isPairing}
+          {#if overview.self.undecided}<WorkPermissionPrompt swarm={overview.swarm.name} />{/if}
+          <Banner {overview} />
+        {/if}
         <LocalDrill />
-        <Banner {overview} />
         <DownloadBanner downloads={overview.downloads ?? []} />
         <ApprovalRequests />
         <ArrivalBanner />
-        <JobNotificationToggle />
         <LostLockNotices />
       </div>
       <!-- Positioned, so that hidden labels far down a page do not make the whole window scroll. -->
-      <main id="content" class="relative" tabindex="-1">
+      <main id="content" class="relative" tabindex="-1" {@attach scrollToTop}>
         <!-- Unsaved edits were meant for the swarm in which they were made. -->
         {#key overview.swarm.id}<View />{/key}
       </main>
     </div>
     <StatusBar {overview} />
-    <!-- On the Send page, dropped files are sent. -->
-    {#if app.router.route.place !== 'send'}<FileDrop />{/if}
   {/if}
 </div>
 
+<FileDrop />
+<PageKeeper />
+<ClickedInvitation />
+{#if !lost}<PairingSequence />{/if}
 {#if lost}<DisconnectedBanner />{/if}
 {#if app.paletteOpen}<CommandPalette />{/if}
 {#if app.diagnosisOpen}<Dialog

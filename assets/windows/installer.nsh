@@ -15,9 +15,12 @@ Var pid
 
 !ifndef BUILD_UNINSTALLER
   Var skeinWasRunning
+  Var skeinOldFolder
 !endif
 
 !macro customHeader
+  LangString skeinOpenWith ${LANG_ENGLISH} "Open with Skein"
+  LangString skeinOpenWith ${LANG_GERMAN} "Mit Skein öffnen"
   LangString skeinFirewallQuestion ${LANG_ENGLISH} "Allow your other machines to connect to this one?$\n$\nThis opens TCP ports 41730–41739 and UDP port 5353 in Windows Firewall and needs administrator rights. If you choose No, “skein doctor” shows how to do it later."
   LangString skeinFirewallQuestion ${LANG_GERMAN} "Dürfen sich deine anderen Rechner mit diesem verbinden?$\n$\nDas öffnet die TCP-Ports 41730–41739 und den UDP-Port 5353 in der Windows-Firewall und braucht Administratorrechte. Bei „Nein“ zeigt „skein doctor“, wie es später geht."
 !macroend
@@ -64,6 +67,7 @@ Var pid
     ${If} $R1 != ""
       StrCpy $R0 $R1
     ${EndIf}
+    StrCpy $skeinOldFolder $R0
   !endif
 
   # Versions without a bundled Node do not know --quit.
@@ -123,7 +127,33 @@ Var pid
   ${EndIf}
 !macroend
 
+# An entry in Explorer's menu. Without NeverDefault, it would open every file that has no other program.
+!macro skeinAddVerb CLASS
+  WriteRegStr HKCU "Software\Classes\${CLASS}\shell\Skein" "" "$(skeinOpenWith)"
+  WriteRegStr HKCU "Software\Classes\${CLASS}\shell\Skein" NeverDefault ""
+  WriteRegStr HKCU "Software\Classes\${CLASS}\shell\Skein" Icon "$INSTDIR\${APP_EXECUTABLE_FILENAME}"
+  WriteRegStr HKCU "Software\Classes\${CLASS}\shell\Skein\command" "" '"$INSTDIR\${APP_EXECUTABLE_FILENAME}" -- "%1"'
+!macroend
+
+# After an update into another folder, the login entry and the Path must name the new one.
+!macro skeinFollowMove
+  ${If} $skeinOldFolder != ""
+  ${AndIf} $skeinOldFolder != $INSTDIR
+    ReadRegStr $R0 HKCU "${SKEIN_RUN_KEY}" Skein
+    ${WordReplace} "$R0" "$skeinOldFolder\" "$INSTDIR\" "+" $R1
+    ${If} $R1 != $R0
+      WriteRegStr HKCU "${SKEIN_RUN_KEY}" Skein $R1
+    ${EndIf}
+    !insertmacro skeinReplaceInPath ";$skeinOldFolder\${SKEIN_PACKAGE};" ";$INSTDIR\${SKEIN_PACKAGE};"
+  ${EndIf}
+!macroend
+
 !macro customInstall
+  !insertmacro skeinFollowMove
+  !insertmacro skeinAddVerb "*"
+  !insertmacro skeinAddVerb Directory
+  # Explorer offers those entries for up to 15 files. "Send to" passes a larger selection to one process.
+  CreateShortcut "$SENDTO\Skein.lnk" "$INSTDIR\${APP_EXECUTABLE_FILENAME}"
   # Add the rules before the node listens, or Windows shows its own firewall prompt.
   !insertmacro skeinOfferFirewallRules
   ${If} $skeinWasRunning == 1
@@ -165,14 +195,14 @@ Var pid
   ${EndIf}
 !macroend
 
-# Undoes “Install the command line”.
-!macro skeinRemoveFromPath
+# Changes what “Install the command line” has added. OLD and NEW include the semicolons around the folder.
+!macro skeinReplaceInPath OLD NEW
   ReadRegStr $R0 HKCU Environment Path
   # NSIS truncates long strings silently, so a Path near its limit is left as it is.
-  StrLen $R1 "$R0;;;"
+  StrLen $R1 "$R0;;${NEW}"
   IntOp $R1 $R1 + 1
   ${If} $R1 < ${NSIS_MAX_STRLEN}
-    ${WordReplace} ";$R0;" ";$INSTDIR\${SKEIN_PACKAGE};" ";" "+" $R1
+    ${WordReplace} ";$R0;" "${OLD}" "${NEW}" "+" $R1
     ${If} $R1 != ";$R0;"
       StrCpy $R1 $R1 -1 1
       WriteRegExpandStr HKCU Environment Path $R1
@@ -193,7 +223,13 @@ Var pid
     ${If} $R0 == 1
       DeleteRegKey HKCU "Software\Classes\skein"
     ${EndIf}
-    !insertmacro skeinRemoveFromPath
+    !insertmacro skeinStartsFromHere "Software\Classes\*\shell\Skein\command" ""
+    ${If} $R0 == 1
+      DeleteRegKey HKCU "Software\Classes\*\shell\Skein"
+      DeleteRegKey HKCU "Software\Classes\Directory\shell\Skein"
+      Delete "$SENDTO\Skein.lnk"
+    ${EndIf}
+    !insertmacro skeinReplaceInPath ";$INSTDIR\${SKEIN_PACKAGE};" ";"
     !insertmacro skeinRemoveFirewallRules
   ${EndIf}
 !macroend

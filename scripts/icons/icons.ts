@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
 import { findChromium } from '../tools/chromium.ts';
 import { encodeIcns, encodeIco } from './icon-files.ts';
-import { traySvg, trayShapes, type TrayPaint } from './tray-icons.ts';
+import { traySvgs } from './tray-icons.ts';
 
 const assets = fileURLToPath(new URL('../../assets', import.meta.url));
 
@@ -14,11 +14,6 @@ const iconSizes = [16, 24, 32, 48, 64, 128, 256, 512, 1024] as const;
 const smallIconPixelsMax = 32;
 const icoSizes = [16, 24, 32, 48, 64, 128, 256] as const;
 const traySizes = { '': 16, '@2x': 32 } as const;
-const trayPaints: Readonly<Record<string, TrayPaint>> = {
-  Template: 'template',
-  '-on-dark': 'on-dark',
-  '-on-light': 'on-light',
-};
 
 /** Draws an SVG at a size, as PNG. */
 type Draw = (svg: string, pixels: number) => Promise<Buffer>;
@@ -47,18 +42,18 @@ async function drawAll(draw: Draw): Promise<number> {
 }
 
 async function drawTray(draw: Draw, files: Map<string, Buffer>): Promise<void> {
-  for (const shape of trayShapes) {
-    for (const [ending, paint] of Object.entries(trayPaints)) {
-      const svg = traySvg(shape, paint);
-      for (const [density, pixels] of Object.entries(traySizes))
-        files.set(`tray/${shape}${ending}${density}.png`, await draw(svg, pixels));
-      if (paint === 'template') continue;
+  for (const [name, svg] of traySvgs('template'))
+    for (const [density, pixels] of Object.entries(traySizes))
+      files.set(`tray/${name}Template${density}.png`, await draw(svg, pixels));
+  // A Linux panel scales one image to its own height.
+  for (const [name, svg] of traySvgs('tile')) files.set(`tray/${name}-tile.png`, await draw(svg, 48));
+  for (const paint of ['on-dark', 'on-light'] as const)
+    for (const [name, svg] of traySvgs(paint)) {
       const sizes = await Promise.all(
         [16, 20, 24, 32].map(async (pixels) => ({ pixels, png: await draw(svg, pixels) })),
       );
-      files.set(`tray/${shape}${ending}.ico`, encodeIco(sizes));
+      files.set(`tray/${name}-${paint}.ico`, encodeIco(sizes));
     }
-  }
 }
 
 async function drawInPage(page: Page, svg: string, pixels: number): Promise<Buffer> {

@@ -10,7 +10,7 @@ import { finished } from 'node:stream/promises';
 import { english } from '../../shared/language/message.ts';
 import { controlRequest } from '../../src-main/hosts/cli/control-request.ts';
 import { hasDesktop, openInBrowser } from '../../src-main/hosts/cli/open-browser.ts';
-import { parseLaunchOptions } from '../../src-main/hosts/electron/launch-options.ts';
+import { parseLaunchOptions } from '../../src-main/hosts/electron/launch/launch-options.ts';
 import { writeSignInRedirectPage } from '../../src-main/hosts/sign-in-redirect-page.ts';
 import { buildDesktop } from '../build/build-desktop.ts';
 import { buildRenderer } from '../build/build-renderer.ts';

@@ -1,5 +1,6 @@
 import { fail, ok, type Result } from '../domain/failure.ts';
-import { languageNames, type Reading } from '../language/languages.ts';
+import { bodyCharsMax, notificationKinds, titleCharsMax, type NotificationKind } from '../domain/notification.ts';
+import { languageNames, type Language } from '../language/languages.ts';
 
 /**
  * The requests that the page may send to the Electron main process. Only the verbs listed here are accepted. Validation
@@ -10,16 +11,24 @@ import { languageNames, type Reading } from '../language/languages.ts';
 export const desktopChannel = 'skein-desktop';
 /** The message that carries a port to the node process, from the main process to the preload and on to the page. */
 export const portMessage = 'skein-port';
+/** Tells the preload script that `take-opened` has files for it. */
+export const openedMessage = 'skein-opened';
 /** The origin of the window's pages. A custom scheme ensures that no file on disk can be loaded as a page. */
 export const pageOrigin = 'app://skein';
 
-/** Maximum lengths of a notification's texts, in characters. */
-const titleCharsMax = 120;
-const bodyCharsMax = 400;
 const pathCharsMax = 8_192;
 
 export const pickKinds = ['files', 'folder'] as const;
 export type PickKind = (typeof pickKinds)[number];
+
+/** Files and folders that the user has opened with Skein. */
+export interface OpenedFiles {
+  readonly entries: readonly { readonly path: string; readonly isFolder: boolean; readonly bytes: number }[];
+  /** The paths that could not be read. */
+  readonly missing: readonly string[];
+  /** The user could not see the page, and so did not mean to add them to what it shows. */
+  readonly wasHidden: boolean;
+}
 
 export type DesktopRequest =
   | { readonly verb: 'request-port' }
@@ -30,7 +39,10 @@ export type DesktopRequest =
   | { readonly verb: 'login-item'; readonly on: boolean | null }
   | { readonly verb: 'install-command' }
   | { readonly verb: 'start-node' }
-  | ({ readonly verb: 'speak' } & Reading);
+  | { readonly verb: 'take-opened' }
+  | { readonly verb: 'keep-page'; readonly on: boolean }
+  | { readonly verb: 'mute'; readonly kinds: readonly NotificationKind[] }
+  | { readonly verb: 'speak'; readonly language: Language | null };
 
 /** The complete API that the preload script exposes to the page. */
 export interface DesktopBridge {
@@ -44,8 +56,7 @@ export interface DesktopBridge {
   /** Returns the local paths of dropped or picked files; empty for items that are not files on disk. */
   pathsOf(files: readonly unknown[]): readonly string[];
   /**
-   * Reveals a file in its folder, or opens it if that is safe even for an untrusted file. Returns whether the file
-   * exists.
+   * Reveals a file or folder, or opens a file if that is safe even for an untrusted one. Returns whether it exists.
    */
   showFile(path: string, open: boolean): Promise<boolean>;
   /** Saves the result that a ticket from `results.download` names. The user chooses where; `name` is only a suggestion. */
@@ -62,8 +73,14 @@ export interface DesktopBridge {
   loginItem(on?: boolean): Promise<boolean | null>;
   /** Makes `skein` available in terminals, and shows the outcome in a dialog. */
   installCommand(): Promise<void>;
-  /** Sets the language and locale of native menus and dialogs to those of the page. */
-  speak(reading: Reading): void;
+  /** Sets the language of menus, dialogs and notifications; null follows the system. */
+  speak(language: Language | null): void;
+  /** Sets the kinds of notification that the app does not show. */
+  mute(kinds: readonly NotificationKind[]): void;
+  /** While this is on, closing the window only hides the page. */
+  keepPage(on: boolean): void;
+  /** Reports the files that are opened with Skein, starting with those that have waited for the page. */
+  onOpened(listener: (files: OpenedFiles) => void): void;
 }
 
 /** Validates a request from the page. Anything that does not exactly match one of the verbs fails with `bad-input`. */
@@ -71,7 +88,7 @@ export function parseDesktopRequest(input: unknown): Result<DesktopRequest> {
   if (typeof input !== 'object' || input === null || Array.isArray(input)) return refuse('a request is an object');
   const fields = new Map<string, unknown>(Object.entries(input));
   const verb = fields.get('verb');
-  if (verb === 'request-port' || verb === 'install-command' || verb === 'start-node')
+  if (verb === 'request-port' || verb === 'install-command' || verb === 'start-node' || verb === 'take-opened')
     return fields.size === 1 ? ok({ verb }) : refuse(`${verb} has no fields`);
   if (verb === 'login-item') return parseLoginItem(fields);
   if (verb === 'pick-files') return parsePick(fields);
@@ -79,7 +96,23 @@ export function parseDesktopRequest(input: unknown): Result<DesktopRequest> {
   if (verb === 'save-result') return parseSave(fields);
   if (verb === 'notify') return parseNotify(fields);
   if (verb === 'speak') return parseSpeak(fields);
+  if (verb === 'keep-page') return parseKeepPage(fields);
+  if (verb === 'mute') return parseMute(fields);
   return refuse('the verb is not known');
+}
+
+function parseKeepPage(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
+  const on = fields.get('on');
+  return typeof on === 'boolean' && fields.size === 2
+    ? ok({ verb: 'keep-page', on })
+    : refuse('keep-page takes true or false');
+}
+
+function parseMute(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
+  const kinds = fields.get('kinds');
+  return Array.isArray(kinds) && fields.size === 2
+    ? ok({ verb: 'mute', kinds: notificationKinds.filter((kind) => kinds.includes(kind)) })
+    : refuse('mute takes a list of kinds');
 }
 
 function parsePick(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
@@ -133,14 +166,10 @@ function parseNotify(fields: ReadonlyMap<string, unknown>): Result<DesktopReques
 }
 
 function parseSpeak(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
-  const language = languageNames.find((known) => known === fields.get('language'));
-  const locale = fields.get('locale');
-  return language !== undefined && typeof locale === 'string' && localePattern.test(locale) && fields.size === 3
-    ? ok({ verb: 'speak', language, locale })
-    : refuse(`speak takes a language, ${languageNames.join(' or ')}, and a locale`);
+  const language = [...languageNames, null].find((known) => known === fields.get('language'));
+  return language !== undefined && fields.size === 2
+    ? ok({ verb: 'speak', language })
+    : refuse(`speak takes a language: ${languageNames.join(', ')} or null`);
 }
-
-/** Matches locale tags such as “de”, “de-AT” and “zh-Hant-TW”. */
-const localePattern = /^[a-z]{2,8}(-[a-z0-9]{1,8}){0,4}$/i;
 
 const refuse = (why: string) => fail('bad-input', `the window asked for something the desktop does not offer: ${why}`);

@@ -1,5 +1,7 @@
+import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
 import { procedure } from './common-schemas.ts';
+import { summarySchema } from './summary.ts';
 
 /**
  * Procedures for the node process and its host machine. The desktop app uses them to report system events that only it
@@ -29,6 +31,8 @@ export const host = {
    * loads the version that is installed on the machine; otherwise it keeps the running one.
    */
   restart: procedure.input(z.nullish(z.object({ installed: z.optional(z.boolean()) }))).output(z.null()),
+  /** A summary for a tray icon and notifications, whenever it changes and at most once a second. */
+  watch: procedure.output(eventIterator(summarySchema)),
   /** The last lines of the node's log, oldest first. Each is JSON, cut off after 4,096 characters. */
   log: procedure.output(z.object({ lines: z.array(z.string()) })),
   /** A report expires after 15 seconds. `idleSeconds` counts from the last keyboard or mouse input; null if unknown. */

@@ -12,10 +12,20 @@ export interface Reading {
 }
 
 /** Returns the chosen language, else the first supported one among the user's preferences, else English. */
-export function readersLanguage(preferred: readonly string[], chosen: Language | null): Reading {
+export function readersLanguage(locales: readonly string[], chosen: Language | null): Reading {
+  const preferred = locales.flatMap(toLanguageTag);
   const languageOf = (locale: string): Language | undefined =>
     languageNames.find((language) => locale.toLowerCase().split('-')[0] === language);
   const language = chosen ?? preferred.map(languageOf).find((each) => each !== undefined);
   const locale = preferred.find((each) => languageOf(each) === language);
   return { language: language ?? 'en', locale: locale ?? language ?? 'en' };
+}
+
+/** Systems also report POSIX locales, such as `de_DE@euro` and `C.UTF-8`, which `Intl` refuses. */
+function toLanguageTag(locale: string): string[] {
+  try {
+    return [new Intl.Locale(locale.replace(/[.@].*/, '').replaceAll('_', '-')).baseName];
+  } catch {
+    return [];
+  }
 }

@@ -1,18 +1,22 @@
 import { contextBridge, ipcRenderer, webUtils } from 'electron';
 import {
   desktopChannel,
+  openedMessage,
   portMessage,
+  type OpenedFiles,
   type DesktopBridge,
   type DesktopRequest,
   type PickKind,
 } from '../../shared/contract/desktop-bridge.ts';
-import type { Reading } from '../../shared/language/languages.ts';
 
 /**
  * Runs in the window's sandbox before the page. It exposes a fixed set of functions to the page and forwards the port
  * to the node. The page can never choose an IPC channel.
  */
 const ask = (request: DesktopRequest): Promise<unknown> => ipcRenderer.invoke(desktopChannel, request);
+/** Sends a request that has no answer. */
+const tell = (request: DesktopRequest): void =>
+  void ask(request).catch((error: unknown) => console.warn(`${request.verb} failed:`, error));
 
 ipcRenderer.on(portMessage, (event) => {
   // The page runs in an isolated world; a port can only reach it in a message to its own window and origin.
@@ -21,13 +25,8 @@ ipcRenderer.on(portMessage, (event) => {
 
 const bridge: DesktopBridge = {
   platform: process.platform,
-  requestPort() {
-    // If the request is refused, the port never arrives, which the page already reports.
-    ask({ verb: 'request-port' }).catch((error: unknown) => console.warn('no port:', error));
-  },
-  startNode() {
-    ask({ verb: 'start-node' }).catch((error: unknown) => console.warn('the node was not started:', error));
-  },
+  requestPort: () => tell({ verb: 'request-port' }),
+  startNode: () => tell({ verb: 'start-node' }),
   async pickFiles(kind: PickKind) {
     const answer = await ask({ verb: 'pick-files', kind });
     return Array.isArray(answer) ? answer.filter((path): path is string => typeof path === 'string') : [];
@@ -55,10 +54,14 @@ const bridge: DesktopBridge = {
   async installCommand() {
     await ask({ verb: 'install-command' });
   },
-  speak({ language, locale }: Reading) {
-    ask({ verb: 'speak', language, locale }).catch((error: unknown) =>
-      console.warn('the menus stay as they are:', error),
-    );
+  speak: (language) => tell({ verb: 'speak', language }),
+  mute: (kinds) => tell({ verb: 'mute', kinds }),
+  keepPage: (on) => tell({ verb: 'keep-page', on }),
+  onOpened(listener) {
+    const take = (): void =>
+      void ask({ verb: 'take-opened' }).then((files) => files !== null && listener(files as OpenedFiles));
+    ipcRenderer.on(openedMessage, take);
+    take();
   },
 };
 

@@ -45,6 +45,7 @@ import type { Logger } from '../ports/logger.ts';
 import type { ManagedMachine } from './swarm/managed-machine.ts';
 import { createManagementService } from './swarm/management-service.ts';
 import { createStartOver } from './swarm/start-over.ts';
+import { createSummaryWatch } from './swarm/summary-view.ts';
 
 export interface ServicesOptions {
   readonly holder: PeerHolder<RunningPeer>;
@@ -55,7 +56,7 @@ export interface ServicesOptions {
   readonly probe: NetworkProbe;
   readonly fileManager: FileManager | null;
   readonly login: AutostartSetting | null;
-  readonly host: SkeinServices['host'];
+  readonly host: Omit<SkeinServices['host'], 'watch'>;
   readonly managed: ManagedMachine;
   readonly logger: Logger;
   readonly policy: PolicyFile;
@@ -79,14 +80,15 @@ export function createServices(options: ServicesOptions): SkeinServices {
   const jobFiles = createJobFilesService(holder, kv, options.facts().home);
   const tasks = createTasksService(holder, changes, options.recentFolders, options.clock);
   const plans = createPlansService(holder, changes, { clock: options.clock, preview: tasks.preview });
-  return {
+  const awaited = withAwaitedJobs({ host: options.host, tasks });
+  const services = {
     swarm: { ...createSwarmService(options), startOver: createStartOver(options, { kv, plans, jobFiles }) },
     management: createManagementService(options),
     peers: createPeersService(holder, changes),
     outages: createDrillsService(holder, changes),
     policy: createPolicyService(options),
     startup: createStartupService(options.login),
-    ...withAwaitedJobs({ host: options.host, tasks }),
+    tasks: awaited.tasks,
     plans,
     jobFiles,
     locks: createLocksService(holder, changes, options.guard),
@@ -103,4 +105,12 @@ export function createServices(options: ServicesOptions): SkeinServices {
     mail: createMailService(holder, changes),
     sending: createSendingService(holder, changes),
   };
+  const watch = createSummaryWatch({
+    ...services,
+    holder,
+    changes,
+    clock: options.clock,
+    wasAwaited: awaited.wasAwaited,
+  });
+  return { ...services, host: { ...awaited.host, watch } };
 }

@@ -10,8 +10,10 @@
     width?: 'narrow' | 'wide';
     /** Closing would stop work, so a click beside the dialog does not close it. */
     busy?: boolean;
+    /** Keeps the top edge in place when the content changes. */
+    anchored?: boolean;
   }
-  const { title, onclose, children, width = 'narrow', busy = false }: Props = $props();
+  const { title, onclose, children, width = 'narrow', busy = false, anchored = false }: Props = $props();
 
   /**
    * Opens the native modal dialog, which traps focus and makes the rest of the page inert; focus is restored on close.
@@ -31,6 +33,7 @@
 
 <dialog
   class="dialog {width}"
+  class:anchored
   aria-label={title}
   {@attach open}
   onclose={(event) => event.target === event.currentTarget && onclose()}
@@ -61,6 +64,10 @@
     background: var(--surface);
     color: var(--text);
     box-shadow: var(--shadow-large);
+  }
+  .anchored {
+    margin-block-start: 10vh;
+    max-height: 85vh;
   }
   .wide {
     width: min(680px, calc(100vw - 24px));

@@ -31,9 +31,9 @@ export function setLanguagePreference(page: Window, language: Language | null): 
 
 /** Must run before the first page is rendered. Only the language in use is loaded. */
 export async function initWindowLanguage(page: Window): Promise<void> {
-  const selection = readersLanguage(page.navigator.languages, storedLanguage(page));
-  const { language, locale } = selection;
+  const chosen = storedLanguage(page);
+  const { language, locale } = readersLanguage(page.navigator.languages, chosen);
   page.document.documentElement.lang = language;
   setLanguage(locale, language === 'de' ? (await import('../../shared/language/german/german.ts')).german : null);
-  page.skein?.speak(selection);
+  page.skein?.speak(chosen);
 }

@@ -20,6 +20,7 @@ import type { NodeUploadClient } from './browser-upload.svelte.ts';
 import { ReconnectingClient } from './reconnecting-client.svelte.ts';
 import { LiveView, type OpenFrames } from './live-view.svelte.ts';
 import { Notices } from './notices.svelte.ts';
+import { Pairing } from './pairing.svelte.ts';
 import { WindowPortForwards } from './port-forwards.svelte.ts';
 import { HashRouter } from './router.svelte.ts';
 import { SendDraft } from './send-draft.svelte.ts';
@@ -54,6 +55,7 @@ export class App {
   readonly topics = new LiveView<{ topics: Topic[] }>();
   readonly mail = new LiveView<MailView>();
   readonly sending = new LiveView<SendingView>();
+  readonly pairing = new Pairing();
   readonly ports = new WindowPortForwards();
   readonly lockRequests = new LockRequests();
   readonly draft = new SubmitDraft();

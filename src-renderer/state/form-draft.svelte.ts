@@ -53,6 +53,10 @@ export class FormDraft<Fields extends Record<keyof Fields, Value>> {
     return names.some((name) => this.#edits.has(name));
   }
 
+  discard(): void {
+    this.#edits.clear();
+  }
+
   /** Runs `store`, and then forgets the edits, except those made meanwhile. */
   async save(store: () => Promise<unknown>): Promise<void> {
     const sent = [...this.#edits];

@@ -5,6 +5,8 @@ import { type PickedEntry, chosenFromPath } from './chosen-files.ts';
 import { BrowserUpload, type NodeUploadClient } from './browser-upload.svelte.ts';
 import { newEntries } from './new-entries.ts';
 
+const abandonedAfterMs = 10 * 60_000;
+
 /** Input files that are on this machine and ready for a job. */
 export interface ReadyInputFiles {
   readonly folder: string;
@@ -36,6 +38,12 @@ export class JobInputFiles {
   #lastTake: Promise<ReadyInputFiles | null> | null = null;
   /** Changes when the files are discarded, which cancels the drops in progress. */
   #generation = 0;
+  #takenAt = 0;
+
+  /** The files were chosen so long ago that a drop is meant for another job. */
+  get isAbandoned(): boolean {
+    return this.taken !== null && this.coming === null && Date.now() - this.#takenAt > abandonedAfterMs;
+  }
 
   /**
    * Adds to the earlier drops, but replaces the files of an earlier job. Returns null if that is cancelled, or fails: `failure`
@@ -67,6 +75,7 @@ export class JobInputFiles {
       const { files, hidden = [] } = await node.client.files.expand({ folder: ready.folder, paths });
       if (isCancelled()) return null;
       [this.names, this.hidden, this.coming] = [files, hidden, null];
+      this.#takenAt = Date.now();
       return (this.taken = ready);
     } catch (error) {
       if (isCancelled()) return null;

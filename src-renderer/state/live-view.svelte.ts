@@ -21,6 +21,8 @@ const resubscribe = { firstMs: 500, longestMs: 15_000 };
 /** A frame that renders faster than this needs no pause after it. */
 const quickMs = 8;
 const idleFactor = 2;
+/** A longer time was not spent on drawing: the timer was throttled, or the machine slept. */
+const drawingMsMax = 250;
 const never = new AbortController().signal;
 
 /**
@@ -126,7 +128,7 @@ export class LiveView<View> {
       this.#show(frame);
       await this.#wait(0, never);
       // Pause to read the frames that arrived meanwhile, or a slow page would fall further and further behind.
-      const tookMs = performance.now() - startedAt;
+      const tookMs = Math.min(drawingMsMax, performance.now() - startedAt);
       if (tookMs > quickMs) await this.#wait(idleFactor * tookMs, never);
     }
     this.#isDrawing = false;

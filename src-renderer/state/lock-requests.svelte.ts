@@ -3,7 +3,7 @@ import type { SkeinClient } from '../../shared/contract/client.ts';
 
 const waitMsMax = 7 * 24 * 3_600_000;
 
-/** The locks that this window waits for. A request keeps its place in the queue until the window closes. */
+/** The locks that this window waits for. A request keeps its place in the queue for as long as the page exists. */
 export class LockRequests {
   readonly #pending = new SvelteMap<string, { readonly label: string; readonly abort: AbortController }>();
 

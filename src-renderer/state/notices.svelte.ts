@@ -1,3 +1,4 @@
+import { untrack } from 'svelte';
 import { failureOf } from '../../shared/contract/client.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { translated } from '../../shared/language/i18n.ts';
@@ -15,6 +16,8 @@ const goodShownMs = 6_000;
 /** Toast messages at the edge of the window. A success disappears by itself; a failure stays until it is dismissed. */
 export class Notices {
   list = $state.raw<readonly Notice[]>([]);
+  /** How many of the user's actions are in progress. */
+  pending = $state(0);
   #next = 1;
 
   good(text: string, hint = ''): void {
@@ -28,11 +31,14 @@ export class Notices {
 
   /** Runs an action and shows a notice if it fails. Resolves to null on failure, so the caller only handles success. */
   async attempt<Value>(action: () => Promise<Value>): Promise<Value | null> {
+    untrack(() => (this.pending += 1));
     try {
       return await action();
     } catch (error) {
       this.bad(failureOf(error));
       return null;
+    } finally {
+      untrack(() => (this.pending -= 1));
     }
   }
 

@@ -1,3 +1,5 @@
+import { untrack } from 'svelte';
+
 export const pageIds = [
   'overview',
   'peers',
@@ -48,9 +50,17 @@ function decode(text: string): string | null {
 /** The window's current route. It is stored in the URL hash, so Back works and a view can be shared. */
 export class HashRouter {
   route = $state.raw<Route>({ place: 'overview', item: null, filters: {} });
+  /** While this is set, the route stays, and the function gets the one that was wanted. */
+  guard = $state.raw<((wanted: Route) => void) | null>(null);
   readonly #page: Window;
   readonly #read = (): void => {
-    this.route = parseRoute(this.#page.location.hash);
+    const wanted = parseRoute(this.#page.location.hash);
+    const current = formatRoute(untrack(() => this.route));
+    if (this.guard === null || formatRoute(wanted) === current) this.route = wanted;
+    else {
+      this.#page.history.replaceState(null, '', current);
+      this.guard(wanted);
+    }
   };
 
   constructor(page: Window) {

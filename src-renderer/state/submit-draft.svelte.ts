@@ -157,6 +157,11 @@ export class SubmitDraft {
     else if (each.type === 'numbers' || each.type === 'range') this.numbers = formatArrayOption(each);
   }
 
+  get isEmpty(): boolean {
+    const typed = [this.command, this.name, this.globs, this.lines, this.rows];
+    return typed.every((text) => text === '') && this.steps === null && this.files.chosen.length === 0;
+  }
+
   /** Whether the tasks are for the dropped or picked files, rather than for others typed in since. */
   get hasFiles(): boolean {
     return this.each === 'files' && this.files.taken?.folder === this.cwd;

@@ -1,5 +1,12 @@
-export const notificationKinds = ['jobs', 'requests', 'questions', 'arrivals', 'locks', 'plug'] as const;
-export type NotificationKind = (typeof notificationKinds)[number];
+import type { SkeinClient } from '../../shared/contract/client.ts';
+import {
+  bodyCharsMax,
+  notificationKinds,
+  titleCharsMax,
+  type NotificationKind,
+  type SystemNotification,
+} from '../../shared/domain/notification.ts';
+import { NotificationDetector } from '../../shared/notifications/notification-detector.ts';
 
 interface Store {
   getItem(key: string): string | null;
@@ -7,8 +14,6 @@ interface Store {
 }
 
 const storeKey = 'skein.silent';
-const titleCharsMax = 120;
-const bodyCharsMax = 400;
 
 /** Shows operating system notifications while the window is in the background, through the desktop app or the browser. */
 export class SystemNotifications {
@@ -18,6 +23,7 @@ export class SystemNotifications {
   silent = $state.raw<ReadonlySet<NotificationKind>>(new Set());
   readonly #page: Window;
   readonly #store: Store | null;
+  #detector: NotificationDetector | undefined;
 
   constructor(page: Window, store: Store | null) {
     this.#page = page;
@@ -35,25 +41,33 @@ export class SystemNotifications {
   reload(): void {
     const stored = this.#store?.getItem(storeKey)?.split(' ') ?? [...this.silent];
     this.silent = new Set(notificationKinds.filter((kind) => stored.includes(kind)));
+    this.#page.skein?.mute([...this.silent]);
   }
 
   set(kind: NotificationKind, on: boolean): void {
     this.silent = new Set(notificationKinds.filter((each) => (each === kind ? !on : this.silent.has(each))));
     this.#store?.setItem(storeKey, [...this.silent].join(' '));
+    this.#page.skein?.mute([...this.silent]);
   }
 
-  /** Shows a notification. `routeHash` is the route that opens when the user clicks on it. */
-  tell(kind: NotificationKind, title: string, body: string, routeHash = ''): void {
-    if (this.silent.has(kind)) return;
+  /** In a browser, notifies of what happens in the swarm until the signal aborts. The desktop app does that by itself. */
+  async follow(client: SkeinClient, signal: AbortSignal): Promise<void> {
+    if (this.#page.skein !== undefined || this.leave !== 'given') return;
+    const detector = (this.#detector ??= new NotificationDetector(Date.now(), (each) => this.tell(each)));
+    for await (const summary of await client.host.watch(undefined, { signal })) void detector.update(summary, client);
+  }
+
+  tell({ kind, title, body, route }: SystemNotification): void {
+    if (kind !== undefined && this.silent.has(kind)) return;
     const [head, text] = [title.slice(0, titleCharsMax), body.slice(0, bodyCharsMax)];
     const { skein, document } = this.#page;
     // The desktop app checks for itself whether its window has focus.
-    if (skein !== undefined) return void skein.notify(head, text, routeHash);
+    if (skein !== undefined) return void skein.notify(head, text, route);
     if (this.leave !== 'given' || document.hasFocus()) return;
     const notification = new Notification(head, { body: text });
     notification.onclick = () => {
       this.#page.focus();
-      if (routeHash !== '') this.#page.location.hash = routeHash;
+      if (route !== '') this.#page.location.hash = route;
       notification.close();
     };
   }

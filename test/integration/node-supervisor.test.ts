@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { FailureError } from '../../shared/domain/failure.ts';
-import { NodeSupervisor, type NodeState } from '../../src-main/hosts/electron/node-supervisor.ts';
+import { NodeSupervisor, type NodeState } from '../../src-main/hosts/electron/node/node-supervisor.ts';
 import { startNodeHost } from '../../src-main/hosts/node/node-host.ts';
 import { fakeServices } from '../unit/api/fake-services.ts';
 

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { userEnvironment } from '../../src-main/hosts/electron/user-environment.ts';
+import { userEnvironment } from '../../src-main/hosts/electron/node/user-environment.ts';
 
 describe.skipIf(process.platform === 'win32')('the PATH of the desktop app’s node', () => {
   let home: string;

@@ -43,7 +43,7 @@ export const desktop = {
   'desktop.quit': 'Quit',
   'desktop.tasksRunningHere':
     '{running, plural, one {1 task is running here.} other {{running} tasks are running here.}}',
-  'desktop.quitQuestion': 'Keep working in the background?',
+  'desktop.quitQuestion': 'Should this machine keep working after you quit?',
   'desktop.quitDetailMenuBar':
     'To keep working, Skein stays in the menu bar, because macOS ties access to the local network to the app. If you stop it, other machines take over the tasks that can be retried.',
   'desktop.quitDetail':
@@ -54,9 +54,6 @@ export const desktop = {
   'desktop.restartToUpdate': 'Restart it to finish the update. Interrupted tasks start again.',
   'desktop.restart': 'Restart',
   'desktop.openLinkQuestion': 'Open {host} in the browser?',
-  'desktop.backgroundQuestion': 'Keep Skein running in the background?',
-  'desktop.backgroundDetail': 'This machine then stays in the swarm. Starting Skein again always shows the window.',
-  'desktop.keepRunning': 'Keep running',
   'desktop.cliInCheckout': 'In a checkout, use “npx skein”.',
   'desktop.cliTryIt': 'Open a new terminal and try: skein status',
   'desktop.cliAddToPath': 'Add {folder} to your PATH, or log in again. Then try: skein status',
@@ -90,8 +87,8 @@ export const desktop = {
   'desktop.trayNoMajority': '{work}; locks wait for a majority',
   'desktop.trayUnavailable': '{work}; unavailable to others: {reason}',
   'desktop.paused': 'paused',
-  'desktop.trayPaused': 'paused {minutes} min',
-  'desktop.windowClosedHint': 'Your tasks keep running. Open the window again from the icon beside the clock.',
+  'desktop.trayPaused': 'paused until {time}',
+  'desktop.windowClosedHint': 'Your tasks keep running. Start Skein again to open the window.',
   'desktop.windowCrashing': 'The Skein window keeps crashing',
   'desktop.replaceQuestion': '{name} already exists. Replace it?',
   'desktop.replace': 'Replace',
@@ -100,4 +97,14 @@ export const desktop = {
     'An older version of Skein is still running on this machine. Quit this app, open it again, and choose “Restart” if it asks. Then save the file again.',
   'desktop.resultUnavailable':
     'The file could not be fetched. Check that the machine that has it is online, and try again.',
+  'desktop.help': 'Help',
+  'desktop.saveDiagnostics': 'Save diagnostics…',
+  'desktop.openWith': 'Open with Skein',
+  'desktop.stillRunning': 'Skein is still running',
+  'desktop.findInTray': 'Open or quit it with its icon beside the clock.',
+  'desktop.findWithoutTray': 'Start Skein again to see its window. To quit, choose “Quit Skein” in its menu.',
+  'desktop.quitLosesInput': 'The window has input that you have not sent or saved. Quitting discards it.',
+  'desktop.trayMember': 'Member of {swarm}',
+  'desktop.trayProgress': '{percent} % done; {work}',
+  'desktop.unfinished': 'not finished yet',
 };

@@ -26,7 +26,6 @@ export const firstRun = {
   'firstRun.compareWords':
     'Found it. Its screen should show the same words. If they differ, someone is intercepting the connection: ask the other side to reject this machine.',
   'firstRun.awaitingApproval': 'Waiting until the other side lets this machine in.',
-  'firstRun.joinFailed': 'This machine did not join',
   'firstRun.joinByAddress': 'Not in the list? Type the address or name of a machine that is in a swarm:',
   'firstRun.askIt': 'Ask it',
 };

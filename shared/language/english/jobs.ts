@@ -156,7 +156,6 @@ export const jobs = {
   'jobs.outputLoading': 'Reading from the first line…',
   'jobs.outputOf': 'Output of {task}',
   'jobs.standardError': 'Standard error',
-  'jobs.err': 'err',
   'jobs.follow': 'Follow',
   'jobs.tasksTitle': 'Tasks of the job',
   'jobs.tableOfTasks': 'Table of tasks',
@@ -268,4 +267,6 @@ export const jobs = {
   'jobs.retryOnItsPage': 'Its files have changed. Open the job to choose the old or the current ones.',
   'jobs.removeThere': 'It can only be removed on {name}.',
   'jobs.removeOnItsPage': 'Some results are not in its folder yet. Open the job to give them up.',
+  'jobs.jobBlocked': '“{name}” needs your help',
+  'jobs.fileGone': 'The file has been moved or deleted.',
 };

@@ -10,6 +10,7 @@ import { machines } from './machines.ts';
 import { mail } from './mail.ts';
 import { newJob } from './new-job.ts';
 import { overview } from './overview.ts';
+import { pairing } from './pairing.ts';
 import { queues } from './queues.ts';
 import { recipes } from './recipes.ts';
 import { send } from './send.ts';
@@ -32,6 +33,7 @@ export const messages = {
   ...mail,
   ...newJob,
   ...overview,
+  ...pairing,
   ...queues,
   ...recipes,
   ...send,

@@ -32,4 +32,9 @@ export const recipes = {
   'recipes.watchedResults': 'All results then go to this folder instead.',
   'recipes.queueFor': 'Queue it for {names}',
   'recipes.waitsFor': 'Can wait for {names} to wake up',
+  'recipes.filesWait': 'Your files wait until this machine is in a swarm.',
+  'recipes.filesWaitHint': 'Connect another machine, or create a swarm.',
+  'recipes.cannotOpen': 'Skein could not open {names}.',
+  'recipes.cannotOpenHint':
+    'The file may be gone, or not on this machine. If its name is in an old encoding, use its folder instead.',
 };

@@ -45,4 +45,5 @@ export const send = {
   'send.declined': 'Declined',
   'send.takenBack': 'Taken back',
   'send.notSent': 'Not sent',
+  'send.acceptInWindow': 'Click to accept or decline.',
 };

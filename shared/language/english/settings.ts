@@ -68,7 +68,7 @@ export const settings = {
   'settings.limitsHint':
     'For example 4 and 8G. The limits cover all their tasks together, and your own work comes first.',
   'settings.askFirst': 'Ask me first, each time',
-  'settings.notifyJobEnded': 'One of my jobs ends after running for more than 30 seconds',
+  'settings.notifyJobEnded': 'One of my jobs fails, or ends after more than 30 seconds',
   'settings.notifyApproval': 'Another machine needs my approval to run something here',
   'settings.notifyTransfer': 'Somebody sends a file or a text',
   'settings.notifyDrill': 'Somebody elsewhere pulls the plug of this machine',
@@ -166,4 +166,12 @@ export const settings = {
     'The sandbox, the allowed programs and this permission change only here. Saving that this machine runs only your own jobs withdraws it.',
   'settings.managementChanges': '{count, plural, one {# change} other {# changes}} by admins',
   'settings.policyManagedHint': 'Admins can change this too, except for the allowed programs.',
+  'settings.discard': 'Discard',
+  'settings.keepEditing': 'Keep editing',
+  'settings.unsavedTitle': 'Your settings are not saved',
+  'settings.unsavedHint': 'Your changes apply only once you save them.',
+  'settings.unsavedInvalid': 'Correct the marked field before you save.',
+  'settings.groupSharing': 'Sharing',
+  'settings.groupApp': 'App',
+  'settings.groupStorage': 'Storage',
 };

@@ -44,7 +44,7 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.cannotRun': 'Skein kann auf diesem Rechner gerade nicht laufen',
   'desktop.quit': 'Beenden',
   'desktop.tasksRunningHere': '{running, plural, one {Hier läuft 1 Aufgabe.} other {Hier laufen {running} Aufgaben.}}',
-  'desktop.quitQuestion': 'Im Hintergrund weiterarbeiten?',
+  'desktop.quitQuestion': 'Soll dieser Rechner nach dem Beenden weiterarbeiten?',
   'desktop.quitDetailMenuBar':
     'Zum Weiterarbeiten bleibt Skein in der Menüleiste, weil macOS den Zugriff auf das lokale Netzwerk an die App bindet. Wenn du es anhältst, übernehmen andere Rechner, was noch einmal laufen darf.',
   'desktop.quitDetail':
@@ -55,10 +55,6 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.restartToUpdate': 'Starte sie neu, um das Update abzuschließen. Unterbrochene Aufgaben beginnen von vorn.',
   'desktop.restart': 'Neu starten',
   'desktop.openLinkQuestion': '{host} im Browser öffnen?',
-  'desktop.backgroundQuestion': 'Soll Skein im Hintergrund weiterlaufen?',
-  'desktop.backgroundDetail':
-    'Dieser Rechner bleibt dann im Schwarm. Wenn du Skein noch einmal startest, siehst du immer das Fenster.',
-  'desktop.keepRunning': 'Weiterlaufen lassen',
   'desktop.cliInCheckout': 'Verwende in einem Checkout „npx skein“.',
   'desktop.cliTryIt': 'Öffne ein neues Terminal und probiere: skein status',
   'desktop.cliAddToPath': 'Nimm {folder} in deinen PATH auf, oder melde dich neu an. Probiere dann: skein status',
@@ -92,8 +88,8 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.trayNoMajority': '{work}; Sperren warten auf eine Mehrheit',
   'desktop.trayUnavailable': '{work}; gerade nichts für andere: {reason}',
   'desktop.paused': 'pausiert',
-  'desktop.trayPaused': 'noch {minutes} min pausiert',
-  'desktop.windowClosedHint': 'Deine Aufgaben gehen weiter. Öffne das Fenster wieder über das Symbol neben der Uhr.',
+  'desktop.trayPaused': 'pausiert bis {time}',
+  'desktop.windowClosedHint': 'Deine Aufgaben gehen weiter. Starte Skein noch einmal, um das Fenster zu öffnen.',
   'desktop.windowCrashing': 'Das Fenster von Skein stürzt immer wieder ab',
   'desktop.replaceQuestion': '{name} gibt es schon. Ersetzen?',
   'desktop.replace': 'Ersetzen',
@@ -102,4 +98,15 @@ export const desktop: Record<keyof typeof english, string> = {
     'Auf diesem Rechner läuft noch eine ältere Version von Skein. Beende diese App, öffne sie wieder und wähle „Neu starten“, falls sie fragt. Speichere die Datei dann noch einmal.',
   'desktop.resultUnavailable':
     'Die Datei ließ sich nicht holen. Prüfe, ob der Rechner, auf dem sie liegt, an ist, und versuche es noch einmal.',
+  'desktop.help': 'Hilfe',
+  'desktop.saveDiagnostics': 'Diagnosedaten speichern …',
+  'desktop.openWith': 'Mit Skein öffnen',
+  'desktop.stillRunning': 'Skein läuft weiter',
+  'desktop.findInTray': 'Über das Symbol neben der Uhr kannst du es öffnen oder beenden.',
+  'desktop.findWithoutTray': 'Starte Skein noch einmal, um das Fenster zu sehen. In seinem Menü kannst du es beenden.',
+  'desktop.quitLosesInput':
+    'Im Fenster sind Eingaben, die du nicht abgeschickt oder gespeichert hast. Beim Beenden gehen sie verloren.',
+  'desktop.trayMember': 'Mitglied von {swarm}',
+  'desktop.trayProgress': '{percent} % fertig; {work}',
+  'desktop.unfinished': 'noch nicht fertig',
 };

@@ -30,7 +30,6 @@ export const firstRun: Record<keyof typeof english, string> = {
   'firstRun.compareWords':
     'Gefunden. Sein Bildschirm zeigt diese Wörter auch; wenn sie abweichen, sitzt jemand dazwischen: Lass die andere Seite diesen Rechner abweisen.',
   'firstRun.awaitingApproval': 'Es fehlt noch, dass die andere Seite diesen Rechner einlässt.',
-  'firstRun.joinFailed': 'Dieser Rechner ist nicht beigetreten',
   'firstRun.joinByAddress': 'Nicht in der Liste? Gib Adresse oder Namen eines Rechners ein, der in einem Schwarm ist:',
   'firstRun.askIt': 'Anfragen',
 };

@@ -158,7 +158,6 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.outputLoading': 'Wird von der ersten Zeile an gelesen…',
   'jobs.outputOf': 'Ausgabe von {task}',
   'jobs.standardError': 'Standardfehlerausgabe',
-  'jobs.err': 'err',
   'jobs.follow': 'Folgen',
   'jobs.tasksTitle': 'Aufgaben des Auftrags',
   'jobs.tableOfTasks': 'Tabelle der Aufgaben',
@@ -274,4 +273,6 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.removeThere': 'Er lässt sich nur auf {name} entfernen.',
   'jobs.removeOnItsPage':
     'Einige Ergebnisse sind noch nicht in seinem Ordner. Öffne den Auftrag, um auf sie zu verzichten.',
+  'jobs.jobBlocked': '„{name}“ braucht deine Hilfe',
+  'jobs.fileGone': 'Die Datei wurde verschoben oder gelöscht.',
 };

@@ -34,4 +34,9 @@ export const recipes: Record<keyof typeof english, string> = {
   'recipes.watchedResults': 'Alle Ergebnisse kommen dann in diesen Ordner.',
   'recipes.queueFor': 'Für {names} einreihen',
   'recipes.waitsFor': 'Kann warten, bis {names} wieder da ist',
+  'recipes.filesWait': 'Deine Dateien warten, bis dieser Rechner in einem Schwarm ist.',
+  'recipes.filesWaitHint': 'Verbinde einen anderen Rechner oder gründe einen Schwarm.',
+  'recipes.cannotOpen': 'Skein konnte {names} nicht öffnen.',
+  'recipes.cannotOpenHint':
+    'Vielleicht ist die Datei weg oder nicht auf diesem Rechner. Wenn ihr Name eine alte Kodierung hat, nimm stattdessen ihren Ordner.',
 };

@@ -47,4 +47,5 @@ export const send: Record<keyof typeof english, string> = {
   'send.declined': 'Abgelehnt',
   'send.takenBack': 'Zurückgenommen',
   'send.notSent': 'Nicht gesendet',
+  'send.acceptInWindow': 'Klicke, um anzunehmen oder abzulehnen.',
 };

@@ -1,34 +1,41 @@
 import { join } from 'node:path';
-import { app, clipboard, powerMonitor, session, shell } from 'electron';
+import { app, clipboard, shell } from 'electron';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
+import type { Summary } from '../../../shared/contract/summary.ts';
 import { german } from '../../../shared/language/german/german.ts';
-import { readersLanguage, type Reading } from '../../../shared/language/languages.ts';
 import { setLanguage, t } from '../../../shared/language/i18n.ts';
+import { readersLanguage, type Language } from '../../../shared/language/languages.ts';
+import { NotificationDetector } from '../../../shared/notifications/notification-detector.ts';
 import { controlRequest } from '../cli/control-request.ts';
 import { needsLocalNetworkAccess } from '../node-flags.ts';
-import { setAppMenu } from './app-menu.ts';
-import { serveApp } from './app-protocol.ts';
-import { BundledCli } from './bundled-cli.ts';
-import { joinRoute } from './deep-link.ts';
-import { handlePageRequests } from './desktop-requests.ts';
-import { askAfterFailure, askBeforeHiding, askBeforeQuit, showMessage, reportFailure } from './dialogs.ts';
-import { installCommand } from './install-cli.ts';
-import type { AppLaunchOptions, LaunchRequest } from './launch-options.ts';
-import { requestLocalNetworkAccess } from './local-network-access.ts';
-import { loginItem } from './login-item.ts';
-import { NodeSupervisor, type NodeState } from './node-supervisor.ts';
-import { updateNode } from './node-update.ts';
-import { PagePorts } from './page-ports.ts';
-import { reportPower } from './power-reporter.ts';
-import { hardenSession } from './security.ts';
-import { TrayPoller } from './tray-poller.ts';
-import type { TrayActions } from './tray-menu.ts';
-import type { TraySnapshot } from './tray-model.ts';
-import { AppTray } from './tray.ts';
-import { AppWindow } from './window.ts';
-
-const built = join(import.meta.dirname, '..');
-const assets = join(built, '..', 'assets');
+import { diagnostics } from './diagnostics/diagnostics.ts';
+import { askAfterFailure, showMessage, reportFailure } from './dialogs.ts';
+import { joinRoute } from './launch/deep-link.ts';
+import type { AppLaunchOptions, LaunchRequest } from './launch/launch-options.ts';
+import { expandPathList } from './launch/long-arguments.ts';
+import { BundledCli } from './node/bundled-cli.ts';
+import { requestLocalNetworkAccess } from './node/local-network-access.ts';
+import { NodeSupervisor, type NodeState } from './node/node-supervisor.ts';
+import { updateNode } from './node/node-update.ts';
+import { reportPower } from './node/power-reporter.ts';
+import { subscribeToSummary } from './node/summary-feed.ts';
+import { Notifier } from './notifier.ts';
+import { Preferences } from './preferences.ts';
+import { Quitting } from './quitting.ts';
+import { hasStatusNotifier } from './session-bus.ts';
+import { installCommand } from './setup/install-cli.ts';
+import { appIcon, assetsFolder, builtFolder } from './setup/installation.ts';
+import { loginItem } from './setup/login-item.ts';
+import type { TrayActions } from './tray/tray-menu.ts';
+import { progressOf } from './tray/tray-model.ts';
+import { AppTray } from './tray/tray.ts';
+import { setAppMenu } from './window/app-menu.ts';
+import { handlePageRequests } from './window/desktop-requests.ts';
+import { OpenedFileQueue } from './window/opened-files.ts';
+import { PagePorts } from './window/page-ports.ts';
+import { saveFile } from './window/save-file.ts';
+import { changeZoom } from './window/window-placement.ts';
+import { AppWindow } from './window/window.ts';
 
 /** `writeText` returns a promise only from Electron 44 on. */
 const copyText = async (text: string): Promise<void> => clipboard.writeText(text);
@@ -41,15 +48,18 @@ export class DesktopApp {
   readonly #ports: PagePorts;
   readonly #window: AppWindow;
   readonly #tray: AppTray;
-  #poller: TrayPoller | null = null;
-  #stopReporting: (() => void) | null = null;
-  #snapshot: TraySnapshot | null = null;
-  #isAsking = false;
-  #isQuitting = false;
-  #asksBeforeHiding = process.platform === 'linux';
+  readonly #opened: OpenedFileQueue;
+  readonly #notifier: Notifier;
+  readonly #quitting: Quitting;
+  readonly #preferences = new Preferences(app.getPath('userData'));
+  readonly #detector = new NotificationDetector(Date.now(), (notification) => void this.#notifier.show(notification));
+  /** Each ends something that lasts as long as the connection to the node. */
+  readonly #stops: (() => void)[] = [];
+  #summary: Summary | null = null;
 
   constructor(launch: AppLaunchOptions) {
     const { home, nodeFlags: flags } = launch;
+    const preferences = this.#preferences;
     this.#launch = launch;
     this.#commandLine = new BundledCli(home);
     this.#ports = new PagePorts(home);
@@ -58,39 +68,58 @@ export class DesktopApp {
       onState: (state) => this.#onNodeState(state),
     });
     this.#window = new AppWindow({
-      preload: join(built, 'preload', 'preload.cjs'),
-      icon: join(assets, 'icons', '256x256.png'),
-      mayClose: () => this.#mayClose(),
+      built: builtFolder,
+      icon: appIcon,
+      preferences,
+      isQuitting: () => this.#quitting.hasBegun,
+      onClosed: () => void this.#explainClosing(),
       // Windows kills the node without a signal, so it hands over its vote now.
-      onSessionEnd: () => void this.#client?.host.reportSleep({ isAsleep: true }).catch(() => undefined),
+      onSessionEnd: () => void this.#node.client?.host.reportSleep({ isAsleep: true }).catch(() => undefined),
     });
-    this.#tray = new AppTray(join(assets, 'tray'), this.#trayActions());
-    hardenSession(session.defaultSession);
-    serveApp(session.defaultSession, join(built, 'renderer'));
-    this.#setLanguage(readersLanguage(app.getPreferredSystemLanguages(), null));
-    handlePageRequests({
-      home,
-      ports: this.#ports,
-      window: () => this.#window.current,
-      show: (route) => this.show(route),
-      speak: (reading) => this.#setLanguage(reading),
-      startNode: () => this.#node.start(),
-      // A login item on macOS takes no arguments, so it can name neither a home nor a checkout.
-      loginItem: app.isPackaged && launch.isDefaultHome ? loginItem() : null,
-      installCommand: () => this.#installCommand(),
+    this.#opened = new OpenedFileQueue(this.#window);
+    this.#notifier = new Notifier({
+      preferences,
+      icon: appIcon,
+      isWindowFocused: () => this.#window.isFocused,
+      open: (route) => this.show(route),
     });
-    this.#handleQuitRequests();
+    this.#tray = new AppTray(join(assetsFolder, 'tray'), this.#trayActions());
+    this.#quitting = new Quitting(this.#node, this.#window, () => {
+      this.#disconnect();
+      this.#node.detach();
+      this.#tray.remove();
+    });
+    this.#applyLanguage();
+    this.#servePage();
     void this.#node.supervise();
     this.#requestNetworkAccess();
     this.handle(launch);
-    // The page runs even while hidden, because it raises the notifications.
-    this.#window.load('');
+    // The page reports them when it has loaded, and is then destroyed unless it is shown.
+    if (preferences.areOnlyInPage) this.#window.load('');
   }
 
-  handle({ invitation, isHidden, isQuit }: LaunchRequest): void {
-    if (isQuit) this.#quit();
-    else if (invitation !== null) this.show(joinRoute(invitation));
-    else if (!isHidden) this.show('');
+  #servePage(): void {
+    const { home, isDefaultHome } = this.#launch;
+    handlePageRequests({
+      home,
+      ports: this.#ports,
+      window: this.#window,
+      opened: this.#opened,
+      notifier: this.#notifier,
+      preferences: this.#preferences,
+      speak: (language) => this.#chooseLanguage(language),
+      startNode: () => this.#node.start(),
+      // A login item on macOS takes no arguments, so it can name neither a home nor a checkout.
+      loginItem: app.isPackaged && isDefaultHome ? loginItem() : null,
+      installCommand: () => this.#installCommand(),
+    });
+  }
+
+  handle({ invitation, paths, isHidden, isQuit }: LaunchRequest): void {
+    if (isQuit) return this.#quitting.now();
+    if (paths.length > 0) this.#opened.add(paths.flatMap(expandPathList));
+    if (invitation !== null) this.show(joinRoute(invitation));
+    else if (!isHidden || paths.length > 0) this.show('');
   }
 
   show(route: string): void {
@@ -104,50 +133,75 @@ export class DesktopApp {
     if (needsLocalNetworkAccess(this.#launch.nodeFlags)) requestLocalNetworkAccess();
   }
 
-  get #client(): SkeinClient | null {
-    return this.#node.state.kind === 'running' ? this.#node.state.client : null;
+  /** Says once that the app goes on, or each time if no tray icon shows that. On macOS every app does. */
+  async #explainClosing(): Promise<void> {
+    const hasTray = process.platform !== 'linux' || (await hasStatusNotifier());
+    if (process.platform === 'darwin' || (hasTray && this.#preferences.values.hasExplainedClosing)) return;
+    const body = hasTray ? t('desktop.findInTray') : t('desktop.findWithoutTray');
+    if (await this.#notifier.show({ title: t('desktop.stillRunning'), body, route: '' }))
+      this.#preferences.set({ hasExplainedClosing: true });
   }
 
-  /** The system's language applies until the page reports the user's choice. */
-  #setLanguage({ language, locale }: Reading): void {
+  #chooseLanguage(language: Language | null): void {
+    if (language === this.#preferences.values.language) return;
+    this.#preferences.set({ language });
+    this.#applyLanguage();
+  }
+
+  #applyLanguage(): void {
+    const { language, locale } = readersLanguage(app.getPreferredSystemLanguages(), this.#preferences.values.language);
     setLanguage(locale, language === 'de' ? german : null);
-    setAppMenu({
-      settings: () => this.show('#/settings'),
-      installCommand: () => void this.#installCommand(),
-      quit: () => this.#askAndQuit(),
+    app.setAboutPanelOptions({
+      applicationName: 'Skein',
+      applicationVersion: app.getVersion(),
+      copyright: t('firstRun.title'),
+      authors: ['The Skein authors'],
+      iconPath: appIcon,
     });
-    this.#updateTray();
+    setAppMenu({
+      open: (route) => this.show(route),
+      zoom: (change) => changeZoom(this.#window.current, this.#preferences, change),
+      installCommand: () => void this.#installCommand(),
+      saveDiagnostics: () => void this.#saveDiagnostics(),
+      quit: () => this.#quitting.ask(),
+    });
+    this.#showSummary(this.#summary);
   }
 
-  #updateTray(): void {
-    this.#tray.show({ node: this.#node.state, glance: this.#snapshot });
+  #showSummary(summary: Summary | null): void {
+    this.#summary = summary;
+    this.#tray.show({ node: this.#node.state, summary });
+    this.#window.setProgress(progressOf(summary));
+  }
+
+  #disconnect(): void {
+    for (const stop of this.#stops.splice(0)) stop();
   }
 
   #onNodeState(state: NodeState): void {
-    this.#poller?.stop();
-    this.#stopReporting?.();
-    [this.#poller, this.#stopReporting, this.#snapshot] = [null, null, null];
+    this.#disconnect();
     this.#ports.setRunning(state.kind === 'running');
-    this.#updateTray();
+    this.#showSummary(null);
     if (state.kind === 'failed')
       void askAfterFailure(state.failure).then((answer) => {
         if (answer === 'retry') this.#node.start();
-        if (answer === 'quit') this.#quit();
+        if (answer === 'quit') this.#quitting.now();
       });
     if (state.kind !== 'running') return;
-    if (state.process !== null) this.#stopReporting = reportPower(state.client);
-    this.#poller = new TrayPoller(state.client, (glance) => {
-      this.#snapshot = glance;
-      this.#updateTray();
-    });
-    void this.#poller.refresh();
+    if (state.process !== null) this.#stops.push(reportPower(state.client));
+    this.#stops.push(
+      subscribeToSummary(state.client, (summary) => {
+        this.#showSummary(summary);
+        void this.#detector.update(summary, state.client);
+      }),
+    );
     const update = updateNode(state, this.#node, this.#commandLine, this.#launch.isDefaultHome);
     void reportFailure(t('desktop.updateFailed'), update);
   }
 
   #trayActions(): TrayActions {
     const withNode = (failure: string, action: (client: SkeinClient) => Promise<unknown>): void => {
-      if (this.#client !== null) void reportFailure(failure, action(this.#client)).then(() => this.#poller?.refresh());
+      if (this.#node.client !== null) void reportFailure(failure, action(this.#node.client));
     };
     return {
       open: (route) => this.show(route),
@@ -164,7 +218,7 @@ export class DesktopApp {
       copyJoinLink: () =>
         withNode(t('desktop.inviteFailed'), async ({ swarm }) => copyText((await swarm.invite({})).link)),
       start: () => this.#node.start(),
-      quit: () => this.#askAndQuit(),
+      quit: () => this.#quitting.ask(),
     };
   }
 
@@ -176,70 +230,10 @@ export class DesktopApp {
     return reportFailure(t('desktop.cliInstallFailed'), install());
   }
 
-  /**
-   * Electron also emits `before-quit` for SIGTERM and at logout, which a question would hold up. Only on macOS can it come from the
-   * user, through the Dock.
-   */
-  #handleQuitRequests(): void {
-    let isFromUser = process.platform === 'darwin';
-    if (isFromUser) powerMonitor.on('shutdown', () => (isFromUser = false));
-    app.on('before-quit', (event) => {
-      if (isFromUser && !this.#isQuitting) {
-        event.preventDefault();
-        return this.#askAndQuit();
-      }
-      this.#isQuitting = true;
-      this.#poller?.stop();
-      this.#node.detach();
-      this.#tray.remove();
-    });
-  }
-
-  /** Closing the window only hides it, unless the app is quitting. */
-  #mayClose(): boolean {
-    if (this.#isQuitting) return true;
-    if (!this.#asksBeforeHiding) this.#window.hide();
-    else
-      this.#runQuitDialog(async () => {
-        const answer = await askBeforeHiding();
-        if (answer === 'stop') await this.#stopAndQuit();
-        if (answer !== 'hide') return;
-        this.#asksBeforeHiding = false;
-        this.#window.hide();
-      });
-    return false;
-  }
-
-  #askAndQuit(): void {
-    this.#runQuitDialog(async () => {
-      const overview = (
-        await this.#client?.swarm.overview(undefined, { signal: AbortSignal.timeout(2_000) }).catch(() => null)
-      )?.view;
-      // Without a swarm there is no work to continue in the background.
-      if (overview?.swarm === null) return this.#node.hasStartedNode ? this.#stopAndQuit() : this.#quit();
-      if (this.#client === null) return this.#quit();
-      // macOS may withdraw a node's access to the local network once the app that started it has exited.
-      const mustStay = process.platform === 'darwin' && this.#node.hasStartedNode;
-      const answer = await askBeforeQuit(overview?.self.status.tasks ?? 0, mustStay);
-      if (answer === 'stop') await this.#stopAndQuit();
-      if (answer === 'background') return mustStay ? this.#window.hide() : this.#quit();
-    });
-  }
-
-  /** Shows at most one quit dialog at a time. */
-  #runQuitDialog(decision: () => Promise<void>): void {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
-    void reportFailure(t('desktop.quitFailed'), decision()).then(() => (this.#isAsking = false));
-  }
-
-  async #stopAndQuit(): Promise<void> {
-    if (this.#client !== null) await this.#node.stop();
-    this.#quit();
-  }
-
-  #quit(): void {
-    this.#isQuitting = true;
-    app.quit();
+  #saveDiagnostics(): Promise<void> {
+    const name = `skein-diagnostics-${new Date().toISOString().slice(0, 10)}.txt`;
+    // On macOS the menu is there without a window.
+    const saving = saveFile(this.#window.show(''), name, diagnostics(this.#launch.home, this.#node.state));
+    return reportFailure(t('desktop.saveFailed', { name }), saving);
   }
 }

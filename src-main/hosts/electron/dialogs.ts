@@ -43,13 +43,18 @@ export const askAfterFailure = (failure: Failure) =>
 
 const runningText = (running: number): string => (running === 0 ? '' : t('desktop.tasksRunningHere', { running }));
 
-export const askBeforeQuit = (running: number, staysInMenuBar: boolean) =>
+export const askBeforeQuit = (facts: { running: number; staysInMenuBar: boolean; hasInput: boolean }) =>
   ask(
     {
       type: 'question',
       message: t('desktop.quitQuestion'),
-      detail:
-        `${runningText(running)} ${staysInMenuBar ? t('desktop.quitDetailMenuBar') : t('desktop.quitDetail')}`.trim(),
+      detail: [
+        runningText(facts.running),
+        facts.staysInMenuBar ? t('desktop.quitDetailMenuBar') : t('desktop.quitDetail'),
+        facts.hasInput ? t('desktop.quitLosesInput') : '',
+      ]
+        .join('\n\n')
+        .trim(),
     },
     { background: t('desktop.keepWorking'), stop: t('desktop.stopAndQuit'), cancel: t('common.cancel') },
   );
@@ -74,15 +79,4 @@ export const askBeforeReplacing = (path: string) =>
   ask(
     { type: 'warning', message: t('desktop.replaceQuestion', { name: basename(path) }), detail: dirname(path) },
     { replace: t('desktop.replace'), cancel: t('common.cancel') },
-  );
-
-/** Some Linux desktops show no tray, where a hidden window would look like a closed app. */
-export const askBeforeHiding = () =>
-  ask(
-    {
-      type: 'question',
-      message: t('desktop.backgroundQuestion'),
-      detail: t('desktop.backgroundDetail'),
-    },
-    { hide: t('desktop.keepRunning'), stop: t('desktop.stopAndQuit'), cancel: t('common.cancel') },
   );

@@ -109,3 +109,16 @@ export class ChangeNotifier {
     }
   }
 }
+
+/** Drops each frame whose content equals that of the frame before it. */
+export async function* skipUnchanged<Frame>(
+  frames: AsyncIterable<Frame>,
+  contentOf: (frame: Frame) => unknown,
+): AsyncGenerator<Frame> {
+  let before = '';
+  for await (const frame of frames) {
+    const now = JSON.stringify(contentOf(frame));
+    if (now !== before) yield frame;
+    before = now;
+  }
+}

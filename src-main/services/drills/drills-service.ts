@@ -1,6 +1,6 @@
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
-import type { ChangeNotifier } from '../common/live-view.ts';
+import { skipUnchanged, type ChangeNotifier } from '../common/live-view.ts';
 import { resolveMember } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
@@ -25,7 +25,9 @@ export function createDrillsService(
     view: holder.current?.outages.view() ?? { outages: [], own: null },
   });
   return {
-    watch: (call) => skipUnchanged(changes.watch(currentFrame, call.signal)),
+    // Every window subscribes and drills are rare, so other changes in the swarm should cause no frame.
+    watch: (call) =>
+      skipUnchanged(changes.watch(currentFrame, call.signal), ({ view }) => [view.outages, view.own?.by]),
     preview: async ({ machine }) => {
       const peer = requirePeer(holder);
       const { stops, effects } = previewDrillEffects(peer, unwrapResult(resolveMember(peer.membership, machine)));
@@ -37,18 +39,4 @@ export function createDrillsService(
     },
     end: async () => ({ wasOut: requirePeer(holder).outages.end() }),
   };
-}
-
-/**
- * Drops frames in which no drill changed. Every window subscribes and drills are rare, so other changes in the swarm
- * should cause no frame.
- */
-async function* skipUnchanged(frames: AsyncIterable<Frame>): AsyncGenerator<Frame> {
-  let before = '';
-  for await (const frame of frames) {
-    const { outages, own } = frame.view;
-    const now = JSON.stringify([outages, own?.by]);
-    if (now !== before) yield frame;
-    before = now;
-  }
 }

@@ -1,15 +1,26 @@
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 
-type Services = Pick<SkeinServices, 'host' | 'tasks'>;
+interface Services {
+  readonly host: Omit<SkeinServices['host'], 'watch'>;
+  readonly tasks: SkeinServices['tasks'];
+}
 type Frames = ReturnType<Services['tasks']['watchOne']>;
 
+const rememberedMax = 1_000;
+
 /** Makes `host.process` report the jobs that local commands wait for, so that a restart can wait for those commands. */
-export function withAwaitedJobs({ host, tasks }: Services): Services {
+export function withAwaitedJobs({
+  host,
+  tasks,
+}: Services): Services & { readonly wasAwaited: (job: number) => boolean } {
   const jobs = new Map<Frames, number>();
+  /** The latest jobs whose end a command has seen. */
+  const seenEnding: number[] = [];
   async function* track(frames: Frames): Frames {
     try {
       for await (const frame of frames) {
         jobs.set(frames, frame.view.job.id);
+        if (frame.view.job.endedAt !== null && seenEnding.push(frame.view.job.id) > rememberedMax) seenEnding.shift();
         yield frame;
       }
     } finally {
@@ -17,6 +28,7 @@ export function withAwaitedJobs({ host, tasks }: Services): Services {
     }
   }
   return {
+    wasAwaited: (job) => [...jobs.values(), ...seenEnding].includes(job),
     host: {
       ...host,
       process: async (...call) => ({ ...(await host.process(...call)), awaitedJobs: [...new Set(jobs.values())] }),

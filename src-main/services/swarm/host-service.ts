@@ -21,7 +21,7 @@ export interface HostOptions {
 }
 
 export interface Host {
-  readonly service: SkeinServices['host'];
+  readonly service: Omit<SkeinServices['host'], 'watch'>;
   /** The desktop app's current report; null if no app is attached. */
   readonly desktopSigns: () => Promise<DesktopActivity | null>;
 }

@@ -1,12 +1,10 @@
 <script lang="ts">
   import type { Overview } from '../../../shared/contract/swarm.ts';
-  import { failureOf, joinSwarm } from '../../../shared/contract/client.ts';
+  import { failureOf } from '../../../shared/contract/client.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import PairingWords from '../parts/PairingWords.svelte';
   import Wordmark from '../parts/Wordmark.svelte';
-  import JoinRequests from '../peers/JoinRequests.svelte';
   import Diagnosis from '../peers/Diagnosis.svelte';
   import NearbyMachines from '../peers/NearbyMachines.svelte';
   import { findInvitation } from './find-invitation.ts';
@@ -20,57 +18,28 @@
   const permission = (): string =>
     (policy.value?.accepts.from ?? 'nobody') === 'nobody' ? t('firstRun.runsNothing') : t('firstRun.alreadyAllowed');
   let name = $state('');
-  let link = $state('');
-  let busy = $state<'none' | 'create' | 'join'>('none');
-  /** The verification words that both screens show once the machines are connected; empty before. */
-  let words = $state.raw<readonly string[]>([]);
-  let caution = $state.raw<string | undefined>();
-  let failure = $state.raw<{ of: 'create' | 'join'; what: Failure } | null>(null);
-  const found = $derived(findInvitation(link));
-  // Clicking an invitation only fills in the link: joining remains the user's decision.
-  $effect(() => {
-    const invitation = app.router.route.filters['invitation'];
-    if (invitation !== undefined) link = invitation;
-  });
+  let busy = $state(false);
+  let failure = $state.raw<Failure | null>(null);
+  const found = $derived(findInvitation(app.pairing.link));
 
   async function create(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    await run('create', async () => {
+    [busy, failure] = [true, null];
+    try {
       const made = await app.client.swarm.create({ name: name.trim() });
       app.notices.good(t('firstRun.swarmCreated', { name: made.name }), t('firstRun.swarmCreatedHint'));
-    });
+    } catch (error) {
+      failure = failureOf(error);
+    }
+    busy = false;
   }
 
   async function join(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    if (found === null) return;
-    await run('join', async () => {
-      words = [];
-      const joined = await joinSwarm(app.client, found, (known, why) => {
-        words = known;
-        caution = why;
-      });
-      app.notices.good(
-        t('common.joined', { name: joined.name }),
-        `${permission()} ${t('firstRun.joinedHint', { words: joined.words.join(' ') })}` +
-          (caution === undefined ? '' : ` ${caution}`),
-      );
-    });
-  }
-
-  async function run(what: 'create' | 'join', action: () => Promise<void>): Promise<void> {
-    busy = what;
-    failure = null;
-    try {
-      await action();
-    } catch (error) {
-      failure = { of: what, what: failureOf(error) };
-    }
-    busy = 'none';
+    if (found !== null) await app.pairing.join(app.client, found);
   }
 </script>
 
-<JoinRequests />
 <div class="first">
   <header class="grid gap-3">
     <Wordmark />
@@ -116,9 +85,9 @@
             autocomplete="off"
           /></label
         >
-        {#if failure?.of === 'create'}<FailureCard title={t('firstRun.createFailed')} failure={failure.what} />{/if}
-        <button type="submit" class="button button-primary" disabled={busy !== 'none' || name.trim() === ''}
-          >{busy === 'create' ? t('firstRun.creating') : t('firstRun.createASwarm')}</button
+        {#if failure}<FailureCard title={t('firstRun.createFailed')} {failure} />{/if}
+        <button type="submit" class="button button-primary" disabled={busy || name.trim() === ''}
+          >{busy ? t('firstRun.creating') : t('firstRun.createASwarm')}</button
         >
       </form>
     </section>
@@ -132,30 +101,20 @@
           ><span class="label">{t('firstRun.invitation')}</span><textarea
             class="field"
             rows="3"
-            bind:value={link}
+            bind:value={app.pairing.link}
             placeholder="skein://join/…"
             spellcheck="false"
             autocomplete="off"
             aria-describedby="join-hint"></textarea></label
         >
         <p class="hint" id="join-hint">
-          {link.trim() === ''
+          {app.pairing.link.trim() === ''
             ? t('firstRun.linkHint')
             : found === null
               ? t('firstRun.linkMissing')
               : t('firstRun.linkComplete')}
         </p>
-        {#if busy === 'join'}<div class="waiting" role="status">
-            {#if words.length === 0}{t('firstRun.findingInviter')}{:else}
-              <p>
-                {t('firstRun.compareWords')}
-              </p>
-              <PairingWords {words} {caution} />
-              <p class="hint">{t('firstRun.awaitingApproval')}</p>{/if}
-          </div>{/if}
-        {#if failure?.of === 'join'}<FailureCard title={t('firstRun.joinFailed')} failure={failure.what} />{/if}
-        <button type="submit" class="button button-primary" disabled={busy !== 'none' || found === null}
-          >{busy === 'join' ? t('common.asking') : t('common.join')}</button
+        <button type="submit" class="button button-primary" disabled={busy || found === null}>{t('common.join')}</button
         >
       </form>
     </section>
@@ -207,13 +166,5 @@
   }
   .soft {
     color: var(--text-soft);
-  }
-  .waiting {
-    display: grid;
-    gap: 8px;
-    padding: 9px 12px;
-    border-radius: 8px;
-    background: var(--accent-wash);
-    color: var(--accent-ink);
   }
 </style>

@@ -5,13 +5,10 @@
   /** Contacts a machine by address, for networks where automatic discovery does not work. */
   const app = useApp();
   let host = $state('');
-  let busy = $state(false);
 
   async function meet(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    busy = true;
-    await app.notices.attempt(() => app.client.swarm.meetAt({ host: host.trim() }));
-    busy = false;
+    await app.pairing.start(app.client, host.trim(), () => app.client.swarm.meetAt({ host: host.trim() }));
   }
 </script>
 
@@ -27,9 +24,7 @@
       autocomplete="off"
       spellcheck="false"
     />
-    <button type="submit" class="button" disabled={busy || host.trim() === ''}
-      >{busy ? t('common.asking') : t('firstRun.askIt')}</button
-    >
+    <button type="submit" class="button" disabled={host.trim() === ''}>{t('firstRun.askIt')}</button>
   </div>
 </form>
 

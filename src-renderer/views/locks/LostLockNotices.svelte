@@ -3,7 +3,6 @@
   import type { Lock } from '../../../shared/contract/locks.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { formatRoute } from '../../state/router.svelte.ts';
 
   /** Renders nothing; says when a lock that was taken by hand is forced away, because only the user can stop that work. */
   const app = useApp();
@@ -16,7 +15,6 @@
       if (ended?.cause !== 'forced') continue;
       const [message, hint] = [t('locks.lost', { name, remark: ended.remark }), t('locks.lostHint')];
       app.notices.bad({ code: 'precondition-failed', message, hint });
-      app.news.tell('locks', message, hint, formatRoute({ place: 'locks', item: name, filters: {} }));
     }
     held = locks.flatMap(({ name, holders }) =>
       holders.flatMap(({ node, keeps, token, owner }) => (keeps && node.id === self ? { name, token, owner } : [])),

@@ -11,6 +11,5 @@ export async function requestLock(app: App, name: string, label: string): Promis
   if (isHeld !== true) return;
   const [title, hint] = [t('locks.acquired', { name }), t('locks.acquiredHint')];
   app.notices.good(title, hint);
-  if (!document.hasFocus())
-    app.news.tell('locks', title, hint, formatRoute({ place: 'locks', item: name, filters: {} }));
+  app.news.tell({ kind: 'locks', title, body: hint, route: formatRoute({ place: 'locks', item: name, filters: {} }) });
 }

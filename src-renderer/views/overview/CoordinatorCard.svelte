@@ -1,7 +1,7 @@
 <script lang="ts">
   import Crown from '@lucide/svelte/icons/crown';
   import type { Overview } from '../../../shared/contract/swarm.ts';
-  import { formatAge, formatClock } from '../../format/time.ts';
+  import { formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { formatRoute } from '../../state/router.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
@@ -12,20 +12,17 @@
 </script>
 
 <section class="card" aria-labelledby="coordinator-title">
-  <div class="card-head"><h2 id="coordinator-title">{t('overview.whoDecides')}</h2></div>
+  <div class="card-head"><h2 id="coordinator-title">{t('overview.coordinator')}</h2></div>
   <div class="card-body grid gap-3">
     {#if lead}
       <div class="lead">
         <span class="crown" aria-hidden="true"><Crown size={18} /></span>
         <div class="min-w-0">
           <strong>{lead.node.name}</strong>
-          {t('overview.coordinates')}
           <span class="hint"
-            >{t('overview.coordinatingSince', {
-              age: formatAge(app.clock.wallTime - lead.since),
-              time: formatClock(lead.since, app.clock.wallTime),
-            })}</span
+            >{t('overview.coordinatorSince', { time: formatClock(lead.since, app.clock.wallTime) })}</span
           >
+          <p class="soft">{t('overview.coordinatorHint')}</p>
         </div>
       </div>
     {:else}

@@ -9,7 +9,7 @@
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import { jobSegments } from '../tasks/job-filters.ts';
   import { t } from '../../../shared/language/i18n.ts';
-  import { jobTitle } from '../tasks/job-title.ts';
+  import { jobTitle } from '../../../shared/contract/job-title.ts';
 
   const { jobs }: { jobs: readonly Job[] } = $props();
   const app = useApp();

@@ -7,7 +7,7 @@
   import { localizeKeys, shortcuts } from './shortcuts.ts';
   import { t, taskStatusLabel } from '../../../shared/language/i18n.ts';
   import { actionsOf } from './actions.ts';
-  import { jobTitle } from '../tasks/job-title.ts';
+  import { jobTitle } from '../../../shared/contract/job-title.ts';
   import { lockLabels } from './lock-labels.ts';
 
   const app = useApp();

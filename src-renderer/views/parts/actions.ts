@@ -36,7 +36,7 @@ export function actionsOf(app: App): readonly Action[] {
     setting(t('settings.policyTitle'), 'accept', 'policy'),
     setting(t('settings.managementTitle'), 'accept management', 'management'),
     setting(t('settings.sandbox'), 'sandbox', 'sandbox'),
-    setting(t('app.startAtLogin'), 'service', 'pause'),
+    setting(t('app.startAtLogin'), 'service', 'start'),
     setting(t('app.freeUpSpace'), 'keep', 'kept'),
     setting(t('settings.notificationsTitle'), '', 'news'),
     setting('Language / Sprache', '', 'appearance'),

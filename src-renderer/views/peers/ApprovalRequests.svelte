@@ -14,16 +14,6 @@
   const more = $derived(questions.length - shownMax);
   let about = $state<Record<number, About>>({});
   let answering = $state(0);
-  const told = new Set<string>();
-
-  $effect(() => {
-    for (const { machine, program, command } of questions) {
-      const key = `${machine.id} ${program}`;
-      if (told.has(key)) continue;
-      told.add(key);
-      app.news.tell('questions', t('machines.approvalTitle', { name: machine.name, program }), command);
-    }
-  });
 
   async function answer({ id, machine, program }: ConsentRequest, yes: boolean): Promise<void> {
     const chosen = about[id] ?? 'job';

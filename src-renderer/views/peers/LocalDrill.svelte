@@ -16,18 +16,6 @@
   const selfId = $derived(app.overview.view?.self.id);
   const isAskedHere = $derived(own?.by.id === selfId);
 
-  let told = 0;
-  $effect(() => {
-    const latest = outages.view?.outages.find(({ machine, state }) => state === 'out' && machine.id === selfId);
-    if (own === null || isAskedHere || latest === undefined || latest.beganAt === told) return;
-    told = latest.beganAt;
-    app.news.tell(
-      'plug',
-      t('machines.localDrillNotice', { name: own.by.name }),
-      t('machines.localDrillReturn', { age: formatAge(latest.forMs) }),
-    );
-  });
-
   async function plugIn(): Promise<void> {
     busy = true;
     await app.notices.attempt(() => app.client.outages.end());

@@ -13,19 +13,15 @@
   const app = useApp();
   const nearby = $derived(app.overview.view?.nearby ?? []);
   const isMember = $derived(app.overview.view?.swarm !== null);
-  let meeting = $state('');
 
   const about = ({ swarm }: NearbyMachine): string =>
     isMember ? '' : swarm === null ? t('machines.nearbyNoSwarm') : t('machines.nearbyCanAdmit', { swarm });
 
-  async function meet({ id, swarm }: NearbyMachine): Promise<void> {
-    meeting = id;
-    await app.notices.attempt(async () => {
+  const meet = ({ id, name, swarm }: NearbyMachine): Promise<void> =>
+    app.pairing.start(app.client, name, async () => {
       if (!isMember && swarm === null) await app.client.swarm.create({ name: newSwarm.trim() || t('common.home') });
-      await app.client.swarm.meet({ id });
+      return app.client.swarm.meet({ id });
     });
-    meeting = '';
-  }
 </script>
 
 <ul aria-label={t('common.machinesNearby')}>
@@ -35,20 +31,16 @@
       <p class="grow"><strong>{machine.name}</strong>, {systemName(machine.os)}{about(machine)}</p>
       <button
         type="button"
-        class="button"
-        class:button-primary={isMember || machine.swarm !== null}
-        disabled={meeting !== ''}
-        aria-label={meeting === machine.id
-          ? undefined
-          : isMember
-            ? t('machines.addMachine', { name: machine.name })
-            : machine.swarm === null
-              ? t('machines.startSwarmWith', { name: machine.name })
-              : t('machines.joinMachine', { name: machine.name })}
+        class="button button-primary"
+        aria-label={isMember
+          ? t('machines.addMachine', { name: machine.name })
+          : machine.swarm === null
+            ? t('machines.startSwarmWith', { name: machine.name })
+            : t('machines.joinMachine', { name: machine.name })}
         onclick={() => void meet(machine)}
-        >{#if meeting === machine.id}{t('common.asking')}{:else if isMember}{t(
-            'common.add',
-          )}{:else if machine.swarm === null}{t('machines.startSwarmTogether')}{:else}{t('common.join')}{/if}</button
+        >{#if isMember}{t('common.add')}{:else if machine.swarm === null}{t('machines.startSwarmTogether')}{:else}{t(
+            'common.join',
+          )}{/if}</button
       >
     </li>
   {/each}

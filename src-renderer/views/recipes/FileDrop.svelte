@@ -1,37 +1,80 @@
 <script lang="ts">
+  import { onMount } from 'svelte';
+  import type { OpenedFiles } from '../../../shared/contract/desktop-bridge.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { droppedFiles } from '../../state/chosen-files.ts';
+  import { chosenFromPath, type PickedEntry } from '../../state/chosen-files.ts';
+  import { acceptDrops } from '../../state/drop-target.ts';
 
-  /** Takes files that are dropped anywhere in the window: into the open job form, or else to the recipes that fit them. */
+  /**
+   * Takes files that are dropped anywhere in the window, or opened with Skein: into the form on the screen, or else to
+   * the recipes that fit them.
+   */
   const app = useApp();
   let dragging = $state(false);
-  const { place, item, filters } = $derived(app.router.route);
-  const isCommandForm = $derived(place === 'tasks' && item === 'new');
-  const isInForm = $derived(isCommandForm || (place === 'tasks' && item === 'saved' && 'job' in filters));
+  /** Files wait for the node, and on a new machine for its swarm. */
+  let waiting = $state.raw<readonly (() => void)[]>([]);
+  const isReady = $derived(app.connection.state === 'open' && Boolean(app.overview.view?.swarm));
+  const lacksSwarm = $derived(waiting.length > 0 && app.overview.view?.swarm === null);
 
-  function drag(event: DragEvent): void {
-    if (event.dataTransfer?.types.includes('Files') !== true) return;
-    event.preventDefault();
-    dragging = event.type !== 'dragleave' || event.relatedTarget !== null;
+  /** The form on the screen that takes files. */
+  const form = $derived.by(() => {
+    const { place, item, filters } = app.router.route;
+    if (place === 'send') return app.overview.view?.state === 'alone' ? null : 'send';
+    if (place !== 'tasks') return null;
+    return item === 'start' || item === 'new' || (item === 'saved' && 'job' in filters) ? item : null;
+  });
+
+  $effect(() => {
+    if (lacksSwarm) queueMicrotask(() => app.notices.good(t('recipes.filesWait'), t('recipes.filesWaitHint')));
+  });
+  $effect(() => {
+    if (!isReady || waiting.length === 0) return;
+    for (const resume of waiting) resume();
+    waiting = [];
+  });
+
+  async function take(chosen: readonly PickedEntry[], wasHidden = false): Promise<void> {
+    if (chosen.length === 0) return;
+    if (!isReady) await new Promise<void>((resume) => (waiting = [...waiting, resume]));
+    const target = wasHidden ? null : form;
+    if (target === 'send') return app.sendDraft.add(chosen);
+    if (target === 'new') {
+      if (app.draft.files.isAbandoned) app.draft.leaveFiles(app);
+      return app.draft.takeFiles(app.node, chosen);
+    }
+    // Files join only a selection that the user is looking at. An upload may belong to a job by now, so it stays.
+    if (target === null || app.savedJobFiles.isAbandoned) app.savedJobFiles.clear();
+    if (target === null) app.router.go('tasks', 'start');
+    await app.savedJobFiles.take(app.node, chosen);
   }
 
-  function drop(event: DragEvent): void {
-    dragging = false;
-    if (event.dataTransfer === null || event.dataTransfer.files.length === 0) return;
-    event.preventDefault();
-    const dropped = droppedFiles(event.dataTransfer, window.skein);
-    if (!isInForm) app.router.go('tasks', 'start');
-    void app.notices.attempt(async () => {
-      if (isCommandForm) await app.draft.takeFiles(app.node, await dropped);
-      else await app.savedJobFiles.take(app.node, await dropped);
+  function takeOpened({ entries, missing, wasHidden }: OpenedFiles): void {
+    if (missing.length > 0) {
+      const message = t('recipes.cannotOpen', { names: formatNameSummary(missing) });
+      app.notices.bad({ code: 'not-found', message, hint: t('recipes.cannotOpenHint') });
+    }
+    const chosen = entries.map(({ path, isFolder, bytes }) => ({ ...chosenFromPath(path, isFolder), bytes }));
+    void app.notices.attempt(() => take(chosen, wasHidden));
+  }
+
+  onMount(() => {
+    window.skein?.onOpened(takeOpened);
+    return acceptDrops(window, {
+      onhover: (isOver) => (dragging = isOver),
+      ondrop: (files) => void app.notices.attempt(async () => take(await files)),
     });
-  }
+  });
 </script>
 
-<svelte:window ondragover={drag} ondragleave={drag} ondrop={drop} />
 {#if dragging}
-  <div class="drop" aria-hidden="true"><p>{isInForm ? t('newJob.dropOverlay') : t('recipes.dropOverlay')}</p></div>
+  <!-- On the Send page, the machines stay visible, because each is a target too. -->
+  <div class="drop" class:clear={form === 'send'} aria-hidden="true">
+    {#if form !== 'send'}<p>
+        {form === 'new' || form === 'saved' ? t('newJob.dropOverlay') : t('recipes.dropOverlay')}
+      </p>{/if}
+  </div>
 {/if}
 
 <style>
@@ -48,5 +91,8 @@
     font-size: 18px;
     font-weight: 600;
     pointer-events: none;
+  }
+  .clear {
+    background: none;
   }
 </style>

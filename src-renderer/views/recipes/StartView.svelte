@@ -73,7 +73,10 @@
       {#if files.taken === null}
         {#each recipeCatalog(jobs) as job (job.name)}
           <div class="card choice">
-            <button type="button" onclick={() => pickFor(job)}><RecipeHead {job} /></button><ManualInstall {job} />
+            <button type="button" onclick={() => pickFor(job)}><RecipeHead {job} /></button><ManualInstall
+              {job}
+              unlessInstalled
+            />
           </div>
         {/each}
       {:else}

@@ -1,6 +1,5 @@
 <script lang="ts">
   import Inbox from '@lucide/svelte/icons/inbox';
-  import { needsUserAttention } from '../../../shared/domain/user-transfer.ts';
   import Meter from '../../components/Meter.svelte';
   import { formatBytes } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -13,19 +12,6 @@
   const shownMax = 3;
   const arrivals = $derived((app.sending.view?.parcels ?? []).filter(isUnseenTransfer).toReversed());
   const more = $derived(arrivals.length - shownMax);
-  const told = new Set<number>();
-
-  $effect(() => {
-    for (const parcel of arrivals) {
-      if (told.has(parcel.id) || !needsUserAttention(parcel)) continue;
-      told.add(parcel.id);
-      app.news.tell(
-        'arrivals',
-        t('send.incoming', { name: parcel.machine.name, content: formatTransferContent(parcel) }),
-        parcel.text ?? formatBytes(parcel.bytes),
-      );
-    }
-  });
 </script>
 
 <div class="asks" aria-live="polite">

@@ -9,7 +9,8 @@
   import Meter from '../../components/Meter.svelte';
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { chosenFromPath, droppedFiles, pickedFiles, type PickedEntry } from '../../state/chosen-files.ts';
+  import { chosenFromPath, pickedFiles, type PickedEntry } from '../../state/chosen-files.ts';
+  import { acceptDrops } from '../../state/drop-target.ts';
   import PageHead from '../parts/PageHead.svelte';
   import PeerState from '../parts/PeerState.svelte';
   import TransferList from './TransferList.svelte';
@@ -24,7 +25,7 @@
   );
   const always = $derived(app.sending.view?.always ?? []);
   let picker = $state.raw<HTMLInputElement | null>(null);
-  /** The drop target that files are dragged over: a machine's id, or `page`. */
+  /** The id of the machine that files are dragged over. */
   let over = $state<string | null>(null);
   let busy = $state(false);
   let pickFor: Peer | null = null;
@@ -44,25 +45,11 @@
     else await send(pickFor, chosen);
   }
 
-  function drag(event: DragEvent, target: string): void {
-    if (event.dataTransfer?.types.includes('Files') !== true) return;
-    event.preventDefault();
-    event.stopPropagation();
-    over = event.type === 'dragleave' ? null : target;
-  }
-
-  function drop(event: DragEvent, peer: Peer | null): void {
-    over = null;
-    if (event.dataTransfer === null || event.dataTransfer.files.length === 0) return;
-    event.preventDefault();
-    event.stopPropagation();
-    const dropped = droppedFiles(event.dataTransfer, window.skein);
-    void app.notices.attempt(async () => {
-      const chosen = await dropped;
-      if (peer === null) draft.add(chosen);
-      else await send(peer, chosen);
+  const sendDropsTo = (peer: Peer) => (row: HTMLElement) =>
+    acceptDrops(row, {
+      onhover: (isOver) => (over = isOver ? peer.id : over === peer.id ? null : over),
+      ondrop: (files) => void app.notices.attempt(async () => send(peer, await files)),
     });
-  }
 
   /** Sends the files dropped on a machine, or else the contents of the form. */
   async function send(peer: Peer, chosen: readonly PickedEntry[] | null = null): Promise<void> {
@@ -75,12 +62,6 @@
   }
 </script>
 
-<svelte:window
-  ondragover={(event) => drag(event, 'page')}
-  ondragleave={(event) => drag(event, 'page')}
-  ondrop={(event) => drop(event, null)}
-/>
-
 <div class="page">
   <PageHead title={t('common.send')} about={t('send.about')} />
   {#if app.sending.failure}<FailureCard title={t('send.loadFailed')} failure={app.sending.failure} />{/if}
@@ -89,7 +70,7 @@
       {t('send.aloneHint')}
     </EmptyState>
   {:else}
-    <section class="card" aria-labelledby="what-title" class:over={over === 'page'}>
+    <section class="card" aria-labelledby="what-title">
       <div class="card-head"><h2 id="what-title">{t('send.what')}</h2></div>
       <div class="card-body what">
         <label
@@ -135,12 +116,7 @@
       <div class="card-head"><h2 id="whom-title">{t('send.toWhom')}</h2></div>
       <ul>
         {#each others as peer (peer.id)}
-          <li
-            class:over={over === peer.id}
-            ondragover={(event) => drag(event, peer.id)}
-            ondragleave={(event) => drag(event, peer.id)}
-            ondrop={(event) => drop(event, peer)}
-          >
+          <li class:over={over === peer.id} {@attach sendDropsTo(peer)}>
             <span class="name">{peer.name}</span>
             <PeerState {peer} />
             {#if draft.handing?.to === peer.name}<span class="handing" role="status"

@@ -1,9 +1,13 @@
 <script lang="ts">
+  import ExternalLink from '@lucide/svelte/icons/external-link';
+  import FolderOpen from '@lucide/svelte/icons/folder-open';
   import X from '@lucide/svelte/icons/x';
   import type { UserTransfer } from '../../../shared/contract/sending.ts';
+  import { safeMediaType } from '../../../shared/domain/media-types.ts';
   import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import { useApp } from '../../state/app.svelte.ts';
+  import { showFile } from '../parts/show-file.ts';
   import { formatTransferContent } from './format-transfer.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
@@ -20,6 +24,7 @@
       ? t('send.receivedFrom', { content: named, name: parcel.machine.name })
       : t('send.contentTo', { content: named, name: parcel.machine.name }),
   );
+  const received = $derived(window.skein !== undefined && parcel.incoming ? parcel.paths.slice(0, 5) : []);
   let busy = $state(false);
 
   async function act(work: () => Promise<unknown>): Promise<void> {
@@ -62,6 +67,19 @@
       >{t('common.cancel')}</button
     >
   {:else}
+    {#if received.length === 1 && safeMediaType(received[0] ?? '') !== null}
+      <button
+        type="button"
+        class="button button-small"
+        aria-label={t('jobs.openFile', { name: named })}
+        onclick={() => void showFile(app, received, true)}><ExternalLink size={14} />{t('common.open')}</button
+      >
+    {/if}
+    {#if received.length > 0}
+      <button type="button" class="button button-small" onclick={() => void showFile(app, received, false)}
+        ><FolderOpen size={14} />{t('jobs.openFolder')}</button
+      >
+    {/if}
     {#if parcel.text !== null}<CopyButton
         text={parcel.text}
         label={t('common.copyTheText')}

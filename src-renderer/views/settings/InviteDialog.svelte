@@ -7,7 +7,6 @@
   import Dialog from '../../components/Dialog.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import JoinRequests from '../peers/JoinRequests.svelte';
   import NearbyMachines from '../peers/NearbyMachines.svelte';
   import InvitationSheet from './InvitationSheet.svelte';
   import { t, translatedTerm } from '../../../shared/language/i18n.ts';
@@ -75,7 +74,6 @@
 
 <Dialog title={t('settings.inviteMachines')} {onclose} width="wide">
   {#if failure}<FailureCard title={t('common.actionFailed')} {failure} />{/if}
-  <JoinRequests />
   {#if invitation === null}
     {#if (app.overview.view?.nearby.length ?? 0) > 0}
       <section aria-labelledby="near-title">

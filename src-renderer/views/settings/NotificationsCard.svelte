@@ -1,7 +1,7 @@
 <script lang="ts">
   import CheckBox from '../../components/CheckBox.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import type { NotificationKind } from '../../state/system-notifications.svelte.ts';
+  import type { NotificationKind } from '../../../shared/domain/notification.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();

@@ -15,6 +15,7 @@
   import LimitField from './LimitField.svelte';
   import LimitFields from './LimitFields.svelte';
   import RememberedApprovals from './RememberedApprovals.svelte';
+  import UnsavedChanges from './UnsavedChanges.svelte';
   import { t } from '../../../shared/language/i18n.ts';
   import { FormDraft } from '../../state/form-draft.svelte.ts';
   import type { PolledValue } from '../../state/polled-value.svelte.ts';
@@ -51,9 +52,9 @@
     slotsFit && ![perSecond, parseCoresInput(fields), parseMemoryInput(fields)].includes(undefined),
   );
 
-  async function save(event: SubmitEvent): Promise<void> {
-    event.preventDefault();
-    if (!isFit) return;
+  async function save(event?: SubmitEvent): Promise<boolean> {
+    event?.preventDefault();
+    if (!isFit) return false;
     busy = true;
     try {
       await draft.save(async () => {
@@ -66,6 +67,12 @@
       failure = failureOf(error);
     }
     busy = false;
+    return failure === null;
+  }
+
+  function discard(): void {
+    draft.discard();
+    [reviewed, failure] = [[], null];
   }
 
   function chooseSaved(rows: readonly AllowedSavedJobRow[]): void {
@@ -81,7 +88,9 @@
 <section class="card" aria-labelledby="policy-title">
   <div class="card-head"><h2 id="policy-title">{t('settings.policyTitle')}</h2></div>
   <div class="card-body">
-    {#if failure}<FailureCard title={t('settings.policySaveFailed')} {failure} />{/if}
+    {#if failure}{#key failure}<div {@attach (card) => card.scrollIntoView({ block: 'nearest' })}>
+          <FailureCard title={t('settings.policySaveFailed')} {failure} />
+        </div>{/key}{/if}
     {#if policy.value === null}
       {#if policy.failure}<FailureCard
           title={t('settings.policyLoadFailed')}
@@ -90,7 +99,7 @@
         />
       {:else}<Skeleton rows={3} />{/if}
     {:else}
-      <form class="grid gap-4" onsubmit={(event) => void save(event)}>
+      <form class="flex flex-col gap-4" data-guarded onsubmit={(event) => void save(event)}>
         <RadioCards legend={t('settings.runWorkFrom')} name="from" {choices} bind:chosen={fields.from} />
         {#if fields.from === 'listed'}
           <fieldset class="members">
@@ -159,18 +168,10 @@
             bind:value={fields.tags}
           /><span class="hint">{t('settings.tagsHint')}</span></label
         >
-        <div class="flex items-center gap-3">
-          <button type="submit" class="button button-primary" disabled={!changed || busy || !isFit}
-            >{busy ? t('common.saving') : t('common.save')}</button
-          >
-          <span class="hint"
-            >{changed
-              ? t('settings.notSavedYet')
-              : policy.value.management === true
-                ? t('settings.policyManagedHint')
-                : t('settings.policyOwnerHint')}</span
-          >
-        </div>
+        <p class="hint">
+          {policy.value.management === true ? t('settings.policyManagedHint') : t('settings.policyOwnerHint')}
+        </p>
+        {#if changed}<UnsavedChanges canSave={isFit && !busy} {save} {discard} />{/if}
       </form>
     {/if}
   </div>

@@ -18,6 +18,20 @@
 
   const app = useApp();
   const policy = new PolledValue((client) => client.policy.get());
+  /** A link may name a group, or one of its cards as a `section`. */
+  const groups = [
+    { id: 'sharing', label: t('settings.groupSharing'), sections: ['policy', 'pause', 'sandbox', 'management'] },
+    { id: 'app', label: t('settings.groupApp'), sections: ['start', 'news', 'appearance', 'command-line'] },
+    { id: 'storage', label: t('settings.groupStorage'), sections: ['kept'] },
+    { id: 'swarm', label: t('settings.swarm'), sections: ['swarm', 'invite', 'leave'] },
+  ];
+  const group = $derived.by(() => {
+    const { item, filters } = app.router.route;
+    return (
+      groups.find(({ id, sections }) => id === item || sections.includes(item ?? filters['section'] ?? ''))?.id ??
+      'sharing'
+    );
+  });
 
   /** Moves to the card that a link names. Cards appear and grow as their settings load, until the user takes over. */
   function showSection(page: HTMLElement): (() => void) | undefined {
@@ -38,20 +52,39 @@
 
 <div class="page narrow" {@attach showSection}>
   <PageHead title={t('common.settings')} />
-  <PolicyCard {policy} />
-  <SandboxCard />
-  <ManagementCard />
-  <PauseCard />
-  <AutostartSwitch asCard />
-  <CommandLineCard />
-  <StorageCard {policy} />
-  <SwarmCard oninvite={() => app.router.go('settings', 'invite')} />
-  <NotificationsCard />
-  <AppearanceCard />
-  <LeaveCard />
+  <div class="segments justify-self-start" role="tablist" aria-label={t('common.settings')}>
+    {#each groups as { id, label } (id)}
+      <button
+        type="button"
+        role="tab"
+        id="tab-{id}"
+        aria-selected={group === id}
+        aria-controls="settings-group"
+        onclick={() => group !== id && app.router.go('settings', id)}>{label}</button
+      >
+    {/each}
+  </div>
+  <div id="settings-group" class="grid grid-cols-1 gap-(--gap)" role="tabpanel" aria-labelledby="tab-{group}">
+    {#if group === 'sharing'}
+      <PolicyCard {policy} />
+      <PauseCard />
+      <SandboxCard />
+      <ManagementCard />
+    {:else if group === 'app'}
+      <AutostartSwitch asCard />
+      <NotificationsCard />
+      <AppearanceCard />
+      <CommandLineCard />
+    {:else if group === 'storage'}
+      <StorageCard {policy} />
+    {:else}
+      <SwarmCard oninvite={() => app.router.go('settings', 'invite')} />
+      <LeaveCard />
+    {/if}
+  </div>
 </div>
 {#if app.router.route.item === 'invite' && app.isAdmin}<InviteDialog
-    onclose={() => app.router.route.item === 'invite' && app.router.go('settings')}
+    onclose={() => app.router.route.item === 'invite' && app.router.go('settings', 'swarm')}
   />{/if}
 
 <style>

@@ -7,6 +7,7 @@
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { formatPackageNames } from '../../../shared/domain/environment.ts';
+  import UnsavedChanges from './UnsavedChanges.svelte';
   import { t } from '../../../shared/language/i18n.ts';
   import { FormDraft } from '../../state/form-draft.svelte.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
@@ -31,13 +32,16 @@
   const keepBytes = $derived(own ? Math.round((gibibytes ?? 0) * gibibyte) : null);
   const changed = $derived(keepBytes !== stored);
 
-  async function save(event: SubmitEvent): Promise<void> {
-    event.preventDefault();
-    if (!fits || !changed) return;
+  async function save(event?: SubmitEvent): Promise<boolean> {
+    event?.preventDefault();
+    if (!fits || !changed) return false;
     busy = true;
-    await app.notices.attempt(() => draft.save(async () => policy.refresh(await app.client.policy.set({ keepBytes }))));
+    const saved = await app.notices.attempt(() =>
+      draft.save(async () => policy.refresh(await app.client.policy.set({ keepBytes }))),
+    );
     usage.refresh();
     busy = false;
+    return saved !== null;
   }
 
   async function free(): Promise<void> {
@@ -110,7 +114,7 @@
             {/each}
           </ul>
         </div>{/each}
-      <form onsubmit={(event) => void save(event)}>
+      <form data-guarded onsubmit={(event) => void save(event)}>
         <span class="label" id="limit-label">{t('settings.limit')}</span>
         <div class="flex flex-wrap items-center gap-3">
           <div class="segments" role="group" aria-labelledby="limit-label">
@@ -133,10 +137,8 @@
               />GiB</label
             >
           {:else}<span class="hint">{t('settings.automaticLimitHint')}</span>{/if}
-          {#if changed}<button type="submit" class="button button-primary" disabled={busy || !fits}
-              >{busy ? t('common.saving') : t('common.save')}</button
-            >{/if}
         </div>
+        {#if changed}<UnsavedChanges canSave={fits && !busy} {save} discard={() => draft.discard()} />{/if}
       </form>
     {/if}
   </div>

@@ -5,7 +5,7 @@
   import ReasonField from '../parts/ReasonField.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
-  import { jobTitle } from './job-title.ts';
+  import { jobTitle } from '../../../shared/contract/job-title.ts';
 
   const { job, onclose }: { job: Job; onclose: () => void } = $props();
   const app = useApp();

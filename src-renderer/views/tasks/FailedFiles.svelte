@@ -4,7 +4,7 @@
   import type { JobDetail } from '../../../shared/contract/tasks.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
-  import { describeFileFailure } from './job-title.ts';
+  import { describeFileFailure } from '../../../shared/contract/job-title.ts';
   import { taskStatusOf } from '../../../shared/contract/task-status.ts';
 
   /** Names the first files that failed. A page of tasks starts with the failed ones. */

@@ -30,7 +30,7 @@
   import { t } from '../../../shared/language/i18n.ts';
   import Dialog from '../../components/Dialog.svelte';
   import FailedFiles from './FailedFiles.svelte';
-  import { jobTitle } from './job-title.ts';
+  import { jobTitle } from '../../../shared/contract/job-title.ts';
   import RemoveJob from './RemoveJob.svelte';
   import UploadAgain from './UploadAgain.svelte';
   import EmptyState from '../../components/EmptyState.svelte';

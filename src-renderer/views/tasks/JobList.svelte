@@ -28,7 +28,7 @@
   } from './job-filters.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { rowBudget } from '../../state/row-budget.svelte.ts';
-  import { jobTitle } from './job-title.ts';
+  import { jobTitle } from '../../../shared/contract/job-title.ts';
   import { RowSelection } from '../../state/row-selection.svelte.ts';
   import RowCheck from '../parts/RowCheck.svelte';
   import SelectedJobs from './SelectedJobs.svelte';

@@ -4,7 +4,7 @@
   import CheckBox from '../../components/CheckBox.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
-  import { jobTitle } from './job-title.ts';
+  import { jobTitle } from '../../../shared/contract/job-title.ts';
 
   const { job, onclose }: { job: Job; onclose: () => void } = $props();
   const app = useApp();

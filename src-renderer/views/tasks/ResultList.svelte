@@ -10,6 +10,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { JobResultList, saveResults } from '../../state/job-result-list.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
+  import { showFile } from '../parts/show-file.ts';
   import InputFileList from './InputFileList.svelte';
   import ResultRow from './ResultRow.svelte';
   import { waitFor } from '../../state/live-view.svelte.ts';
@@ -86,7 +87,8 @@
       {:else}<button
           type="button"
           class="button button-small"
-          onclick={() => void desktop.showFile(results.files[0]?.place ?? '', false)}
+          onclick={() =>
+            void showFile(app, [...results.files.slice(0, 5).map(({ place }) => place), results.folder ?? ''], false)}
           ><FolderOpen size={14} />{t('jobs.openFolder')}</button
         >
       {/if}

@@ -10,6 +10,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { saveResults } from '../../state/job-result-list.svelte.ts';
   import type { ResultPreviewData } from '../../state/result-preview.ts';
+  import { showFile } from '../parts/show-file.ts';
   import ResultPreview from './ResultPreview.svelte';
   import TestResults from './TestResults.svelte';
 
@@ -57,14 +58,14 @@
             class="button button-small button-icon"
             title={t('jobs.openFile', { name: file.name })}
             aria-label={t('jobs.openFile', { name: file.name })}
-            onclick={() => void desktop.showFile(file.place, true)}><ExternalLink size={14} /></button
+            onclick={() => void showFile(app, [file.place], true)}><ExternalLink size={14} /></button
           >{/if}
         <button
           type="button"
           class="button button-small button-icon"
           title={t('jobs.revealTooltip')}
           aria-label={t('jobs.revealFile', { name: file.name })}
-          onclick={() => void desktop.showFile(file.place, false)}><FolderOpen size={14} /></button
+          onclick={() => void showFile(app, [file.place], false)}><FolderOpen size={14} /></button
         >
       {:else}<button
           type="button"

@@ -6,7 +6,7 @@
   import BulkDialog from '../parts/BulkDialog.svelte';
   import SelectionBar from '../parts/SelectionBar.svelte';
   import { jobActions, type JobAction } from './job-actions.ts';
-  import { jobTitle } from './job-title.ts';
+  import { jobTitle } from '../../../shared/contract/job-title.ts';
   import { jobStatusOf } from '../../../shared/contract/task-status.ts';
 
   const { selection }: { selection: RowSelection<Job> } = $props();

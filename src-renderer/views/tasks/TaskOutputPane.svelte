@@ -231,11 +231,11 @@
         tabindex={0}
       >
         {#snippet children(line, row)}
+          {@const isMarked = stream === 'both' && line.stream === 'stderr'}
           <div class="line" class:wrap class:mark={marked.has(row)} class:here={found[at] === row}>
-            <span class="gutter">{row + 1 + output.droppedLines}</span>
-            {#if stream === 'both' && line.stream === 'stderr'}<span class="error" title={t('jobs.standardError')}
-                >{t('jobs.err')}</span
-              >{/if}
+            <span class="gutter" class:stderr={isMarked} title={isMarked ? t('jobs.standardError') : undefined}
+              >{row + 1 + output.droppedLines}</span
+            >
             <span class="text"
               >{#each ansiSpans(line.text) as span, part (part)}<span
                   class={span.colour === null ? '' : `ansi-${span.colour % 8}`}
@@ -324,16 +324,9 @@
     user-select: none;
     font-variant-numeric: tabular-nums;
   }
-  .error {
-    flex: none;
-    align-self: start;
-    margin-inline: -4px 8px;
-    padding-inline: 4px;
-    border-radius: 3px;
-    background: var(--bad-wash);
-    color: var(--bad-ink);
-    font-size: 11px;
-    user-select: none;
+  /* Many programs report ordinary progress there, so it is no sign of a failure. */
+  .stderr {
+    box-shadow: inset 2px 0 var(--line-strong);
   }
   .text {
     white-space: pre;

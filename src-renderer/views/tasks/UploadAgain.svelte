@@ -3,7 +3,8 @@
   import type { Submission } from '../../../shared/contract/tasks.ts';
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { droppedFiles, type PickedEntry } from '../../state/chosen-files.ts';
+  import type { PickedEntry } from '../../state/chosen-files.ts';
+  import { acceptDrops } from '../../state/drop-target.ts';
   import { JobInputFiles } from '../../state/job-input-files.svelte.ts';
   import ChosenFiles from './ChosenFiles.svelte';
 
@@ -27,17 +28,14 @@
     await submit({ ...submission, cwd: taken.folder, ...(globs.length > 0 && { each: { type: 'files', globs } }) });
   }
 
-  /** The window would otherwise start a new job with the files. */
-  function drag(event: DragEvent): void {
-    event.preventDefault();
-    event.stopPropagation();
-    if (event.type !== 'drop' || event.dataTransfer === null) return;
-    const dropped = droppedFiles(event.dataTransfer, window.skein);
-    void app.notices.attempt(async () => take(await dropped));
-  }
+  // The window would otherwise start a new job with the files.
+  $effect(() =>
+    acceptDrops(window, {
+      capture: true,
+      ondrop: (dropped) => void app.notices.attempt(async () => take(await dropped)),
+    }),
+  );
 </script>
-
-<svelte:window ondragovercapture={drag} ondragleavecapture={drag} ondropcapture={drag} />
 
 <Dialog
   title={t('jobs.chooseAgainTitle')}

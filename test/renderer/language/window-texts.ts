@@ -4,9 +4,9 @@ import { parse, type AST } from 'svelte/compiler';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 /** The UI, and the desktop app's own texts around it. */
-const folders = ['src-renderer', 'src-main/hosts/electron'];
+const folders = ['src-renderer', 'src-main/hosts/electron', 'shared/notifications'];
 /** Labels that both of them use. */
-const sharedFiles = ['shared/contract/machine-status-labels.ts'];
+const sharedFiles = ['shared/contract/machine-status-labels.ts', 'shared/contract/job-title.ts'];
 
 /** Attributes and props whose values users read. */
 const visibleAttributes =

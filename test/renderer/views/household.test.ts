@@ -3,7 +3,7 @@ import type { Overview } from '../../../shared/contract/swarm.ts';
 import { installationAt } from '../../../shared/domain/installation.ts';
 import { swarmConcern } from '../../../src-renderer/views/parts/swarm-health.ts';
 import { updateFor, updateSteps, versionOf } from '../../../src-renderer/views/peers/versions.ts';
-import { describeFileFailure, jobTitle } from '../../../src-renderer/views/tasks/job-title.ts';
+import { describeFileFailure, jobTitle } from '../../../shared/contract/job-title.ts';
 
 it('sleeping machines are an alarm only where something waits for them', () => {
   const asleep = { state: 'no-quorum', routine: true, locks: { held: 0, waiting: 0 } } as Overview;

@@ -2,7 +2,7 @@ import type { Socket } from 'node:dgram';
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import { english } from '../../../shared/language/message.ts';
-import { requestLocalNetworkAccess } from '../../../src-main/hosts/electron/local-network-access.ts';
+import { requestLocalNetworkAccess } from '../../../src-main/hosts/electron/node/local-network-access.ts';
 import { privacyHint } from '../../../src-main/os/privacy-hint.ts';
 
 const closed: string[] = [];

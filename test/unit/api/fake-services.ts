@@ -300,6 +300,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       reportSleep: async () => null,
       restart: notStubbed('host.restart'),
       log: notStubbed('host.log'),
+      watch: notStubbed('host.watch'),
       ...fakes.host,
     },
     management: {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { controlPath } from '../../../src-main/hosts/cli/control-socket-path.ts';
-import { downloadResult } from '../../../src-main/hosts/electron/download-result.ts';
+import { downloadResult } from '../../../src-main/hosts/electron/node/download-result.ts';
 
 it.skipIf(process.platform === 'win32').for([
   ['there is no GET /api/result/ticket', 'An older version of Skein is still running'],

@@ -6,6 +6,7 @@ import { Option, type Command } from 'commander';
 import { FailureError, type Failure } from '../../../../shared/domain/failure.ts';
 import { installationAt, type Installation } from '../../../../shared/domain/installation.ts';
 import { english } from '../../../../shared/language/message.ts';
+import { menuFiles, setMenuFile } from '../../desktop-menu-files.ts';
 import { desktopAutostartEntry, homeFiles } from '../../home-folder.ts';
 import { createAutostart } from '../autostart.ts';
 import type { CliContext } from '../cli-context.ts';
@@ -55,8 +56,10 @@ async function uninstall(context: CliContext, flags: UninstallFlags): Promise<nu
   const service = createAutostart(home, world.env);
   const other = service.isOn() ? await ifOtherHome(service.registeredHome(), home) : null;
   if (other === null && service.isOn()) await service.turnOff();
-  if (process.platform === 'linux')
+  if (process.platform === 'linux') {
     await removeFile(join(world.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), desktopAutostartEntry));
+    for (const file of Object.values(menuFiles)) await setMenuFile(file, null, world.env);
+  }
   if (running !== null) {
     await controlRequest(home, 'POST', '/control/stop');
     await waitUntilStopped(home, Number(running['pid']));

@@ -79,7 +79,10 @@ function resultsOf(peer: StatusSources, { id, state, submitter }: Job): JobFacts
 function filesOf(peer: StatusSources, job: Job, phases: ReadonlyMap<number, TaskPhase>): JobFacts['files'] {
   const count = peer.jobInfo.sourceOf(job)?.fileCount ?? job.taskCount;
   if (count === job.taskCount) return null;
-  let percents = 100 * job.counts.succeeded;
-  for (const index of phases.keys()) percents += peer.progress.of(job.id, index)?.percent ?? 0;
+  const percents = 100 * job.counts.succeeded + reportedPercents(peer, job, phases);
   return { count, percent: Math.floor(percents / job.taskCount) };
 }
+
+/** The sum of the percentages that the job's active tasks report. */
+export const reportedPercents = (peer: StatusSources, job: Job, phases = phasesOfJob(peer, job)): number =>
+  [...phases.keys()].reduce((sum, index) => sum + (peer.progress.of(job.id, index)?.percent ?? 0), 0);

@@ -1,0 +1,18 @@
+import type { Job } from './tasks.ts';
+import { t } from '../language/i18n.ts';
+
+/** Such as “Shrink photos · Holiday”. A job that is not from a recipe has its name. */
+export function jobTitle({ name, source }: Pick<Job, 'name' | 'source'>): string {
+  if (source?.recipe === undefined) return name;
+  const { recipe, folder, firstFile, fileCount } = source;
+  const files =
+    fileCount === 1 ? firstFile : folder || t('jobs.fileAndMore', { name: firstFile, count: fileCount - 1 });
+  return `${recipe} · ${files}`;
+}
+
+/** What ImageMagick, FFmpeg, Tesseract and qpdf say about a damaged input, or one of the wrong kind. */
+const unreadable =
+  /no images defined|no decode delegate|improper image header|not a jpeg|insufficient image data|corrupt|invalid data found|error opening input|moov atom|cannot be read|can't find startxref/i;
+
+export const describeFileFailure = (name: string, lastError: string): string =>
+  unreadable.test(lastError) ? t('jobs.fileUnreadable', { name }) : t('jobs.fileFailed', { name });

@@ -1,0 +1,26 @@
+import type { pairing as english } from '../english/pairing.ts';
+
+export const pairing: Record<keyof typeof english, string> = {
+  'pairing.title': 'Zwei Rechner verbinden',
+  'pairing.stepFound': 'Gefunden',
+  'pairing.stepCompare': 'Vergleichen',
+  'pairing.stepAllow': 'Erlauben',
+  'pairing.connecting': '{name} wird gefragt …',
+  'pairing.asksToJoin': '{name} möchte beitreten',
+  'pairing.invites': 'Zu {name} in „{swarm}“ beitreten?',
+  'pairing.expectedWords': 'Sein Bildschirm sollte zeigen: {words}',
+  'pairing.compare': 'Zeigt der Bildschirm von {name} ({system}) dieselben Wörter?',
+  'pairing.role': 'Rolle des neuen Mitglieds: {role}',
+  'pairing.awaitingOtherSide': 'Warten auf {name} …',
+  'pairing.confirmThere': 'Bestätige dieselben Wörter auch dort.',
+  'pairing.admitted': '{name} gehört jetzt zu „{swarm}“.',
+  'pairing.nextStep': 'Zieh Fotos, Videos oder andere Dateien auf dieses Fenster, um einen Auftrag zu starten.',
+  'pairing.failed': 'Die Rechner wurden nicht verbunden',
+  'pairing.withdrawn': '{name} hat abgelehnt oder ist nicht mehr da.',
+  'pairing.alreadyMember': 'Dieser Rechner ist schon in „{swarm}“',
+  'pairing.leaveFirst':
+    'Du hast eine Einladung geöffnet, aber ein Rechner gehört nur zu einem Schwarm. Verlasse zuerst diesen, um einem anderen beizutreten. Der Link ist dann schon eingetragen.',
+  'pairing.goToLeaving': 'In den Einstellungen verlassen …',
+  'pairing.letIn': '{name} beitreten lassen?',
+  'pairing.accepts': 'Auf diesem Rechner läuft: {policy}',
+};

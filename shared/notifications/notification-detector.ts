@@ -1,0 +1,86 @@
+import type { SkeinClient } from '../contract/client.ts';
+import type { JobSummary, Summary } from '../contract/summary.ts';
+import type { SystemNotification } from '../domain/notification.ts';
+import { t, translated } from '../language/i18n.ts';
+import { storedText } from '../language/message.ts';
+import { describeEndedJobs, hasFailed } from './ended-jobs.ts';
+import { jobTitle } from '../contract/job-title.ts';
+
+/** The user is probably still watching a shorter job, so only its failure is worth a notification. */
+const longJobMs = 30_000;
+
+const nodeText = (text: string): string => translated(storedText(text));
+
+/** Compares each summary with the one before it, for the desktop app and for the page in a browser. */
+export class NotificationDetector {
+  readonly #show: (notification: SystemNotification) => void;
+  readonly #startedAt: number;
+  readonly #unfinishedJobs = new Set<number>();
+  #lastJobEndedAt: number;
+  #announced: ReadonlySet<string> = new Set();
+
+  /** What has ended before `startedAt` is not reported. */
+  constructor(startedAt: number, show: (notification: SystemNotification) => void) {
+    this.#startedAt = this.#lastJobEndedAt = startedAt;
+    this.#show = show;
+  }
+
+  /** Never rejects. It may take a while to ask another machine why a task failed, so callers need not wait. */
+  async update(summary: Summary, client: Pick<SkeinClient, 'tasks'>): Promise<void> {
+    const ownJobs = summary.jobs.filter(({ from }) => from === null);
+    const current = new Map([...awaitingAnswer(summary), ...this.#problems(summary, ownJobs)]);
+    for (const [key, notification] of current) if (!this.#announced.has(key)) this.#show(notification);
+    this.#announced = new Set(current.keys());
+    const ended = this.#takeEnded(ownJobs).filter(
+      (job) => (job.endedAt ?? 0) - job.submittedAt >= longJobMs || (hasFailed(job) && !job.isAwaited),
+    );
+    for (const notification of await describeEndedJobs(ended, client)) this.#show(notification);
+  }
+
+  #takeEnded(jobs: readonly JobSummary[]): JobSummary[] {
+    const since = this.#lastJobEndedAt;
+    const ended: JobSummary[] = [];
+    for (const job of jobs) {
+      if (job.outcome === null) this.#unfinishedJobs.add(job.id);
+      // A quick job begins and ends between two summaries.
+      else if (this.#unfinishedJobs.delete(job.id) || (job.endedAt ?? 0) > since) ended.push(job);
+    }
+    this.#lastJobEndedAt = Math.max(since, ...ended.map(({ endedAt }) => endedAt ?? 0));
+    return ended;
+  }
+
+  *#problems({ lostLocks, drillBy }: Summary, jobs: readonly JobSummary[]): Generator<Keyed> {
+    for (const job of jobs.filter(({ isBlocked }) => isBlocked)) {
+      const title = t('jobs.jobBlocked', { name: jobTitle(job) });
+      yield [`job ${job.id}`, { kind: 'jobs', title, body: nodeText(job.reason), route: `#/tasks/${job.id}` }];
+    }
+    for (const { name, at, remark } of lostLocks.filter((lock) => lock.at > this.#startedAt)) {
+      const title = t('locks.lost', { name, remark: nodeText(remark) });
+      const route = `#/locks/${encodeURIComponent(name)}`;
+      yield [`lock ${at} ${name}`, { kind: 'locks', title, body: t('locks.lostHint'), route }];
+    }
+    if (drillBy === null) return;
+    const title = t('machines.localDrillNotice', { name: drillBy });
+    yield ['drill', { kind: 'plug', title, body: t('machines.localDrillReturn'), route: '' }];
+  }
+}
+
+/** A notification is shown once for as long as its key stays in the summaries. */
+type Keyed = readonly [key: string, SystemNotification];
+
+/** Every page shows these, so they have no route. */
+function* awaitingAnswer({ requests, questions, arrivals }: Summary): Generator<Keyed> {
+  for (const { name, words, swarm } of requests) {
+    const title = swarm === undefined ? t('pairing.asksToJoin', { name }) : t('pairing.invites', { name, swarm });
+    const body = t('pairing.expectedWords', { words: words.join(' ') });
+    yield [`request ${words.join()}`, { kind: 'requests', title, body, route: '' }];
+  }
+  for (const { from, program, command } of questions) {
+    const title = t('machines.approvalTitle', { name: from, program });
+    yield [`question ${from} ${program}`, { kind: 'questions', title, body: command, route: '' }];
+  }
+  for (const { id, from, content, text } of arrivals) {
+    const title = t('send.incoming', { name: from, content: nodeText(content) });
+    yield [`arrival ${id}`, { kind: 'arrivals', title, body: text || t('send.acceptInWindow'), route: '' }];
+  }
+}

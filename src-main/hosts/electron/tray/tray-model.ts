@@ -1,0 +1,68 @@
+import { machineStatusLabels } from '../../../../shared/contract/machine-status-labels.ts';
+import type { Summary } from '../../../../shared/contract/summary.ts';
+import { currentLocale, t, translated } from '../../../../shared/language/i18n.ts';
+import { storedText } from '../../../../shared/language/message.ts';
+import type { NodeState } from '../node/node-supervisor.ts';
+
+/** A ring shows progress in eighths. `scripts/icons` draws the images. */
+export type TrayShape = 'idle' | 'working' | 'paused' | 'attention' | 'offline' | `progress-${number}`;
+
+export interface TrayModel {
+  readonly node: NodeState;
+  readonly summary: Summary | null;
+}
+
+/** The mean percentage of this machine's unfinished jobs; null if there are none. */
+export function progressOf(summary: Summary | null): number | null {
+  const unfinished = summary?.jobs.filter(({ from, outcome }) => from === null && outcome === null) ?? [];
+  const percents = unfinished.flatMap(({ percent }) => percent ?? []);
+  return percents.length === 0 ? null : Math.floor(percents.reduce((sum, each) => sum + each) / percents.length);
+}
+
+/** Chooses the icon's shape. States differ by shape, never by colour alone. */
+export function trayShape({ node, summary }: TrayModel): TrayShape {
+  if (node.kind === 'failed' || node.kind === 'restarting') return 'attention';
+  if (summary === null || summary.swarm === null) return 'offline';
+  const { kind, tasks } = summary.self;
+  if (kind === 'disk-full' || kind === 'faulty' || kind === 'too-old') return 'attention';
+  if (summary.jobs.some(({ from, isBlocked }) => from === null && isBlocked)) return 'attention';
+  const percent = progressOf(summary);
+  if (percent !== null) return `progress-${Math.min(7, Math.floor((8 * percent) / 100))}`;
+  if (summary.state === 'no-quorum') return 'attention';
+  if (kind === 'paused') return 'paused';
+  return tasks > 0 ? 'working' : 'idle';
+}
+
+/** Returns a one-sentence status, for the tooltip and the first line of the menu. */
+export function trayStatus({ node, summary }: TrayModel, { hasCounts }: { readonly hasCounts: boolean }): string {
+  if (node.kind === 'failed') return t('desktop.trayFailed');
+  if (node.kind === 'restarting') return t('desktop.trayRestarting');
+  if (node.kind === 'stopped') return t('desktop.skeinIsStopped');
+  if (summary === null) return t('desktop.skeinIsStarting');
+  const { swarm, state, self } = summary;
+  if (swarm === null) return t('desktop.noSwarmYet');
+  const status = withCondition(hasCounts ? describeWork(swarm, summary) : t('desktop.trayMember', { swarm }), self);
+  return state === 'no-quorum' ? t('desktop.trayNoMajority', { work: status }) : status;
+}
+
+function describeWork(swarm: string, summary: Summary): string {
+  const work = t('desktop.trayTasks', { running: summary.running, swarm, here: summary.self.tasks });
+  const percent = progressOf(summary);
+  return percent === null ? work : t('desktop.trayProgress', { percent, work });
+}
+
+function withCondition(work: string, { kind, paused, rests }: Summary['self']): string {
+  if (kind === 'idle' || kind === 'working') return work;
+  if (kind === 'unavailable') return t('desktop.trayUnavailable', { work, reason: translated(storedText(rests)) });
+  return `${work}; ${kind === 'paused' ? describePause(paused?.until ?? null) : translated(machineStatusLabels[kind])}`;
+}
+
+function describePause(until: number | null): string {
+  if (until === null) return t('desktop.paused');
+  const time = new Date(until).toLocaleString(currentLocale(), {
+    weekday: 'short',
+    hour: 'numeric',
+    minute: '2-digit',
+  });
+  return t('desktop.trayPaused', { time });
+}

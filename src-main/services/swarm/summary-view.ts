@@ -1,0 +1,55 @@
+import { jobsToSummarize, summarize, type Summary } from '../../../shared/contract/summary.ts';
+import type { DrillsView } from '../../../shared/contract/outage-drills.ts';
+import type { Unrendered } from '../../../shared/language/message.ts';
+import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
+import type { Clock } from '../../ports/clock.ts';
+import { skipUnchanged, type ChangeNotifier } from '../common/live-view.ts';
+import { listedJobs } from '../common/name-resolution.ts';
+import type { PeerHolder } from '../common/peer-holder.ts';
+import { jobView, type JobViewDependencies } from '../jobs/views/jobs-view.ts';
+import { reportedPercents } from '../jobs/views/status-facts.ts';
+
+const frameMs = 1_000;
+
+interface SummaryOptions extends Pick<SkeinServices, 'swarm' | 'peers' | 'sending' | 'locks'> {
+  readonly holder: PeerHolder<JobViewDependencies & { readonly outages: { view(): Pick<DrillsView, 'own'> } }>;
+  readonly changes: ChangeNotifier;
+  readonly clock: Clock;
+  readonly wasAwaited: (job: number) => boolean;
+}
+
+export function createSummaryWatch(options: SummaryOptions): SkeinServices['host']['watch'] {
+  async function* frames(call: Call): AsyncGenerator<Unrendered<Summary>> {
+    for await (const summary of options.changes.watch(() => buildSummary(options, call), call.signal)) {
+      yield summary;
+      await new Promise<void>((resolve) => options.clock.setTimer(frameMs, resolve));
+    }
+  }
+  return (call) => skipUnchanged(frames(call), (summary) => summary);
+}
+
+async function buildSummary(options: SummaryOptions, call: Call): Promise<Unrendered<Summary>> {
+  const { view: overview } = await options.swarm.overview(call);
+  const peer = options.holder.current;
+  if (peer === null) return summarize({ overview });
+  const jobs = jobsToSummarize(listedJobs(peer.replica.state()), ({ submitter }) => submitter === peer.self).map(
+    (job) => ({
+      ...jobView(peer, job),
+      isAwaited: options.wasAwaited(job.id),
+      reportedPercents: reportedPercents(peer, job),
+    }),
+  );
+  const [peers, sending, locks] = await Promise.all([
+    options.peers.list(call),
+    options.sending.list(call),
+    options.locks.list(call),
+  ]);
+  return summarize({
+    overview,
+    jobs,
+    peers: peers.view.peers,
+    transfers: sending.view.parcels,
+    locks: locks.view.locks,
+    drill: peer.outages.view().own,
+  });
+}

@@ -1,0 +1,85 @@
+import { failureOf, joinSwarm, type SkeinClient } from '../../shared/contract/client.ts';
+import type { PairingRequest } from '../../shared/contract/swarm.ts';
+import type { Failure } from '../../shared/domain/failure.ts';
+import { t } from '../../shared/language/i18n.ts';
+
+/** The other machine. One that is reached by a link has no name yet. */
+export type Partner = Pick<PairingRequest, 'words' | 'caution' | 'swarm'> & { readonly name: string | null };
+
+export type PairingStep =
+  | { readonly kind: 'connecting'; readonly name: string | null }
+  | { readonly kind: 'comparing'; readonly request: PairingRequest }
+  | { readonly kind: 'waiting' | 'joined'; readonly partner: Partner }
+  | { readonly kind: 'failed'; readonly failure: Failure };
+
+/** The pairing that the user has started or confirmed. It outlasts the change from the first screen to the swarm's pages. */
+export class Pairing {
+  step = $state.raw<PairingStep | null>(null);
+  /** The text that holds an invitation link, typed or from a click on one. */
+  link = $state('');
+  /** Counts the sequences, so that the outcome of one that was closed is ignored. */
+  #sequence = 0;
+  /** Whether the overview has listed the request that is being compared. */
+  #wasListed = false;
+
+  get isInProgress(): boolean {
+    return this.step !== null && this.step.kind !== 'joined' && this.step.kind !== 'failed';
+  }
+
+  /** `meet` contacts the machine, and returns the id of the request that both then show. */
+  start(client: SkeinClient, name: string, meet: () => Promise<{ readonly request: string }>): Promise<void> {
+    this.#wasListed = false;
+    return this.#run({ kind: 'connecting', name }, async () => {
+      const { request: id } = await meet();
+      const request = (await client.swarm.requests()).find((each) => each.id === id);
+      return request === undefined ? withdrawn(name) : { kind: 'comparing', request };
+    });
+  }
+
+  confirm(client: SkeinClient, request: PairingRequest, asAdmin: boolean): Promise<void> {
+    return this.#run({ kind: 'waiting', partner: request }, async () => {
+      await client.swarm.decide({ id: request.id, admit: true, asAdmin });
+      return { kind: 'joined', partner: request };
+    });
+  }
+
+  /** With a link, only the inviter confirms. */
+  join(client: SkeinClient, link: string): Promise<void> {
+    return this.#run({ kind: 'connecting', name: null }, async (show) => {
+      let partner: Partner = { name: null, words: [] };
+      const { name: swarm, words } = await joinSwarm(client, link, (known, caution) => {
+        partner = { name: null, words: [...known], caution };
+        show({ kind: 'waiting', partner });
+      });
+      this.link = '';
+      return { kind: 'joined', partner: { ...partner, words, swarm } };
+    });
+  }
+
+  /** Notices that the other side has declined or gone while the user compares. */
+  observe(requests: readonly PairingRequest[]): void {
+    if (this.step?.kind !== 'comparing') return;
+    const { id, name } = this.step.request;
+    if (requests.some((request) => request.id === id)) this.#wasListed = true;
+    else if (this.#wasListed) this.step = withdrawn(name);
+  }
+
+  close(): void {
+    this.#sequence += 1;
+    this.step = null;
+  }
+
+  async #run(first: PairingStep, work: (show: (step: PairingStep) => void) => Promise<PairingStep>): Promise<void> {
+    const sequence = ++this.#sequence;
+    const show = (step: PairingStep): void => {
+      if (sequence === this.#sequence) this.step = step;
+    };
+    show(first);
+    show(await work(show).catch((error: unknown) => ({ kind: 'failed', failure: failureOf(error) })));
+  }
+}
+
+const withdrawn = (name: string): PairingStep => ({
+  kind: 'failed',
+  failure: { code: 'not-found', message: t('pairing.withdrawn', { name }) },
+});

@@ -1,0 +1,41 @@
+<script lang="ts">
+  import type { PairingRequest } from '../../../shared/contract/swarm.ts';
+  import { t, translatedTerm } from '../../../shared/language/i18n.ts';
+  import CheckBox from '../../components/CheckBox.svelte';
+  import { systemName } from '../../format/names.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import PairingFrame from './PairingFrame.svelte';
+  import PairingWords from './PairingWords.svelte';
+
+  const { request, ondecline }: { request: PairingRequest; ondecline: () => void } = $props();
+  const app = useApp();
+  const { name, swarm, words, caution } = $derived(request);
+  const title = $derived.by(() => {
+    if (swarm !== undefined) return t('pairing.invites', { name, swarm });
+    return app.pairing.step === null ? t('pairing.asksToJoin', { name }) : t('pairing.letIn', { name });
+  });
+  let asAdmin = $state(false);
+</script>
+
+<PairingFrame at={1} {title}>
+  <p>{t('pairing.compare', { name, system: systemName(request.os) })}</p>
+  <PairingWords {words} {caution} />
+  {#if request.agreed}<p role="status">{t('pairing.awaitingOtherSide', { name })}</p>
+  {:else if request.role !== 'worker'}<p>{t('pairing.role', { role: translatedTerm(request.role) })}</p>
+  {:else if swarm === undefined}
+    <CheckBox checked={asAdmin} text={t('machines.admitAsAdmin')} onchange={(on) => (asAdmin = on)} />
+  {/if}
+  {#snippet buttons()}
+    {#if !request.agreed}
+      <button type="button" class="button" onclick={ondecline}
+        >{swarm === undefined ? t('machines.turnAway') : t('machines.doNotJoin')}</button
+      >
+      <button
+        type="button"
+        class="button button-primary"
+        onclick={() => void app.pairing.confirm(app.client, request, asAdmin)}
+        >{swarm === undefined ? t('machines.approveJoin') : t('machines.sameWordsJoin')}</button
+      >
+    {/if}
+  {/snippet}
+</PairingFrame>

@@ -1,0 +1,113 @@
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import type { PairingRequest } from '../../../shared/contract/swarm.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
+  import Dialog from '../../components/Dialog.svelte';
+  import Skeleton from '../../components/Skeleton.svelte';
+  import { useApp } from '../../state/app.svelte.ts';
+  import type { PairingStep } from '../../state/pairing.svelte.ts';
+  import CompareStep from './CompareStep.svelte';
+  import JoinedSteps from './JoinedSteps.svelte';
+  import PairingFrame from './PairingFrame.svelte';
+  import PairingWords from './PairingWords.svelte';
+
+  /**
+   * Pairing in a dialog: found, compare, allow, done. A request that the user did not ask for waits in a corner, and
+   * leaves the focus where it is.
+   */
+  const app = useApp();
+  const { pairing } = app;
+  const overview = $derived(app.overview.view);
+  /** The words of the requests that were answered here, which the overview may still list. */
+  let answered = $state.raw<readonly string[]>([]);
+  const requests = $derived(overview?.requests.filter(({ words }) => !answered.includes(words.join())) ?? []);
+  const next = $derived(requests[0]);
+  const isInviting = $derived(app.router.route.place === 'settings' && app.router.route.item === 'invite');
+  const step = $derived<PairingStep | null>(
+    pairing.step ?? (isInviting && next !== undefined ? { kind: 'comparing', request: next } : null),
+  );
+  const hasCompany = $derived((overview?.members.total ?? 0) > 1);
+  const isDone = $derived(step?.kind === 'joined' && hasCompany && overview?.self.undecided === false);
+
+  $effect(() => pairing.observe(overview?.requests ?? []));
+  $effect(() => {
+    if (pairing.step === null) return;
+    if (app.paused) app.togglePaused();
+    if (pairing.step.kind === 'waiting') answered = [...untrack(() => answered), pairing.step.partner.words.join()];
+  });
+  // The last step gives way to the next machine, and to wherever a drop or a link leads.
+  $effect(() => {
+    if (isDone && next !== undefined) pairing.close();
+  });
+  $effect(() => {
+    void app.router.route;
+    untrack(() => step?.kind === 'joined' && pairing.close());
+  });
+
+  function decline({ id, words, agreed }: PairingRequest): void {
+    answered = [...answered, words.join()];
+    pairing.close();
+    if (!agreed) void app.notices.attempt(() => app.client.swarm.decide({ id, admit: false }));
+  }
+
+  const close = (): void => (step?.kind === 'comparing' ? decline(step.request) : pairing.close());
+</script>
+
+{#if step !== null}
+  <Dialog title={t('pairing.title')} busy={!isDone} anchored onclose={close}>
+    {#if step.kind === 'connecting'}
+      <PairingFrame
+        at={0}
+        title={step.name === null ? t('firstRun.findingInviter') : t('pairing.connecting', { name: step.name })}
+      >
+        <Skeleton rows={2} />
+      </PairingFrame>
+    {:else if step.kind === 'comparing'}
+      {#key step.request.words.join()}<CompareStep request={step.request} ondecline={close} />{/key}
+    {:else if step.kind === 'failed'}
+      <PairingFrame at={0} title={t('pairing.failed')}>
+        <p role="alert">{translated(step.failure.message)}</p>
+        <p class="hint">{translated(step.failure.hint ?? '')}</p>
+        {#snippet buttons()}<button type="button" class="button" onclick={close}>{t('desktop.ok')}</button>{/snippet}
+      </PairingFrame>
+    {:else if step.kind === 'joined' && hasCompany && overview?.swarm}
+      <JoinedSteps partner={step.partner} swarm={overview.swarm.name} />
+    {:else}
+      {@const { name, words, caution } = step.partner}
+      <PairingFrame
+        at={1}
+        title={name === null ? t('firstRun.awaitingApproval') : t('pairing.awaitingOtherSide', { name })}
+      >
+        <p>{name === null ? t('firstRun.compareWords') : t('pairing.confirmThere')}</p>
+        <PairingWords {words} {caution} />
+      </PairingFrame>
+    {/if}
+  </Dialog>
+{/if}
+<div aria-live="polite">
+  {#if step === null && next !== undefined}
+    <section class="card" aria-label={t('pairing.title')}>
+      <h2>{t('pairing.title')}</h2>
+      {#key next.words.join()}<CompareStep request={next} ondecline={() => decline(next)} />{/key}
+      {#if requests.length > 1}<p class="hint">{t('common.moreItems', { count: requests.length - 1 })}</p>{/if}
+    </section>
+  {/if}
+</div>
+
+<style>
+  /* As high on the screen as the dialog that follows it. */
+  section {
+    position: fixed;
+    inset-block-start: 10vh;
+    inset-inline-end: min(28px, 3vw);
+    z-index: 30;
+    display: grid;
+    gap: 14px;
+    width: min(440px, calc(100vw - 24px));
+    max-height: 85vh;
+    overflow-y: auto;
+    padding: 18px 20px 20px;
+    border-color: var(--accent-fill);
+    box-shadow: var(--shadow-large);
+  }
+</style>

@@ -1,0 +1,29 @@
+<script lang="ts">
+  import { useApp } from '../../state/app.svelte.ts';
+
+  /** Renders nothing; tells the desktop app whether anything would be lost with this page when its window closes. */
+  const app = useApp();
+  /** Small forms keep their state in their fields. */
+  let edited = $state.raw<readonly (HTMLInputElement | HTMLTextAreaElement)[]>([]);
+
+  function noteEdit({ target }: Event): void {
+    const isField = target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement;
+    if (isField && ['text', 'textarea', 'number'].includes(target.type))
+      edited = [...edited.filter((field) => field !== target && field.isConnected), target];
+  }
+
+  const hasTypedText = $derived.by(() => {
+    // No event says that a field was removed or reset.
+    void [app.clock.elapsedMs, app.router.route];
+    return edited.some((field) => field.isConnected && field.value !== '' && !field.closest('[data-guarded]'));
+  });
+  const hasDraft = $derived(
+    !app.draft.isEmpty || !app.sendDraft.isEmpty || app.savedJobFiles.chosen.length > 0 || app.router.guard !== null,
+  );
+  const isBusy = $derived(app.notices.pending > 0 || app.ports.list.length > 0 || app.pairing.isInProgress);
+  const isNeeded = $derived(hasTypedText || hasDraft || isBusy);
+
+  $effect(() => window.skein?.keepPage(isNeeded));
+</script>
+
+<svelte:window oninput={noteEdit} />

@@ -21,6 +21,7 @@ export const usage = `usage: npm run bench -- [--quick]
        npm run bench -- load [OPTIONS]
        npm run bench -- placement
        npm run bench -- reconnect
+       npm run bench -- desktop
        npm run bench -- speedup [OPTIONS]
        npm run bench -- swarm [OPTIONS]
        npm run bench -- tasks|split|here [OPTIONS]
@@ -137,7 +138,7 @@ function count(
 
 /** Which bench to run, and how. */
 export type BenchRequest =
-  | { readonly bench: 'help' | 'placement' | 'reconnect' }
+  | { readonly bench: 'help' | 'placement' | 'reconnect' | 'desktop' }
   | { readonly bench: 'swarm'; readonly quick: boolean }
   | { readonly bench: 'aged'; readonly options: AgedOptions }
   | { readonly bench: 'sizes'; readonly options: SizesOptions }
@@ -161,7 +162,7 @@ export function parseBenchArguments(args: readonly string[]): BenchRequest {
   if (what === 'coordination') return { bench: 'coordination', options: coordinationOptions(values) };
   if (what === 'files') return { bench: 'files', options: filesOptions(values) };
   if (what === 'household') return { bench: 'household', options: householdOptions(values) };
-  if (what === 'placement' || what === 'reconnect') return { bench: what };
+  if (what === 'placement' || what === 'reconnect' || what === 'desktop') return { bench: what };
   if (what === 'tasks' || what === 'split' || what === 'here')
     return {
       bench: 'tasks',

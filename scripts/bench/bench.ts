@@ -15,10 +15,12 @@
  * - `reconnect`: how soon members reconnect after network faults.
  * - `placement`: placement strategies, compared in simulated time.
  * - `window`: UI responsiveness with a lot of data.
+ * - `desktop`: the app in the tray, compared with an empty Electron app.
  */
 import { runAged } from './aged/run.ts';
 import { usage, UsageError, parseBenchArguments } from './arguments.ts';
 import { runCoordination } from './coordination.ts';
+import { runDesktop } from './desktop/run.ts';
 import { runFiles } from './files/run.ts';
 import { runHousehold } from './household/run.ts';
 import { runLoadBench } from './load/run.ts';
@@ -43,6 +45,8 @@ async function main(): Promise<number> {
       return runAged(request.options);
     case 'coordination':
       return runCoordination(request.options);
+    case 'desktop':
+      return runDesktop();
     case 'files':
       return runFiles(request.options);
     case 'household':

@@ -10,7 +10,7 @@ import { until } from '../swarm/node-process.ts';
 import { installPackages, mayInstallPackages } from '../tools/system-tools.ts';
 
 const packages = [
-  ...['xvfb', 'xfwm4', 'xfce4-panel', 'xfce4-notifyd', 'thunar', 'dbus-x11', 'xdg-utils'],
+  ...['xvfb', 'xfwm4', 'xfce4-panel', 'xfce4-notifyd', 'thunar', 'dbus-x11', 'xdg-utils', 'p7zip-full'],
   ...['locales-all', 'fonts-liberation', 'adwaita-icon-theme', 'librsvg2-common'],
   ...['xdotool', 'wmctrl', 'xclip', 'x11-utils', 'socat', 'curl', 'imagemagick', 'iproute2', 'bubblewrap'],
   // Chromium depends on all the other libraries that Electron needs.
@@ -38,6 +38,11 @@ export interface DesktopWindow {
   readonly title: string;
 }
 
+export interface DesktopOptions {
+  readonly screen?: string;
+  readonly hasTray?: boolean;
+}
+
 /** An Xfce session on an emulated machine. Its user is not root, since Chromium's sandbox refuses that. */
 export class Desktop {
   readonly name: string;
@@ -53,7 +58,11 @@ export class Desktop {
   }
 
   /** `name` becomes the host name. */
-  static async logIn(name: string, namespace: Namespace): Promise<Desktop> {
+  static async logIn(
+    name: string,
+    namespace: Namespace,
+    { screen = '1440x900', hasTray = true }: DesktopOptions = {},
+  ): Promise<Desktop> {
     const folder = await mkdtemp(join(tmpdir(), `skein-${name}-`));
     const panel = join(folder, '.config/xfce4/xfconf/xfce-perchannel-xml/xfce4-panel.xml');
     await mkdir(dirname(panel), { recursive: true });
@@ -66,12 +75,13 @@ export class Desktop {
     desktop.start([
       'Xvfb',
       display,
-      ...'-screen 0 1440x900x24 -nolisten tcp -nolisten unix -noreset -displayfd 1'.split(' '),
+      ...`-screen 0 ${screen}x24 -nolisten tcp -nolisten unix -noreset -displayfd 1`.split(' '),
     ]);
     await desktop.run('dbus-daemon', '--session', '--fork', `--address=unix:path=${folder}/.run/bus`);
     await until('the screen', hangMs, () => desktop.run('xdotool', 'getmouselocation'));
     desktop.start(['xfwm4', '--compositor=off']);
     await until('the window manager', hangMs, () => desktop.run('wmctrl', '-m'));
+    if (!hasTray) return desktop;
     desktop.start(['xfce4-panel']);
     await until('the tray', hangMs, () => desktop.trayIcons());
     return desktop;
@@ -99,8 +109,9 @@ export class Desktop {
 
   /** The windows that are on the screen or minimised. */
   async windows(): Promise<readonly DesktopWindow[]> {
-    // wmctrl fails if a window closes while it reads the list.
-    const list = await until('the list of windows', hangMs, () => this.run('wmctrl', '-lp'));
+    // wmctrl fails if there is no window, and if one closes while it reads the list.
+    const script = 'wmctrl -lp || ! xprop -root _NET_CLIENT_LIST | grep -q 0x';
+    const list = await until('the list of windows', hangMs, () => this.run('sh', '-c', script));
     const rows = list.matchAll(/^(\S+) +\S+ +(\d+) +\S+ (.*)$/gm);
     return [...rows].map(([, id = '', pid, title = '']) => ({ id, pid: Number(pid), title }));
   }
@@ -115,6 +126,15 @@ export class Desktop {
     const get = ['org.freedesktop.DBus.Properties.Get', `string:${watcher}`, 'string:RegisteredStatusNotifierItems'];
     const reply = await this.run('dbus-send', '--print-reply', `--dest=${watcher}`, '/StatusNotifierWatcher', ...get);
     return reply.match(/string "/g)?.length ?? 0;
+  }
+
+  /** Returns a function that reads the notifications sent from now on, as `dbus-monitor` prints them. */
+  async watchNotifications(): Promise<() => string> {
+    let printed = '';
+    const { stdout } = this.start(['dbus-monitor', "member='Notify'"]);
+    stdout.setEncoding('utf8').on('data', (chunk: string) => (printed += chunk));
+    await until('dbus-monitor', hangMs, async () => printed.includes('NameLost') || null);
+    return () => printed.replaceAll(/array of bytes \[[^\]]*/g, '');
   }
 
   async screenshot(file: string): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * `npm run package -- [--dir] [--output DIR] [--electron-dist DIR [--linux|--win|--mac] [--arch x64|arm64]]`: builds
- * everything and packages the desktop app with electron-builder. If Electron cannot be had, `--dir` on Linux uses a stub
+ * `npm run package -- [--dir | --target tar.gz] [--output DIR] [--electron-dist DIR [--linux|--win|--mac] [--arch CPU]]`:
+ * builds everything and packages the desktop app with electron-builder. If Electron cannot be had, `--dir` on Linux uses a stub
  * folder: the resources are real, the executable is not, and the output says so.
  *
  * `npm run package -- --headless [--platform linux-arm64 … | all] [--deb]` packages the parts that need no Electron, by
@@ -94,6 +94,7 @@ async function main(): Promise<void> {
     options: {
       ...{ dir: flag, linux: flag, win: flag, mac: flag, 'electron-dist': { type: 'string' } },
       ...{ arch: { type: 'string', default: process.arch }, output: { type: 'string' } },
+      target: { type: 'string', multiple: true, default: [] },
       ...{ headless: flag, deb: flag, platform: { type: 'string', multiple: true } },
     },
   });
@@ -124,7 +125,7 @@ async function main(): Promise<void> {
     arch: values.arch,
     electronDist: dist.folder,
     isStandIn: dist.isStandIn,
-    targets: values.dir === true ? ['dir'] : [],
+    targets: values.dir === true ? ['dir'] : values.target,
     output,
   });
   await verify(output);

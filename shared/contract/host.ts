@@ -16,6 +16,8 @@ export const host = {
       isReplaced: z.boolean(),
       /** The answer to `checkInstalled`. Skein 0.4 takes no input here or in `restart`. */
       installedVersion: z.optional(z.string()),
+      /** The Node.js that runs the node. Skein 0.5 does not report it. */
+      executable: z.optional(z.string()),
       /** The node's command-line arguments. */
       args: z.array(z.string()),
       /** The variables of the node's environment that hide graphics cards. */

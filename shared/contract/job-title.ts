@@ -1,5 +1,7 @@
-import type { Job } from './tasks.ts';
-import { t } from '../language/i18n.ts';
+import { taskStatusOf } from './task-status.ts';
+import type { Job, Task } from './tasks.ts';
+import { t, translated } from '../language/i18n.ts';
+import { storedText } from '../language/message.ts';
 
 /** Such as “Shrink photos · Holiday”. A job that is not from a recipe has its name. */
 export function jobTitle({ name, source }: Pick<Job, 'name' | 'source'>): string {
@@ -12,7 +14,13 @@ export function jobTitle({ name, source }: Pick<Job, 'name' | 'source'>): string
 
 /** What ImageMagick, FFmpeg, Tesseract and qpdf say about a damaged input, or one of the wrong kind. */
 const unreadable =
-  /no images defined|no decode delegate|improper image header|not a jpeg|insufficient image data|corrupt|invalid data found|error opening input|moov atom|cannot be read|can't find startxref/i;
+  /no (images|pixels) defined|no decode delegate|improper image header|not a jpeg|insufficient image data|corrupt|invalid data found|error opening input|moov atom|cannot be read|can't find startxref/i;
 
 export const describeFileFailure = (name: string, lastError: string): string =>
   unreadable.test(lastError) ? t('jobs.fileUnreadable', { name }) : t('jobs.fileFailed', { name });
+
+/** The program's last error line if it has failed by itself, without ImageMagick's source position; else Skein's reason. */
+export const failureCause = (task: Task, lastError: string): string =>
+  task.attempts.at(-1)?.exitCode && lastError !== ''
+    ? lastError.replace(/ @ \w+\/\S+$/, '')
+    : translated(storedText(taskStatusOf(task).text));

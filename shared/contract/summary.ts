@@ -44,6 +44,7 @@ export const summarySchema = z.object({
   swarm: z.nullable(z.string()),
   state: z.enum(swarmStates),
   self: z.object({ kind: machineStatusSchema.shape.kind, tasks: z.number(), paused: pauseSchema, rests: textSchema }),
+  isAdmin: z.boolean(),
   /** The tasks that run in the whole swarm. */
   running: z.number(),
   machines: z.array(
@@ -54,6 +55,17 @@ export const summarySchema = z.object({
   requests: z.array(z.object({ name: z.string(), words: z.array(z.string()), swarm: z.optional(z.string()) })),
   questions: z.array(z.object({ from: z.string(), program: z.string(), command: z.string() })),
   arrivals: z.array(z.object({ id: z.number(), from: z.string(), content: textSchema, text: z.string() })),
+  /** The outgoing transfers that were declined or have failed. */
+  unsent: z.array(
+    z.object({
+      id: z.number(),
+      at: wallTimeSchema,
+      to: z.string(),
+      content: textSchema,
+      isDeclined: z.boolean(),
+      note: textSchema,
+    }),
+  ),
   /** The locks that were taken from this machine by force. */
   lostLocks: z.array(z.object({ name: z.string(), at: wallTimeSchema, remark: textSchema })),
   /** Who has disconnected this machine for a drill, if that was another machine. */
@@ -91,7 +103,7 @@ interface JobDetails extends Unrendered<Job> {
 interface Views {
   readonly overview: Unrendered<Overview>;
   readonly jobs?: readonly JobDetails[];
-  readonly peers?: readonly Unrendered<Pick<Peer, 'id' | 'name' | 'self' | 'status' | 'addresses'>>[];
+  readonly peers?: readonly Unrendered<Pick<Peer, 'id' | 'name' | 'self' | 'role' | 'status' | 'addresses'>>[];
   readonly transfers?: readonly Unrendered<UserTransfer>[];
   readonly locks?: readonly Unrendered<Lock>[];
   readonly drill?: DrillsView['own'];
@@ -110,6 +122,7 @@ export function summarize({
     swarm: overview.swarm?.name ?? null,
     state: overview.state,
     self: { kind: status.kind, tasks: status.tasks, paused, rests },
+    isAdmin: peers.some(({ self, role }) => self && role === 'admin'),
     running: taskTotalsOf(overview.tasks).running,
     machines: peers.map(({ id, name, self, status: { kind }, addresses }) => ({
       name,
@@ -130,6 +143,16 @@ export function summarize({
       content: describeTransferContent(transfer),
       text: transfer.text?.slice(0, textCharsMax) ?? '',
     })),
+    unsent: transfers
+      .filter(({ incoming, state }) => !incoming && (state === 'declined' || state === 'failed'))
+      .map(({ id, at, machine, state, note, ...content }) => ({
+        id,
+        at,
+        to: machine.name,
+        content: describeTransferContent(content),
+        isDeclined: state === 'declined',
+        note,
+      })),
     lostLocks: locks.flatMap(({ name, history }) =>
       history
         .filter(({ node, cause }) => node.id === selfId && cause === 'forced')

@@ -1,10 +1,9 @@
 import type { SkeinClient } from '../contract/client.ts';
 import type { JobSummary } from '../contract/summary.ts';
-import { taskStatusOf } from '../contract/task-status.ts';
 import type { SystemNotification } from '../domain/notification.ts';
 import { t, translated } from '../language/i18n.ts';
 import { storedText } from '../language/message.ts';
-import { describeFileFailure, jobTitle } from '../contract/job-title.ts';
+import { describeFileFailure, failureCause, jobTitle } from '../contract/job-title.ts';
 
 type Client = Pick<SkeinClient, 'tasks'>;
 
@@ -41,7 +40,7 @@ async function firstFailure({ id, source, taskCount }: JobSummary, { tasks }: Cl
   const [task] = (await tasks.show({ selector, failedFirst: true, limit: 1 })).view.tasks;
   if (task === undefined) return null;
   const errors = task.state === 'failed' ? (await tasks.lastErrors({ selector, tasks: [task.index] })).errors : [];
-  const cause = errors[0]?.text ?? translated(storedText(taskStatusOf(task).text));
+  const cause = failureCause(task, errors[0]?.text ?? '');
   if (task.label === null || (taskCount === 1 && source === undefined)) return cause;
   return `${describeFileFailure(task.label, cause)}\n${cause}`;
 }

@@ -30,7 +30,8 @@ export class NotificationDetector {
     const ownJobs = summary.jobs.filter(({ from }) => from === null);
     const current = new Map([...awaitingAnswer(summary), ...this.#problems(summary, ownJobs)]);
     for (const [key, notification] of current) if (!this.#announced.has(key)) this.#show(notification);
-    this.#announced = new Set(current.keys());
+    // A node that is starting lists nothing yet.
+    this.#announced = new Set([...current.keys(), ...(summary.swarm === null ? this.#announced : [])]);
     const ended = this.#takeEnded(ownJobs).filter(
       (job) => (job.endedAt ?? 0) - job.submittedAt >= longJobMs || (hasFailed(job) && !job.isAwaited),
     );
@@ -49,7 +50,7 @@ export class NotificationDetector {
     return ended;
   }
 
-  *#problems({ lostLocks, drillBy }: Summary, jobs: readonly JobSummary[]): Generator<Keyed> {
+  *#problems({ lostLocks, unsent, drillBy }: Summary, jobs: readonly JobSummary[]): Generator<Keyed> {
     for (const job of jobs.filter(({ isBlocked }) => isBlocked)) {
       const title = t('jobs.jobBlocked', { name: jobTitle(job) });
       yield [`job ${job.id}`, { kind: 'jobs', title, body: nodeText(job.reason), route: `#/tasks/${job.id}` }];
@@ -58,6 +59,11 @@ export class NotificationDetector {
       const title = t('locks.lost', { name, remark: nodeText(remark) });
       const route = `#/locks/${encodeURIComponent(name)}`;
       yield [`lock ${at} ${name}`, { kind: 'locks', title, body: t('locks.lostHint'), route }];
+    }
+    for (const { id, to, content, isDeclined, note } of unsent.filter(({ at }) => at > this.#startedAt)) {
+      const title = t('send.notDelivered', { name: to, content: nodeText(content) });
+      const body = isDeclined ? t('send.declined') : nodeText(note);
+      yield [`unsent ${id}`, { kind: 'arrivals', title, body, route: '#/send' }];
     }
     if (drillBy === null) return;
     const title = t('machines.localDrillNotice', { name: drillBy });

@@ -8,8 +8,10 @@
   interface Props {
     segments: readonly Segment[];
     total: number;
+    /** How much of the unfinished items is done, counted in items. */
+    partial?: number;
   }
-  const { segments, total }: Props = $props();
+  const { segments, total, partial = 0 }: Props = $props();
   const shown = $derived(segments.filter((segment) => segment.count > 0));
   const words = $derived(shown.map((segment) => `${segment.count} ${segment.label}`).join(', '));
 </script>
@@ -23,7 +25,8 @@
   {#each shown as segment (segment.label)}
     <span class={segment.pattern} style:flex-grow={segment.count}></span>
   {/each}
-  <span style:flex-grow={Math.max(0, total - shown.reduce((sum, segment) => sum + segment.count, 0))}></span>
+  {#if partial > 0}<span class="good opacity-50" style:flex-grow={partial}></span>{/if}
+  <span style:flex-grow={Math.max(0, total - partial - shown.reduce((sum, segment) => sum + segment.count, 0))}></span>
 </div>
 
 <style>

@@ -216,7 +216,7 @@ export class App {
 }
 
 /** Browser storage, or null if it is disabled; preferences then last as long as the window. */
-function localStorageOf(page: Window): Storage | null {
+export function localStorageOf(page: Window): Storage | null {
   try {
     return page.localStorage;
   } catch {

@@ -3,10 +3,10 @@ import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { TestContext } from 'vitest';
-import { Desktop } from '../../scripts/desktop/desktop.ts';
+import { Desktop, type DesktopOptions } from '../../scripts/desktop/desktop.ts';
 import { Namespace } from '../../scripts/lan/namespace.ts';
 import { InspectedApp } from './inspected-app.ts';
-import { RunningApp } from './running-app.ts';
+import { RunningApp } from '../../scripts/desktop/running-app.ts';
 
 export const root = join(import.meta.dirname, '../..');
 /** The folder that `npm run test:desktop` has packed. */
@@ -45,9 +45,9 @@ export class Computer {
   }
 
   /** Without a namespace on a LAN, the computer has only loopback. */
-  static async create(name = 'laptop', namespace?: Namespace): Promise<Computer> {
+  static async create(name = 'laptop', namespace?: Namespace, options?: DesktopOptions): Promise<Computer> {
     await provideInspectable();
-    return new Computer(await Desktop.logIn(name, namespace ?? (await Namespace.create())));
+    return new Computer(await Desktop.logIn(name, namespace ?? (await Namespace.create()), options));
   }
 
   /** Starts the app exactly as it was packed. */
@@ -73,6 +73,19 @@ export class Computer {
   /** Runs the bundled command line, and returns its output. */
   skein(...args: readonly string[]): Promise<string> {
     return this.desktop.run(join(installation, 'resources/skein/skein'), ...args);
+  }
+
+  /** Starts a node without the app, as the only member of a swarm. */
+  async startSwarm(...flags: readonly string[]): Promise<void> {
+    await this.skein('daemon', 'start', ...onLoopback, ...flags);
+    await this.skein('init', 'flock');
+  }
+
+  /** Starts a second node, named “desk”, and returns its command line. */
+  async startDesk(): Promise<Computer['skein']> {
+    const desk = (...args: readonly string[]) => this.skein('--home', 'desk', ...args);
+    await desk('daemon', 'start', '--name', 'desk', ...onLoopback);
+    return desk;
   }
 
   /** Null while no node runs on the home. */

@@ -1,5 +1,5 @@
 /** The window, menus, tray and dialogs of one app. Each test continues where the one before it ended. */
-import { readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
@@ -73,22 +73,6 @@ test('picking files returns their paths, and the next picker opens in that folde
   ]);
 });
 
-test('a notification reaches the desktop, and a click on it opens its route, also after a garbage collection', async () => {
-  let bus = '';
-  computer.desktop.start(['dbus-monitor', "member='Notify'"]).stdout.on('data', (chunk) => (bus += String(chunk)));
-  await expect.poll(() => bus).toContain('NameLost');
-  await computer.desktop.run('xdotool', 'windowminimize', (await computer.desktop.window(/Test flock/)).id);
-  await expect
-    .poll(() => page.evaluate('window.skein.notify("Done", "All 3 tasks succeeded", "#/tasks/1")'))
-    .toBe(true);
-  await expect.poll(() => bus).toMatch(/"Done"\s+string "All 3 tasks succeeded"/);
-
-  await app.send('HeapProfiler.collectGarbage');
-  await app.inMain(({ receivers }) => receivers['show']?.deref()?.emit('click'));
-  await app.sees('through the helper');
-  await expect.poll(() => page.url()).toBe('app://skein/index.html#/tasks/1');
-});
-
 test('the tray shows the status and has a complete menu', async () => {
   await app.traySays('in Test flock');
   expect(await computer.desktop.trayIcons()).toBe(1);
@@ -106,8 +90,7 @@ test('the tray shows the status and has a complete menu', async () => {
       'Quit',
     ]),
   );
-  // The tray polls every few seconds, so it may still show the icon from when a task was running.
-  await expect.poll(async () => (await app.recorded('createFromPath')).at(-1)).toMatch(/tray.idle-on-light\.png$/);
+  await expect.poll(async () => (await app.recorded('createFromPath')).at(-1)).toMatch(/tray.idle-tile\.png$/);
   // Electron makes an empty image of a missing file.
   for (const image of new Set(await app.recorded('createFromPath')))
     expect(
@@ -118,7 +101,7 @@ test('the tray shows the status and has a complete menu', async () => {
 test('the tray copies a join link and a machine’s address', async () => {
   await app.pick('tray', 'Copy join link');
   await expect.poll(clipboard).toMatch(/^skein:\/\/join\//);
-  await app.pick('tray', 'Machines', 'laptop (this machine): Idle');
+  await app.pick('tray', 'Machines', 'laptop (this machine): Online');
   await expect.poll(clipboard).toContain('12D3Koo');
   expect(await app.inMain(({ mainErrors }) => mainErrors)).toEqual([]);
 });
@@ -127,11 +110,13 @@ test('the menus use the language chosen in the window', async () => {
   const labels = async () => [...(await app.labels('application')), ...(await app.labels('tray'))];
   const choose = (label: string) => page.selectOption('label:has-text("Sprache") select', { label });
   await app.pick('application', 'Skein', 'Settings');
+  await page.waitForURL(/settings$/);
+  await page.getByRole('tab', { name: 'App' }).click();
   await choose('Deutsch');
   try {
     await expect
       .poll(labels)
-      .toEqual(expect.arrayContaining(['Bearbeiten', 'Diesen Rechner pausieren', 'laptop (dieser Rechner): Frei']));
+      .toEqual(expect.arrayContaining(['Bearbeiten', 'Diesen Rechner pausieren', 'laptop (dieser Rechner): Online']));
     await app.sees('Kommandozeile installieren');
   } finally {
     await choose('English');
@@ -171,6 +156,8 @@ test('the app notifies the node when its user is back', async () => {
 test('the switch in Settings adds and removes an autostart entry', async () => {
   const entry = (): Promise<string> => computer.read('.config/autostart/net.skein.desktop.desktop');
   await app.pick('application', 'Skein', 'Settings');
+  await page.waitForURL(/settings$/);
+  await page.getByRole('tab', { name: 'App' }).click();
   await page.click('label:has-text("Start Skein when I log in") input:enabled');
   await expect.poll(entry).toContain(`Exec="${inspectableExecutable}" --hidden`);
   await page.click('label:has-text("Start Skein when I log in") input:enabled:checked');
@@ -190,17 +177,73 @@ test('“Install the command line” links the bundled one, and replaces no othe
   expect(await readFile(link, 'utf8')).toBe('mine');
 });
 
-test('closing the window asks once and hides it, and a click on the tray or a second launch brings it back', async () => {
-  const close = () => computer.desktop.run('wmctrl', '-c', 'Test flock');
-  await close();
-  await app.answer('Keep running');
-  await expect.poll(() => app.isShown()).toBe(false);
-  // The panel has only this icon.
-  await computer.desktop.run('xdotool', 'mousemove', '24', '14', 'click', '1');
-  await expect.poll(() => app.isShown()).toBe(true);
-  await close();
-  await expect.poll(() => app.isShown()).toBe(false);
-  expect(await app.unansweredBoxes()).toEqual([]);
-  await computer.launchAgain();
-  await expect.poll(() => app.isShown()).toBe(true);
+test('About has the version and an icon that the desktop can read', async () => {
+  const { applicationVersion, iconPath } = (await app.recorded('setAboutPanelOptions')).at(-1) as Record<
+    string,
+    string
+  >;
+  expect(await computer.skein('--version')).toContain(applicationVersion);
+  expect(await computer.desktop.run('identify', String(iconPath))).toContain('PNG 256x256');
+});
+
+test('an invitation that is clicked inside a swarm says what to do', async () => {
+  await computer.launchAgain([invitation]);
+  await app.sees('This machine is already in “Test flock”');
+  await app.click('Leave in Settings…');
+  await expect.poll(() => page.locator(':focus').innerText()).toBe('Leave the swarm');
+});
+
+test('a changed permission is never dropped without a question', async () => {
+  const answer = (name: string) => page.getByRole('dialog').getByRole('button', { name }).click();
+  await app.visit('Settings');
+  await page.getByLabel('Nobody else').check();
+  await page.getByRole('tab', { name: 'Storage' }).click();
+  await answer('Keep editing');
+  await app.visit('Locks');
+  expect(await computer.skein('accept')).toContain('everyone');
+  await answer('Save');
+  await page.waitForURL(/locks$/);
+
+  await app.visit('Settings');
+  await page.getByLabel('Everyone in the swarm').check();
+  await app.pick('tray', 'Submit files…');
+  await answer('Discard');
+  await app.sees('Shrink photos');
+  expect(JSON.stringify(JSON.parse(await computer.skein('accept', '--json')))).toContain('"from":"nobody"');
+});
+
+test('another page starts at its top', async () => {
+  await app.inMain(({ contents }) => contents().setZoomLevel(4));
+  await page.getByRole('main').evaluate((main) => main.scrollTo(0, 200));
+  await page.evaluate('location.hash = "#/settings"');
+  await app.sees('Run work from');
+  expect(await page.getByRole('main').evaluate((main) => main.scrollTop)).toBe(0);
+});
+
+test('error output of a task that succeeds is shown as ordinary text', async () => {
+  const job = await computer.skein('submit', '--', 'sh', '-c', 'echo frame=$((6*7)) >&2');
+  await page.evaluate(`location.hash = "#/tasks/${job.trim()}?tab=output"`);
+  expect(await page.locator('.line', { hasText: 'frame=42' }).innerText()).toMatch(/^1\s+frame=42\s*$/);
+});
+
+test('diagnostics have versions, findings and the log, but no secrets, also without a node', async () => {
+  const link = /skein:\S+/.exec(await computer.skein('invite', '--yes'))?.[0] ?? '';
+  await computer.skein('run', '--env', 'KEY=private-value', '--', 'echo', 'private-word');
+  const quoting = { level: 40, msg: 'a hook failed', reason: `spawn private-hook ${link} ENOENT` };
+  await appendFile(join(computer.home, 'node.log'), `${JSON.stringify(quoting)}\nError: private-crash\n`);
+  const token = (await computer.read('.local/share/skein/api-token')).trim();
+  const save = async (name: string): Promise<string> => {
+    await app.pick('application', 'Help', 'Save diagnostics…');
+    await app.inDialog(['key', 'ctrl+a'], ['type', name], ['key', 'alt+s']);
+    await expect
+      .poll(() => computer.read(`Downloads/${name}`))
+      .toContain('"a hook failed","reason":"(withheld) ENOENT"');
+    return computer.read(`Downloads/${name}`);
+  };
+  const report = await save('report.txt');
+  expect(report).toMatch(/Electron \d+.*laptop \(12D3.*doctor\n\[(good|notice|bad)\]/s);
+  for (const secret of ['private-', link.slice(13, 60), token]) expect(report).not.toContain(secret);
+  await computer.skein('daemon', 'stop');
+  await app.traySays('Skein is stopped');
+  expect(await save('stopped.txt')).toContain('“stopped”');
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { Computer, onLoopback } from './computer.ts';
-import type { RunningApp } from './running-app.ts';
+import type { RunningApp } from '../../scripts/desktop/running-app.ts';
 
 let computer: Computer;
 let app: RunningApp;
@@ -61,8 +61,11 @@ test('the page has no Node, and only the functions that the preload exposes', as
   expect(added).toEqual(['skein']);
   expect(await page.evaluate('Object.keys(window.skein).sort()')).toEqual([
     'installCommand',
+    'keepPage',
     'loginItem',
+    'mute',
     'notify',
+    'onOpened',
     'pathsOf',
     'pickFiles',
     'platform',

@@ -41,7 +41,7 @@ const fetchPage = (address: string) =>
   }, address);
 
 test('an unsupported language is refused', async () => {
-  const request = { verb: 'speak', language: 'xx', locale: 'xx' };
+  const request = { verb: 'speak', language: 'xx' };
   await expect(invokeAs({ url: ownPage, parent: null }, request)).rejects.toThrow(/speak takes a language/);
 });
 

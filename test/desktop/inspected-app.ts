@@ -4,7 +4,7 @@ import { expect } from 'vitest';
 import { WebSocket } from 'ws';
 import { until } from '../../scripts/swarm/node-process.ts';
 import { installProbe, type Probe } from './main-process-probe.ts';
-import { hangMs, RunningApp } from './running-app.ts';
+import { hangMs, RunningApp } from '../../scripts/desktop/running-app.ts';
 
 type MenuName = keyof Probe['menus'];
 
@@ -61,6 +61,10 @@ export class InspectedApp extends RunningApp {
   /** The first argument of each call of a recorded method, oldest first. */
   recorded(method: string): Promise<unknown[]> {
     return this.inMain(({ calls }, name) => calls[name]?.map(([first]) => first) ?? [], method);
+  }
+
+  pageCount(): Promise<number> {
+    return this.inMain(({ electron }) => electron.webContents.getAllWebContents().length);
   }
 
   async traySays(text: string): Promise<void> {

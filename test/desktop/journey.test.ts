@@ -1,12 +1,11 @@
 /** The main job, on the app exactly as it is packed. Each test continues where the one before it ended. */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Locator } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Network } from '../../scripts/lan/network.ts';
 import { Computer } from './computer.ts';
-import { dragFirstItem } from './file-manager.ts';
-import type { RunningApp } from './running-app.ts';
+import { dragFirstItem } from '../../scripts/desktop/file-manager.ts';
+import type { RunningApp } from '../../scripts/desktop/running-app.ts';
 
 const photos = ['IMG_1', 'IMG_2', 'IMG_3', 'IMG_4', 'IMG_5', 'IMG_6'];
 
@@ -40,16 +39,9 @@ async function install(name: string): Promise<Machine> {
   return machine;
 }
 
-/** Clicks an entry of the navigation, and returns the page's content. */
-async function visit({ app }: Machine, name: string): Promise<Locator> {
-  const page = await app.page();
-  await page.getByRole('navigation').getByRole('link', { name }).first().click();
-  return page.getByRole('main');
-}
-
 /** Returns a function that reads the row that names `subject`, on a page of this machine. */
 async function rowOf(machine: Machine, pageName: string, subject: string) {
-  const row = (await visit(machine, pageName)).getByRole('row', { name: subject });
+  const row = (await machine.app.visit(pageName)).getByRole('main').getByRole('row', { name: subject });
   return () => row.innerText();
 }
 
@@ -72,12 +64,27 @@ afterAll(async () => {
 });
 
 test('two new apps find each other, and pair by the same four words', async () => {
+  const field = (await boris.app.page()).getByLabel('Name of the swarm');
+  await field.focus();
   await anna.app.click('Start a swarm together with boris');
   const wordsOn = async ({ app }: Machine) => (await app.page()).locator('.words span').allInnerTexts();
   await expect.poll(() => wordsOn(anna)).toHaveLength(4);
   await expect.poll(() => wordsOn(boris)).toEqual(await wordsOn(anna));
-  for (const { app } of [boris, anna]) await app.click(/^Same words/);
-  for (const { app } of machines) await app.click(/^Yes, for all/);
+  // Only the user who has asked gets a dialog.
+  expect(await (await anna.app.page()).getByRole('dialog').count()).toBe(1);
+  expect(await field.evaluate((input) => input === document.activeElement)).toBe(true);
+  const confirmAndAllow = async ({ app }: Machine): Promise<void> => {
+    const boxOf = async (name: RegExp) =>
+      (await app.page())
+        .getByRole('button', { name })
+        .evaluate((button) => button.getBoundingClientRect().toJSON() as DOMRect);
+    const confirmed = await boxOf(/^Same words/);
+    await app.click(/^Same words/);
+    expect((await boxOf(/^Yes, for all/)).bottom).toBeLessThan(confirmed.top);
+    await app.click(/^Yes, for all/);
+    await app.click('Done');
+  };
+  await Promise.all(machines.map(confirmAndAllow));
   for (const { computer } of machines) await expect.poll(() => computer.skein('accept')).toContain('everyone');
 });
 

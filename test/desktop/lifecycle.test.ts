@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { until } from '../../scripts/swarm/node-process.ts';
 import { isProcessAlive } from '../../src-main/hosts/process-alive.ts';
 import { Computer, inspectableExecutable, installation, onLoopback, root } from './computer.ts';
-import { hangMs, type RunningApp } from './running-app.ts';
+import { hangMs, type RunningApp } from '../../scripts/desktop/running-app.ts';
 
 describe('the desktop app and its node', () => {
   let computer: Computer;
@@ -17,8 +17,7 @@ describe('the desktop app and its node', () => {
 
   const other = (...args: string[]): Promise<string> => computer.skein('--home', 'other', ...args);
   const startHeadless = async (...flags: string[]): Promise<number | null> => {
-    await computer.skein('daemon', 'start', ...onLoopback, ...flags);
-    await computer.skein('init', 'flock');
+    await computer.startSwarm(...flags);
     return computer.nodePid();
   };
   const nextNode = (before: number | null): Promise<number> =>
@@ -74,7 +73,7 @@ describe('the desktop app and its node', () => {
     const app = await computer.open();
     await app.traySays('1 task here');
     await app.pick('tray', 'Quit');
-    expect(await app.answer('Cancel')).toContain('Keep working in the background? 1 task is running here.');
+    expect(await app.answer('Cancel')).toContain('keep working after you quit? 1 task is running here.');
     await app.pick('application', 'Skein', 'Quit Skein');
     await app.answer('Keep working');
     expect(await app.ended(), app.output).toBe(0);
@@ -148,11 +147,12 @@ describe('the desktop app and its node', () => {
     await old.traySays('in flock');
     for (const path of [basename(inspectableExecutable), 'resources/skein/lib/out/node/main.js'])
       await replaceFile(path);
-    await computer.launchAgain();
+    computer.desktop.start([inspectableExecutable]);
     expect(await old.ended()).toBe(0);
     const restarted = await nextNode(pid);
     const updated = await computer.desktop.window(/flock/);
     expect(await readlink(`/proc/${updated.pid}/exe`)).toBe(inspectableExecutable);
+    expect(await computer.skein('run', '--', 'grep', 'NoNewPrivs', '/proc/self/status')).toBe('NoNewPrivs:\t0\n');
     await computer.launchAgain(['--quit']);
     await expect.poll(() => isProcessAlive(updated.pid)).toBe(false);
 
@@ -172,6 +172,29 @@ describe('the desktop app and its node', () => {
     const pid = await computer.nodePid();
     expect(await readlink(`/proc/${pid}/exe`)).toBe(join(dirname(computer.home), 'skein-runtime', 'lib', 'node'));
     expect(String(execFileSync('cat', [`/proc/${pid}/environ`]))).not.toContain(`${installation}/usr`);
+  });
+
+  test.each([
+    ['C.UTF-8', 'No swarm yet'],
+    ['sr_RS@latin', 'No swarm yet'],
+    ['de_DE@euro', 'kein Schwarm'],
+  ])('it starts under the locale %s', async (LANG, status) => {
+    const app = await computer.open([], { LANG });
+    await app.traySays(status);
+    await (await app.page()).getByRole('heading', { level: 1 }).waitFor();
+  });
+
+  test('a closed pipe on its output raises no error', async () => {
+    const app = await computer.open([], {}, ['bash', '-c', 'exec "$@" > >(true)', '-', inspectableExecutable]);
+    await app.traySays('No swarm yet');
+    const outcome = await app.inMain(async () => {
+      const uncaught: string[] = [];
+      process.on('uncaughtException', (error) => uncaught.push(error.message));
+      const failure = await new Promise((resolve) => process.stdout.write('text', resolve));
+      await new Promise((resolve) => setTimeout(resolve));
+      return [String(failure), uncaught];
+    });
+    expect(outcome).toEqual([expect.stringContaining('EPIPE'), []]);
   });
 
   test('a node that cannot start reports why, and can be retried', async () => {

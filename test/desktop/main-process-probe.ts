@@ -19,19 +19,19 @@ export function installProbe(electron: typeof Electron) {
       value(this: never, ...args: unknown[]) {
         made.push(args.filter((arg) => !(arg instanceof BrowserWindow)));
         receivers[method] = new WeakRef(this);
-        return callsThrough ? original.apply(this, args) : undefined;
+        return callsThrough ? original.apply(this, args) : Promise.resolve('');
       },
     });
   }
 
   for (const method of ['showMessageBox', 'showOpenDialog', 'showSaveDialog']) record(dialog, method);
-  for (const method of ['openExternal', 'showItemInFolder']) record(shell, method, false);
+  for (const method of ['openExternal', 'openPath', 'showItemInFolder']) record(shell, method, false);
   for (const method of ['setToolTip', 'setContextMenu']) record(Tray.prototype, method);
-  for (const method of ['enableSandbox', 'setAsDefaultProtocolClient']) record(app, method);
+  for (const method of ['enableSandbox', 'setAsDefaultProtocolClient', 'setAboutPanelOptions']) record(app, method);
   record(nativeImage, 'createFromPath');
   record(Notification.prototype, 'show');
   record(Menu.prototype, 'popup');
-  record(BrowserWindow.prototype, 'loadURL');
+  for (const method of ['loadURL', 'setProgressBar']) record(BrowserWindow.prototype, method);
   record(ipcMain, 'handle');
   app.once('session-created', (session) => {
     for (const kind of ['PermissionRequest', 'PermissionCheck', 'DevicePermission'])

@@ -45,9 +45,9 @@ export const desktop = {
     '{running, plural, one {1 task is running here.} other {{running} tasks are running here.}}',
   'desktop.quitQuestion': 'Should this machine keep working after you quit?',
   'desktop.quitDetailMenuBar':
-    'To keep working, Skein stays in the menu bar, because macOS ties access to the local network to the app. If you stop it, other machines take over the tasks that can be retried.',
+    'To keep working, Skein stays in the menu bar, because macOS ties access to the local network to the app. If you stop it, tasks that can be retried move to another machine, or wait until one may run them.',
   'desktop.quitDetail':
-    'This machine can stay in the swarm and run tasks while the app is closed. If you stop it, other machines take over the tasks that can be retried.',
+    'This machine can stay in the swarm and run tasks while the app is closed. If you stop it, tasks that can be retried move to another machine, or wait until one may run them.',
   'desktop.keepWorking': 'Keep working',
   'desktop.stopAndQuit': 'Stop and quit',
   'desktop.olderVersionRunning': 'An older version of Skein is running in the background',
@@ -107,4 +107,5 @@ export const desktop = {
   'desktop.trayMember': 'Member of {swarm}',
   'desktop.trayProgress': '{percent} % done; {work}',
   'desktop.unfinished': 'not finished yet',
+  'desktop.showRequest': 'Something is waiting for you…',
 };

@@ -6,7 +6,7 @@ export const jobs = {
   'jobs.jobSucceeded': '“{name}” is done',
   'jobs.jobCancelled': '“{name}” was cancelled',
   'jobs.jobFailed':
-    '{taskCount, plural, one {“{name}” failed} other {“{name}” has ended: {failed} of {taskCount} tasks failed}}',
+    '{taskCount, plural, one {Failed: “{name}”} other {{failed} of {taskCount} tasks failed: “{name}”}}',
   'jobs.resultsLocation': 'The results are in {folder}.',
   'jobs.outputGap': '… {size} are not kept here …',
   'jobs.videoDamaged': 'This video seems to be damaged or cut off.',
@@ -53,7 +53,7 @@ export const jobs = {
   'jobs.output': 'Output',
   'jobs.tasksRetried': '{tasks, plural, one {# task} other {# tasks}} will run again.',
   'jobs.runAgainNotSubmitter': 'Only the machine that submitted a job can run it again.',
-  'jobs.runAgainTooltip': 'The whole job, with the files as they are now',
+  'jobs.runAgainTooltip': 'The whole job, with the same files as they are now. For new files, drop the folder again.',
   'jobs.movedOrRepeated': 'Moved or repeated',
   'jobs.runAgain': 'Run again',
   'jobs.duplicateAndEdit': 'Duplicate and edit',
@@ -63,7 +63,7 @@ export const jobs = {
   'jobs.tookAndEnded': 'took {duration}, ended {time}',
   'jobs.retryUnfinished': 'Retry {count} not done',
   'jobs.retryHint': 'with the files as they were when it was sent',
-  'jobs.runAgainHint': 'with the files as they are now',
+  'jobs.runAgainHint': 'with the same files, as they are now',
   'jobs.retryChangedFiles':
     'These files have changed since the job was submitted: {names}. With the current files, a new job runs whatever failed or has changed.',
   'jobs.succeeded': 'Succeeded',

@@ -12,7 +12,7 @@ export const pairing = {
   'pairing.awaitingOtherSide': 'Waiting for {name}…',
   'pairing.confirmThere': 'Confirm the same words there, too.',
   'pairing.admitted': '{name} belongs to “{swarm}” now.',
-  'pairing.nextStep': 'Drop photos, videos or other files on this window to start a job.',
+  'pairing.nextStep': 'Drop files on this window to start a job. Members can see each other’s jobs and results.',
   'pairing.failed': 'The machines were not connected',
   'pairing.withdrawn': '{name} has declined, or is no longer there.',
   'pairing.alreadyMember': 'This machine is already in “{swarm}”',

@@ -37,4 +37,7 @@ export const recipes = {
   'recipes.cannotOpen': 'Skein could not open {names}.',
   'recipes.cannotOpenHint':
     'The file may be gone, or not on this machine. If its name is in an old encoding, use its folder instead.',
+  'recipes.sendInstead': 'Send to a machine',
+  'recipes.resultsFolder': 'Save the results in',
+  'recipes.showCommand': 'All settings and the command',
 };

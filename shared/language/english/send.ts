@@ -46,4 +46,5 @@ export const send = {
   'send.takenBack': 'Taken back',
   'send.notSent': 'Not sent',
   'send.acceptInWindow': 'Click to accept or decline.',
+  'send.notDelivered': '{name} did not get {content}',
 };

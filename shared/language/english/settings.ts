@@ -70,7 +70,7 @@ export const settings = {
   'settings.askFirst': 'Ask me first, each time',
   'settings.notifyJobEnded': 'One of my jobs fails, or ends after more than 30 seconds',
   'settings.notifyApproval': 'Another machine needs my approval to run something here',
-  'settings.notifyTransfer': 'Somebody sends a file or a text',
+  'settings.notifyTransfer': 'Somebody sends a file or a text, or does not get mine',
   'settings.notifyDrill': 'Somebody elsewhere pulls the plug of this machine',
   'settings.notificationsTitle': 'Notify me while the window is in the background',
   'settings.notificationsPermissionHint': 'The browser asks once for permission.',

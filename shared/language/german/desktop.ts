@@ -46,9 +46,9 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.tasksRunningHere': '{running, plural, one {Hier läuft 1 Aufgabe.} other {Hier laufen {running} Aufgaben.}}',
   'desktop.quitQuestion': 'Soll dieser Rechner nach dem Beenden weiterarbeiten?',
   'desktop.quitDetailMenuBar':
-    'Zum Weiterarbeiten bleibt Skein in der Menüleiste, weil macOS den Zugriff auf das lokale Netzwerk an die App bindet. Wenn du es anhältst, übernehmen andere Rechner, was noch einmal laufen darf.',
+    'Zum Weiterarbeiten bleibt Skein in der Menüleiste, weil macOS den Zugriff auf das lokale Netzwerk an die App bindet. Wenn du es anhältst, wechseln wiederholbare Aufgaben auf einen anderen Rechner oder warten, bis einer sie ausführen darf.',
   'desktop.quitDetail':
-    'Dieser Rechner kann im Schwarm bleiben und Aufgaben ausführen, während die App geschlossen ist. Wenn du ihn anhältst, übernehmen andere Rechner, was noch einmal laufen darf.',
+    'Dieser Rechner kann im Schwarm bleiben und Aufgaben ausführen, während die App geschlossen ist. Wenn du ihn anhältst, wechseln wiederholbare Aufgaben auf einen anderen Rechner oder warten, bis einer sie ausführen darf.',
   'desktop.keepWorking': 'Weiterarbeiten',
   'desktop.stopAndQuit': 'Anhalten und beenden',
   'desktop.olderVersionRunning': 'Im Hintergrund läuft eine ältere Version von Skein',
@@ -109,4 +109,5 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.trayMember': 'Mitglied von {swarm}',
   'desktop.trayProgress': '{percent} % fertig; {work}',
   'desktop.unfinished': 'noch nicht fertig',
+  'desktop.showRequest': 'Etwas wartet auf dich …',
 };

@@ -8,7 +8,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.jobSucceeded': '„{name}“ ist fertig',
   'jobs.jobCancelled': '„{name}“ wurde abgebrochen',
   'jobs.jobFailed':
-    '{taskCount, plural, one {„{name}“ ist gescheitert} other {„{name}“ ist zu Ende: {failed} von {taskCount} Aufgaben gescheitert}}',
+    '{taskCount, plural, one {Gescheitert: „{name}“} other {{failed} von {taskCount} Aufgaben gescheitert: „{name}“}}',
   'jobs.resultsLocation': 'Die Ergebnisse sind in {folder}.',
   'jobs.outputGap': '… {size} sind hier nicht gespeichert …',
   'jobs.videoDamaged': 'Dieses Video scheint beschädigt oder abgeschnitten zu sein.',
@@ -55,7 +55,8 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.output': 'Ausgabe',
   'jobs.tasksRetried': '{tasks, plural, one {# Aufgabe} other {# Aufgaben}}: läuft noch einmal.',
   'jobs.runAgainNotSubmitter': 'Nur der Rechner, der einen Auftrag erteilt hat, kann ihn noch einmal ausführen.',
-  'jobs.runAgainTooltip': 'Der ganze Auftrag, mit den Dateien, wie sie jetzt sind',
+  'jobs.runAgainTooltip':
+    'Der ganze Auftrag, mit denselben Dateien in ihrem jetzigen Zustand. Zieh für neue Dateien den Ordner noch einmal hierher.',
   'jobs.movedOrRepeated': 'Verschoben oder wiederholt',
   'jobs.runAgain': 'Noch einmal starten',
   'jobs.duplicateAndEdit': 'Kopieren und ändern',
@@ -65,7 +66,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.tookAndEnded': 'dauerte {duration}, endete {time}',
   'jobs.retryUnfinished': '{count} nicht fertige wiederholen',
   'jobs.retryHint': 'mit den Dateien, wie sie beim Abschicken waren',
-  'jobs.runAgainHint': 'mit den Dateien, wie sie jetzt sind',
+  'jobs.runAgainHint': 'mit denselben Dateien, wie sie jetzt sind',
   'jobs.retryChangedFiles':
     'Diese Dateien haben sich seit dem Abschicken geändert: {names}. Mit den aktuellen Dateien erledigt ein neuer Auftrag, was gescheitert ist oder sich geändert hat.',
   'jobs.succeeded': 'Gelungen',

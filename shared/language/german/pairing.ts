@@ -14,7 +14,8 @@ export const pairing: Record<keyof typeof english, string> = {
   'pairing.awaitingOtherSide': 'Warten auf {name} …',
   'pairing.confirmThere': 'Bestätige dieselben Wörter auch dort.',
   'pairing.admitted': '{name} gehört jetzt zu „{swarm}“.',
-  'pairing.nextStep': 'Zieh Fotos, Videos oder andere Dateien auf dieses Fenster, um einen Auftrag zu starten.',
+  'pairing.nextStep':
+    'Zieh Dateien auf dieses Fenster, um einen Auftrag zu starten. Mitglieder sehen die Aufträge und Ergebnisse der anderen.',
   'pairing.failed': 'Die Rechner wurden nicht verbunden',
   'pairing.withdrawn': '{name} hat abgelehnt oder ist nicht mehr da.',
   'pairing.alreadyMember': 'Dieser Rechner ist schon in „{swarm}“',

@@ -39,4 +39,7 @@ export const recipes: Record<keyof typeof english, string> = {
   'recipes.cannotOpen': 'Skein konnte {names} nicht öffnen.',
   'recipes.cannotOpenHint':
     'Vielleicht ist die Datei weg oder nicht auf diesem Rechner. Wenn ihr Name eine alte Kodierung hat, nimm stattdessen ihren Ordner.',
+  'recipes.sendInstead': 'An einen Rechner schicken',
+  'recipes.resultsFolder': 'Ergebnisse speichern in',
+  'recipes.showCommand': 'Alle Einstellungen und der Befehl',
 };

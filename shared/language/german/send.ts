@@ -48,4 +48,5 @@ export const send: Record<keyof typeof english, string> = {
   'send.takenBack': 'Zurückgenommen',
   'send.notSent': 'Nicht gesendet',
   'send.acceptInWindow': 'Klicke, um anzunehmen oder abzulehnen.',
+  'send.notDelivered': 'Nicht bei {name} angekommen: {content}',
 };

@@ -1,4 +1,4 @@
-import { env } from 'node:process';
+import { env, execPath } from 'node:process';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { DesktopActivity } from '../../ports/owner-activity.ts';
@@ -35,7 +35,15 @@ export function createHost({ clock, process, restart, checkInstalled, recentLog,
       process: async (input) => {
         const installedVersion = input?.checkInstalled === true ? (await checkInstalled?.())?.version : undefined;
         const { isReplaced, args } = process();
-        return { version, installedVersion, isReplaced, args: [...args], startedAt, gpuVariables: gpuVariablesOf(env) };
+        return {
+          version,
+          installedVersion,
+          isReplaced,
+          executable: execPath,
+          args: [...args],
+          startedAt,
+          gpuVariables: gpuVariablesOf(env),
+        };
       },
       restart: async (input) => {
         const installed = input?.installed === true ? await checkInstalled?.() : undefined;

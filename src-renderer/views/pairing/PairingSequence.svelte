@@ -35,9 +35,9 @@
     if (app.paused) app.togglePaused();
     if (pairing.step.kind === 'waiting') answered = [...untrack(() => answered), pairing.step.partner.words.join()];
   });
-  // The last step gives way to the next machine, and to wherever a drop or a link leads.
+  // The end gives way to the next request, and to wherever a drop or a link leads.
   $effect(() => {
-    if (isDone && next !== undefined) pairing.close();
+    if ((isDone || step?.kind === 'failed') && next !== undefined) pairing.close();
   });
   $effect(() => {
     void app.router.route;

@@ -11,12 +11,14 @@
   import { useApp } from '../../state/app.svelte.ts';
   import FolderField from '../tasks/FolderField.svelte';
   import { addPlan, submitJobs } from '../tasks/submit-jobs.ts';
+  import { rememberChoices } from './last-choices.ts';
   import ManualInstall from './ManualInstall.svelte';
   import RecipeCommands from './RecipeCommands.svelte';
   import RecipeField from './RecipeField.svelte';
   import RecipeHead from './RecipeHead.svelte';
   import RecipeMachines from './RecipeMachines.svelte';
   import {
+    allowingDamage,
     cardSettings,
     readRecipe,
     readWatch,
@@ -44,6 +46,10 @@
   let checks = $state(0);
   let busy = $state(false);
   let watches = $state(false);
+  let showsMore = $state(false);
+  let allowDamaged = $state(false);
+  let resultsFolder = $state('');
+  const resultsIn = $derived(resultsFolder.trim() || undefined);
   let wantsHelp = $state(false);
   /** The files outside the folder that another machine has asked for, and that the user has agreed to send. */
   let allowed = $state.raw<readonly string[]>([]);
@@ -88,16 +94,18 @@
     if (client === null) return;
     const abort = new AbortController();
     check(client, abort.signal).catch((error: unknown) => {
-      if (!abort.signal.aborted) [preview, failure] = [null, failureOf(error)];
+      // Another folder for the results is often the remedy.
+      if (!abort.signal.aborted) [preview, failure, showsMore] = [null, failureOf(error), true];
     });
     return () => abort.abort();
   });
 
   async function check(client: SkeinClient, signal?: AbortSignal): Promise<void> {
-    const read = await readRecipe(client, job, { folder, values, files, allowed }, signal);
+    const read = await readRecipe(client, job, { folder, values, files, allowed, resultsIn }, signal);
+    parsed = read;
     const [first] = read.steps;
     if (first !== undefined) preview = await client.tasks.preview(first.submission, signal && { signal });
-    [parsed, failure] = [read, null];
+    failure = null;
   }
 
   async function start(event: Event, on?: string[]): Promise<void> {
@@ -105,11 +113,15 @@
     busy = true;
     if (withheld.length > 0) allowed = [...allowed, ...withheld];
     try {
-      const input = { folder, values, files, allowed, download: download && on === undefined, on };
+      const input = { folder, values, files, allowed, resultsIn, download: download && on === undefined, on };
       const watch = watches ? await readWatch(app.client, job, { ...input, folder: watched }) : null;
-      const now = await readRecipe(app.client, job, { ...input, resultsIn: watch?.[0].outputFolder ?? watch?.[0].cwd });
+      const now = await readRecipe(app.client, job, {
+        ...input,
+        resultsIn: watch?.[0].outputFolder ?? watch?.[0].cwd ?? resultsIn,
+      });
       if (watch !== null) await addPlan(app, ...watch);
-      await submitJobs(app, now, { tab: 'progress' });
+      await submitJobs(app, allowDamaged ? allowingDamage(now) : now, { tab: 'progress' });
+      rememberChoices(job, values);
       app.savedJobFiles.clear();
     } catch (error) {
       // Only now may the node know of files that need the user's consent.
@@ -134,6 +146,19 @@
     <CheckBox checked={watches} text={t('recipes.watchFolder')} onchange={(on) => (watches = on)} />
     {#if watches}<FolderField bind:value={watched} label={t('recipes.watchedFolder')} />
       <p class="hint">{t('recipes.watchedResults')}</p>{/if}
+  {/if}
+  {#if showsMore}
+    {#if parsed?.steps.length === 1}
+      <FolderField
+        bind:value={resultsFolder}
+        label={t('recipes.resultsFolder')}
+        otherwise={app.savedJobFiles.taken?.results ?? folder}
+        mustBeWritable
+      />
+    {/if}
+    {#if parsed?.steps.some(({ submission }) => submission.verify)}
+      <CheckBox checked={allowDamaged} text={t('newJob.allowDamaged')} onchange={(on) => (allowDamaged = on)} />
+    {/if}
   {/if}
   {#if skipped !== ''}<p class="hint">{t('recipes.skipped', { names: skipped })}</p>{/if}
   {#if isProject && preview?.warnings?.length}
@@ -205,7 +230,8 @@
     <button
       type="button"
       class="button button-quiet button-small ms-auto"
-      onclick={() => app.router.go('tasks', 'saved', { job: job.name })}>{t('recipes.moreSettings')}</button
+      onclick={() => (showsMore ? app.router.go('tasks', 'saved', { job: job.name }) : (showsMore = true))}
+      >{showsMore ? t('recipes.showCommand') : t('recipes.moreSettings')}</button
     >
   </div>
 </form>

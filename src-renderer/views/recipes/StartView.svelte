@@ -1,5 +1,6 @@
 <script lang="ts">
   import Bookmark from '@lucide/svelte/icons/bookmark';
+  import Send from '@lucide/svelte/icons/send';
   import { failureOf } from '../../../shared/contract/client.ts';
   import type { SavedJob } from '../../../shared/contract/job-files.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
@@ -9,6 +10,7 @@
   import { JobInputFiles } from '../../state/job-input-files.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import ChosenFiles from '../tasks/ChosenFiles.svelte';
+  import { lastChoices } from './last-choices.ts';
   import ManualInstall from './ManualInstall.svelte';
   import RecipeCard from './RecipeCard.svelte';
   import RecipeHead from './RecipeHead.svelte';
@@ -40,6 +42,12 @@
     void picker?.choose('files');
   }
 
+  function sendInstead(): void {
+    app.sendDraft.add(files.chosen);
+    files.leave(app.client);
+    app.router.go('send');
+  }
+
   function runOwnCommand(): void {
     if (files.taken !== null) {
       app.draft.useFiles(files);
@@ -51,6 +59,9 @@
 
 <div class="page">
   <PageHead title={t('common.newJob')} about={t('recipes.about')}>
+    {#if files.taken !== null && !files.isReused && app.overview.view?.state !== 'alone'}
+      <button type="button" class="button" onclick={sendInstead}><Send size={15} />{t('recipes.sendInstead')}</button>
+    {/if}
     <button type="button" class="button" onclick={() => app.router.go('tasks', 'saved')}>
       <Bookmark size={15} />{t('common.savedJobs')}
     </button>
@@ -82,7 +93,7 @@
       {:else}
         {#each matches as match (match.job.name)}<RecipeCard
             {...match}
-            initial={match.job.name === duplicated?.name ? duplicated.values : {}}
+            initial={match.job.name === duplicated?.name ? duplicated.values : lastChoices(match.job)}
             dropped={files.names}
             folder={files.taken.folder}
           />{/each}

@@ -64,7 +64,7 @@ export function skippedFiles(dropped: readonly string[], taken: readonly string[
   );
 }
 
-/** The fields that a recipe's card shows: required ones first. The others are under “More settings”. */
+/** The fields that a recipe's card shows: required ones first. The others are in its full form. */
 export const cardSettings = ({ fields }: SavedJob): readonly TemplateField[] =>
   fields
     .filter(({ selectsFiles }) => selectsFiles !== true)

@@ -10,7 +10,12 @@
   /** Shows incoming transfers on every page until the user has seen them. */
   const app = useApp();
   const shownMax = 3;
-  const arrivals = $derived((app.sending.view?.parcels ?? []).filter(isUnseenTransfer).toReversed());
+  const unseen = $derived((app.sending.view?.parcels ?? []).filter(isUnseenTransfer));
+  /** Those that wait for an answer come first, the oldest on top. Of the others, the newest are shown. */
+  const arrivals = $derived([
+    ...unseen.filter(({ state }) => state === 'asked').toReversed(),
+    ...unseen.filter(({ state }) => state !== 'asked'),
+  ]);
   const more = $derived(arrivals.length - shownMax);
 </script>
 

@@ -4,8 +4,7 @@
   import type { JobDetail } from '../../../shared/contract/tasks.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
-  import { describeFileFailure } from '../../../shared/contract/job-title.ts';
-  import { taskStatusOf } from '../../../shared/contract/task-status.ts';
+  import { describeFileFailure, failureCause } from '../../../shared/contract/job-title.ts';
 
   /** Names the first files that failed. A page of tasks starts with the failed ones. */
   const { detail, onopen }: { detail: JobDetail; onopen: (index: number) => void } = $props();
@@ -32,9 +31,7 @@
     <span class="wrap-anywhere"
       >{describeFileFailure(task.label ?? `${t('jobs.task')} ${detail.job.id}.${task.index}`, errors.of(task))}</span
     >
-    {#if detail.job.source?.recipe === undefined}<span class="hint wrap-anywhere"
-        >{errors.of(task) || taskStatusOf(task).text}</span
-      >{/if}
+    <span class="hint wrap-anywhere">{failureCause(task, errors.of(task))}</span>
     <button type="button" class="link" onclick={() => onopen(task.index)}>{t('jobs.showOutput')}</button>
   </p>
 {/each}

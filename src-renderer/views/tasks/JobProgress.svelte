@@ -22,6 +22,8 @@
   const job = $derived(detail.job);
   const selector = $derived(String(job.id));
   const ended = $derived(finalTaskStates.has(job.state));
+  const running = $derived(detail.tasks.filter(({ state }) => state === 'running'));
+  const partial = $derived(running.reduce((sum, { progress }) => sum + (progress?.percent ?? 0) / 100, 0));
   /** The estimate of the time saved loads every attempt. */
   const estimatedTasksMax = 20_000;
   /** An unreachable machine that the job is waiting for. */
@@ -50,7 +52,7 @@
 {#if absent !== undefined && (absent.wakeable !== undefined || absent.away === undefined)}<div>
     <ReachMachine peer={absent} />
   </div>{/if}
-{#if hasBar}<SegmentedBar segments={jobSegments(job)} total={job.taskCount} />{/if}
+{#if hasBar}<SegmentedBar segments={jobSegments(job)} total={job.taskCount} {partial} />{/if}
 {#if jobStatusOf(job).kind === 'succeeded' && job.endedAt !== null && job.delivery !== null && job.taskCount <= estimatedTasksMax}<TimeSaved
     {selector}
     tookMs={job.endedAt - job.submittedAt}

@@ -1,5 +1,5 @@
 /** The desktop app's branches for macOS, Windows and newer Electron, on the stand-in. `test/desktop` tests all else on real Electron. */
-import { rm } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { Computer, installApp, onLoopback } from './test-computer.ts';
@@ -35,6 +35,36 @@ describe.runIf(process.platform === 'linux')('the desktop app', () => {
     expect(await app.recorded('load')).toContain(
       `app://skein/index.html#/overview?invitation=${encodeURIComponent(invitation)}`,
     );
+  });
+
+  test('as on macOS: a file that is dropped on the Dock opens the window, and waits for its page', async () => {
+    const app = await computer.open('darwin', ['--hidden']);
+    await app.traySays('No swarm yet');
+    await app.ask('emit', 'open-file', computer.folder);
+    expect(await app.ask('request', { verb: 'take-opened' })).toMatchObject({
+      entries: [{ path: computer.folder, isFolder: true }],
+    });
+  });
+
+  test('as on macOS: without a window, the Dock shows progress and counts the notifications that fail', async () => {
+    await startHeadless();
+    const app = await computer.open('darwin', ['--hidden']);
+    await computer.skein(
+      'submit',
+      '--',
+      'sh',
+      '-c',
+      `echo 40 >"$SKEIN_PROGRESS"; until [ -e '${computer.folder}/go' ]; do sleep 0.1; done; exit 1`,
+    );
+    await app.traySays('40 % done');
+    expect((await app.recorded('progress')).at(-1)).toBe(0.4);
+    await writeFile(join(computer.folder, 'go'), '');
+    await app.until(
+      () => app.recorded('badge'),
+      (badges) => badges.length > 0,
+    );
+    await app.ask('emit', 'browser-window-focus');
+    expect([await app.recorded('badge'), (await app.recorded('progress')).at(-1)]).toEqual([['1', ''], -1]);
   });
 
   test('as on macOS: the tray opens the window, the Dock asks before quitting, and logging out does not', async () => {

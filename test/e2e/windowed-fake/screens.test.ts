@@ -120,7 +120,7 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
   }
 
   test('uses the language chosen in its settings', async () => {
-    const { page } = await open({ name: 'language', route: '#/settings', ready: 'Appearance' });
+    const { page } = await open({ name: 'language', route: '#/settings/app', ready: 'Appearance' });
     await page.getByLabel('Language / Sprache').selectOption('Deutsch');
     await page.getByRole('heading', { name: 'Einstellungen' }).waitFor();
     expect(await page.locator('html').getAttribute('lang')).toMatch(/^de/);
@@ -187,7 +187,7 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
   }, 120_000);
 
   test('sets the storage quota, and frees reclaimable space', async () => {
-    const { page, complaints } = await open({ name: 'kept', route: '#/settings', ready: '13.4 GiB' });
+    const { page, complaints } = await open({ name: 'kept', route: '#/settings/storage', ready: '13.4 GiB' });
     const card = page.getByRole('region', { name: 'Files kept on this machine' });
     expect(await card.getByRole('button', { name: 'Save' }).count()).toBe(0);
     await card.getByRole('button', { name: 'My own' }).click();
@@ -244,7 +244,8 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
 
   test('names the tasks of a paused machine before a restart, even while the view is frozen', async () => {
     const { page } = await open({ name: 'restart', route: '#/peers/render-box', ready: 'Manage', variant: 'room-3' });
-    for (const name of ['Freeze', 'Pause', 'Restart…']) await page.getByRole('button', { name, exact: true }).click();
+    for (const name of ['Pause live view', 'Pause', 'Restart…'])
+      await page.getByRole('button', { name, exact: true }).click();
     await page.getByRole('dialog').getByText('Paused, 24 tasks to finish').waitFor();
     await page.getByRole('dialog').getByText('programs on render-box hold locks: graphics-cards').waitFor();
     await page.getByLabel('Let running tasks finish first').uncheck();
@@ -265,7 +266,7 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
   });
 
   test('asks for notification permission once, and remembers which notifications are disabled', async () => {
-    const { page, complaints } = await open({ name: 'news', route: '#/settings', ready: 'Notify me while' });
+    const { page, complaints } = await open({ name: 'news', route: '#/settings/app', ready: 'Notify me while' });
     const card = page.getByRole('region', { name: 'Notify me while the window is in the background' });
     await page.context().grantPermissions(['notifications']);
     await card.getByRole('button', { name: 'Turn on notifications' }).click();

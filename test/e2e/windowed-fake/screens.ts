@@ -12,7 +12,7 @@ export interface Screen {
 }
 
 export const screens: readonly Screen[] = [
-  { name: 'overview', route: '#/overview', ready: 'Who decides' },
+  { name: 'overview', route: '#/overview', ready: 'How it is chosen' },
   { name: 'peers', route: '#/peers/render-box', ready: 'for ada-desk' },
   { name: 'peers-3', route: '#/peers/studio-mac', ready: 'Paused, 2 tasks', variant: 'room-3' },
   { name: 'peers-20', route: '#/peers', ready: 'lab-17', variant: 'room-20' },
@@ -42,7 +42,9 @@ export const screens: readonly Screen[] = [
   { name: 'saved-jobs', route: '#/tasks/saved?job=pictures', ready: 'Shrink photos' },
   { name: 'start', route: '#/tasks/start', ready: 'Make scans searchable' },
   { name: 'settings', route: '#/settings', ready: 'Run work from', pictured: true },
-  { name: 'settings-kept', route: '#/settings', ready: 'are needed by 2 unfinished jobs' },
+  { name: 'settings-app', route: '#/settings/app', ready: 'Appearance' },
+  { name: 'settings-swarm', route: '#/settings/swarm', ready: 'Leave the swarm' },
+  { name: 'settings-kept', route: '#/settings/storage', ready: 'are needed by 2 unfinished jobs' },
   { name: 'no-majority', route: '#/overview', ready: 'No majority', variant: 'no-quorum' },
   { name: 'first-run', route: '#/', ready: 'Create a swarm', variant: 'founding' },
   { name: 'locks-permits', route: '#/locks/graphics-cards', ready: 'attic waits for' },

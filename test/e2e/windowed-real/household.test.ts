@@ -125,8 +125,8 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
 
     // A choice that was then also made elsewhere is no longer an edit.
     await form.getByRole('radio', { name: /Every/ }).check();
-    await desk.api.policy.set({ accepts: { from: 'everyone' }, keepBytes: 7 * 1_024 ** 3 });
-    await expect.poll(() => page.getByRole('spinbutton', { name: /GiB/ }).inputValue(), soon).toBe('7');
+    await desk.api.policy.set({ accepts: { from: 'everyone' }, filesPerSecond: 700 * 1_024 ** 2 });
+    await expect.poll(() => form.getByLabel(/^Network/).inputValue(), soon).toMatch(/^700/);
     expect.soft(await window.screenshot('settings-edited')).toEqual([]);
     await desk.api.policy.set({ accepts: { from: 'nobody' } });
     await chosen(/Nobody else/);

@@ -32,7 +32,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
       text: "about: Counts words\ncommand: sh -c 'wc -w {file} > {stem}.count'\neach-file: '*.txt'\noutput: '{stem}.count'\n",
     });
     window = await RealWindow.open(browser, node.address);
-    await window.sees('Who decides');
+    await window.sees('How it is chosen');
     await window.go('#/tasks/new');
     await window.sees('The same on the command line');
   }, 240_000);
@@ -185,7 +185,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await window.go('#/overview');
     await window.page.getByRole('list', { name: 'Tasks on studio' }).getByText('Web server').waitFor();
     expect.soft(await window.screenshot('kept-running')).toEqual([]);
-    await window.go('#/settings');
+    await window.go('#/settings/storage');
     await window.page.getByText(/^person/).scrollIntoViewIfNeeded();
     expect.soft(await window.screenshot('workspaces')).toEqual([]);
   });

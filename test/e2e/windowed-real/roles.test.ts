@@ -178,7 +178,7 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
     await card.getByRole('radio').first().check();
     await window.click(/^Save$/, card);
     await expect.poll(() => policy.get()).toMatchObject({ accepts: { from: 'nobody' }, management: false });
-    await card.getByRole('button', { name: /^Save$/, disabled: true }).waitFor();
+    await card.getByRole('button', { name: /^Save$/ }).waitFor({ state: 'detached' });
     await policy.set({ management: true });
     await card.getByRole('spinbutton').fill('3');
     await window.click(/^Save$/, card);

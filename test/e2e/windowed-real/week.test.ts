@@ -69,12 +69,13 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
       await desk.page.getByLabel('It is my own').check();
       await desk.inspect('admit');
       await desk.click(/^Same words/);
+      await desk.click('Done');
       await desk.sees('The invitation has been used');
-      await laptop.sees('They can then run commands on it');
+      await laptop.sees('They can then run programs here');
       expect(await laptop.page.locator('body').innerText()).not.toMatch(/majority|voters|Never seen/);
       await laptop.inspect('joined');
       await laptop.click('Yes, for all');
-      await laptop.click('Not now');
+      await laptop.click('Done');
     });
 
     it('the NAS is allowed to work from the laptop, while the desk has not allowed that', async () => {

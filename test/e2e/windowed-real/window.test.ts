@@ -78,9 +78,10 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       expect(await wordsOf(studio)).toEqual(words);
       if (node === of(1)) expect.soft(await joiner.screenshot('joining')).toEqual([]);
       await page.getByRole('button', { name: 'Same words: let it in' }).click();
-      await joiner.sees('This machine belongs to “Workshop” now.');
       await joiner.page.getByRole('button', { name: 'Yes, for all' }).click();
-      await joiner.sees('Runs work from everyone');
+      await joiner.sees('This machine belongs to “Workshop” now.');
+      if (node === of(1)) await page.getByRole('button', { name: 'Yes, for all' }).click();
+      for (const window of [joiner, studio]) await window.page.getByRole('button', { name: 'Done' }).click();
       return joiner;
     };
     expect.soft(await studio.screenshot('invite')).toEqual([]);
@@ -89,8 +90,6 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await joined.close();
     attic = await join(of(2));
     await studio.press('Escape');
-    await page.getByRole('button', { name: 'Yes, for all' }).click();
-    await studio.sees('Runs work from everyone');
     await until('three voters', 60_000, async () => {
       const { view } = await of(0).api.swarm.overview();
       return view.quorum.voters.length === 3 && view.members.reachable === 3 ? view : null;
@@ -439,7 +438,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
   it('can be driven by the keyboard alone', async () => {
     const { page } = studio;
     await studio.go('#/overview');
-    await studio.sees('Who decides');
+    await studio.sees('How it is chosen');
     await page.locator('body').click({ position: { x: 1_200, y: 5 } });
     await studio.press('g', 't');
     await studio.sees('Compress the recordings');

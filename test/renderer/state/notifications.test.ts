@@ -1,72 +1,78 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { Job } from '../../../shared/contract/tasks.ts';
-import { EndedJobDetector } from '../../../src-renderer/state/ended-job-detector.ts';
+import type { JobSummary, Summary } from '../../../shared/contract/summary.ts';
+import type { SystemNotification } from '../../../shared/domain/notification.ts';
+import { NotificationDetector } from '../../../shared/notifications/notification-detector.ts';
+import { createFakeClient } from '../../../src-renderer/api/fake-transport.ts';
 import { SystemNotifications } from '../../../src-renderer/state/system-notifications.svelte.ts';
 
-const job = (id: number, change: Partial<Job>): Job =>
+const job = (id: number, change: Partial<JobSummary> = {}): JobSummary => ({
+  ...{ id, name: `job ${id}`, taskCount: 1, failed: 0, percent: 0, submittedAt: 0, endedAt: null, outcome: null },
+  ...{ from: null, folder: null, reason: 'exit code 1', isBlocked: false, isHere: false, isAwaited: false },
+  ...change,
+});
+const summary = (parts: Partial<Summary>) =>
   ({
-    id,
-    name: `job ${id}`,
-    state: 'running',
-    taskCount: 1,
-    counts: { failed: 0 },
-    submitter: { id: 'ada', name: 'ada' },
-    submittedAt: 0,
-    endedAt: null,
-    reason: 'exit code 1',
-    delivery: null,
-    ...change,
-  }) as Job;
+    jobs: [],
+    requests: [],
+    questions: [],
+    arrivals: [],
+    unsent: [],
+    lostLocks: [],
+    drillBy: null,
+    ...parts,
+  }) as Summary;
+const succeeded = { outcome: 'succeeded', endedAt: 60_000, folder: '/out' } as const;
+const failed = { outcome: 'failed', endedAt: 60_000, failed: 1 } as const;
+const request = { name: 'ben', words: ['mule', 'eel'] };
 
-const delivery = { delivered: 2, pending: 0, folder: '/out', error: '' };
+/** Returns a function that gives the notifications for the next summary. */
+function detect() {
+  const shown: SystemNotification[] = [];
+  const detector = new NotificationDetector(50_000, (notification) => shown.push(notification));
+  return (parts: Partial<Summary>) => detector.update(summary(parts), createFakeClient({})).then(() => shown.splice(0));
+}
 
 describe('jobs that have ended', () => {
-  it('are reported once their results are delivered, if they took long and were submitted by this machine', () => {
-    const ended = new EndedJobDetector();
-    const open = [job(1, {}), job(2, { submittedAt: 50_000 }), job(3, { submitter: { id: 'ben', name: 'ben' } })];
-    expect(ended.look([job(4, { endedAt: 99_000 }), ...open], 'ada')).toBeNull();
-    const over = { state: 'succeeded', endedAt: 60_000 } as const;
-    const all = open.map((each) => ({ ...each, ...over, delivery: { ...delivery, pending: 1 } }));
-    expect(ended.look(all, 'ada')).toBeNull();
-    expect(
-      ended.look(
-        all.map((each) => ({ ...each, delivery })),
-        'ada',
-      ),
-    ).toEqual({
-      title: '“job 1” is done',
-      body: 'The results are in /out.',
-      job: 1,
-    });
-    expect(
-      ended.look(
-        all.map((each) => ({ ...each, delivery })),
-        'ada',
-      ),
-    ).toBeNull();
+  it('are reported once their results are delivered, if they took long and were submitted by this machine', async () => {
+    const next = detect();
+    const open = [job(1), job(2, { submittedAt: 50_000 }), job(3, { from: 'ben' })];
+    expect(await next({ jobs: [job(4, { ...succeeded, endedAt: 40_000 }), ...open] })).toEqual([]);
+    expect(await next({ jobs: open.map((each) => ({ ...each, endedAt: 60_000 })) })).toEqual([]);
+    const jobs = open.map((each) => ({ ...each, ...succeeded }));
+    expect(await next({ jobs })).toEqual([
+      { kind: 'jobs', title: '“job 1” is done', body: 'The results are in /out.', route: '#/tasks/1' },
+    ]);
+    // A node that restarts lists no jobs at first.
+    expect([...(await next({})), ...(await next({ jobs }))]).toEqual([]);
   });
 
-  it('report how many tasks failed, and share one notification when several end together', () => {
-    const ended = new EndedJobDetector();
-    const open = [job(1, { taskCount: 4 }), job(2, {})];
-    ended.look(open, 'ada');
-    const failed = { state: 'failed', endedAt: 60_000, counts: { failed: 3 } } as Partial<Job>;
-    expect(ended.look([{ ...job(1, { taskCount: 4, ...failed }) }, job(2, {})], 'ada')).toMatchObject({
-      title: '“job 1” has ended: 3 of 4 tasks failed',
-      body: 'exit code 1',
-    });
-    ended.look(open, 'ada');
-    expect(
-      ended.look(
-        open.map((each) => ({ ...each, ...failed })),
-        'ada',
-      ),
-    ).toEqual({
-      title: '2 jobs have ended',
-      body: 'job 1, job 2',
-      job: null,
-    });
+  it('share one notification, except for failures', async () => {
+    const jobs = [job(1, { ...failed, failed: 3, taskCount: 4 }), job(2, succeeded), job(3, succeeded)];
+    expect(await detect()({ jobs })).toMatchObject([
+      { title: '3 of 4 tasks failed: “job 1”', body: 'exit code 1' },
+      { title: '2 jobs have ended', body: 'job 2, job 3', route: '#/tasks' },
+    ]);
   });
+
+  it('are reported after a quick failure, unless a command has shown it', async () => {
+    const quick = { ...failed, submittedAt: 59_900 };
+    expect(await detect()({ jobs: [job(1, quick), job(2, { ...quick, isAwaited: true })] })).toMatchObject([
+      { title: 'Failed: “job 1”' },
+    ]);
+  });
+});
+
+it.each<Partial<Summary>>([
+  { requests: [request] },
+  { questions: [{ from: 'ben', program: 'make', command: 'make all' }] },
+  { arrivals: [{ id: 1, from: 'ben', content: 'a.jpg', text: '' }] },
+  { lostLocks: [40_000, 60_000].map((at) => ({ name: 'printer', at, remark: 'by ben' })) },
+  { jobs: [job(1, { isBlocked: true })] },
+  { drillBy: 'ben' },
+  { unsent: [40_000, 60_000].map((at) => ({ id: at, at, to: 'ben', content: 'a.jpg', isDeclined: true, note: '' })) },
+])('%j is announced once', async (parts) => {
+  const next = detect();
+  expect([(await next(parts)).length, (await next(parts)).length]).toEqual([1, 0]);
 });
 
 describe('system notifications', () => {
@@ -105,24 +111,31 @@ describe('system notifications', () => {
   it('are shown once the browser has permission and the page is not focused, and open their route on click', async () => {
     const { shown, page, open } = browser('default');
     const news = open();
-    news.tell('jobs', 'unheard', '');
+    news.tell({ kind: 'jobs', title: 'unheard', body: '', route: '' });
     expect([news.leave, shown]).toEqual(['open', []]);
     await news.ask();
-    news.tell('jobs', 'done', 'all of it', '#/tasks/7');
+    news.tell({ kind: 'jobs', title: 'done', body: 'all of it', route: '#/tasks/7' });
     expect(shown.map(({ title }) => title)).toEqual(['done']);
     shown[0]?.onclick?.();
     expect(page.location.hash).toBe('#/tasks/7');
   });
 
+  it('follow the node in a browser', async () => {
+    const { shown, open } = browser('granted');
+    const client = createFakeClient({ 'host.watch': () => [summary({ requests: [request] })] });
+    await open().follow(client, new AbortController().signal);
+    expect(shown.map(({ title }) => title)).toEqual(['ben asks to join']);
+  });
+
   it('are not shown while the page is focused or for a disabled kind, which is remembered', () => {
     const watched = browser('granted', true);
-    watched.open().tell('jobs', 'seen', '');
+    watched.open().tell({ kind: 'jobs', title: 'seen', body: '', route: '' });
     expect(watched.shown).toEqual([]);
     const { shown, open } = browser('granted');
     open().set('jobs', false);
     const later = open();
-    later.tell('jobs', 'off', '');
-    later.tell('requests', 'ben asks to join', '');
+    later.tell({ kind: 'jobs', title: 'off', body: '', route: '' });
+    later.tell({ kind: 'requests', title: 'ben asks to join', body: '', route: '' });
     expect(shown.map(({ title }) => title)).toEqual(['ben asks to join']);
   });
 });

@@ -1,5 +1,5 @@
 import type { Lock } from '../../../shared/contract/locks.ts';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { english } from '../../../shared/language/message.ts';
 import { createFakeClient, fakeFailure } from '../../../src-renderer/api/fake-transport.ts';
 import { LastErrors } from '../../../src-renderer/state/last-errors.svelte.ts';
@@ -68,6 +68,17 @@ describe('a live view', () => {
     const run = playFrames(view, [[frame(1, 'kept')], fakeFailure({ code: 'no-quorum', message: 'No majority.' })]);
     await run.done;
     expect([view.view, view.failure?.code, run.opened()]).toEqual(['kept', 'no-quorum', 3]);
+  });
+
+  test('does not take a throttled timer for slow drawing', async () => {
+    using now = vi.spyOn(performance, 'now').mockReturnValue(0);
+    const pauses: number[] = [];
+    const view = new LiveView<string>(async (ms) => {
+      pauses.push(ms);
+      now.mockReturnValue(60_000);
+    });
+    await playFrames(view, [[frame(1, 'a')]]).done;
+    expect(Math.max(...pauses)).toBe(500);
   });
 
   test('skips all but the newest of the frames that arrive during rendering', async () => {

@@ -1,11 +1,13 @@
+import { relative } from 'node:path';
 import { app } from 'electron';
+import { headlessPackage } from '../setup/installation.ts';
 import type { BundledCli } from './bundled-cli.ts';
 import { askBeforeRestart } from '../dialogs.ts';
 import type { NodeState, NodeSupervisor } from './node-supervisor.ts';
 
 /**
- * Replaces a running node that is older than the app. A node whose files an installer has replaced is restarted without
- * asking if it is idle. Otherwise the user is asked, because the old node may have been started on purpose.
+ * Replaces a running node that is older than the app. A node whose files an update has replaced or moved is restarted
+ * without asking if it is idle. Otherwise the user is asked, because the old node may have been started on purpose.
  */
 export async function updateNode(
   { client, process }: NodeState & { kind: 'running' },
@@ -13,13 +15,21 @@ export async function updateNode(
   commandLine: BundledCli,
   isDefaultHome: boolean,
 ): Promise<void> {
-  const isReplaced = process?.isReplaced === true;
-  const isOlder = process === null || process.version.localeCompare(app.getVersion(), 'en', { numeric: true }) < 0;
+  const order = process?.version.localeCompare(app.getVersion(), 'en', { numeric: true }) ?? -1;
+  const isOlder = order < 0;
+  const isMoved = order <= 0 && (await isOfAnotherCopy(process?.executable ?? ''));
+  const isReplaced = process?.isReplaced === true || isMoved;
   if (!isReplaced && !isOlder) return;
   const running = (await client.swarm.overview()).view.self.status.tasks;
   if ((running > 0 || !isReplaced) && (await askBeforeRestart(running)) === 'later') return;
   await supervisor.restart();
   // Re-register the login service, or the next login would start the old installation again.
-  if (!isReplaced && isDefaultHome && (await commandLine.run('service', 'status'))['on'] === true)
+  if ((isMoved || !isReplaced) && isDefaultHome && (await commandLine.run('service', 'status'))['on'] === true)
     await commandLine.run('service', 'on', '--next-login');
+}
+
+/** After an update into another folder, the user is likely to delete the one that the node runs from. */
+async function isOfAnotherCopy(executable: string): Promise<boolean> {
+  if (!app.isPackaged || !/resources[/\\]skein[/\\]lib[/\\]node(\.exe)?$/i.test(executable)) return false;
+  return relative(executable, (await headlessPackage()).command[0]) !== '';
 }

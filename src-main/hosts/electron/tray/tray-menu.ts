@@ -3,7 +3,7 @@ import { machineStatusLabels } from '../../../../shared/contract/machine-status-
 import { jobTitle } from '../../../../shared/contract/job-title.ts';
 import type { JobSummary, Summary } from '../../../../shared/contract/summary.ts';
 import { t, translated, taskStatusLabel } from '../../../../shared/language/i18n.ts';
-import { trayStatus, type TrayModel } from './tray-model.ts';
+import { awaitsUser, trayStatus, type TrayModel } from './tray-model.ts';
 
 /** The actions behind the tray menu's entries. */
 export interface TrayActions {
@@ -41,6 +41,7 @@ export function trayMenu(
     ...(model.node.kind === 'failed' ? [{ label: t('common.tryAgain'), click: actions.start }] : []),
     ...(model.node.kind === 'stopped' ? [{ label: t('desktop.startSkein'), click: actions.start }] : []),
     { type: 'separator' },
+    ...(awaitsUser(summary) ? [{ label: t('desktop.showRequest'), click: () => actions.open('') }] : []),
     { label: t('desktop.openSkein'), click: () => actions.open('') },
     { label: t('desktop.submitFiles'), enabled: inSwarm, click: () => actions.open('#/tasks/start') },
     pauseEntry(summary, actions, inSwarm),
@@ -49,7 +50,7 @@ export function trayMenu(
     { label: t('desktop.myTasks'), enabled: inSwarm, submenu: myJobs(jobs, actions, detail.hasCounts) },
     { label: t('common.machines'), enabled: inSwarm, submenu: machineEntries(machines, actions) },
     { type: 'separator' },
-    { label: t('desktop.copyJoinLink'), enabled: inSwarm, click: actions.copyJoinLink },
+    { label: t('desktop.copyJoinLink'), enabled: summary?.isAdmin === true, click: actions.copyJoinLink },
     { label: t('desktop.openInBrowser'), enabled: model.node.kind === 'running', click: actions.openWeb },
     { label: t('common.settings'), click: () => actions.open('#/settings') },
     { type: 'separator' },

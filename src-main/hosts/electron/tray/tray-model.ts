@@ -19,9 +19,12 @@ export function progressOf(summary: Summary | null): number | null {
   return percents.length === 0 ? null : Math.floor(percents.reduce((sum, each) => sum + each) / percents.length);
 }
 
+export const awaitsUser = (summary: Summary | null): boolean =>
+  summary !== null && summary.requests.length + summary.questions.length + summary.arrivals.length > 0;
+
 /** Chooses the icon's shape. States differ by shape, never by colour alone. */
 export function trayShape({ node, summary }: TrayModel): TrayShape {
-  if (node.kind === 'failed' || node.kind === 'restarting') return 'attention';
+  if (node.kind === 'failed' || node.kind === 'restarting' || awaitsUser(summary)) return 'attention';
   if (summary === null || summary.swarm === null) return 'offline';
   const { kind, tasks } = summary.self;
   if (kind === 'disk-full' || kind === 'faulty' || kind === 'too-old') return 'attention';

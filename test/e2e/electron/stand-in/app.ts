@@ -41,6 +41,11 @@ export const app = Object.assign(new EventEmitter(), {
   enableSandbox: () => undefined,
   setAsDefaultProtocolClient: () => true,
   setAppUserModelId: () => requirePlatform('app.setAppUserModelId', 'win32'),
+  setAboutPanelOptions: () => undefined,
+  dock:
+    process.env['STAND_IN_PLATFORM'] === 'darwin'
+      ? { setBadge: (text: string) => record('badge', text), bounce: () => 0 }
+      : undefined,
   getAppPath: () => appPath,
   getVersion: () => (JSON.parse(readFileSync(join(appPath, 'package.json'), 'utf8')) as { version: string }).version,
   getPath: () => homedir(),

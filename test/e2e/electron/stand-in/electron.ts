@@ -9,11 +9,13 @@ import { BrowserWindow } from './window.ts';
 
 export { app } from './app.ts';
 export { Menu, nativeImage, Tray } from './menus.ts';
-export { BrowserWindow };
+export { BaseWindow, BrowserWindow } from './window.ts';
 
 // The app imports these, but what it does with them is the same on every system.
 const ignore = (): void => undefined;
-export const [MessageChannelMain, Notification, shell] = [null, null, null];
+export const [MessageChannelMain, shell] = [null, null];
+const display = () => ({ workArea: { x: 0, y: 0, width: 1_440, height: 900 } });
+export const screen = Object.assign(new EventEmitter(), { getPrimaryDisplay: display, getDisplayMatching: display });
 export const protocol = { registerSchemesAsPrivileged: ignore };
 export const session = {
   defaultSession: {
@@ -26,6 +28,15 @@ export const session = {
     setBluetoothPairingHandler: ignore,
   },
 };
+
+/** As for an unsigned app on macOS, from Electron 42 on. */
+export class Notification extends EventEmitter {
+  static isSupported = (): boolean => true;
+
+  show(): void {
+    this.emit('failed');
+  }
+}
 
 type Handler = (event: unknown, request: unknown) => unknown;
 export const ipcMain = {

@@ -30,7 +30,7 @@ function firstWindow(): BrowserWindow {
 
 const verbs = {
   recorded: () => recorded,
-  isShown: () => firstWindow().isVisible(),
+  isShown: () => BrowserWindow.all.some((window) => window.isVisible()),
   /** Sends a request as the app's page would. */
   request(request: unknown) {
     const senderFrame = { url: 'app://skein/index.html', parent: null };

@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
 import type { Locator } from 'playwright-core';
-import type { Desktop } from '../../scripts/desktop/desktop.ts';
-import { until } from '../../scripts/swarm/node-process.ts';
+import type { Desktop } from './desktop.ts';
+import { until } from '../swarm/node-process.ts';
 import { hangMs } from './running-app.ts';
 
 /**
- * Opens `folder` in Thunar, and drags its first item onto the app's window with the mouse. It lets go, once, when the
- * window shows `dropHint`.
+ * Opens `folder` in Thunar, and drags its first item onto the app's window with the mouse. When the window shows
+ * `dropHint`, it jumps to another element and lets go, so that the page's last event is `dragenter`.
  */
 export async function dragFirstItem(desktop: Desktop, folder: string, dropHint: Locator): Promise<void> {
   const xdotool = (commands: string) => desktop.run('xdotool', ...commands.split(' '));
@@ -26,7 +26,7 @@ export async function dragFirstItem(desktop: Desktop, folder: string, dropHint: 
     await xdotool('key Escape mouseup 1');
     return null;
   });
-  await xdotool('mouseup 1');
+  await xdotool('mousemove_relative -- 0 -250 sleep 0.2 mouseup 1');
   await dropHint.waitFor({ state: 'hidden' });
   thunar.kill();
 }

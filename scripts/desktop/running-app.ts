@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { chromium, type Page } from 'playwright-core';
-import type { Desktop } from '../../scripts/desktop/desktop.ts';
-import { until } from '../../scripts/swarm/node-process.ts';
+import type { Desktop } from './desktop.ts';
+import { until } from '../swarm/node-process.ts';
 
 export const hangMs = 60_000;
 
@@ -23,8 +23,32 @@ export class RunningApp {
     return this.#child.pid ?? NaN;
   }
 
+  /** A window that is opened again has a new page. */
   page(): Promise<Page> {
     return (this.#page ??= this.#attach());
+  }
+
+  /** Clicks an entry of the navigation. */
+  async visit(name: string): Promise<Page> {
+    const page = await this.page();
+    await page.getByRole('navigation').getByRole('link', { name }).first().click();
+    return page;
+  }
+
+  /** Waits for the window, and returns its id. */
+  windowId(): Promise<string> {
+    const find = async () => (await this.desktop.windows()).find(({ pid }) => pid === this.pid)?.id ?? null;
+    return until('the window', hangMs, find);
+  }
+
+  async closeWindow(): Promise<void> {
+    await this.desktop.run('wmctrl', '-ic', await this.windowId());
+    await until('the window to close', hangMs, async () => !(await this.isShown()) || null);
+  }
+
+  /** Presses keys as a keyboard does, so that the menu's shortcuts get them. */
+  async press(...keys: readonly string[]): Promise<void> {
+    await this.desktop.run('xdotool', 'windowactivate', '--sync', await this.windowId(), 'key', ...keys);
   }
 
   async sees(text: string): Promise<void> {
@@ -56,18 +80,19 @@ export class RunningApp {
     return this.desktop.forward(await until(name, hangMs, printed));
   }
 
+  /** Playwright can hang on a page that is still being created, so it is attached only while one has a title. */
   async #attach(): Promise<Page> {
-    const browser = await chromium.connectOverCDP(await this.addressOf('DevTools'), {
-      noDefaults: true,
-      timeout: hangMs,
+    const address = await this.addressOf('DevTools');
+    await until('the page', hangMs, async () => {
+      const targets = await fetch(`http://${new URL(address).host}/json/list`);
+      return ((await targets.json()) as { title: string }[]).find(({ title }) => title.endsWith('Skein')) ?? null;
     });
-    const loaded = async () =>
-      browser
-        .contexts()[0]
-        ?.pages()
-        .find((page) => page.url().startsWith('app:')) ?? null;
-    const page = await until('the page', hangMs, loaded);
+    const browser = await chromium.connectOverCDP(address, { noDefaults: true, timeout: hangMs });
+    const page = await until('its target', hangMs, async () => browser.contexts()[0]?.pages()[0] ?? null);
     page.setDefaultTimeout(hangMs);
-    return page;
+    return page.once('close', () => {
+      this.#page = undefined;
+      void browser.close();
+    });
   }
 }

@@ -63,7 +63,7 @@ async function pair(desktop: Desktop, laptop: RunningApp, desk: RunningApp): Pro
 
 async function shrinkPhotos(desktop: Desktop, app: RunningApp): Promise<void> {
   const page = await app.page();
-  await glide(desktop, 255, 525);
+  await glide(desktop, 240, 580);
   await run(desktop, 'xdotool mousedown 1');
   await glide(desktop, 800, 330);
   await run(desktop, 'xdotool sleep 0.5 mouseup 1 sleep 0.3; wmctrl -a Skein');
@@ -106,6 +106,6 @@ await withPackedApp(async (installation) => {
   await drawPhotos(desktop);
   desktop.start(['thunar', 'Pictures']);
   const { id } = await desktop.window(/^Pictures/);
-  await run(desktop, `wmctrl -ir ${id} -e 0,24,380,480,290; sleep 3`);
+  await run(desktop, `wmctrl -ir ${id} -e 0,24,440,480,240; sleep 3`);
   await record(desktop, () => shrinkPhotos(desktop, app));
 });

@@ -24,8 +24,9 @@ export async function joinSwarm(
   client: SkeinClient,
   link: string,
   onWords: (words: readonly string[], caution?: string) => void = () => undefined,
+  options?: Parameters<SkeinClient['swarm']['join']>[1],
 ): Promise<Extract<JoinEvent, { type: 'joined' }>> {
-  for await (const event of await client.swarm.join({ link })) {
+  for await (const event of await client.swarm.join({ link }, options)) {
     if (event.type === 'joined') return event;
     onWords(event.words, event.caution);
   }

@@ -17,6 +17,8 @@ export const findingSchema = z.object({
   text: textSchema,
   /** The suggested next step; empty if there is none. */
   next: textSchema,
+  /** The error that `text` or `next` quotes. It may name a command or a file. */
+  quoted: z.optional(textSchema),
   /** Present if the suggested fix is to open this machine's firewall. */
   rules: z.optional(z.array(firewallRuleSchema)),
 });

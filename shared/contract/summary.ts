@@ -30,7 +30,7 @@ const jobSummarySchema = z.extend(
     isHere: z.boolean(),
     /** A command on this machine has waited for it, and has shown how it ended. */
     isAwaited: z.boolean(),
-    /** Null for a job that is kept running, and so never gets done. */
+    /** Null for a job that is on hold or kept running. */
     percent: z.nullable(z.number()),
     failed: z.number(),
     /** Null unless results have been delivered. */
@@ -176,7 +176,10 @@ function summarizeJob(job: JobDetails, self: Unrendered<Overview>['self']): Unre
     reason: isOver || isBlocked ? (status?.text ?? job.reason) : '',
     isHere: endedAt === null && ((status?.activeOn.includes(self.id) ?? hasRunHere) || (hasRunHere && expectsMore)),
     isAwaited: job.isAwaited === true,
-    percent: job.keepRunning === true ? null : Math.min(100, Math.floor(percents / Math.max(1, taskCount))),
+    percent:
+      job.keepRunning === true || job.held === true
+        ? null
+        : Math.min(100, Math.floor(percents / Math.max(1, taskCount))),
     failed: counts.failed,
     folder: delivery !== null && delivery.delivered > 0 ? delivery.folder : null,
   };

@@ -9,6 +9,9 @@ import { jobTitle } from '../contract/job-title.ts';
 /** The user is probably still watching a shorter job, so only its failure is worth a notification. */
 const longJobMs = 30_000;
 
+/** A schedule that fails every minute is reported only this often. */
+const repeatedFailureMs = 60 * 60_000;
+
 const nodeText = (text: string): string => translated(storedText(text));
 
 /** Compares each summary with the one before it, for the desktop app and for the page in a browser. */
@@ -16,6 +19,7 @@ export class NotificationDetector {
   readonly #show: (notification: SystemNotification) => void;
   readonly #startedAt: number;
   readonly #unfinishedJobs = new Set<number>();
+  #quickFailures: readonly JobSummary[] = [];
   #lastJobEndedAt: number;
   #announced: ReadonlySet<string> = new Set();
 
@@ -33,9 +37,17 @@ export class NotificationDetector {
     // A node that is starting lists nothing yet.
     this.#announced = new Set([...current.keys(), ...(summary.swarm === null ? this.#announced : [])]);
     const ended = this.#takeEnded(ownJobs).filter(
-      (job) => (job.endedAt ?? 0) - job.submittedAt >= longJobMs || (hasFailed(job) && !job.isAwaited),
+      (job) => (job.endedAt ?? 0) - job.submittedAt >= longJobMs || this.#isNewFailure(job),
     );
     for (const notification of await describeEndedJobs(ended, client)) this.#show(notification);
+  }
+
+  #isNewFailure(job: JobSummary): boolean {
+    if (!hasFailed(job) || job.isAwaited) return false;
+    const recent = this.#quickFailures.filter(({ submittedAt }) => job.submittedAt - submittedAt < repeatedFailureMs);
+    if (recent.some((earlier) => jobTitle(earlier) === jobTitle(job))) return false;
+    this.#quickFailures = [...recent, job];
+    return true;
   }
 
   #takeEnded(jobs: readonly JobSummary[]): JobSummary[] {

@@ -1,5 +1,8 @@
 import type { DesktopBridge } from '../../shared/contract/desktop-bridge.ts';
 
+/** After this long, a drop replaces the files that were chosen before. */
+export const abandonedAfterMs = 10 * 60_000;
+
 /** A file or folder that the user dropped or picked. */
 export interface PickedEntry {
   readonly name: string;

@@ -1,11 +1,9 @@
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import { fail, FailureError, type Failure } from '../../shared/domain/failure.ts';
 import { t } from '../../shared/language/i18n.ts';
-import { type PickedEntry, chosenFromPath } from './chosen-files.ts';
+import { abandonedAfterMs, type PickedEntry, chosenFromPath } from './chosen-files.ts';
 import { BrowserUpload, type NodeUploadClient } from './browser-upload.svelte.ts';
 import { newEntries } from './new-entries.ts';
-
-const abandonedAfterMs = 10 * 60_000;
 
 /** Input files that are on this machine and ready for a job. */
 export interface ReadyInputFiles {

@@ -8,6 +8,8 @@ export interface Notice {
   readonly tone: 'good' | 'bad';
   readonly text: string;
   readonly hint: string;
+  /** An action failed while the page was hidden. */
+  readonly isUnseen?: boolean;
 }
 
 const shownMax = 4;
@@ -25,8 +27,8 @@ export class Notices {
     setTimeout(() => this.dismiss(id), goodShownMs);
   }
 
-  bad(failure: Failure): void {
-    this.#add({ tone: 'bad', text: translated(failure.message), hint: translated(failure.hint ?? '') });
+  bad(failure: Failure, isUnseen = false): void {
+    this.#add({ tone: 'bad', text: translated(failure.message), hint: translated(failure.hint ?? ''), isUnseen });
   }
 
   /** Runs an action and shows a notice if it fails. Resolves to null on failure, so the caller only handles success. */
@@ -35,7 +37,7 @@ export class Notices {
     try {
       return await action();
     } catch (error) {
-      this.bad(failureOf(error));
+      this.bad(failureOf(error), globalThis.document?.hidden);
       return null;
     } finally {
       untrack(() => (this.pending -= 1));

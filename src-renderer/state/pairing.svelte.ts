@@ -17,20 +17,25 @@ export class Pairing {
   step = $state.raw<PairingStep | null>(null);
   /** The text that holds an invitation link, typed or from a click on one. */
   link = $state('');
-  /** Counts the sequences, so that the outcome of one that was closed is ignored. */
-  #sequence = 0;
+  /** The user has an invitation on the screen, and so expects requests. */
+  isInviting = $state(false);
+  /** Aborts when the dialog is closed. */
+  #abort = new AbortController();
   /** Whether the overview has listed the request that is being compared. */
   #wasListed = false;
 
+  /** Until the user has seen it, a failure belongs to the sequence. */
   get isInProgress(): boolean {
-    return this.step !== null && this.step.kind !== 'joined' && this.step.kind !== 'failed';
+    return this.step !== null && this.step.kind !== 'joined';
   }
 
   /** `meet` contacts the machine, and returns the id of the request that both then show. */
   start(client: SkeinClient, name: string, meet: () => Promise<{ readonly request: string }>): Promise<void> {
     this.#wasListed = false;
     return this.#run({ kind: 'connecting', name }, async () => {
+      const { signal } = this.#abort;
       const { request: id } = await meet();
+      if (signal.aborted) await client.swarm.decide({ id, admit: false });
       const request = (await client.swarm.requests()).find((each) => each.id === id);
       return request === undefined ? withdrawn(name) : { kind: 'comparing', request };
     });
@@ -47,10 +52,15 @@ export class Pairing {
   join(client: SkeinClient, link: string): Promise<void> {
     return this.#run({ kind: 'connecting', name: null }, async (show) => {
       let partner: Partner = { name: null, words: [] };
-      const { name: swarm, words } = await joinSwarm(client, link, (known, caution) => {
-        partner = { name: null, words: [...known], caution };
-        show({ kind: 'waiting', partner });
-      });
+      const { name: swarm, words } = await joinSwarm(
+        client,
+        link,
+        (known, caution) => {
+          partner = { name: null, words: [...known], caution };
+          show({ kind: 'waiting', partner });
+        },
+        { signal: this.#abort.signal },
+      );
       this.link = '';
       return { kind: 'joined', partner: { ...partner, words, swarm } };
     });
@@ -65,14 +75,14 @@ export class Pairing {
   }
 
   close(): void {
-    this.#sequence += 1;
+    this.#abort.abort();
     this.step = null;
   }
 
   async #run(first: PairingStep, work: (show: (step: PairingStep) => void) => Promise<PairingStep>): Promise<void> {
-    const sequence = ++this.#sequence;
+    const { signal } = (this.#abort = new AbortController());
     const show = (step: PairingStep): void => {
-      if (sequence === this.#sequence) this.step = step;
+      if (!signal.aborted) this.step = step;
     };
     show(first);
     show(await work(show).catch((error: unknown) => ({ kind: 'failed', failure: failureOf(error) })));

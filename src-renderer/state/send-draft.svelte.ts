@@ -1,5 +1,5 @@
 import { transferTextCharsMax } from '../../shared/domain/user-transfer.ts';
-import type { PickedEntry } from './chosen-files.ts';
+import { abandonedAfterMs, type PickedEntry } from './chosen-files.ts';
 import { BrowserUpload, type NodeUploadClient } from './browser-upload.svelte.ts';
 
 /** The state of the Send form. It survives navigation to another page. */
@@ -8,6 +8,11 @@ export class SendDraft {
   chosen = $state.raw<readonly PickedEntry[]>([]);
   /** The browser's upload to the node, which precedes sending; null if none is running. */
   handing = $state.raw<{ readonly to: string; readonly files: BrowserUpload } | null>(null);
+  #addedAt = 0;
+
+  get isAbandoned(): boolean {
+    return Date.now() - this.#addedAt > abandonedAfterMs;
+  }
 
   get isEmpty(): boolean {
     return this.text.trim() === '' && this.chosen.length === 0;
@@ -17,7 +22,9 @@ export class SendDraft {
     return this.text.length > transferTextCharsMax;
   }
 
-  add(chosen: readonly PickedEntry[]): void {
+  add(chosen: readonly PickedEntry[], replaces = false): void {
+    if (replaces) this.chosen = [];
+    this.#addedAt = Date.now();
     const names = new Set(chosen.map(({ name }) => name));
     this.chosen = [...this.chosen.filter(({ name }) => !names.has(name)), ...chosen];
   }

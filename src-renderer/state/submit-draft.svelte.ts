@@ -158,7 +158,7 @@ export class SubmitDraft {
   }
 
   get isEmpty(): boolean {
-    const typed = [this.command, this.name, this.globs, this.lines, this.rows];
+    const typed = [this.command, this.name, this.globs, this.lines, this.rows, this.env, this.inputs, this.outputs];
     return typed.every((text) => text === '') && this.steps === null && this.files.chosen.length === 0;
   }
 

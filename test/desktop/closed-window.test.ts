@@ -72,6 +72,20 @@ test('unsent input keeps the page, and the shortcuts work after reopening', asyn
   await expect.poll(() => app.pageCount()).toBe(0);
 });
 
+test('a wait for a lock keeps the page until its notification is out', async () => {
+  const desk = await computer.startDesk();
+  await desk('join', /skein:\S+/.exec(await computer.skein('invite', '--yes'))?.[0] ?? '');
+  const token = (await desk('lock', 'hold', 'printer', '--until-released')).trim();
+  await computer.launchAgain();
+  await (await app.page()).evaluate('location.hash = "#/locks/printer"');
+  await app.click(/^Wait/);
+  await app.sees('You are number 1');
+  await app.closeWindow();
+  await desk('lock', 'release', 'printer', '--token', token);
+  await expect.poll(notifications).toContain('“printer” is yours.');
+  await expect.poll(() => app.pageCount()).toBe(0);
+});
+
 test('a notification service that hangs does not freeze the app, and gets the notification later', async () => {
   const question = ['--dest=org.freedesktop.DBus', '/', 'org.freedesktop.DBus.GetConnectionUnixProcessID'];
   const reply = await computer.desktop.run(
@@ -103,9 +117,7 @@ test('the choices that Skein 0.5 kept in the page apply without one', async () =
 
   await fail('muted');
   await expect.poll(async () => (await app.labels('tray')).join()).toContain('muted: gescheitert');
-  const desk = await computer.startDesk();
-  await desk('join', /skein:\S+/.exec(await computer.skein('invite', '--yes'))?.[0] ?? '');
-  await desk('send', 'laptop', '--wait', '--text', 'Lunch?');
+  await computer.skein('--home', 'desk', 'send', 'laptop', '--wait', '--text', 'Lunch?');
   await expect.poll(notifications).toContain('desk schickt');
   expect(await app.labels('tray')).toContain('Etwas wartet auf dich …');
   expect(notifications()).not.toContain('muted');

@@ -73,8 +73,7 @@ test('the file manager offers Skein, which is the default only for its own links
 test('the start page offers no download of a program that is installed', async () => {
   await app.click('Clear selection');
   await app.sees('Blender');
-  // This looks the program up too, after the page has.
-  await computer.skein('run', '--', 'blender');
+  await (await app.page()).locator('.choice [aria-busy]').first().waitFor({ state: 'detached' });
   expect(await (await app.page()).getByRole('link', { name: /Blender/ }).count()).toBe(0);
 });
 

@@ -98,6 +98,7 @@ test(
     await computer.skein('submit', '--', 'sh', '-c', `${untilGo()}; echo no $((6*7)) >&2; exit 1`);
     const notifications = await computer.desktop.watchNotifications();
     const app = await computer.open(['--hidden']);
+    expect(await app.answer('Later')).toContain('An older version');
     await app.traySays('0 % done; 1 task here');
     await sh('touch go');
     await expect.poll(notifications).toContain('no 42');

@@ -77,7 +77,8 @@ export const locks = {
   'locks.stopWaiting': 'Stop waiting',
   'locks.lost': 'Your lock “{name}” was force-released {remark}',
   'locks.lostHint': 'Stop using what it protects: somebody else may use it now.',
-  'locks.youWait': 'You are number {position} in the queue, as long as this window is open. Ahead of you: {names}.',
+  'locks.youWait':
+    'You are number {position} in the queue, until you quit the app or close the browser’s tab. Ahead of you: {names}.',
   'locks.heldOffline': 'holder offline',
   'locks.awaited': 'reserved',
   'locks.technicalDetails': 'Details',

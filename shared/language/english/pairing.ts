@@ -21,4 +21,5 @@ export const pairing = {
   'pairing.goToLeaving': 'Leave in Settings…',
   'pairing.letIn': 'Let {name} join?',
   'pairing.accepts': 'This machine runs: {policy}',
+  'pairing.goesOn': 'You have confirmed, so the machines connect as soon as {name} does too.',
 };

@@ -82,7 +82,8 @@ export const locks: Record<keyof typeof english, string> = {
   'locks.stopWaiting': 'Nicht mehr warten',
   'locks.lost': 'Deine Sperre „{name}“ wurde weggenommen {remark}',
   'locks.lostHint': 'Benutze nicht weiter, was sie schützt: Das darf jetzt jemand anderes.',
-  'locks.youWait': 'Du bist Nummer {position} in der Schlange, solange dieses Fenster offen ist. Vor dir: {names}.',
+  'locks.youWait':
+    'Du bist Nummer {position} in der Schlange, bis du die App beendest oder den Tab im Browser schließt. Vor dir: {names}.',
   'locks.heldOffline': 'Inhaber offline',
   'locks.awaited': 'vorgemerkt',
   'locks.technicalDetails': 'Details',

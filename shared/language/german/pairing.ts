@@ -24,4 +24,5 @@ export const pairing: Record<keyof typeof english, string> = {
   'pairing.goToLeaving': 'In den Einstellungen verlassen …',
   'pairing.letIn': '{name} beitreten lassen?',
   'pairing.accepts': 'Auf diesem Rechner läuft: {policy}',
+  'pairing.goesOn': 'Du hast bestätigt. Die Rechner verbinden sich, sobald {name} das auch tut.',
 };

@@ -80,6 +80,7 @@ export class DesktopApp {
     this.#notifier = new Notifier({
       preferences,
       icon: appIcon,
+      onBadge: (text) => this.#tray.setBadge(text),
       isWindowFocused: () => this.#window.isFocused,
       open: (route) => this.show(route),
     });

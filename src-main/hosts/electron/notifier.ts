@@ -11,6 +11,7 @@ interface NotifierOptions {
   readonly icon: string;
   readonly isWindowFocused: () => boolean;
   readonly open: (route: string) => void;
+  readonly onBadge: (text: string) => void;
 }
 
 /** Shows system notifications while the user does not look at the window. */
@@ -58,7 +59,9 @@ export class Notifier {
 
   #setBadge(unseen: number): void {
     this.#unseen = unseen;
-    app.dock?.setBadge(unseen === 0 ? '' : String(unseen));
+    const text = unseen === 0 ? '' : String(unseen);
+    app.dock?.setBadge(text);
+    this.#options.onBadge(text);
   }
 }
 

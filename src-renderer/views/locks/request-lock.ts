@@ -5,11 +5,16 @@ import { formatRoute } from '../../state/router.svelte.ts';
 /** Takes a lock, waiting for it if necessary, and tells the user when it is theirs, whatever page they are on by then. */
 export async function requestLock(app: App, name: string, label: string): Promise<void> {
   const lock = app.locks.view?.locks.find((each) => each.name === name);
-  const isHeld = await app.notices.attempt(() =>
-    app.lockRequests.acquire(app.client, name, label, lock?.permits ?? null),
-  );
-  if (isHeld !== true) return;
-  const [title, hint] = [t('locks.acquired', { name }), t('locks.acquiredHint')];
-  app.notices.good(title, hint);
-  app.news.tell({ kind: 'locks', title, body: hint, route: formatRoute({ place: 'locks', item: name, filters: {} }) });
+  // The page of a closed window exists only until the attempt ends.
+  await app.notices.attempt(async () => {
+    if (!(await app.lockRequests.acquire(app.client, name, label, lock?.permits ?? null))) return;
+    const [title, hint] = [t('locks.acquired', { name }), t('locks.acquiredHint')];
+    app.notices.good(title, hint);
+    app.news.tell({
+      kind: 'locks',
+      title,
+      body: hint,
+      route: formatRoute({ place: 'locks', item: name, filters: {} }),
+    });
+  });
 }

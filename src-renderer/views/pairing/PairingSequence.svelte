@@ -22,9 +22,8 @@
   let answered = $state.raw<readonly string[]>([]);
   const requests = $derived(overview?.requests.filter(({ words }) => !answered.includes(words.join())) ?? []);
   const next = $derived(requests[0]);
-  const isInviting = $derived(app.router.route.place === 'settings' && app.router.route.item === 'invite');
   const step = $derived<PairingStep | null>(
-    pairing.step ?? (isInviting && next !== undefined ? { kind: 'comparing', request: next } : null),
+    pairing.step ?? (pairing.isInviting && next !== undefined ? { kind: 'comparing', request: next } : null),
   );
   const hasCompany = $derived((overview?.members.total ?? 0) > 1);
   const isDone = $derived(step?.kind === 'joined' && hasCompany && overview?.self.undecided === false);
@@ -50,7 +49,13 @@
     if (!agreed) void app.notices.attempt(() => app.client.swarm.decide({ id, admit: false }));
   }
 
-  const close = (): void => (step?.kind === 'comparing' ? decline(step.request) : pairing.close());
+  function close(): void {
+    if (step?.kind === 'comparing') return decline(step.request);
+    // A confirmation has been sent, and cannot be taken back.
+    if (step?.kind === 'waiting' && step.partner.name !== null)
+      app.notices.good(t('pairing.goesOn', { name: step.partner.name }));
+    pairing.close();
+  }
 </script>
 
 {#if step !== null}

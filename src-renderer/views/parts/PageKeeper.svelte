@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { t } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
 
   /** Renders nothing; tells the desktop app whether anything would be lost with this page when its window closes. */
@@ -20,9 +21,13 @@
   const hasDraft = $derived(
     !app.draft.isEmpty || !app.sendDraft.isEmpty || app.savedJobFiles.chosen.length > 0 || app.router.guard !== null,
   );
-  const isBusy = $derived(app.notices.pending > 0 || app.ports.list.length > 0 || app.pairing.isInProgress);
-  const isNeeded = $derived(hasTypedText || hasDraft || isBusy);
+  const isBusy = $derived(
+    app.notices.pending > 0 || app.ports.list.some(({ port }) => port !== null) || app.pairing.isInProgress,
+  );
+  const failure = $derived(app.notices.list.findLast(({ isUnseen }) => isUnseen));
+  const isNeeded = $derived(hasTypedText || hasDraft || isBusy || failure !== undefined);
 
+  $effect(() => failure && app.news.tell({ title: t('common.actionFailed'), body: failure.text, route: '' }));
   $effect(() => window.skein?.keepPage(isNeeded));
 </script>
 

@@ -39,7 +39,7 @@
     if (chosen.length === 0) return;
     if (!isReady) await new Promise<void>((resume) => (waiting = [...waiting, resume]));
     const target = wasHidden ? null : form;
-    if (target === 'send') return app.sendDraft.add(chosen);
+    if (target === 'send') return app.sendDraft.add(chosen, app.sendDraft.isAbandoned);
     if (target === 'new') {
       if (app.draft.files.isAbandoned) app.draft.leaveFiles(app);
       return app.draft.takeFiles(app.node, chosen);

@@ -23,7 +23,9 @@
   }
 </script>
 
-{#await findMissing() then missing}
+{#await findMissing()}
+  <span hidden aria-busy="true"></span>
+{:then missing}
   {#each missing.flatMap((name) => knownPrograms.get(name) ?? []) as { title, homepage } (title)}
     <p class="hint">
       {t('recipes.needsInstalling', { program: title })}

@@ -43,7 +43,7 @@
   }
 
   function sendInstead(): void {
-    app.sendDraft.add(files.chosen);
+    app.sendDraft.add(files.chosen, true);
     files.leave(app.client);
     app.router.go('send');
   }

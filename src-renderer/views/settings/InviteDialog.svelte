@@ -33,6 +33,11 @@
   const invitation = $derived(open.find(({ id, expiresAt }) => id === shown && expiresAt > app.clock.wallTime) ?? null);
   const isSpent = $derived(invitations.some(({ id, used, machines: places }) => id === shown && used >= places));
 
+  $effect(() => {
+    app.pairing.isInviting = shown !== '' || open.length > 0;
+    return () => (app.pairing.isInviting = false);
+  });
+
   async function read(): Promise<void> {
     const client = app.connection.client;
     if (client === null || document.hidden) return;

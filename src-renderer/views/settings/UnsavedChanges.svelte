@@ -13,6 +13,7 @@
   /** Goes at the end of a form while that has changes. It keeps their buttons in sight, and asks before they are left. */
   const { canSave, save, discard }: Props = $props();
   const { router, news } = useApp();
+  let hasReminded = false;
   let wanted = $state.raw<Route | null>(null);
 
   $effect(() => {
@@ -31,7 +32,9 @@
 
   /** The desktop app keeps the page, but the user may think that the changes apply. */
   function remind(): void {
-    if (document.hidden) news.tell({ title: t('settings.unsavedTitle'), body: t('settings.unsavedHint'), route: '' });
+    if (!document.hidden || hasReminded) return;
+    hasReminded = true;
+    news.tell({ title: t('settings.unsavedTitle'), body: t('settings.unsavedHint'), route: '' });
   }
 </script>
 

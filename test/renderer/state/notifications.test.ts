@@ -54,11 +54,13 @@ describe('jobs that have ended', () => {
     ]);
   });
 
-  it('are reported after a quick failure, unless a command has shown it', async () => {
+  it('are reported after a quick failure, unless a command has shown it or it repeats', async () => {
     const quick = { ...failed, submittedAt: 59_900 };
-    expect(await detect()({ jobs: [job(1, quick), job(2, { ...quick, isAwaited: true })] })).toMatchObject([
-      { title: 'Failed: “job 1”' },
-    ]);
+    expect(
+      await detect()({
+        jobs: [job(1, quick), job(2, { ...quick, isAwaited: true }), job(3, { ...quick, name: 'job 1' })],
+      }),
+    ).toMatchObject([{ title: 'Failed: “job 1”' }]);
   });
 });
 

@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { app } from 'electron';
 import { failureOf, type SkeinClient } from '../../../../shared/contract/client.ts';
+import type { Finding } from '../../../../shared/contract/diagnosis.ts';
 import { homeFiles } from '../../home-folder.ts';
 import type { NodeState } from '../node/node-supervisor.ts';
-import { redactLogLine } from './redact-log.ts';
+import { redactLogLine, withhold } from './redact-log.ts';
 
 const logBytesMax = 1_024 * 1_024;
 const answerMs = 20_000;
@@ -34,13 +35,18 @@ export async function* diagnostics(home: string, node: NodeState): AsyncGenerato
     })),
   ]);
   const findings = await ask(async ({ swarm }) =>
-    (await swarm.diagnose(undefined, options)).findings.map((found) => `[${found.state}] ${found.text} ${found.next}`),
+    (await swarm.diagnose(undefined, options)).findings.map(describeFinding),
   );
   yield section('Findings of skein doctor', findings);
   // A node that the system runs as a service may log elsewhere, but it remembers its last lines.
   const recent = node.kind === 'running' ? await node.client.host.log(undefined, options).catch(() => null) : null;
   const lines = [...(await readLog(home).catch(() => [])), ...(recent?.lines ?? [])];
   yield section('Log', [...new Set(lines.filter((line) => line !== '').map(redactLogLine))]);
+}
+
+function describeFinding({ state, text: found, next, quoted }: Finding): string {
+  const line = `[${state}] ${found} ${next}`;
+  return quoted ? line.replaceAll(quoted, withhold(quoted)) : line;
 }
 
 const section = (title: string, lines: readonly string[]): string => `# ${title}\n${lines.join('\n')}\n\n`;

@@ -12,7 +12,7 @@ const harmlessFields = new Set(
 const technicalTerms =
   /\bE[A-Z]{2,15}\b|\b(?:Type|Range|Reference|Syntax|Abort|Timeout)Error\b|\bmain\.c?js:\d+:\d+|out of memory/g;
 
-function withhold(text: string): string {
+export function withhold(text: string): string {
   const terms = text.match(technicalTerms)?.filter((term) => !term.startsWith('E') || term in constants.errno) ?? [];
   return ['(withheld)', ...terms].join(' ');
 }

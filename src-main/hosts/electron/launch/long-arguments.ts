@@ -22,7 +22,11 @@ export function relaunchIfTooLong({ paths, home, nodeFlags }: AppLaunchOptions):
   const file = join(folder, randomUUID());
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   writeFileSync(file, list);
-  spawn(appExecutable, [`--home=${home}`, ...nodeFlags, file], { detached: true, stdio: 'ignore' }).unref();
+  const switches = app.commandLine.hasSwitch('no-sandbox') ? ['--no-sandbox'] : [];
+  spawn(appExecutable, [...switches, `--home=${home}`, ...nodeFlags, file], {
+    detached: true,
+    stdio: 'ignore',
+  }).unref();
   return true;
 }
 

@@ -16,7 +16,7 @@ export async function updateNode(
   isDefaultHome: boolean,
 ): Promise<void> {
   const order = process?.version.localeCompare(app.getVersion(), 'en', { numeric: true }) ?? -1;
-  const isOlder = order < 0;
+  const isOlder = order < 0 || process?.executable === undefined;
   const isMoved = order <= 0 && (await isOfAnotherCopy(process?.executable ?? ''));
   const isReplaced = process?.isReplaced === true || isMoved;
   if (!isReplaced && !isOlder) return;

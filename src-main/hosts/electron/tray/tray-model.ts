@@ -29,10 +29,10 @@ export function trayShape({ node, summary }: TrayModel): TrayShape {
   const { kind, tasks } = summary.self;
   if (kind === 'disk-full' || kind === 'faulty' || kind === 'too-old') return 'attention';
   if (summary.jobs.some(({ from, isBlocked }) => from === null && isBlocked)) return 'attention';
+  if (kind === 'paused') return 'paused';
   const percent = progressOf(summary);
   if (percent !== null) return `progress-${Math.min(7, Math.floor((8 * percent) / 100))}`;
   if (summary.state === 'no-quorum') return 'attention';
-  if (kind === 'paused') return 'paused';
   return tasks > 0 ? 'working' : 'idle';
 }
 

@@ -42,6 +42,11 @@ export class AppTray {
     [this.#model, this.#shown] = [model, { image, toolTip, menu }];
   }
 
+  /** Unlike the Dock's badge, a text in the menu bar needs no permission. */
+  setBadge(text: string): void {
+    if (process.platform === 'darwin' && !this.#tray.isDestroyed()) this.#tray.setTitle(text);
+  }
+
   remove(): void {
     nativeTheme.removeListener('updated', this.#repaint);
     this.#tray.destroy();

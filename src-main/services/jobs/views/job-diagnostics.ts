@@ -28,6 +28,7 @@ export function* jobFindings(peer: JobFindingsDependencies): Generator<Unrendere
       state: 'bad',
       text: fault,
       next: msg('status.checkHomeFolder'),
+      quoted: peer.faults.message ?? undefined,
     };
   const { tasks, bytes, lastError } = peer.keptResults.waiting;
   if (tasks > 0)
@@ -36,5 +37,6 @@ export function* jobFindings(peer: JobFindingsDependencies): Generator<Unrendere
       state: 'notice',
       text: msg('status.resultsWaitHere', { bytes: byteAmount(bytes) }),
       next: lastError === '' ? '' : msg('status.lastDeliveryFailed', { lastError }),
+      quoted: lastError || undefined,
     };
 }

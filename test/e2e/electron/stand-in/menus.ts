@@ -81,6 +81,9 @@ export class Tray extends EventEmitter {
   setImage(image: { path: string }): void {
     this.#record('tray-image', image.path);
   }
+  setTitle(): void {
+    requirePlatform('tray.setTitle', 'darwin');
+  }
   setToolTip(text: string): void {
     this.#record('tray-tip', text);
   }

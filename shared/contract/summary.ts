@@ -6,6 +6,7 @@ import type { Lock } from './locks.ts';
 import { machineStatusSchema } from './machine-status.ts';
 import type { DrillsView } from './outage-drills.ts';
 import { pauseSchema, type Peer } from './peers.ts';
+import type { Plan } from './plans.ts';
 import type { UserTransfer } from './sending.ts';
 import { swarmStates, type overviewSchema } from './swarm.ts';
 import { taskStatusKinds, taskTotalsOf } from './task-status.ts';
@@ -66,6 +67,8 @@ export const summarySchema = z.object({
       note: textSchema,
     }),
   ),
+  /** The watches whose folders cannot be read. */
+  blockedWatches: z.array(z.object({ id: z.number(), name: z.string(), reason: textSchema })),
   /** The locks that were taken from this machine by force. */
   lostLocks: z.array(z.object({ name: z.string(), at: wallTimeSchema, remark: textSchema })),
   /** Who has disconnected this machine for a drill, if that was another machine. */
@@ -106,6 +109,7 @@ interface Views {
   readonly peers?: readonly Unrendered<Pick<Peer, 'id' | 'name' | 'self' | 'role' | 'status' | 'addresses'>>[];
   readonly transfers?: readonly Unrendered<UserTransfer>[];
   readonly locks?: readonly Unrendered<Lock>[];
+  readonly plans?: readonly Unrendered<Pick<Plan, 'id' | 'name' | 'state' | 'watch'>>[];
   readonly drill?: DrillsView['own'];
 }
 
@@ -115,6 +119,7 @@ export function summarize({
   peers = [],
   transfers = [],
   locks = [],
+  plans = [],
   drill,
 }: Views): Unrendered<Summary> {
   const { id: selfId, status, paused = null, rests = '' } = overview.self;
@@ -153,6 +158,9 @@ export function summarize({
         isDeclined: state === 'declined',
         note,
       })),
+    blockedWatches: plans.flatMap(({ id, name, state, watch }) =>
+      watch === undefined || watch.error === '' || state === 'paused' ? [] : [{ id, name, reason: watch.error }],
+    ),
     lostLocks: locks.flatMap(({ name, history }) =>
       history
         .filter(({ node, cause }) => node.id === selfId && cause === 'forced')

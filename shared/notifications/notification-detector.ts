@@ -18,13 +18,15 @@ const nodeText = (text: string): string => translated(storedText(text));
 export class NotificationDetector {
   readonly #show: (notification: SystemNotification) => void;
   readonly #startedAt: number;
+  readonly #locksLostAfter: number;
   readonly #unfinishedJobs = new Set<number>();
   #quickFailures: readonly JobSummary[] = [];
   #lastJobEndedAt: number;
   #announced: ReadonlySet<string> = new Set();
 
-  /** What has ended before `startedAt` is not reported. */
-  constructor(startedAt: number, show: (notification: SystemNotification) => void) {
+  /** What has ended before `startedAt` is not reported, except for a lock that the user may still believe to hold. */
+  constructor(startedAt: number, show: (notification: SystemNotification) => void, locksLostAfter = startedAt) {
+    this.#locksLostAfter = locksLostAfter;
     this.#startedAt = this.#lastJobEndedAt = startedAt;
     this.#show = show;
   }
@@ -62,20 +64,24 @@ export class NotificationDetector {
     return ended;
   }
 
-  *#problems({ lostLocks, unsent, drillBy }: Summary, jobs: readonly JobSummary[]): Generator<Keyed> {
+  *#problems({ lostLocks, unsent, blockedWatches, drillBy }: Summary, jobs: readonly JobSummary[]): Generator<Keyed> {
     for (const job of jobs.filter(({ isBlocked }) => isBlocked)) {
       const title = t('jobs.jobBlocked', { name: jobTitle(job) });
-      yield [`job ${job.id}`, { kind: 'jobs', title, body: nodeText(job.reason), route: `#/tasks/${job.id}` }];
+      yield [`job:${job.id}`, { kind: 'jobs', title, body: nodeText(job.reason), route: `#/tasks/${job.id}` }];
     }
-    for (const { name, at, remark } of lostLocks.filter((lock) => lock.at > this.#startedAt)) {
+    for (const { id, name, reason } of blockedWatches) {
+      const title = t('jobs.jobBlocked', { name });
+      yield [`watch:${id}`, { kind: 'jobs', title, body: nodeText(reason), route: '#/tasks' }];
+    }
+    for (const { name, at, remark } of lostLocks.filter((lock) => lock.at > this.#locksLostAfter)) {
       const title = t('locks.lost', { name, remark: nodeText(remark) });
       const route = `#/locks/${encodeURIComponent(name)}`;
-      yield [`lock ${at} ${name}`, { kind: 'locks', title, body: t('locks.lostHint'), route }];
+      yield [`lock:${at}:${name}`, { kind: 'locks', title, body: t('locks.lostHint'), route }];
     }
     for (const { id, to, content, isDeclined, note } of unsent.filter(({ at }) => at > this.#startedAt)) {
       const title = t('send.notDelivered', { name: to, content: nodeText(content) });
       const body = isDeclined ? t('send.declined') : nodeText(note);
-      yield [`unsent ${id}`, { kind: 'arrivals', title, body, route: '#/send' }];
+      yield [`unsent:${id}`, { kind: 'arrivals', title, body, route: '#/send' }];
     }
     if (drillBy === null) return;
     const title = t('machines.localDrillNotice', { name: drillBy });
@@ -91,14 +97,14 @@ function* awaitingAnswer({ requests, questions, arrivals }: Summary): Generator<
   for (const { name, words, swarm } of requests) {
     const title = swarm === undefined ? t('pairing.asksToJoin', { name }) : t('pairing.invites', { name, swarm });
     const body = t('pairing.expectedWords', { words: words.join(' ') });
-    yield [`request ${words.join()}`, { kind: 'requests', title, body, route: '' }];
+    yield [`request:${words.join()}`, { kind: 'requests', title, body, route: '' }];
   }
   for (const { from, program, command } of questions) {
     const title = t('machines.approvalTitle', { name: from, program });
-    yield [`question ${from} ${program}`, { kind: 'questions', title, body: command, route: '' }];
+    yield [`question:${from}:${program}`, { kind: 'questions', title, body: command, route: '' }];
   }
   for (const { id, from, content, text } of arrivals) {
     const title = t('send.incoming', { name: from, content: nodeText(content) });
-    yield [`arrival ${id}`, { kind: 'arrivals', title, body: text || t('send.acceptInWindow'), route: '' }];
+    yield [`arrival:${id}`, { kind: 'arrivals', title, body: text || t('send.acceptInWindow'), route: '' }];
   }
 }

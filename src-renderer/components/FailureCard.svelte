@@ -8,11 +8,18 @@
     title: string;
     failure: Failure;
     onretry?: () => void;
+    /** For the answer to a long form. */
+    scrollsIntoView?: boolean;
   }
-  const { title, failure, onretry }: Props = $props();
+  const { title, failure, onretry, scrollsIntoView = false }: Props = $props();
+
+  function reveal(card: HTMLElement): void {
+    void failure;
+    if (scrollsIntoView) card.scrollIntoView({ block: 'center' });
+  }
 </script>
 
-<div class="failure" role="alert">
+<div class="failure" role="alert" {@attach reveal}>
   <TriangleAlert size={18} />
   <div class="grid gap-1">
     <strong>{title}</strong>

@@ -103,9 +103,10 @@ export const desktop = {
   'desktop.stillRunning': 'Skein is still running',
   'desktop.findInTray': 'Open or quit it with its icon beside the clock.',
   'desktop.findWithoutTray': 'Start Skein again to see its window. To quit, choose “Quit Skein” in its menu.',
-  'desktop.quitLosesInput': 'The window has input that you have not sent or saved. Quitting discards it.',
   'desktop.trayMember': 'Member of {swarm}',
   'desktop.trayProgress': '{percent} % done; {work}',
   'desktop.unfinished': 'not finished yet',
   'desktop.showRequest': 'Something is waiting for you…',
+  'desktop.quitLosesInput':
+    'The window has input that you have not sent or saved, a transfer, or a place in a lock’s queue. Quitting discards it.',
 };

@@ -40,4 +40,5 @@ export const recipes = {
   'recipes.sendInstead': 'Send to a machine',
   'recipes.resultsFolder': 'Save the results in',
   'recipes.showCommand': 'All settings and the command',
+  'recipes.subfoldersNotWatched': 'New files in its subfolders are not included.',
 };

@@ -104,10 +104,10 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.stillRunning': 'Skein läuft weiter',
   'desktop.findInTray': 'Über das Symbol neben der Uhr kannst du es öffnen oder beenden.',
   'desktop.findWithoutTray': 'Starte Skein noch einmal, um das Fenster zu sehen. In seinem Menü kannst du es beenden.',
-  'desktop.quitLosesInput':
-    'Im Fenster sind Eingaben, die du nicht abgeschickt oder gespeichert hast. Beim Beenden gehen sie verloren.',
   'desktop.trayMember': 'Mitglied von {swarm}',
   'desktop.trayProgress': '{percent} % fertig; {work}',
   'desktop.unfinished': 'noch nicht fertig',
   'desktop.showRequest': 'Etwas wartet auf dich …',
+  'desktop.quitLosesInput':
+    'Im Fenster sind ungespeicherte Eingaben, eine Übertragung oder ein Platz in der Warteschlange einer Sperre. Beim Beenden geht das verloren.',
 };

@@ -42,4 +42,5 @@ export const recipes: Record<keyof typeof english, string> = {
   'recipes.sendInstead': 'An einen Rechner schicken',
   'recipes.resultsFolder': 'Ergebnisse speichern in',
   'recipes.showCommand': 'Alle Einstellungen und der Befehl',
+  'recipes.subfoldersNotWatched': 'Neue Dateien in seinen Unterordnern gehören nicht dazu.',
 };

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { type Failure } from '../../../shared/domain/failure.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -49,4 +50,11 @@ export function unreadableFailure(error: unknown, files: readonly { readonly abs
     message: msg('disk.readDenied', { path: refused.absolute }),
     hint: privacyHint(errorCode(error)) ?? msg('disk.changePermissions'),
   };
+}
+
+/** Like `diskFailure`, for a file in a folder that the user has chosen, which may be read-only. */
+export function placingFailure(error: unknown, path: string): Failure {
+  const failure = diskFailure(error, 'placing', path);
+  if (!['EACCES', 'EROFS'].includes(errorCode(error))) return failure;
+  return { ...failure, message: msg('disk.writeDenied', { folder: dirname(path), code: errorCode(error) }) };
 }

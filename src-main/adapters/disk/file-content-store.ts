@@ -55,7 +55,7 @@ import { stageFiles, stagingBytes, type StagingStore } from './blobs/staging.ts'
 import { ThreadedStat } from './blobs/threaded-stat.ts';
 import { FileWorkerPool } from './blobs/file-worker-pool.ts';
 import { unpackEntries } from './blobs/unpacking.ts';
-import { diskFailure, unreadableFailure } from './disk-failure.ts';
+import { placingFailure, diskFailure, unreadableFailure } from './disk-failure.ts';
 import { syncFolder } from './journal-file-system.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
 import { toFsPath } from '../../os/fs-path.ts';
@@ -352,7 +352,7 @@ class FileContentStore implements ContentStore {
       return ok(null);
     } catch (error) {
       await removeFile(toFsPath(temporary));
-      return { ok: false, failure: diskFailure(error, 'placing', path) };
+      return { ok: false, failure: placingFailure(error, path) };
     }
   }
 
@@ -370,7 +370,7 @@ class FileContentStore implements ContentStore {
       return ok(null);
     } catch (error) {
       for (const { temporary } of placed) await removeFile(toFsPath(temporary));
-      return { ok: false, failure: diskFailure(error, 'placing', errorPath(error) ?? files[0]?.to ?? hash) };
+      return { ok: false, failure: placingFailure(error, errorPath(error) ?? files[0]?.to ?? hash) };
     }
   }
 

@@ -63,6 +63,8 @@ function describeSlots(job: MutableJob, workers: readonly Worker[], end: number)
   const limits = describeMemoryLimits(job, workers);
   if (limits !== null) return msg('placement.limitedByMemory', { limits });
   const slots = slotsOf(workers.filter(({ node }) => where.has(node)));
+  // Its machines have been paused or have left since.
+  if (slots === 0) return undefined;
   // The log counts a set-up as part of the task that ran it.
   const longest = msg(spec.setup === undefined ? 'placement.limitedByLongestTask' : 'placement.limitedBySetupOrTask');
   // Otherwise its tasks have waited for something other than each other, such as an installation.

@@ -52,7 +52,11 @@ export class DesktopApp {
   readonly #notifier: Notifier;
   readonly #quitting: Quitting;
   readonly #preferences = new Preferences(app.getPath('userData'));
-  readonly #detector = new NotificationDetector(Date.now(), (notification) => void this.#notifier.show(notification));
+  readonly #detector = new NotificationDetector(
+    Date.now(),
+    (notification) => void this.#notifier.show(notification),
+    this.#preferences.values.lostLocksReportedAt,
+  );
   /** Each ends something that lasts as long as the connection to the node. */
   readonly #stops: (() => void)[] = [];
   #summary: Summary | null = null;
@@ -190,13 +194,18 @@ export class DesktopApp {
       });
     if (state.kind !== 'running') return;
     if (state.process !== null) this.#stops.push(reportPower(state.client));
+    const idle = Promise.withResolvers<void>();
     this.#stops.push(
       subscribeToSummary(state.client, (summary) => {
         this.#showSummary(summary);
         void this.#detector.update(summary, state.client);
+        const lostAt = Math.max(...summary.lostLocks.map(({ at }) => at));
+        if (lostAt > this.#preferences.values.lostLocksReportedAt)
+          this.#preferences.set({ lostLocksReportedAt: lostAt });
+        if (summary.self.tasks === 0 && summary.jobs.every(({ outcome }) => outcome !== null)) idle.resolve();
       }),
     );
-    const update = updateNode(state, this.#node, this.#commandLine, this.#launch.isDefaultHome);
+    const update = updateNode(state, this.#node, this.#commandLine, { ...this.#launch, idle: idle.promise });
     void reportFailure(t('desktop.updateFailed'), update);
   }
 

@@ -12,6 +12,8 @@ const schema = z.looseObject({
   bounds: z.catch(z.nullable(z.object({ x: z.int32(), y: z.int32(), width: z.int32(), height: z.int32() })), null),
   isMaximized: z.catch(z.boolean(), false),
   zoomLevel: z.catch(z.number(), 0),
+  /** The user has been told of every lock that was lost up to this time. */
+  lostLocksReportedAt: z.catch(z.number(), () => Date.now()),
   hasExplainedClosing: z.catch(z.boolean(), false),
 });
 type Values = z.infer<typeof schema>;

@@ -11,7 +11,7 @@ import { reportedPercents } from '../jobs/views/status-facts.ts';
 
 const frameMs = 1_000;
 
-interface SummaryOptions extends Pick<SkeinServices, 'swarm' | 'peers' | 'sending' | 'locks'> {
+interface SummaryOptions extends Pick<SkeinServices, 'swarm' | 'peers' | 'sending' | 'locks' | 'plans'> {
   readonly holder: PeerHolder<JobViewDependencies & { readonly outages: { view(): Pick<DrillsView, 'own'> } }>;
   readonly changes: ChangeNotifier;
   readonly clock: Clock;
@@ -39,10 +39,11 @@ async function buildSummary(options: SummaryOptions, call: Call): Promise<Unrend
       reportedPercents: reportedPercents(peer, job),
     }),
   );
-  const [peers, sending, locks] = await Promise.all([
+  const [peers, sending, locks, plans] = await Promise.all([
     options.peers.list(call),
     options.sending.list(call),
     options.locks.list(call),
+    options.plans.list(call),
   ]);
   return summarize({
     overview,
@@ -50,6 +51,7 @@ async function buildSummary(options: SummaryOptions, call: Call): Promise<Unrend
     peers: peers.view.peers,
     transfers: sending.view.parcels,
     locks: locks.view.locks,
+    plans: plans.view.plans,
     drill: peer.outages.view().own,
   });
 }

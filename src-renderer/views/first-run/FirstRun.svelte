@@ -38,6 +38,10 @@
     event.preventDefault();
     if (found !== null) await app.pairing.join(app.client, found);
   }
+
+  function revealForLink(button: HTMLElement): void {
+    if (found !== null) button.scrollIntoView({ block: 'center' });
+  }
 </script>
 
 <div class="first">
@@ -114,7 +118,8 @@
               ? t('firstRun.linkMissing')
               : t('firstRun.linkComplete')}
         </p>
-        <button type="submit" class="button button-primary" disabled={busy || found === null}>{t('common.join')}</button
+        <button type="submit" class="button button-primary" disabled={busy || found === null} {@attach revealForLink}
+          >{t('common.join')}</button
         >
       </form>
     </section>

@@ -145,7 +145,7 @@
   {#if parsed?.steps.length === 1}
     <CheckBox checked={watches} text={t('recipes.watchFolder')} onchange={(on) => (watches = on)} />
     {#if watches}<FolderField bind:value={watched} label={t('recipes.watchedFolder')} />
-      <p class="hint">{t('recipes.watchedResults')}</p>{/if}
+      <p class="hint">{t('recipes.watchedResults')} {t('recipes.subfoldersNotWatched')}</p>{/if}
   {/if}
   {#if showsMore}
     {#if parsed?.steps.length === 1}

@@ -88,9 +88,7 @@
 <section class="card" aria-labelledby="policy-title">
   <div class="card-head"><h2 id="policy-title">{t('settings.policyTitle')}</h2></div>
   <div class="card-body">
-    {#if failure}{#key failure}<div {@attach (card) => card.scrollIntoView({ block: 'nearest' })}>
-          <FailureCard title={t('settings.policySaveFailed')} {failure} />
-        </div>{/key}{/if}
+    {#if failure}<FailureCard title={t('settings.policySaveFailed')} {failure} scrollsIntoView />{/if}
     {#if policy.value === null}
       {#if policy.failure}<FailureCard
           title={t('settings.policyLoadFailed')}

@@ -230,7 +230,8 @@
           {t('jobs.deliveredTo', { tasks: job.delivery.delivered })} <code>{job.delivery.folder}</code>{job.delivery
             .pending > 0
             ? t('jobs.deliveryPending', { pending: formatNumber(job.delivery.pending) })
-            : ''}.{#if job.delivery.error !== ''}<span class="bad"> {job.delivery.error}</span>{/if}
+            : ''}.
+          {#if job.delivery.error !== ''}<span class="bad">{job.delivery.error}</span>{/if}
         </p>
         {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint">{remark}</p>{/each}
         <DeferredResults {job} />

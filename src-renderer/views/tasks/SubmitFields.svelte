@@ -71,7 +71,8 @@
     <FolderField
       bind:value={draft.outputFolder}
       label={t('newJob.putResultsIn')}
-      otherwise={(draft.hasFiles ? draft.files.taken?.results : null) ?? t('newJob.resultsFolderPlaceholder')}
+      otherwise={(draft.hasFiles ? draft.files.taken?.results : null) ??
+        (draft.cwd || t('newJob.resultsFolderPlaceholder'))}
       mustBeWritable
     />
     <label>

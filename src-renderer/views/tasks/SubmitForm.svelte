@@ -106,7 +106,7 @@
       />{/if}
     <div class="side" {@attach staysInReach}>
       <SubmitPreview {draft} />
-      {#if failure}<FailureCard title={t('newJob.submitFailed')} {failure} />{/if}
+      {#if failure}<FailureCard title={t('newJob.submitFailed')} {failure} scrollsIntoView />{/if}
       {#if tried && problems.length > 0 && draft.steps === null}
         <ul class="problems" role="alert">
           {#each problems as problem (problem.field + problem.message)}<li>{problem.message}</li>{/each}

@@ -15,7 +15,10 @@ const pages: Record<string, { any?: string; worker?: string }> = {
   'peers/desk': { any: 'Ping' },
   'peers/guest': { any: 'Technical messages' },
   consensus: {},
-  settings: { any: 'Leave…' },
+  settings: {},
+  'settings/app': {},
+  'settings/storage': {},
+  'settings/swarm': { any: 'Leave…' },
   send: { worker: 'Send: desk' },
   services: {},
   tasks: { any: 'Saved jobs' },
@@ -125,8 +128,14 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
     for (;;) {
       expect(Date.now(), `${route}: waiting for ${expected}`).toBeLessThan(deadline);
       await window.go(`#/${route}`);
+      // The fields that were filled in on the page before.
+      await fillIn(page.locator('dialog[open]'));
+      await clickNext(page.getByRole('dialog').getByRole('button', { name: 'Discard' }));
       await fillIn(page.locator('main'));
-      const name = await clickNext(page.locator('main button:not([aria-pressed], th *)'), clicked);
+      const name = await clickNext(
+        page.locator('main button:not([aria-pressed], th *, [aria-label=Settings] > [role=tab])'),
+        clicked,
+      );
       if (name === undefined && (expected === undefined || clicked.includes(expected))) return;
       if (name === undefined) continue;
       lastStep = `${route}: ${name}`;

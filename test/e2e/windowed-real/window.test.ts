@@ -342,7 +342,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       expect.soft(await studio.screenshot('failed-job')).toEqual([]);
       await first.getByRole('button').click();
       await studio.sees('2 lines');
-      expect(await page.getByRole('log').innerText()).toMatch(/reading c\.csv[\s\S]*err\s*no column “price” in c\.csv/);
+      expect(await page.getByRole('log').innerText()).toMatch(/reading c\.csv[\s\S]*no column “price” in c\.csv/);
       await page.getByRole('button', { name: 'stderr' }).click();
       await studio.sees('1 line,');
       await writeFile(join(work, 'c.csv'), 'price');

@@ -18,6 +18,7 @@ const summary = (parts: Partial<Summary>) =>
     arrivals: [],
     unsent: [],
     lostLocks: [],
+    blockedWatches: [],
     drillBy: null,
     ...parts,
   }) as Summary;
@@ -68,6 +69,7 @@ it.each<Partial<Summary>>([
   { requests: [request] },
   { questions: [{ from: 'ben', program: 'make', command: 'make all' }] },
   { arrivals: [{ id: 1, from: 'ben', content: 'a.jpg', text: '' }] },
+  { blockedWatches: [{ id: 1, name: 'photos', reason: 'The folder is gone.' }] },
   { lostLocks: [40_000, 60_000].map((at) => ({ name: 'printer', at, remark: 'by ben' })) },
   { jobs: [job(1, { isBlocked: true })] },
   { drillBy: 'ben' },

@@ -11,6 +11,7 @@ export const disk = {
   'disk.missingWhile': '{path} does not exist (while {action})',
   'disk.failedWhile': 'the disk failed while {action} {path}: {reason}',
   'disk.checkDiskAndPermissions': 'check the disk and the permissions of this folder',
+  'disk.writeDenied': 'Skein may not write to {folder} ({code}). Change the folder’s permissions.',
   'disk.readDenied': 'You do not have permission to read {path}.',
   'disk.changePermissions': 'Change its permissions, or leave it out.',
   'disk.openingStore': 'opening the file store in',

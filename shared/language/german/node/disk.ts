@@ -13,6 +13,7 @@ export const disk: Record<keyof typeof english, string> = {
   'disk.missingWhile': '{path} gibt es nicht (beim <t>{action}</t>)',
   'disk.failedWhile': 'die Platte hat versagt beim <t>{action}</t> {path}: {reason}',
   'disk.checkDiskAndPermissions': 'prüfe die Platte und die Rechte dieses Ordners',
+  'disk.writeDenied': 'Skein darf nicht in {folder} schreiben ({code}). Ändere die Rechte des Ordners.',
   'disk.readDenied': 'Dieser Benutzer darf {path} nicht lesen.',
   'disk.changePermissions': 'Ändere die Rechte, oder lass es weg.',
   'disk.openingStore': 'Öffnen des Dateispeichers in',

@@ -7,13 +7,13 @@ import type { NodeState, NodeSupervisor } from './node-supervisor.ts';
 
 /**
  * Replaces a running node that is older than the app. A node whose files an update has replaced or moved is restarted
- * without asking if it is idle. Otherwise the user is asked, because the old node may have been started on purpose.
+ * once it is idle, or sooner if the user agrees. Any other needs consent, because it may have been started on purpose.
  */
 export async function updateNode(
   { client, process }: NodeState & { kind: 'running' },
   supervisor: NodeSupervisor,
   commandLine: BundledCli,
-  isDefaultHome: boolean,
+  { isDefaultHome, idle }: { readonly isDefaultHome: boolean; readonly idle: Promise<void> },
 ): Promise<void> {
   const order = process?.version.localeCompare(app.getVersion(), 'en', { numeric: true }) ?? -1;
   const isOlder = order < 0 || process?.executable === undefined;
@@ -21,7 +21,10 @@ export async function updateNode(
   const isReplaced = process?.isReplaced === true || isMoved;
   if (!isReplaced && !isOlder) return;
   const running = (await client.swarm.overview()).view.self.status.tasks;
-  if ((running > 0 || !isReplaced) && (await askBeforeRestart(running)) === 'later') return;
+  if ((running > 0 || !isReplaced) && (await askBeforeRestart(running)) === 'later') {
+    if (!isReplaced) return;
+    await idle;
+  }
   await supervisor.restart();
   // Re-register the login service, or the next login would start the old installation again.
   if ((isMoved || !isReplaced) && isDefaultHome && (await commandLine.run('service', 'status'))['on'] === true)

@@ -106,9 +106,11 @@ const modules = {
       npm('@orpc', 'prom-client', 'ws', '@types/ws', 'zod'),
     ],
   ],
+  'hosts-operations': ['^src-main/hosts/operations/', ['^shared/', npm('@orpc')]],
   'hosts-cli': [
     '^src-main/hosts/cli/',
     [
+      '^src-main/hosts/operations/',
       '^shared/',
       ...windows,
       '^src-main/(hosts/[a-z-]+\\.ts$|os/)',
@@ -119,6 +121,7 @@ const modules = {
   'hosts-client': [
     '^src-main/hosts/client/',
     [
+      '^src-main/hosts/operations/',
       '^shared/',
       '^src-main/hosts/[a-z-]+\\.ts$',
       '^src-main/windows/code-page\\.ts$',

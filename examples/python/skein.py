@@ -1,6 +1,1030 @@
-"""Lets the examples run in a clone without installing the package. Git for Windows would check out a link as text."""
+# Generated from python/skein by “npm run reference”: the client in one file, without the executor. Copy it into your project.
+"""A client for the local Skein node, over plain HTTP. Needs only the standard library of Python 3.8 or later.
 
+    from skein import Skein
+
+    skein = Skein()
+    skein.put("release", "7")                            # a value that all machines see
+    skein.ask("peers/list")                              # any procedure of /api/openapi.json
+    print(skein.call("words", b"how many words"))        # a service, wherever it runs
+
+    for task in skein.submit(["wc", "-w", "{file}"], files="*.txt").results():
+        print(task.label, task.machine, task.text())     # one task for each file, on whichever machine is free
+
+    with skein.lock("printer") as lock:                  # mutual exclusion across all machines
+        print("page 1")
+
+    skein.take("photos", lambda message: print(message["body"]))    # consumes a queue, one message at a time
+"""
+
+from __future__ import annotations
+from typing import Any, BinaryIO, Iterable, Iterator, cast
+from typing import Any, Callable
+from typing import Any, Callable, Generator, Iterator, TypeVar
+from typing import Any, Callable, Generator, Literal
+from typing import Any, Callable, Iterable, Iterator
+from typing import Any, Callable, Iterator, Literal, NamedTuple, TypedDict
+from typing import Any, Iterable, Iterator, Mapping, Union
+from typing import Any, Iterator, NamedTuple
+from typing import Callable
+import base64
+import contextlib
+import dataclasses
+import datetime
+import http.client
+import inspect
+import itertools
+import json
+import logging
+import os
 import pathlib
+import re
+import socket
+import sys
+import threading
+import time
+import urllib.parse
+import uuid
+import warnings
+import weakref
 
-_client = pathlib.Path(__file__).resolve().parents[2] / "python" / "skein" / "client.py"
-exec(compile(_client.read_bytes(), _client, "exec"))
+RETRY_SECONDS = 0.2
+RESTART_SECONDS = 30
+BROKEN = (ConnectionError, http.client.HTTPException)
+
+
+class SkeinError(Exception):
+    """An error from Skein. Check `code` in programs; show `str()` to users."""
+
+    def __init__(self, code: str, message: str, hint: str = "") -> None:
+        super().__init__(f"{message.rstrip('.')}. {hint}".strip())
+        self.code = code
+
+
+def home_folder() -> pathlib.Path:
+    """Returns the default home folder, the same one that the CLI uses."""
+    home = pathlib.Path.home()
+    if os.environ.get("SKEIN_HOME"):
+        return pathlib.Path(os.environ["SKEIN_HOME"])
+    if os.environ.get("XDG_DATA_HOME"):
+        return pathlib.Path(os.environ["XDG_DATA_HOME"], "skein")
+    if sys.platform == "darwin":
+        return home / "Library" / "Application Support" / "skein"
+    if sys.platform == "win32":
+        return pathlib.Path(os.environ.get("LOCALAPPDATA", home / "AppData" / "Local"), "skein")
+    return home / ".local" / "share" / "skein"
+
+
+class Line(socket.socket):
+    """A socket whose reads can be given up: `check` is called regularly with the seconds of silence, and may raise."""
+
+    check: Callable[[float], None] | None = None
+
+    def recv_into(self, *args: Any, **kwargs: Any) -> int:
+        silence = 0.0
+        while True:
+            try:
+                return super().recv_into(*args, **kwargs)
+            except socket.timeout:
+                silence += RETRY_SECONDS
+                if self.check is not None:
+                    self.check(silence)
+
+
+class Connection:
+    def __init__(self, home: str | os.PathLike[str] | None = None) -> None:
+        self.home = pathlib.Path(home or home_folder())
+        self._connect(patience=0).close()
+
+    def ask(self, procedure: str, **given: Any) -> Any:
+        """Calls a procedure, such as `kv/get`, and returns its result."""
+        naming = self._naming_job(given) if procedure in ("tasks/submit", "tasks/submitPrivate") else contextlib.nullcontext()
+        with naming, _whole(), self._begin(procedure, given) as answer:
+            return json.load(answer)
+
+    @contextlib.contextmanager
+    def _naming_job(self, submission: dict[str, Any]) -> Iterator[None]:
+        """Gives the submission a ticket. If the node then dies, the error names the job that may exist."""
+        with contextlib.ExitStack() as stack:
+            frames: Iterator[Any] = iter(())
+            ticket = submission.setdefault("ticket", os.urandom(16).hex())
+            try:
+                with _whole():
+                    frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket})))
+                    next(frames, None)
+            except SkeinError as error:
+                # Older nodes lack this procedure.
+                if error.code in ("not-running", "unknown-outcome"):
+                    raise
+            try:
+                yield
+            except SkeinError as error:
+                with contextlib.suppress(*BROKEN):
+                    for frame in frames if error.code == "unknown-outcome" else ():
+                        hint = f"Job {frame['job']} may exist and keep running. Check it before you submit it again."
+                        raise SkeinError(error.code, "The node did not confirm the job.", hint) from error
+                raise
+
+    def _begin(self, procedure: str, given: Any, check: Callable[[float], None] | None = None) -> Any:
+        """Calls a procedure. With `check`, the caller decides how long to wait, also for a node that does not run."""
+        body = json.dumps(given, default=_as_json).encode()
+        connection = self._connect(RESTART_SECONDS if check is None else 0)
+        with Line(fileno=connection.sock.detach()) as line:
+            connection.sock, line.check = line, check
+            connection.request("POST", f"/api/v1/{procedure}", body, {"authorization": f"Bearer {self.token}", "content-type": "application/json"})
+            if check is not None:
+                line.settimeout(RETRY_SECONDS)
+            answer = _accepted(connection.getresponse(), line)
+        for warning in answer.headers.get_all("skein-warning", []):
+            warnings.warn(warning, stacklevel=3)
+        return answer
+
+    def _open(self, method: str, path: str, body: Any, headers: dict[str, str], problems: list[Exception]) -> Any:
+        """Sends the body concurrently, since a service may respond before reading all of it. Its errors go to `problems`."""
+        connection = self._connect(RESTART_SECONDS)
+        with connection.sock as line:
+            framing, parts = _framed(body)
+            connection.request(method, path, None, {**headers, **framing, "authorization": f"Bearer {self.token}"})
+            threading.Thread(target=_send, args=(line, parts, problems), daemon=True).start()
+            answer: Any = connection.getresponse()
+            # A closed socket lasts as long as a file of it does. This one lets a sender be interrupted after the response has ended.
+            answer.keeper = line.makefile("rb")
+        return _accepted(answer, line)
+
+    def _connect(self, patience: float) -> http.client.HTTPConnection:
+        """Connects to the node, waiting up to `patience` seconds for it to restart."""
+        until = time.monotonic() + patience
+        while True:
+            try:
+                self.address = json.loads((self.home / "control.json").read_text())["web"]
+                self.token = (self.home / "api-token").read_text().strip()
+                connection = http.client.HTTPConnection(urllib.parse.urlsplit(self.address).netloc)
+                connection.connect()
+                return connection
+            except (FileNotFoundError, ConnectionError, json.JSONDecodeError):
+                if time.monotonic() >= until:
+                    raise SkeinError("not-running", f"No node runs on {self.home}.", "Start it: skein daemon start") from None
+                time.sleep(RETRY_SECONDS)
+
+
+def _accepted(answer: Any, line: socket.socket) -> Any:
+    if answer.status >= 400:
+        with answer:
+            text, exit_code = answer.read().decode(errors="replace"), answer.getheader("skein-exit-code")
+        _hang_up(line)
+        if exit_code is not None:
+            raise SkeinError(f"http-{answer.status}", f"The command ended with exit code {exit_code}.", text)
+        raise _failure(text or answer.reason, f"http-{answer.status}")
+    answer.line = line
+    return answer
+
+
+def _as_json(value: Any) -> Any:
+    if isinstance(value, os.PathLike):
+        return os.fspath(value)
+    hint = "Pass a lock to put() or delete()." if hasattr(value, "token") else "Convert it first, such as with str() or decode()."
+    raise TypeError(f"Skein cannot send a {type(value).__name__}. {hint}")
+
+
+def _framed(body: Any) -> tuple[dict[str, str], Iterable[bytes]]:
+    """Returns the header that frames a request body, and the chunks to send."""
+    if isinstance(body, dict):
+        raise TypeError("a request is bytes or text: use json.dumps()")
+    if body is None or isinstance(body, (str, bytes, bytearray, memoryview)):
+        whole = _bytes(body or b"")
+        return {"content-length": str(len(whole))}, [whole]
+    parts = iter(lambda: body.read1(65536), b"") if hasattr(body, "read1") else body
+    chunks = (b"%x\r\n%b\r\n" % (len(part), part) for part in map(_bytes, parts) if part)
+    return {"transfer-encoding": "chunked"}, itertools.chain(chunks, [b"0\r\n\r\n"])
+
+
+def _bytes(part: Any) -> bytes:
+    return part.encode() if isinstance(part, str) else memoryview(part).tobytes()
+
+
+def _send(line: socket.socket, parts: Iterable[bytes], problems: list[Exception]) -> None:
+    try:
+        for part in parts:
+            try:
+                line.sendall(part)
+            except OSError:
+                return  # The response, or the failure to read one, reports the cause.
+    except Exception as error:
+        problems.append(error)
+        _hang_up(line)
+
+
+def _hang_up(line: socket.socket) -> None:
+    with contextlib.suppress(OSError):
+        line.shutdown(socket.SHUT_RDWR)
+
+
+@contextlib.contextmanager
+def _whole() -> Iterator[None]:
+    try:
+        yield
+    except BROKEN:
+        raise SkeinError("unknown-outcome", "The node stopped before it had answered.", "Look whether it was done.") from None
+
+
+def _frames(answer: Iterable[bytes]) -> Iterator[Any]:
+    event = b""
+    for line in answer:
+        if not line.endswith(b"\n"):
+            raise http.client.IncompleteRead(line)
+        name, _, data = line.rstrip().partition(b": ")
+        if name == b"event":
+            event = data
+        elif name == b"data" and event == b"error":
+            raise _failure(data.decode(), "broken-off")
+        elif name == b"data" and event == b"message":
+            yield json.loads(data)
+
+
+def _failure(text: str, otherwise: str) -> SkeinError:
+    try:
+        data = json.loads(text)
+        failure = data.get("error") or data["data"]
+        return SkeinError(failure["code"], failure["message"], failure.get("hint", ""))
+    except (ValueError, KeyError, AttributeError, TypeError):
+        return SkeinError(otherwise, text)
+
+
+Status = Literal["connected", "node-stopped", "node-silent", "no-majority"]
+
+# What a node answers while it stops, and what passes when the majority is back.
+INTERRUPTIONS = {"unknown-outcome", "cancelled"}
+OUTAGES = {*INTERRUPTIONS, "not-running", "no-quorum", "no-coordinator", "timed-out", "disk-full", "disk-failed"}
+RESUMABLE = re.compile(r"\w+/watch(One|Log)?|topics/subscribe|queues/take|mail/read|services/(offer|forward)")
+HEARTBEAT_SECONDS = 2
+# Neither an election nor a busy moment is worth a report.
+BAD_HEARTBEATS_MIN = 2
+NOTICES = {
+    "connected": "Skein is connected again.",
+    "node-stopped": "Skein's node has stopped. Waiting for it to start again.",
+    "node-silent": "Skein's node does not answer. Waiting for it.",
+    "no-majority": "Skein reaches no majority of the voters. Waiting for it.",
+}
+
+log = logging.getLogger("skein")
+
+
+class Stopped(SkeinError):
+    """The caller's `stop` event is set."""
+
+
+def silence_limit(seconds: float) -> Callable[[float], None]:
+    def check(silence: float) -> None:
+        if silence >= seconds:
+            raise SkeinError("timed-out", "The node does not answer.")
+
+    return check
+
+
+class StatusMonitor:
+    """Reports the changes of a client's status, and sends heartbeats for as long as an operation exists."""
+
+    def __init__(self, node: Connection, report: Callable[[Status], object] | None) -> None:
+        self.node, self._report = node, report
+        self.status: Status = "connected"
+        self._operations: weakref.WeakSet[Operation] = weakref.WeakSet()
+        self._lock = threading.Lock()
+        self._heartbeats: threading.Thread | None = None
+
+    def __reduce__(self) -> Any:
+        """A client can be passed to another process."""
+        return StatusMonitor, (self.node, self._report)
+
+    def add(self, operation: Operation) -> None:
+        with self._lock:
+            self._operations.add(operation)
+            if self._heartbeats is None or not self._heartbeats.is_alive():
+                self._heartbeats = threading.Thread(target=self._beat, daemon=True)
+                self._heartbeats.start()
+
+    def set(self, status: Status) -> None:
+        with self._lock:
+            previous, self.status = self.status, status
+        if status != previous and self._report is not None:
+            self._report(status)
+        elif status != previous:
+            log.warning(NOTICES[status])
+
+    def _beat(self) -> None:
+        stale = 0
+        while True:
+            time.sleep(HEARTBEAT_SECONDS)
+            with self._lock:
+                if not self._operations:
+                    self._heartbeats = None
+                    return
+            try:
+                with self.node._begin("kv/usage", {}, silence_limit(BAD_HEARTBEATS_MIN * HEARTBEAT_SECONDS)) as answer:
+                    stale = stale + 1 if json.load(answer)["provenance"]["consistency"] == "stale" else 0
+                self.set("no-majority" if stale >= BAD_HEARTBEATS_MIN else "connected")
+            except SkeinError as error:
+                if error.code == "timed-out":
+                    self.set("node-silent")
+            except BROKEN:
+                pass  # The operations themselves report any other failure.
+
+
+class Operation:
+    """Until it has begun, it fails like a single call."""
+
+    line: Line
+
+    def __init__(self, monitor: StatusMonitor, stop: threading.Event | None = None, timeout: float | None = None, awaited: str = "", has_begun: bool = False) -> None:
+        self.stop, self.timeout, self.has_begun = stop, timeout, has_begun
+        self._monitor, self._awaited = monitor, awaited
+        self._started_at = time.monotonic()
+        monitor.add(self)
+
+    @property
+    def age(self) -> float:
+        return time.monotonic() - self._started_at
+
+    def ask(self, procedure: str, **given: Any) -> Any:
+        """Repeats an idempotent call until it is answered."""
+        while True:
+            with self._attempt(), self._begin(procedure, given) as answer:
+                result, self.has_begun = json.load(answer), True
+                return result
+
+    def follow(self, procedure: str, given: Callable[[], dict[str, Any]]) -> Generator[Any, None, None]:
+        """Yields the frames of one subscription after another, and ends when `stop` is set."""
+        with contextlib.suppress(Stopped):
+            while True:
+                self.check()
+                with self._attempt(), self._begin(procedure, given()) as answer:
+                    for frame in _frames(answer):
+                        self.has_begun = True
+                        yield frame
+                        self.check()
+                    raise ConnectionResetError("a node that stops ends its subscriptions first")
+
+    def resume(self, procedure: str, **given: Any) -> Generator[Any, None, None]:
+        """Like `follow`, each time from where it was."""
+        is_resumed = has_caught_up = False
+        while True:
+            try:
+                for frame in self.follow(procedure, lambda: given):
+                    given.update(_position(procedure, given, frame))
+                    if not (is_resumed and frame.get("type") == "listening"):
+                        yield frame
+                    is_resumed, has_caught_up = True, False
+                return
+            except SkeinError as error:
+                if error.code != "not-found" or not is_resumed or has_caught_up:
+                    raise
+            # A node that was killed may have lost the end of its log. A read waits until it has caught up.
+            self.ask("kv/range", limit=1, keysOnly=True)
+            has_caught_up = True
+
+    def check(self, silence: float = 0) -> None:
+        if self.stop is not None and self.stop.is_set():
+            raise self.stopped()
+        if self.timeout is not None and self.age >= self.timeout:
+            raise SkeinError("timed-out", f"Timed out waiting for {self._awaited}.") from None
+
+    def stopped(self) -> Stopped:
+        return Stopped("cancelled", f"Stopped waiting for {self._awaited or 'the node'}.")
+
+    def passes(self, code: str) -> bool:
+        return code in (OUTAGES if self.has_begun else INTERRUPTIONS) or (code == "not-running" and self.age < RESTART_SECONDS)
+
+    def _begin(self, procedure: str, given: dict[str, Any]) -> Any:
+        answer = self._monitor.node._begin(procedure, given, self.check)
+        self.line = answer.line
+        if self._monitor.status == "node-stopped":
+            self._monitor.set("connected")
+        return answer
+
+    @contextlib.contextmanager
+    def _attempt(self) -> Generator[None, None, None]:
+        """Swallows an outage, and pauses after it."""
+        try:
+            yield
+            return
+        except SkeinError as error:
+            if not self.passes(error.code):
+                raise
+            if error.code == "not-running":
+                self._monitor.set("node-stopped")
+            else:
+                self.has_begun = True
+        except BROKEN:
+            if not self.passes("unknown-outcome"):
+                raise
+            self.has_begun = True
+        self.check()
+        time.sleep(RETRY_SECONDS)
+
+
+def _position(procedure: str, given: dict[str, Any], frame: Any) -> dict[str, Any]:
+    """The fields of the input that resume after this frame. A view needs none, because its frames are whole."""
+    if procedure == "kv/watch":
+        return {"fromRevision": frame["through"] + 1}
+    if procedure == "tasks/watchOne":
+        task = re.search(r"\.\d+$", given["selector"])
+        return {"selector": f"{frame['view']['job']['id']}{task[0] if task else ''}"}
+    if procedure == "services/forward" and "port" in frame:
+        return {"port": frame["port"]}
+    if procedure == "topics/subscribe" and "cursor" in frame:
+        return {"cursor": frame["cursor"]}
+    if procedure == "topics/subscribe" and "source" in frame and "cursor" in given:
+        return {"cursor": {**given["cursor"], frame["source"]: frame["number"]}}
+    return {}
+
+
+class Client(Connection):
+    """The subscriptions of the API, on which the helpers of each area are built."""
+
+    _monitor: StatusMonitor
+
+    def watch(self, procedure: str, **given: Any) -> Generator[Any, None, None]:
+        """Yields the frames of a streaming procedure, such as `kv/watch`, through outages and until you stop reading."""
+        if RESUMABLE.fullmatch(procedure):
+            yield from self.follow(procedure, **given)
+        else:
+            with self._begin(procedure, given) as answer:
+                yield from _frames(answer)
+
+    def follow(self, procedure: str, **given: Any) -> Generator[Any, None, None]:
+        """Like `watch`, but also repeats a procedure that ends with its node, such as `locks/hold`."""
+        return Operation(self._monitor).resume(procedure, **given)
+
+
+OVER = {"succeeded", "failed", "cancelled", "timed-out"}
+
+
+class Commands(Client):
+    def submit(self, command: Iterable[object], files: Iterable[object] | None = None, lines: Iterable[object] | None = None, cwd: str | os.PathLike[str] = ".", **more: Any) -> Job:
+        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`."""
+        if files is not None:
+            more["each"] = {"type": "files", "globs": [files] if isinstance(files, str) else [str(one) for one in files]}
+        elif lines is not None:
+            more["each"] = {"type": "lines", "lines": [str(line) for line in lines]}
+        argv = [str(word) for word in command]
+        return Job(self, self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), **more)["job"])
+
+    def job(self, id: int) -> Job:
+        """Returns a job that was submitted earlier."""
+        return Job(self, id)
+
+    @contextlib.contextmanager
+    def attach(self, task: str) -> Iterator[BinaryIO]:
+        """Waits until a task that was submitted with `interactive="pipe"` runs, and yields its standard input and output."""
+        with contextlib.closing(self._connect(RESTART_SECONDS)) as connection, connection.sock.makefile("rwb") as pipe:
+            headers = {"authorization": f"Bearer {self.token}", "connection": "upgrade", "upgrade": "skein-attach"}
+            connection.request("GET", f"/api/attach/{task}/stdio", headers=headers)
+            if b" 101 " not in pipe.readline():
+                raise SkeinError("not-found", f"Task {task} has ended.")
+            http.client.parse_headers(pipe)
+            yield cast(BinaryIO, pipe)
+
+
+class Job:
+    """A submitted job. Its `id` can be passed to `skein show`."""
+
+    def __init__(self, skein: Client, id: int) -> None:
+        self.skein = skein
+        self.id = id
+
+    def results(self, *, timeout: float | None = None) -> Iterator[Task]:
+        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered."""
+        operation, yielded, total = self._following(timeout), 0, 1
+        while yielded < total:
+            offset = yielded
+            for frame in operation.resume("tasks/watchOne", selector=str(self.id), offset=offset, limit=100):
+                tasks, total = frame["view"]["tasks"], frame["view"]["tasksTotal"]
+                for task in itertools.takewhile(lambda one: one["state"] in OVER and not one.get("undelivered"), tasks[yielded - offset :]):
+                    yielded += 1
+                    yield Task(self.skein, task)
+                if yielded == offset + len(tasks):
+                    break
+                if frame["view"]["job"]["state"] in OVER:
+                    self._check_delivery(frame["view"]["job"]["delivery"])
+
+    def done(self, *, timeout: float | None = None) -> dict[str, Any]:
+        """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome."""
+        for frame in self._following(timeout).resume("tasks/watchOne", selector=str(self.id), limit=1):
+            job = frame["view"]["job"]
+            delivery = job["delivery"]
+            if job["state"] in OVER and not (delivery and delivery["pending"] and not delivery["error"]):
+                fails = job["state"] == "succeeded" and job["counts"]["failed"] and "stopAfter" not in job
+                if job["state"] == "succeeded" and not fails:
+                    self._check_delivery(delivery)
+                return {**job, "state": "failed"} if fails else job
+        raise AssertionError("a followed subscription does not end")
+
+    def cancel(self, reason: str = "") -> None:
+        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason)
+
+    def _following(self, timeout: float | None) -> Operation:
+        return Operation(self.skein._monitor, timeout=timeout, awaited=f"job {self.id}", has_begun=True)
+
+    def _check_delivery(self, delivery: dict[str, Any] | None) -> None:
+        if delivery and delivery["error"]:
+            raise SkeinError("precondition-failed", f"The results of job {self.id} are not all in their folder: {delivery['error']}")
+
+
+class Task:
+    """The outcome of one task. `label` is its input file or line."""
+
+    def __init__(self, skein: Client, task: dict[str, Any]) -> None:
+        last: Any = task["attempts"][-1] if task["attempts"] else None
+        self.skein = skein
+        self.index, self.label, self.state = task["index"], task["label"], task["state"]
+        self.exit_code = last and last["exitCode"]
+        self.machine = last and last["node"]["name"]
+        self._output = last and {"selector": f"{task['job']}.{task['index']}", "attempt": last["number"]}
+
+    def text(self, stream: str = "stdout") -> str:
+        """Returns the task's standard output, or its standard error if given "stderr"."""
+        parts, offset, until, code_page = [], 0, time.monotonic() + 30, None
+        while self._output:
+            part = self.skein.ask("tasks/readLog", **self._output, stream=stream, offset=offset, bytesMax=2**20, encoding="base64")
+            if part["missingBytes"] or part["droppedBytes"]:
+                raise SkeinError("limit-reached", f"{self.label} wrote more than is kept.", "Have it write a file.")
+            if part["source"] == "none":
+                if time.monotonic() > until:
+                    raise SkeinError("peer-unreachable", f"{self.machine}, which has the output, cannot be asked.")
+                time.sleep(0.5)
+                continue
+            parts.append(base64.b64decode(part["base64"]) if "base64" in part else part["text"].encode())
+            code_page = part.get("codePage")
+            if part["ended"] and part["nextOffset"] >= part["totalBytes"]:
+                break
+            offset = part["nextOffset"]
+        return "".join(_decoded(line, code_page) for line in b"".join(parts).splitlines(keepends=True))
+
+
+def _decoded(line: bytes, code_page: int | None) -> str:
+    """On Windows, console programs write in the machine's code page and others in UTF-8."""
+    try:
+        return line.decode()
+    except UnicodeDecodeError:
+        return line.decode(f"cp{code_page}" if code_page else "utf-8", errors="replace")
+
+
+class NotRunnable(TypeError):
+    """None of the handler's body has run."""
+
+
+def run_handler(handler: Callable[[Any], Any], argument: Any) -> Any:
+    """Returns only when the handler has run to its end. Merely calling an `async def` or a generator does not start it."""
+    result = handler(argument)
+    if inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise NotRunnable("The handler is a generator, whose body would never run. Remove its “yield”.")
+    if not inspect.isawaitable(result):
+        return result
+    import asyncio
+
+    with contextlib.suppress(RuntimeError):
+        asyncio.get_running_loop()
+        raise NotRunnable("This call blocks the event loop, so its handler cannot run. Make the call in another thread.")
+    return asyncio.run(asyncio.wait_for(result, None))
+
+
+Result = TypeVar("Result")
+
+# A node that runs reports a timeout itself, so that it cannot cross a grant.
+ANSWER_SECONDS = 1
+# The timeout of a request that does not wait for other holders.
+TRY_SECONDS = 30
+# The node sends a heartbeat every five seconds. If two are missed, it is hung and no longer renews the lease.
+SILENCE_SECONDS = 10
+
+
+class Lock:
+    """A held lock. `token` is the fencing token: pass it to the resource you write to. `lost` is set once the lock may be lost."""
+
+    def __init__(self, token: int, name: str = "") -> None:
+        self.name, self.token = name, token
+        self.lost = threading.Event()
+
+
+class LockRequest(Operation):
+    """Waits through outages, but a lock that has been granted ends with its connection."""
+
+    is_granted = False
+
+    def passes(self, code: str) -> bool:
+        return not self.is_granted and code != "timed-out" and super().passes(code)
+
+    def check(self, silence: float = 0) -> None:
+        if self.is_granted:
+            silence_limit(SILENCE_SECONDS)(silence)
+        else:
+            super().check()
+
+
+class Locks(Client):
+    @contextlib.contextmanager
+    def lock(self, name: str, *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Iterator[Lock]:
+        """Waits for the lock, for at most `timeout` seconds or until `stop` is set. It is released at the end of the block, or
+        when this program dies. Raises `unknown-outcome` there if it was lost. `more` is passed on to `locks/hold`.
+        """
+        with self._holding({**more, "name": name}, timeout, stop, False) as lock:
+            yield lock
+            if not self._is_held(lock):
+                raise SkeinError("unknown-outcome", f"The lock {name} was lost.", "Another program may have held it meanwhile.")
+
+    def latch(self, name: str, work: Callable[[Lock], Result], *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Result:
+        """Keeps one copy running. `work` must return when `lock.lost` is set, and is then called again with a new token."""
+        is_requeued = False
+        while True:
+            with self._holding({**more, "name": name}, timeout, stop, is_requeued) as lock:
+                try:
+                    result: Result = run_handler(work, lock)
+                    if self._is_held(lock):
+                        return result
+                except Exception:
+                    if self._is_held(lock):
+                        raise
+            log.warning("The lock %s was lost. Waiting for it again.", name)
+            is_requeued = more["wait"] = True
+
+    @contextlib.contextmanager
+    def _holding(self, wanted: dict[str, Any], timeout: float | None, stop: threading.Event | None, is_requeued: bool) -> Iterator[Lock]:
+        if timeout is not None and timeout <= 0:
+            # As in `threading.Lock`, -1 means forever.
+            wanted, timeout = {**wanted, "wait": timeout < 0}, None
+        elif timeout is None and "waitMs" in wanted:
+            timeout = wanted["waitMs"] / 1000
+        limit = timeout + ANSWER_SECONDS if timeout is not None else None if wanted.get("wait", True) else TRY_SECONDS
+        request = LockRequest(self._monitor, stop, limit, f"the lock {wanted['name']}", is_requeued)
+        frames = request.follow("locks/hold", lambda: wanted if timeout is None else {**wanted, "waitMs": max(0, round(1000 * (timeout - request.age)))})
+        grant = next((frame for frame in frames if frame["type"] == "granted"), None)
+        if grant is None:
+            raise request.stopped()
+        request.is_granted = True
+        lock = Lock(grant["token"], wanted["name"])
+        # This keeps the connection open after a loss: closing it tells the node that the work has stopped.
+        with request.line.makefile("rb"):
+            try:
+                threading.Thread(target=_watch_for_loss, args=(frames, lock), daemon=True).start()
+                yield lock
+            finally:
+                _hang_up(request.line)
+
+    def _is_held(self, lock: Lock) -> bool:
+        """Asks the node, because after a sleep the news of a loss may still be on its way."""
+        given = {"name": lock.name, "token": lock.token, "isOver": True}
+        if not lock.lost.is_set():
+            with contextlib.suppress(SkeinError, *BROKEN), self._begin("locks/guard", given, silence_limit(SILENCE_SECONDS)) as answer:
+                return bool(json.load(answer).get("isHeld", True))
+        return False
+
+    @contextlib.contextmanager
+    def barrier(self, name: str, parties: int, *, timeout: float | None = None, stop: threading.Event | None = None) -> Iterator[None]:
+        """Enters the block once `parties` participants have arrived, and leaves it once all have finished theirs."""
+        given = {"name": name, "parties": parties, "participant": os.urandom(16).hex()}
+        awaited = f"{parties} participants at the barrier {name}"
+
+        def states(operation: Operation) -> Generator[Any, None, None]:
+            for given["state"] in operation.follow("locks/barrier", lambda: given):
+                yield given["state"]
+            raise operation.stopped()
+
+        inside = Operation(self._monitor, stop, timeout, awaited)
+        leaving = Operation(self._monitor, stop, timeout, awaited, has_begun=True)
+        frames = states(inside)
+        next(state for state in frames if state["round"])
+        inside.stop, inside.timeout = threading.Event(), None
+        reader = threading.Thread(target=_read_on, args=(frames,), daemon=True)
+        reader.start()
+        try:
+            yield
+        finally:
+            inside.stop.set()
+            _hang_up(inside.line)
+            reader.join()
+        given["isDone"] = True
+        with contextlib.closing(states(leaving)) as frames:
+            next(state for state in frames if state["place"] == "finished" and not state["unfinished"])
+
+
+def _watch_for_loss(frames: Iterator[Any], lock: Lock) -> None:
+    try:
+        with contextlib.suppress(OSError, ValueError, SkeinError, *BROKEN):
+            next((frame for frame in frames if frame["type"] == "lost"), None)
+    finally:
+        lock.lost.set()
+
+
+def _read_on(frames: Iterator[Any]) -> None:
+    """A failure comes again when the participant leaves."""
+    with contextlib.suppress(SkeinError):
+        for _ in frames:
+            pass
+
+
+# How long a stopping consumer waits for the answer to its last report. The node logs the report either way.
+LAST_REPORT_SECONDS = 2
+
+
+class _MessageFields(TypedDict):
+    id: int
+    body: str
+    tries: int
+
+
+class Message(_MessageFields, total=False):
+    """A queue's message. One that is large or not text is in `file`, and `body` is only its first line."""
+
+    file: str
+
+
+class Post(NamedTuple):
+    sender: str
+    at: datetime.datetime
+    body: str
+
+
+@dataclasses.dataclass(frozen=True)
+class Missed:
+    """Posts that are lost for good. `sender` is None if they came from several machines."""
+
+    sender: str | None
+    count: int
+
+
+class Receipt(NamedTuple):
+    """Unless the message has arrived, it waits on this machine for up to a week, and `reason` says why."""
+
+    id: int
+    arrived: bool
+    reason: str
+
+
+class Mail:
+    def __init__(self, frame: Any, operation: Operation) -> None:
+        self.id: int = frame["id"]
+        self.sender: str = frame["from"]["name"]
+        self.at = _time_of(frame)
+        self.body: str = frame["body"]
+        self.is_confirmed = False
+        self._operation = operation
+
+    def confirm(self) -> None:
+        """Removes the message from its mailbox."""
+        self._operation.ask("mail/confirm", id=self.id)
+        self.is_confirmed = True
+
+
+class Report(Operation):
+    """A report on a message is still sent after `stop`, and gets a moment for its answer."""
+
+    def check(self, silence: float = 0) -> None:
+        if self.age >= LAST_REPORT_SECONDS:
+            super().check()
+
+
+class Messages(Client):
+    def enqueue(self, queue: str, body: str, **more: Any) -> bool:
+        """Adds a message; `more` is `key`, `priority`, `retries`, `delayMs` or `file`. Returns False if the `key` is there already."""
+        return bool(self.ask("queues/put", queue=queue, messages=[{"body": body, **more}])["count"])
+
+    def take(self, queue: str, work: Callable[[Message], object] | Callable[[dict[str, Any]], object], *, stop: threading.Event | None = None) -> None:
+        """Calls `work` with each message in turn, until `stop` is set. Returning acknowledges the message; raising has it redelivered."""
+        with contextlib.closing(Operation(self._monitor, stop).resume("queues/take", queue=queue, callsBegin=True)) as messages:
+            for message in messages:
+                delivery = {"queue": queue, "id": message["id"], "token": message["token"]}
+                # After `begin`, a message that crashes this process uses up a try. Older nodes have no `begin` and send no mark.
+                if "mark" in message and not self._report("queues/begin", delivery, stop):
+                    continue
+                try:
+                    run_handler(work, message)
+                    outcome = {"type": "done"}
+                except (KeyboardInterrupt, NotRunnable):
+                    self._report("queues/settle", {**delivery, "outcome": {"type": "back"}}, stop, LAST_REPORT_SECONDS)
+                    raise
+                except Exception as error:
+                    outcome = {"type": "failed", "reason": _reason_of(error)}
+                if not self._report("queues/settle", {**delivery, "outcome": outcome}, stop):
+                    log.warning("Message %s of %s may have gone back to the queue, and may be processed again.", delivery["id"], queue)
+
+    def _report(self, procedure: str, given: dict[str, Any], stop: threading.Event | None, timeout: float | None = None) -> bool:
+        """Returns False if the message may belong to another consumer by now, for example after a node restart."""
+        try:
+            Report(self._monitor, stop, timeout, has_begun=True).ask(procedure, **given)
+            return True
+        except SkeinError as error:
+            if error.code not in ("precondition-failed", "not-found", "cancelled", "timed-out"):
+                raise
+            return False
+
+    def publish(self, topic: str, body: str, *, order: Literal["none", "sender", "causal", "total"] = "sender") -> None:
+        self.ask("topics/publish", topic=topic, body=body, order=order)
+
+    def subscribe(self, topic: str, *, since: float = 0, stop: threading.Event | None = None) -> Iterator[Post | Missed]:
+        """Yields what is published after this call, beginning with the retained posts of the last `since` seconds."""
+        events = Operation(self._monitor, stop).resume("topics/subscribe", topic=topic, sinceMs=round(1000 * since))
+        next(events, None)
+        return map(_topic_event, events)
+
+    def send(self, machine: str, box: str, body: str, *, wait: bool = False, stop: threading.Event | None = None) -> Receipt:
+        """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived."""
+        operation = Operation(self._monitor, stop, None if wait else 2 * RESTART_SECONDS, f"the message to {machine}")
+        # With this key, a repeated call delivers the message only once.
+        receipt = operation.ask("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
+        return Receipt(receipt["id"], receipt["arrived"], receipt["reason"])
+
+    def receive(self, box: str, *, stop: threading.Event | None = None) -> Iterator[Mail]:
+        """Yields the messages in one of this machine's mailboxes, including future ones. Confirm each before the next."""
+        with contextlib.closing(Operation(self._monitor, stop).resume("mail/read", box=box)) as frames:
+            for frame in (each for each in frames if each["type"] == "message"):
+                mail = Mail(frame, Operation(self._monitor, stop, has_begun=True))
+                yield mail
+                if not mail.is_confirmed:
+                    raise SkeinError("precondition-failed", f"Message {mail.id} of {box} was not confirmed.", "Call its confirm() before the next one.")
+
+
+def _reason_of(error: Exception) -> str:
+    """The node allows 400 UTF-16 units."""
+    return (str(error) or type(error).__name__).encode("utf-16-le", "replace")[:800].decode("utf-16-le", "ignore")
+
+
+def _topic_event(event: Any) -> Post | Missed:
+    sender = event["sender"] and event["sender"]["name"]
+    return Missed(sender, event["count"]) if event["type"] == "missed" else Post(sender, _time_of(event), event["body"])
+
+
+def _time_of(frame: Any) -> datetime.datetime:
+    return datetime.datetime.fromtimestamp(frame["at"] / 1000, datetime.timezone.utc)
+
+
+Body = Union[bytes, str, Iterable[bytes], Iterable[str], None]
+
+
+class Offer:
+    """A registered service. If it ends by itself, as when this machine leaves the swarm, the cause is logged and in `error`."""
+
+    def __init__(self, service: str, states: Iterator[Any], stop: threading.Event) -> None:
+        self.error: Exception | None = None
+        self._stop = stop
+        self._keeper = threading.Thread(target=self._keep, args=(service, states), daemon=True)
+        self._keeper.start()
+
+    def wait(self) -> None:
+        """Waits until the offer is closed, or raises what has ended it."""
+        while self._keeper.is_alive():
+            # On Windows, Ctrl+C interrupts no wait without a timeout.
+            self._keeper.join(1)
+        if self.error is not None:
+            raise self.error
+
+    def close(self) -> None:
+        self._stop.set()
+        self._keeper.join()
+
+    def __enter__(self) -> Offer:
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()
+
+    def _keep(self, service: str, states: Iterator[Any]) -> None:
+        try:
+            for state in states:
+                if not state["isOffered"]:
+                    log.info("The service %s is not offered now: %s", service, state["reason"])
+        except Exception as error:
+            self.error = error
+            log.error("The service %s is no longer offered: %s", service, error)
+
+
+class Services(Client):
+    def call(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> bytes:
+        """Calls a service and returns the response body as bytes."""
+        return b"".join(self.stream(service, request, path, timeout, method=method, headers=headers, on=on))
+
+    def stream(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> Iterator[bytes]:
+        """Yields a service's response in chunks as they arrive. `request` is bytes, text, or an iterable of either, such as a
+        file. `on` names the one machine to ask.
+        """
+        fields = {name.lower(): value for name, value in (headers or {}).items() if name.lower() not in ("host", "content-length", "transfer-encoding")}
+        # The header itself carries Skein's token. The node puts this one in its place.
+        if "authorization" in fields:
+            fields["skein-authorization"] = fields.pop("authorization")
+        if timeout is not None:
+            fields["skein-timeout-ms"] = str(int(timeout * 1000))
+        if on is not None:
+            fields["skein-on"] = re.sub("[^ -\xff]+", lambda found: urllib.parse.quote(found[0]), on)
+        # Existing percent-escapes are preserved.
+        target = urllib.parse.quote(re.sub("%(?![0-9A-Fa-f]{2})", "%25", path), safe="%/?#[]@!$&'()*+,;=:")
+        target = f"/api/call/{urllib.parse.quote(service, safe='')}/{target.lstrip('/')}"
+        began = time.monotonic()
+        problems: list[Exception] = []
+        try:
+            with self._open(method.upper(), target, request, fields, problems) as answer:
+                try:
+                    yield from iter(answer.read1, b"")
+                    if answer.length:
+                        raise http.client.IncompleteRead(b"", answer.length)
+                finally:
+                    _hang_up(answer.line)
+        except BROKEN:
+            if problems:
+                raise problems[0] from None
+            if timeout is not None and time.monotonic() - began >= timeout:
+                raise SkeinError("timed-out", f"The answer of {service} was not complete after {timeout} s.") from None
+            message = f"The answer of {service} broke off: its command failed, or the connection was lost."
+            raise SkeinError("unknown-outcome", message, "See what “skein serve” has printed there.") from None
+
+    def offer(self, service: str, port: int, **more: Any) -> Offer:
+        """Registers the HTTP server on this port until the offer is closed or this program exits. Returns once it is announced."""
+        stop = threading.Event()
+        states = Operation(self._monitor, stop).resume("services/offer", name=service, target={"port": port}, **more)
+        next(state for state in states if state["isOffered"])
+        return Offer(service, states, stop)
+
+
+class Change(NamedTuple):
+    """`value` is None if the key was removed."""
+
+    key: str
+    value: str | None
+    revision: int
+
+
+class Values(Client):
+    def get(self, key: str) -> str | None:
+        """Returns a key's value, or None. The read reflects every write that completed before it."""
+        entry = self.ask("kv/get", key=key)["entry"]
+        return entry and entry["value"]
+
+    def put(self, key: str, value: str, *, lock: Lock | None = None, with_session: bool = False) -> None:
+        """With `lock`, raises `precondition-failed` unless that is still held. `with_session` ends the key with this node."""
+        if lock is None:
+            self.ask("kv/put", key=key, value=value, withSession=with_session)
+        else:
+            self._write_fenced(lock, type="put", key=key, value=value, withSession=with_session)
+
+    def delete(self, key: str, *, lock: Lock | None = None) -> bool:
+        """Returns whether the key existed."""
+        return bool(self.ask("kv/delete", key=key)["deleted"] if lock is None else self._write_fenced(lock, type="delete", key=key)["previous"])
+
+    def compare_and_set(self, key: str, before: str | None, value: str) -> bool:
+        """Sets the key only if its value is `before` (None: it does not exist). Returns whether it did."""
+        try:
+            self.ask("kv/compareAndSet", key=key, expected=before, value=value)
+            return True
+        except SkeinError as error:
+            if error.code != "precondition-failed":
+                raise
+            return False
+
+    def changes(self, prefix: str | None = None, *, key: str | None = None, from_revision: int | None = None, stop: threading.Event | None = None) -> Iterator[Change]:
+        """Yields every change after this call. Raises `precondition-failed` if the next ones are no longer retained."""
+        given = {"prefix": prefix, "key": key, "fromRevision": from_revision}
+        frames = Operation(self._monitor, stop).resume("kv/watch", **{name: value for name, value in given.items() if value is not None})
+        return _changes(itertools.chain(list(itertools.islice(frames, 1)), frames))
+
+    def watch_value(self, key: str, *, stop: threading.Event | None = None) -> Iterator[str | None]:
+        """Yields a key's value now and whenever it changes. After a long outage it goes on with the latest."""
+        operation, revision = Operation(self._monitor, stop), None
+        with contextlib.suppress(Stopped):
+            while True:
+                read = operation.ask("kv/get", key=key)
+                entry = read["entry"] or {"value": None, "revision": 0}
+                if entry["revision"] != revision:
+                    revision = entry["revision"]
+                    yield entry["value"]
+                try:
+                    for change in _changes(operation.resume("kv/watch", key=key, fromRevision=read["provenance"]["slot"] + 1)):
+                        revision = 0 if change.value is None else change.revision
+                        yield change.value
+                    return
+                except SkeinError as error:
+                    if error.code != "precondition-failed":
+                        raise
+
+    def _write_fenced(self, lock: Lock, **operation: Any) -> Any:
+        done = self.ask("kv/transact", compares=[{"type": "lock", "name": lock.name, "token": lock.token}], thenOperations=[operation])
+        if not done["succeeded"]:
+            message = f"{operation['key']} was not written: the lock {lock.name} is no longer held with token {lock.token}."
+            raise SkeinError("precondition-failed", message, "Take the lock again and read the value anew.")
+        return done["answers"][0]
+
+
+def _changes(frames: Iterator[Any]) -> Iterator[Change]:
+    for frame in frames:
+        for change in frame["changes"]:
+            entry = change.get("entry", change)
+            yield Change(entry["key"], entry.get("value"), entry["revision"])
+
+
+__all__ = ["Body", "Change", "Job", "Lock", "Mail", "Message", "Missed", "OVER", "Offer", "Post", "Receipt", "Skein", "SkeinError", "Status", "Task", "home_folder"]
+
+
+class Skein(Commands, Locks, Messages, Services, Values):
+    """Whatever waits, watches, consumes or serves goes on through outages. `on_status` is called, from any thread, when that is
+    cut off or connected again. Without it, the logger "skein" gets a warning.
+    """
+
+    def __init__(self, home: str | os.PathLike[str] | None = None, *, on_status: Callable[[Status], object] | None = None) -> None:
+        super().__init__(home)
+        self._monitor = StatusMonitor(self, on_status)

@@ -1,13 +1,15 @@
-/** `npm run reference`: regenerates the pages in docs/reference and docs/protocols/wire.proto from the code. */
+/** `npm run reference`: regenerates docs/reference, docs/protocols/wire.proto and examples/python/skein.py from the code. */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeAsProto } from '../../src-main/wire/composite-codecs.ts';
 import { journalRecord } from '../../src-main/wire/journal-records.ts';
 import { nodeMessage } from '../../src-main/wire/message-codecs.ts';
 import { referenceFolder, renderReference } from './pages.ts';
+import { pythonSingleFile, renderPythonSingleFile } from './python-single-file.ts';
 
 const pages = await renderReference();
 await rm(referenceFolder, { recursive: true, force: true });
 await mkdir(referenceFolder);
 for (const [name, text] of pages) await writeFile(join(referenceFolder, name), text);
 await writeFile(join(referenceFolder, '..', 'protocols', 'wire.proto'), describeAsProto(nodeMessage, journalRecord));
+await writeFile(pythonSingleFile, renderPythonSingleFile());

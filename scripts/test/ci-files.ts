@@ -47,7 +47,12 @@ const filesBySubject = {
   'workflows, schedules and watched folders': ['integration/workflow-steps', 'integration/large-work/watch'],
   'long-running programs': ['integration/large-work/long-running'],
   'managing other machines': ['integration/large-work/management'],
-  'values and client libraries': ['integration/client', 'integration/python-module'],
+  'values and client libraries': [
+    'integration/client',
+    'integration/conformance/nothing-ignored',
+    'integration/conformance/outages',
+    'integration/python-module',
+  ],
   'queues, topics and mail': ['integration/queues', 'integration/topics', 'integration/mail'],
   'services and the hash table': ['integration/services', 'integration/dht'],
   'sending files': ['integration/sending'],

@@ -3,6 +3,7 @@ import * as z from 'zod/mini';
 import { lockStatusKinds } from '../domain/lock-status.ts';
 import { absences } from '../domain/member.ts';
 import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { barrier } from './barrier.ts';
 
 const modeSchema = z.enum(['exclusive', 'shared', 'permit']);
 
@@ -147,7 +148,14 @@ export const locks = {
    * release frees it. Waits up to `waitMs` (0: no waiting); fails with `precondition-failed` or `timed-out`.
    */
   acquire: procedure
-    .input(z.object({ ...requestFields, waitMs: z._default(z.number(), 0) }))
+    .input(
+      z.object({
+        ...requestFields,
+        waitMs: z._default(z.number(), 0),
+        /** Makes the call idempotent: if this request has been granted before, it returns that token. */
+        requestId: z.optional(z.uuid()),
+      }),
+    )
     .output(z.object({ token: z.number(), names: z.array(z.string()) })),
   /** Releases locks taken with `acquire` on this machine, either all of `names` or none. */
   release: procedure
@@ -173,7 +181,18 @@ export const locks = {
         isOver: z._default(z.boolean(), false),
       }),
     )
-    .output(z.object({ guarded: z.boolean() })),
+    .output(
+      z.object({
+        guarded: z.boolean(),
+        /** With `isOver`: whether the lock was held until now. Skein 0.5 does not report it. */
+        isHeld: z.optional(z.boolean()),
+      }),
+    ),
+  /**
+   * Takes part in a barrier for as long as the caller reads the stream. Start the work when `round` is set; afterwards end
+   * the call, and call again with `isDone`.
+   */
+  barrier,
   /** Takes the lock from its holder. Fails with `precondition-failed` if the current token is not the given one. */
   forceRelease: procedure
     .input(

@@ -15,6 +15,8 @@ export const serviceCallHeaders = {
   policy: 'skein-policy',
   /** The call's timeout in milliseconds; also forwarded to the instance. */
   timeoutMs: 'skein-timeout-ms',
+  /** Reaches the service as `Authorization`, for callers that need that header for Skein's own token. */
+  authorization: 'skein-authorization',
   /** If all slots are taken, respond with 503 instead of waiting. A node sends this while it has other machines to try. */
   noWait: 'skein-no-wait',
   /** In a 503 response: all slots were taken, and the call was not started. */

@@ -37,6 +37,13 @@ export const failureCodes = [
 
 export type FailureCode = (typeof failureCodes)[number];
 
+/** What a node answers while it stops. */
+export const isInterruption = (code: FailureCode): boolean => code === 'unknown-outcome' || code === 'cancelled';
+
+/** Whether a failure passes when the majority is back, or the node has recovered. */
+export const isOutage = (code: FailureCode): boolean =>
+  isInterruption(code) || ['no-quorum', 'no-coordinator', 'timed-out', 'disk-full', 'disk-failed'].includes(code);
+
 export interface Failure {
   readonly code: FailureCode;
   readonly message: Text;

@@ -1,4 +1,4 @@
-import { responseKinds, type ResponseFrame } from '../../shared/contract/rpc-frames.ts';
+import { responseKinds, warningId, type ResponseFrame } from '../../shared/contract/rpc-frames.ts';
 import { failureSchema } from '../../shared/contract/common-schemas.ts';
 import { FailureError, type Failure } from '../../shared/domain/failure.ts';
 import { english } from '../../shared/language/message.ts';
@@ -64,6 +64,9 @@ export class LightweightRpcServer {
     const callable = this.#options.table.get(procedure);
     if (callable === undefined) return this.#respond([id, responseKinds.failure, unknownProcedure(procedure)]);
     if (this.#open.size >= lightweightRpcCallsMax) return this.#respond([id, responseKinds.failure, tooManyCalls]);
+    const warnings = callable.checkFields?.(input);
+    if (warnings?.ok === false) return this.#respond([id, responseKinds.failure, warnings.failure]);
+    for (const warning of warnings?.value ?? []) this.#respond([warningId, responseKinds.frame, warning]);
     const checked = callable.check(input);
     if (!checked.ok) return this.#respond([id, responseKinds.failure, checked.failure]);
     const open = new AbortController();

@@ -1,5 +1,6 @@
 import type { AnyContractProcedure } from '@orpc/contract';
 import { isContractProcedure } from '@orpc/contract';
+import type { $ZodType } from 'zod/v4/core';
 import { createOutputParser } from '../../shared/contract/output-parser.ts';
 import { contract } from '../../shared/contract/contract.ts';
 import { badInputFailure } from '../../shared/contract/input-errors.ts';
@@ -7,6 +8,7 @@ import type { Failure } from '../../shared/domain/failure.ts';
 import { fail, ok, type Result } from '../../shared/domain/failure.ts';
 import { msg } from '../../shared/language/msg.ts';
 import type { Call, SkeinServices } from './service-interfaces.ts';
+import { checkUnknownFields } from './unknown-fields.ts';
 
 /** A procedure of the contract bound to its service method, with its input and output validation. */
 export interface BoundProcedure {
@@ -14,6 +16,8 @@ export interface BoundProcedure {
   call(input: unknown, call: Call): AsyncIterable<unknown> | Promise<unknown>;
   /** Validates the input and fills in defaults; fails with `bad-input`, naming the problem. */
   check(input: unknown): Result<unknown>;
+  /** Fails for an unknown field that must not be ignored, and returns warnings for the others. */
+  checkFields?(input: unknown): Result<readonly string[]>;
   /** Parses a result, or a subscription frame, with the output schema. Throws if it does not match. */
   shape?(answer: unknown): unknown;
 }
@@ -28,13 +32,13 @@ export function createProcedureTable(services: SkeinServices): ReadonlyMap<strin
     for (const [name, procedure] of Object.entries(procedures as Record<string, unknown>)) {
       const method = methods?.[name];
       if (method !== undefined && isContractProcedure(procedure))
-        table.set(`${area}.${name}`, bindProcedure(procedure, method.bind(methods)));
+        table.set(`${area}.${name}`, bindProcedure(`${area}.${name}`, procedure, method.bind(methods)));
     }
   }
   return table;
 }
 
-function bindProcedure(procedure: AnyContractProcedure, method: Method): BoundProcedure {
+function bindProcedure(path: string, procedure: AnyContractProcedure, method: Method): BoundProcedure {
   const schema = procedure['~orpc'].inputSchema;
   const shape = createOutputParser(procedure);
   if (schema === undefined)
@@ -46,6 +50,7 @@ function bindProcedure(procedure: AnyContractProcedure, method: Method): BoundPr
   return {
     shape,
     call: (input, call) => method(input, call),
+    checkFields: (input) => checkUnknownFields(path, schema as $ZodType, input),
     check: (input) => {
       const checked = schema['~standard'].validate(input);
       if (checked instanceof Promise) return fail('internal', msg('input.asyncSchema'));

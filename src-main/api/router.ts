@@ -4,6 +4,7 @@ import * as z from 'zod/mini';
 import englishIssues from 'zod/v4/locales/en.js';
 import { contract } from '../../shared/contract/contract.ts';
 import type { SkeinContract } from '../../shared/contract/contract.ts';
+import { ok, unwrapResult } from '../../shared/domain/failure.ts';
 import { english, render, type Wording } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { wordingFor } from './caller-wording.ts';
@@ -26,6 +27,7 @@ export interface ApiContext {
   readonly caller: Caller;
   /** The call's `windowHeader`. */
   readonly window?: string | undefined;
+  readonly warn?: (warning: string) => void;
 }
 
 /** The maximum number of concurrent calls per caller, including subscriptions. */
@@ -42,9 +44,10 @@ const neverAborted = new AbortController().signal;
  * serves it.
  */
 export function createRouter(services: SkeinServices, log: DefectLog) {
+  const table = createProcedureTable(services);
   const api = implement(contract)
     .$context<ApiContext>()
-    .use(async ({ context, path, signal, next }) => {
+    .use(async ({ context, path, signal, next }, input) => {
       const { caller } = context;
       if (caller.openCalls >= openCallsMax) {
         throw failureToRpcError({
@@ -67,6 +70,8 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
           : converted;
       };
       try {
+        const warnings = unwrapResult(table.get(path.join('.'))?.checkFields?.(input) ?? ok([]));
+        for (const warning of warnings) context.warn?.(warning);
         const result = await next({ context: { wording } });
         if (!isAsyncIterable(result.output)) {
           release();
@@ -84,7 +89,7 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
     });
 
   const handlers: Record<string, Record<string, unknown>> = {};
-  for (const [path, { call }] of createProcedureTable(services)) {
+  for (const [path, { call }] of table) {
     const [area = '', name = ''] = path.split('.');
     const procedure = (api as unknown as Readonly<Record<string, Readonly<Record<string, Implementer>>>>)[area]?.[name];
     (handlers[area] ??= {})[name] = procedure?.handler(

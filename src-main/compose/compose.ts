@@ -286,7 +286,9 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
     });
     const startedAt = systemClock.wall();
     const deliveries = new MessageDeliveries(machine.runner.guard, systemClock);
+    const draining = new AbortController();
     const services = createServices({
+      stopping: draining.signal,
       holder: life,
       membershipControl: life,
       invitations: {
@@ -364,7 +366,10 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
         else logger.warn('cannot discover nearby machines', { ...listening.failure });
       },
       slots: () => policy.current.slots,
-      drain: () => deliveries.drain(),
+      drain: () => {
+        draining.abort();
+        return deliveries.drain();
+      },
       stop: async () => {
         endSleepWatch?.();
         machine.stayAwake.stop();

@@ -154,9 +154,7 @@ export const readResponseStatus = (payload: Buffer): number =>
 
 /** Hop-by-hop headers (RFC 9110, 7.6.1), and headers that must not leave this machine. */
 const unforwardedHeaders = new Set(
-  'connection keep-alive proxy-connection te trailer transfer-encoding upgrade host authorization skein-trunk'.split(
-    ' ',
-  ),
+  'connection keep-alive proxy-connection te trailer transfer-encoding upgrade host skein-trunk'.split(' '),
 );
 
 export const isForwardedHeader = (header: string): boolean => !unforwardedHeaders.has(header.toLowerCase());

@@ -46,6 +46,7 @@ import type { ManagedMachine } from './swarm/managed-machine.ts';
 import { createManagementService } from './swarm/management-service.ts';
 import { createStartOver } from './swarm/start-over.ts';
 import { createSummaryWatch } from './swarm/summary-view.ts';
+import { createBarriers } from './kv/barriers.ts';
 
 export interface ServicesOptions {
   readonly holder: PeerHolder<RunningPeer>;
@@ -69,6 +70,8 @@ export interface ServicesOptions {
   readonly facts: () => LocalNodeInfo;
   readonly guard: ProcessGuard;
   readonly deliveries: MessageDeliveries;
+  /** Aborts before a stopping node disconnects its clients. */
+  readonly stopping: AbortSignal;
   readonly sockets: LocalSockets;
   readonly startAgain: () => void;
 }
@@ -91,7 +94,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
     tasks: awaited.tasks,
     plans,
     jobFiles,
-    locks: createLocksService(holder, changes, options.guard),
+    locks: { ...createLocksService(holder, changes, options.guard), barrier: createBarriers({ ...options, kv }) },
     consensus: createConsensusService(holder, changes),
     files: createFilesService(options.recentFolders, holder),
     results: createResultsService(holder, options.clock, options.fileManager),

@@ -109,4 +109,6 @@ export const desktop = {
   'desktop.showRequest': 'Something is waiting for you…',
   'desktop.quitLosesInput':
     'The window has input that you have not sent or saved, a transfer, or a place in a lock’s queue. Quitting discards it.',
+  'desktop.quitWithVote':
+    'This machine has the deciding vote. While it is stopped, locks, queues and values may not work on the others. To move the vote first, open Peers and make a machine that stays on the home base.',
 };

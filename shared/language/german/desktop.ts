@@ -110,4 +110,6 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.showRequest': 'Etwas wartet auf dich …',
   'desktop.quitLosesInput':
     'Im Fenster sind ungespeicherte Eingaben, eine Übertragung oder ein Platz in der Warteschlange einer Sperre. Beim Beenden geht das verloren.',
+  'desktop.quitWithVote':
+    'Dieser Rechner hat die entscheidende Stimme. Solange er gestoppt ist, können Sperren, Warteschlangen und Werte auf den anderen ausfallen. Um die Stimme vorher abzugeben, mache einen Rechner, der an bleibt, zum Stammrechner.',
 };

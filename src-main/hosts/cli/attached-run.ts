@@ -11,6 +11,7 @@ import { feedInput, stdinUnsupportedMessage } from './standard-input.ts';
 import { hintAtUnsentFiles } from './unsent-files-hint.ts';
 import { formatJobWait, WaitNotice } from './wait-notice.ts';
 import { resultRemarks } from './wait-for-job.ts';
+import { resumingClient } from './reconnect.ts';
 
 const interruptMs = 10_000;
 
@@ -20,14 +21,17 @@ const interruptMs = 10_000;
  * exit code, but never 0 unless all output was written.
  */
 export async function runAttached(context: CliContext, submission: Submission): Promise<number> {
-  const { client } = await context.node();
+  const node = await context.node();
   const submitted = await submitWithProgress(context, submission);
   const { job, stdin, warnings = [] } = submitted;
   for (const warning of warnings) context.note(context.paint('warn', warning));
   const id = String(job);
   const detach = new AbortController();
-  const cancel = (reason: string): Promise<unknown> => client.tasks.cancel({ selector: id, reason });
   const { project, port, interactive } = submission;
+  // Input, a terminal and a port pass through the node, and cannot be resumed.
+  const hasStreams = stdin === true || port !== undefined || interactive !== undefined;
+  const client = hasStreams ? node.client : resumingClient(context);
+  const cancel = (reason: string): Promise<unknown> => client.tasks.cancel({ selector: id, reason });
   const attachment = () => import('./task-attachment.ts');
   // A cancelled task returns no files, which would lose the notebooks of a server that is always ended with Ctrl+C.
   // Detaching does not withdraw the request: a terminal that is closed sends several signals at once.
@@ -61,7 +65,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
   });
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
-  const printer = new AttemptPrinter(context, id, detach.signal);
+  const printer = new AttemptPrinter(context, id, detach.signal, node.lost);
   if (stdin === true) feedInput(context, job, detach.signal).catch(onInputError);
   else if (submission.stdin !== undefined) context.note(stdinUnsupportedMessage);
   if (port !== undefined)
@@ -106,6 +110,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
         ? code
         : reportFailure(context, job, 'has output that is missing here', exitCodes.runBroken);
     }
+    detach.signal.throwIfAborted();
     context.note(`The node stopped. Job ${id} may still run: skein wait ${id}`);
     return exitCodes.runBroken;
   } catch (error) {

@@ -2,7 +2,7 @@ import type { AttemptView } from '../../../shared/contract/tasks.ts';
 import { english } from '../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from './cli-context.ts';
 import { RepeatedOutput } from './repeated-output.ts';
-import { describeMissingOutput, readLog } from './task-output-reader.ts';
+import { describeMissingOutput, followLog } from './task-output-reader.ts';
 import { OutputTranscoder } from '../../windows/code-page.ts';
 
 /** Prints the complete output of a task's attempts, one attempt at a time, with stdout and stderr in parallel. */
@@ -10,6 +10,7 @@ export class AttemptPrinter {
   readonly #context: CliContext;
   readonly #selector: string;
   readonly #signal: AbortSignal;
+  readonly #nodeRestarted: AbortSignal;
   /** Per attempt number, the controller that aborts printing that attempt. */
   readonly #queued = new Map<number, AbortController>();
   /** The attempts whose output has been printed in full. */
@@ -20,7 +21,8 @@ export class AttemptPrinter {
   #onFrame: (() => void) | null = null;
   #queue: Promise<void> = Promise.resolve();
 
-  constructor(context: CliContext, selector: string, signal: AbortSignal) {
+  constructor(context: CliContext, selector: string, signal: AbortSignal, nodeRestarted: AbortSignal) {
+    this.#nodeRestarted = nodeRestarted;
     this.#context = context;
     this.#selector = selector;
     this.#signal = signal;
@@ -78,12 +80,13 @@ export class AttemptPrinter {
     return !isComplete.includes(false);
   }
 
-  /** After a requeue, a file or pipe must not get the beginning of the output twice. */
+  /** After a requeue or a restart, a file or pipe must not get the beginning of the output twice. */
   #stdoutOf(attempt: AttemptView): RepeatedOutput | null {
     const previous = this.#attempts
       .filter(({ number, startedAt }) => number < attempt.number && startedAt !== null)
       .pop();
-    if (previous?.requeued === true) this.#stdout?.startOver();
+    if (previous !== undefined && (previous.requeued === true || this.#nodeRestarted.aborted))
+      this.#stdout?.startOver();
     else this.#stdout &&= new RepeatedOutput();
     return this.#stdout;
   }
@@ -91,13 +94,12 @@ export class AttemptPrinter {
   #printAgain(attempt: AttemptView, signal: AbortSignal): Promise<boolean> {
     this.#stdout = null;
     this.#context.note(
-      `The command started over because memory ran short, and printed something else. The output holds both runs; “skein logs ${this.#selector}” has only the last.`,
+      `The command started over because ${this.#nodeRestarted.aborted ? 'the node restarted' : 'memory ran short'}, and printed something else. The output holds both runs; “skein logs ${this.#selector}” has only the last.`,
     );
     return this.#printStream(attempt, 'stdout', signal);
   }
 
   async #printStream(attempt: AttemptView, stream: 'stdout' | 'stderr', signal: AbortSignal): Promise<boolean> {
-    const node = await this.#context.node();
     const location = { selector: this.#selector, attempt: attempt.number, stream };
     const output = this.#context.world[stream];
     // Transcode only for a terminal: files and pipes get exactly the bytes that the task wrote.
@@ -105,7 +107,7 @@ export class AttemptPrinter {
     const joined = stream === 'stdout' && transcoder === null ? this.#stdoutOf(attempt) : null;
     let isComplete = true;
     try {
-      for await (const { bytes, chunk } of readLog(node, {
+      for await (const { bytes, chunk } of followLog(this.#context, {
         ...location,
         follow: true,
         hold: true,

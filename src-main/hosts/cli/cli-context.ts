@@ -37,7 +37,7 @@ export interface CliEnvironment {
    * Calls `listener` on each Ctrl+C or termination request instead of exiting. Returns a function that removes the
    * listener.
    */
-  onInterrupt(listener: () => void): () => void;
+  onInterrupt(listener: (signal?: NodeJS.Signals) => void): () => void;
   /**
    * Calls `listener` instead of exiting when the reader of stdout closes the pipe, as `head` does. Returns a function
    * that removes the listener.
@@ -84,6 +84,7 @@ export interface CliContext {
   table(headers: readonly string[], rows: readonly (readonly string[])[], columns?: number | null): void;
   /** The connection to the node, opened on first use and reopened after it was lost. */
   node(): Promise<NodeConnection>;
+  hasConnected(): boolean;
   failureOf(error: unknown): Failure;
   close(): void;
 }
@@ -98,6 +99,12 @@ export interface ContextOptions {
 
 export function createContext(world: CliEnvironment, options: ContextOptions): CliContext {
   let connection: NodeConnection | null = null;
+  let connecting: Promise<NodeConnection> | null = null;
+  const connect = async (): Promise<NodeConnection> => {
+    // Imported lazily so that commands which need no node do not pay for loading the module.
+    const { connectToNode } = await import('./node-connection.ts');
+    return (connection = await connectToNode(options.home, (warning) => context.note(`skein: ${warning}`)));
+  };
   const context: CliContext = {
     world,
     home: options.home,
@@ -130,17 +137,19 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
       for (const line of formatTable(headers, rows, style)) this.out(line);
     },
     async node() {
-      // Imported lazily so that commands which need no node do not pay for loading the module.
-      if (connection === null || connection.lost.aborted)
-        connection = await (await import('./node-connection.ts')).connectToNode(options.home);
-      return connection;
+      if (connection?.lost.aborted === false) return connection;
+      return (connecting ??= connect().finally(() => (connecting = null)));
     },
+    hasConnected: () => connection !== null,
     failureOf(error) {
       if (error instanceof FailureError) return error.failure;
       if (connection !== null) return connection.failureOf(error);
       return { code: 'internal', message: error instanceof Error ? error.message : String(error) };
     },
-    close: () => connection?.close(),
+    close() {
+      connection?.close();
+      connecting?.then((late) => late.close()).catch(() => undefined);
+    },
   };
   return context;
 }

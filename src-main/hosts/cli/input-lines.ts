@@ -3,7 +3,7 @@ import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 import { usage, type CliContext } from './cli-context.ts';
-import { acrossRestarts } from './reconnect.ts';
+import { reconnectorOf } from './reconnect.ts';
 import { readingStdin } from './unfinished-files.ts';
 
 const newline = 0x0a;
@@ -44,19 +44,23 @@ async function sendBatches(
   const next = (): Promise<IteratorResult<readonly InputLine[], undefined> | Error> =>
     batches.next().catch((error: unknown) => error as Error);
   try {
-    // Input errors are returned rather than thrown, because they must end the command even while the node is down.
-    const end = await acrossRestarts(context, new AbortController().signal, async (client, lost) => {
+    // Errors that must end the command are returned rather than thrown.
+    const end = await reconnectorOf(context).run(new AbortController().signal, async ({ client, lost }) => {
       for (;;) {
         if (batch === undefined) {
           const read = await next();
           if (read instanceof Error || read.done === true) return read;
           batch = read.value;
         }
-        lost.throwIfAborted();
-        await send(
-          client,
-          batch.map(({ text }) => text),
-        );
+        try {
+          await send(
+            client,
+            batch.map(({ text }) => text),
+          );
+        } catch (error) {
+          // A batch that has timed out may still be applied, so it is not sent again.
+          return lost.aborted ? undefined : (error as Error);
+        }
         sentThrough = batch.at(-1)?.number ?? sentThrough;
         batch = undefined;
       }

@@ -2,7 +2,7 @@ import { type Task } from '../../../shared/contract/tasks.ts';
 import { english } from '../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from './cli-context.ts';
 import { selectsOneTask } from './job-outcome.ts';
-import { describeMissingOutput, readLog } from './task-output-reader.ts';
+import { describeMissingOutput, followLog } from './task-output-reader.ts';
 
 const tasksPerPage = 1_000;
 
@@ -11,8 +11,8 @@ export async function* listTasks(
   context: CliContext,
   selector: string,
 ): AsyncGenerator<{ readonly task: Task; readonly isOnlyOne: boolean }> {
-  const { client } = await context.node();
   for (let offset = 0; ; offset += tasksPerPage) {
+    const { client } = await context.node();
     const { tasks, job, tasksTotal } = (await client.tasks.show({ selector, offset, limit: tasksPerPage })).view;
     const isOnlyOne = selectsOneTask(selector) || job.taskCount === 1;
     for (const task of tasks) yield { task, isOnlyOne };
@@ -39,7 +39,7 @@ export async function printTaskOutput(
   const problems: string[] = [];
   try {
     for (const stream of streams)
-      for await (const { bytes, chunk } of readLog(await context.node(), { ...how, stream })) {
+      for await (const { bytes, chunk } of followLog(context, { ...how, stream })) {
         problems.push(describeMissingOutput(chunk, stream));
         await writeAndFlush(context.world[stream], bytes);
       }

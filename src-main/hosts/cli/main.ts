@@ -7,7 +7,7 @@ import { rawCwd, rawArgv } from './raw-argv.ts';
 /** Ctrl+C, a termination request and a closed terminal all mean that the command should stop. */
 const interrupts = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-function onInterrupt(listener: () => void): () => void {
+function onInterrupt(listener: (signal: NodeJS.Signals) => void): () => void {
   for (const signal of interrupts) process.on(signal, listener);
   return () => {
     for (const signal of interrupts) process.off(signal, listener);

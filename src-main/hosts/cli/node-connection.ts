@@ -23,8 +23,8 @@ export interface NodeConnection {
  * Connects to the node running on `home`. Throws `not-running` if none responds and `unsupported-version` if its
  * contract version differs.
  */
-export async function connectToNode(home: string): Promise<NodeConnection> {
-  const channel = await openChannel(home);
+export async function connectToNode(home: string, onWarning?: (warning: string) => void): Promise<NodeConnection> {
+  const channel = await openChannel(home, onWarning);
   const lost = new AbortController();
   void channel.closed.then(() => lost.abort());
   if (channel.contract !== contractVersion) {
@@ -55,11 +55,12 @@ export async function connectToNode(home: string): Promise<NodeConnection> {
   };
 }
 
-async function openChannel(home: string): Promise<NodeChannel> {
+async function openChannel(home: string, onWarning?: (warning: string) => void): Promise<NodeChannel> {
   const path = await controlPath(home);
   try {
     return (
-      (await openTextChannel(path)) ?? (await (await import('./web-socket-channel.ts')).openWebSocketChannel(path))
+      (await openTextChannel(path, { endTimeoutMs: 0, onWarning })) ??
+      (await (await import('./web-socket-channel.ts')).openWebSocketChannel(path))
     );
   } catch (error) {
     throw notRunning(home, error);

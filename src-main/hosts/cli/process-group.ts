@@ -29,8 +29,8 @@ export interface ProcessGroup {
   readonly input: Writable | null;
   readonly output: Readable | null;
   signal(signal: NodeJS.Signals): void;
-  /** Forwards an interrupt that this process received, unless the child received it too, as with Ctrl+C. */
-  interrupt(): void;
+  /** Forwards a signal that this process received, unless the child received it too, as with Ctrl+C. */
+  interrupt(signal?: NodeJS.Signals): void;
   /** Sends SIGTERM to the whole group, then SIGKILL after `graceMs`. */
   stop(graceMs: number): void;
 }
@@ -104,7 +104,7 @@ export function startGroup(request: GroupRequest): ProcessGroup {
     input: child.stdin,
     output: child.stdout,
     signal,
-    interrupt: shared?.interrupt ?? (() => signal('SIGINT')),
+    interrupt: (name = 'SIGINT') => (shared?.interrupt ?? signal)(name),
     stop(graceMs) {
       signal('SIGTERM');
       // The first process may exit while others in its group keep running, so the group always gets a final SIGKILL.

@@ -1,7 +1,7 @@
 import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { assert } from '../../../shared/assert.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
-import { responseKinds, type ResponseFrame, type CallFrame } from '../../../shared/contract/rpc-frames.ts';
+import { responseKinds, warningId, type ResponseFrame, type CallFrame } from '../../../shared/contract/rpc-frames.ts';
 import { english } from '../../../shared/language/message.ts';
 
 /** An open channel for text messages, independent of the underlying transport. */
@@ -12,11 +12,9 @@ export interface RpcTransport {
 }
 
 export interface RpcLinkOptions {
-  /**
-   * If true (the default), ending a subscription waits for the node's final frame, which blocks forever if the node
-   * hangs.
-   */
-  readonly waitsIndefinitely?: boolean;
+  /** How long ending a subscription waits for the final frame, which a hung node never sends. By default, forever. */
+  readonly endTimeoutMs?: number;
+  readonly onWarning?: ((warning: string) => void) | undefined;
   /** A subscription with more unread frames than this ends with `limit-reached`. */
   readonly framesMax?: number;
   /** Called with true when the first call starts and with false when the last one finishes. */
@@ -55,16 +53,20 @@ export class RpcLink implements ClientLink<ClientContext> {
   call(path: readonly string[], input: unknown, { signal }: { readonly signal?: AbortSignal | undefined }) {
     if (this.#closed) return Promise.reject(new Error('the connection to the node is closed'));
     if (signal?.aborted === true) return Promise.reject(abortError(signal));
-    const { waitsIndefinitely = true, framesMax = Infinity, onBusy } = this.#options;
+    const { endTimeoutMs, framesMax = Infinity, onBusy } = this.#options;
     const id = ++this.#lastId;
     return new Promise<unknown>((resolve, reject) => {
       let frames: FrameQueue | null = null;
+      let endTimer: NodeJS.Timeout | undefined;
       const end = (error: Error | null): void => {
         if (!this.#pending.has(id)) return;
         this.#push([id]);
-        if (waitsIndefinitely) return;
-        settled();
-        frames?.end(error);
+        const giveUp = (): void => {
+          settled();
+          frames?.end(error);
+        };
+        if (endTimeoutMs === 0) giveUp();
+        else if (endTimeoutMs !== undefined) endTimer ??= setTimeout(giveUp, endTimeoutMs);
       };
       const cancel = (): void => {
         const error = abortError(signal);
@@ -72,6 +74,7 @@ export class RpcLink implements ClientLink<ClientContext> {
         if (frames === null) reject(error);
       };
       const settled = (): void => {
+        clearTimeout(endTimer);
         this.#pending.delete(id);
         if (this.#pending.size === 0) onBusy?.(false);
         signal?.removeEventListener('abort', cancel);
@@ -123,7 +126,10 @@ export class RpcLink implements ClientLink<ClientContext> {
 
   #onMessage(message: string): void {
     const answers = JSON.parse(message) as readonly ResponseFrame[];
-    for (const [id, kind, value] of answers) this.#pending.get(id)?.answer(kind, value);
+    for (const [id, kind, value] of answers) {
+      if (id === warningId) this.#options.onWarning?.(String(value));
+      else this.#pending.get(id)?.answer(kind, value);
+    }
   }
 }
 

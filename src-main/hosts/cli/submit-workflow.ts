@@ -11,6 +11,7 @@ import { withInputFile } from './standard-input.ts';
 import { passesInput, type SubmissionFlags } from './submission-flags.ts';
 import { WaitNotice } from './wait-notice.ts';
 import { reportJobOutcome, waitForJob } from './wait-for-job.ts';
+import { resumingClient } from './reconnect.ts';
 
 /** Asks the node to submit a workflow's steps in dependency order, and prints their plan ids. */
 export async function submitWorkflow(
@@ -78,12 +79,11 @@ async function waitForStepRuns(context: CliContext, { id }: Plan): Promise<reado
   const stop = new AbortController();
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
-  const { client } = await context.node();
   try {
-    for await (const { view } of await client.plans.watch(undefined, { signal: stop.signal })) {
+    for await (const { view } of await resumingClient(context).plans.watch(undefined, { signal: stop.signal })) {
       const plan = view.plans.find((each) => each.id === id);
       const run = plan?.runs[0];
-      if (plan === undefined) return [{ dueAt: 0, state: 'cancelled', job: null, reason: 'It was removed.' }];
+      if (plan === undefined) break;
       if (run !== undefined && run.state !== 'submitting' && plan.step?.isFeeding !== true)
         return plan.step?.isFeeding === false ? plan.runs.toReversed() : [run];
       const reason = [plan.step?.waits, run?.reason].find(Boolean) ?? 'Its files are being collected.';
@@ -96,7 +96,7 @@ async function waitForStepRuns(context: CliContext, { id }: Plan): Promise<reado
     line.show('');
     stop.abort();
   }
-  throw usage('the node stopped while this command was waiting', 'Start it again, and see: skein plans');
+  return [{ dueAt: 0, state: 'cancelled', job: null, reason: 'It was removed.' }];
 }
 
 const nameOf = ({ name, command }: Plan): string => (name === '' ? command : name);

@@ -3,6 +3,8 @@ import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeConnection } from './node-connection.ts';
+import type { CliContext } from './cli-context.ts';
+import { reconnectorOf } from './reconnect.ts';
 
 const waitMs = 10_000;
 const bytesMax = 1_048_576;
@@ -42,9 +44,13 @@ export interface LogPart {
  * prefetched, so a slow reader does not increase memory use. Throws `peer-unreachable` if the requested attempt's
  * output cannot be reached.
  */
-export async function* readLog(node: NodeConnection, request: LogRequest): AsyncGenerator<LogPart, void, void> {
+export async function* readLog(
+  node: NodeConnection,
+  request: LogRequest,
+  from = 0,
+): AsyncGenerator<LogPart, void, void> {
   const { follow, hold, signal } = request;
-  let offset = 0;
+  let offset = from;
   const renewing = hold
     ? setInterval(() => void requestChunk(node, request, { offset, waitMs: 0 }), holdRenewalMs)
     : undefined;
@@ -71,6 +77,21 @@ export async function* readLog(node: NodeConnection, request: LogRequest): Async
   } finally {
     clearInterval(renewing);
   }
+}
+
+/** Like `readLog`, but goes on after a restart of the node, from the same byte. */
+export async function* followLog(context: CliContext, request: LogRequest): AsyncGenerator<LogPart, void, void> {
+  let offset = 0;
+  async function* read(node: NodeConnection): AsyncGenerator<LogPart | null> {
+    yield* readLog(node, request, offset);
+    yield null;
+  }
+  for await (const part of reconnectorOf(context).follow(request.signal, read, { hasBegun: true })) {
+    if (part === null) return;
+    offset = part.chunk?.nextOffset ?? offset + part.bytes.length;
+    yield part;
+  }
+  request.signal.throwIfAborted();
 }
 
 const locationOf = ({ selector, attempt, stream }: LogRequest) => ({

@@ -19,7 +19,7 @@ export function hasTerminal(): boolean {
 
 export interface SharedTerminal {
   readonly signal: (name: NodeJS.Signals) => void;
-  readonly interrupt: () => void;
+  readonly interrupt: (signal: NodeJS.Signals) => void;
 }
 
 export function shareTerminal(
@@ -46,12 +46,12 @@ export function shareTerminal(
       if (name === 'SIGKILL') tracked.kill(group);
       else tracked.signal(name, group);
     },
-    interrupt() {
+    interrupt(name) {
       if (isOver) return;
       const asked = witness.end();
       witness = startWitness();
       void asked.then((wasSignalled) => {
-        if (!wasSignalled && !isOver) tracked.signal('SIGINT', ownGroup());
+        if (!wasSignalled && !isOver) tracked.signal(name, ownGroup());
       });
     },
   };

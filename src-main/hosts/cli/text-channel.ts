@@ -16,6 +16,8 @@ export interface NodeChannel {
   close(): void;
 }
 
+/** A hung node never closes its side. */
+const closeTimeoutMs = 2_000;
 const messageCharsMax = 100 * 1_024 * 1_024;
 const upgradeRequest = [
   'GET',
@@ -33,10 +35,7 @@ interface TextChannelOptions extends RpcLinkOptions {
  * Upgrades a connection on the control socket to the newline-delimited RPC protocol. Resolves with null if the node
  * does not support it, and rejects if no node responds.
  */
-export function openTextChannel(
-  path: string,
-  options: TextChannelOptions = { waitsIndefinitely: false },
-): Promise<NodeChannel | null> {
+export function openTextChannel(path: string, options: TextChannelOptions): Promise<NodeChannel | null> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path });
     const closed = new Promise<void>((done) => socket.once('close', () => done()));
@@ -62,7 +61,7 @@ export function openTextChannel(
           : options,
       );
       if (options.letsExit === true) socket.unref();
-      resolve({ link, contract, closed, close: () => socket.ref().end() });
+      resolve({ link, contract, closed, close: () => socket.ref().setTimeout(closeTimeoutMs).end() });
     };
     onLines(socket, messageCharsMax, (text) => (onMessage ?? readHeaderLine)(text));
     socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`no answer within ${connectTimeoutMs} ms`)));

@@ -8,6 +8,7 @@ import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
 import { ProgressLine, formatTransferProgress } from './progress-line.ts';
 import { formatJobWait, WaitNotice } from './wait-notice.ts';
 import { formatCountOf, formatLocalTime, formatTimeSpan } from './format.ts';
+import { resumingClient } from './reconnect.ts';
 
 /**
  * Waits until a job or task has finished and its outputs are delivered. The returned detail includes only one task.
@@ -21,7 +22,7 @@ export async function waitForJob(
 ): Promise<JobDetail> {
   const stop = new AbortController();
   const cancelTimeout = timeoutMs === null ? null : setLongTimeout(() => stop.abort(), timeoutMs);
-  const { client } = await context.node();
+  const client = resumingClient(context);
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
   const handover = new WaitNotice((text) => line.note(text));
@@ -50,17 +51,10 @@ export async function waitForJob(
     handover.update('');
     stop.abort();
   }
-  if (timeoutMs !== null && stop.signal.aborted) {
-    throw new FailureError({
-      code: 'timed-out',
-      message: `job ${selector} did not finish within ${formatTimeSpan(timeoutMs)}`,
-      hint: `The job continues. See it with: skein show ${selector}; wait again with: skein wait ${selector}`,
-    });
-  }
   throw new FailureError({
-    code: 'not-running',
-    message: 'the node stopped while this command was waiting',
-    hint: 'Start it again: skein daemon start',
+    code: 'timed-out',
+    message: `job ${selector} did not finish within ${formatTimeSpan(timeoutMs ?? 0)}`,
+    hint: `The job continues. See it with: skein show ${selector}; wait again with: skein wait ${selector}`,
   });
 }
 

@@ -1,15 +1,17 @@
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { createORPCClient } from '@orpc/client';
 import { assert } from '../../../shared/assert.ts';
 import { submitJob } from '../../../shared/contract/submit-job.ts';
-import { FailureError, toFailure } from '../../../shared/domain/failure.ts';
+import { FailureError } from '../../../shared/domain/failure.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { isDelivering, isOver, selectedState } from '../cli/job-outcome.ts';
 import type { Cancellable, Contract, Failure, Job, Task } from './contract.ts';
-import { resubscribing, retryIdempotent, type NodeLink } from './node-link.ts';
+import { failureOfError, framesOf, retryIdempotent, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { Skein, SubmittedJob, TaskResult } from './skein.ts';
 import { decodeOutput } from '../../windows/code-page.ts';
+import { createResumingLink } from '../operations/resuming-link.ts';
 
 /** The number of tasks watched in one subscription. */
 const tasksPerPage = 100;
@@ -17,9 +19,6 @@ const partBytesMax = 1_048_576;
 /** The retry interval and timeout for reading a task's output while its machine is unreachable. */
 const outputRetryMs = 500;
 const outputTimeoutMs = 30_000;
-
-const failureOf = (error: unknown): Failure =>
-  error instanceof SkeinError ? { code: error.code, message: error.message } : toFailure(error);
 
 export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' | 'job'> => ({
   async submit(command, { files, lines, cwd = '.', outputFolder, signal, ...more } = {}) {
@@ -39,28 +38,30 @@ export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' 
         argv: [...command],
         cwd: resolve(cwd),
       },
-      { signal, toFailure: failureOf },
+      { signal, toFailure: failureOfError },
     ).catch((error: unknown) => {
       throw error instanceof FailureError ? new SkeinError(error.failure, { cause: error.cause }) : error;
     });
     return jobOf(api, link, job, warnings);
   },
-  job: (id) => jobOf(api, link, id, []),
+  job: (id) => jobOf(api, link, id, null),
 });
 
-function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly string[]): SubmittedJob {
+/** `warnings` is null unless this program has submitted the job, with which waiting for it has begun. */
+function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly string[] | null): SubmittedJob {
   const selector = String(id);
+  const following = createORPCClient<Contract>(createResumingLink(link.reconnector, warnings !== null));
   async function* follow({ signal }: Cancellable = {}): AsyncGenerator<Job, void, void> {
     const until = link.withCloseSignal(signal);
-    const subscribe = () => api.tasks.watchOne({ selector, limit: 1 }, { signal: until });
-    for await (const { view } of resubscribing(subscribe, until)) {
+    const subscribe = () => following.tasks.watchOne({ selector, limit: 1 }, { signal: until });
+    for await (const { view } of framesOf(subscribe, until)) {
       yield { ...view.job, state: selectedState(view, false) };
       if (isOver(view, false) && !isDelivering(view)) return;
     }
   }
   return {
     id,
-    warnings,
+    warnings: warnings ?? [],
     follow,
     async done(options) {
       let latest: Job | null = null;
@@ -70,7 +71,7 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       if (latest.state === 'succeeded') checkDelivery(latest);
       return latest;
     },
-    results: ({ signal } = {}) => results(api, selector, link.withCloseSignal(signal)),
+    results: ({ signal } = {}) => results(api, following, selector, link.withCloseSignal(signal)),
     async cancel(reason = '') {
       await api.tasks.cancel({ selector, reason });
     },
@@ -83,12 +84,17 @@ function checkDelivery({ id, delivery }: Job): void {
   throw new SkeinError({ code: 'precondition-failed', message });
 }
 
-async function* results(api: Contract, selector: string, signal: AbortSignal): AsyncGenerator<TaskResult, void, void> {
+async function* results(
+  api: Contract,
+  following: Contract,
+  selector: string,
+  signal: AbortSignal,
+): AsyncGenerator<TaskResult, void, void> {
   let yielded = 0;
   for (let total = Infinity; yielded < total && !signal.aborted;) {
     const offset = yielded;
-    const subscribe = () => api.tasks.watchOne({ selector, offset, limit: tasksPerPage }, { signal });
-    for await (const { view } of resubscribing(subscribe, signal)) {
+    const subscribe = () => following.tasks.watchOne({ selector, offset, limit: tasksPerPage }, { signal });
+    for await (const { view } of framesOf(subscribe, signal)) {
       total = view.tasksTotal;
       const remaining = view.tasks.slice(yielded - offset);
       const running = remaining.findIndex(({ state, undelivered }) => !finalTaskStates.has(state) || undelivered);

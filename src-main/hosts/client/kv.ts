@@ -1,5 +1,8 @@
+import { createORPCClient } from '@orpc/client';
+import type { Connection } from '../operations/reconnector.ts';
+import { createResumingLink } from '../operations/resuming-link.ts';
 import type { Contract, KvChange } from './contract.ts';
-import { resubscribing, retryIdempotent, type NodeLink } from './node-link.ts';
+import { framesOf, retryIdempotent, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { ChangesOptions, HeldLock, Skein } from './skein.ts';
 
@@ -9,40 +12,59 @@ export function createKvMethods(
 ): Pick<Skein, 'get' | 'put' | 'compareAndSet' | 'delete' | 'watch' | 'changes'> {
   return {
     get: async (key, options) => (await retryIdempotent(() => api.kv.get({ key }, options))).entry?.value ?? null,
-    async put(key, value, { lock, withSession = false, signal } = {}) {
-      if (lock === undefined) {
-        await api.kv.put({ key, value, withSession }, { signal });
-        return;
-      }
-      const { succeeded } = await api.kv.transact(
-        {
-          compares: [{ type: 'lock', name: lock.name, token: lock.token }],
-          thenOperations: [{ type: 'put', key, value, withSession }],
-        },
-        { signal },
-      );
-      if (!succeeded) throw noLongerHeld(key, lock);
+    // Unknown options go to the node, which refuses those that look like a condition.
+    async put(key, value, { lock, signal, ...options } = {}) {
+      if (lock === undefined) await api.kv.put({ ...options, key, value }, { signal });
+      else await writeFenced(api, lock, { ...options, type: 'put', key, value }, signal);
     },
-    async compareAndSet(key, expected, value, options) {
+    async compareAndSet(key, expected, value, { signal, ...options } = {}) {
       try {
-        await api.kv.compareAndSet({ key, expected, value }, options);
+        await api.kv.compareAndSet({ ...options, key, expected, value }, { signal });
         return true;
       } catch (error) {
         if (hasCode(error, 'precondition-failed')) return false;
         throw error;
       }
     },
-    delete: async (key, options) => (await api.kv.delete({ key }, options)).deleted,
-    watch: (key, { signal } = {}) => watch(api, key, link.withCloseSignal(signal)),
+    async delete(key, { lock, signal, ...options } = {}) {
+      if (lock === undefined) return (await api.kv.delete({ ...options, key }, { signal })).deleted;
+      const answer = await writeFenced(api, lock, { ...options, type: 'delete', key }, signal);
+      return answer?.type === 'deleted' && answer.previous > 0;
+    },
+    watch: (key, { signal } = {}) => watch(link, key, link.withCloseSignal(signal)),
     changes: ({ signal, ...range } = {}) => changes(api, range, link.withCloseSignal(signal)),
   };
 }
 
-async function* watch(api: Contract, key: string, signal: AbortSignal): AsyncGenerator<string | null, void, void> {
+type Operation = NonNullable<Parameters<Contract['kv']['transact']>[0]['thenOperations']>[number];
+
+async function writeFenced(
+  api: Contract,
+  lock: Pick<HeldLock, 'name' | 'token'>,
+  operation: Operation,
+  signal?: AbortSignal,
+) {
+  const { succeeded, answers } = await api.kv.transact(
+    { compares: [{ type: 'lock', name: lock.name, token: lock.token }], thenOperations: [operation] },
+    { signal },
+  );
+  if (!succeeded) throw noLongerHeld(operation.key, lock);
+  return answers[0];
+}
+
+async function* watch(
+  { reconnector }: NodeLink,
+  key: string,
+  signal: AbortSignal,
+): AsyncGenerator<string | null, void, void> {
+  const api = createORPCClient<Contract>(createResumingLink(reconnector, true));
+  const read = ({ client }: Connection) => client.kv.get({ key }, { signal });
+  const progress = { hasBegun: false };
   let lastRevision: number | null = null;
   while (!signal.aborted) {
     try {
-      const { entry, provenance } = await retryIdempotent(() => api.kv.get({ key }, { signal }));
+      const { entry, provenance } = await reconnector.run(signal, read, progress);
+      progress.hasBegun = true;
       const revision = entry?.revision ?? 0;
       if (revision !== lastRevision) yield entry?.value ?? null;
       lastRevision = revision;
@@ -60,15 +82,10 @@ async function* watch(api: Contract, key: string, signal: AbortSignal): AsyncGen
 
 async function* changes(
   api: Contract,
-  { fromRevision, ...range }: Omit<ChangesOptions, 'signal'>,
+  range: Omit<ChangesOptions, 'signal'>,
   signal: AbortSignal,
 ): AsyncGenerator<KvChange, void, void> {
-  let from = fromRevision;
-  const subscribe = () => api.kv.watch({ ...range, ...(from === undefined ? {} : { fromRevision: from }) }, { signal });
-  for await (const frame of resubscribing(subscribe, signal)) {
-    yield* frame.changes;
-    from = frame.through + 1;
-  }
+  for await (const frame of framesOf(() => api.kv.watch(range, { signal }), signal)) yield* frame.changes;
 }
 
 const hasCode = (error: unknown, code: SkeinError['code']): boolean =>

@@ -1,97 +1,89 @@
-import { setTimeout as pause } from 'node:timers/promises';
-import type { Contract } from './contract.ts';
-import { ConnectionLostError, awaitCleanup, type NodeLink } from './node-link.ts';
+import type { SkeinClient } from '../../../shared/contract/client.ts';
+import { acquireLock, type Grant } from '../operations/acquire-lock.ts';
+import { unlessAborted } from '../operations/cancellation.ts';
+import { passBarrier } from '../operations/pass-barrier.ts';
+import type { NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
-import type { Skein } from './skein.ts';
+import type { HeldLock, Skein } from './skein.ts';
 
-type HoldInput = Parameters<Contract['locks']['hold']>[0];
-type HoldEvents = Awaited<ReturnType<Contract['locks']['hold']>>;
-
-interface AcquiredLock {
-  readonly token: number;
-  readonly leaseMs: number;
-  readonly events: HoldEvents;
-  /** Ends the call, which releases the lock. */
-  readonly leave: () => void;
-}
-
-const retryMs = 100;
 /** The interval and timeout of heartbeats to the node, as fractions of the lease. */
 const heartbeatInterval = 1 / 20;
 const heartbeatTimeout = 1 / 3;
 
-export const createLocks = (api: Contract, link: NodeLink): Pick<Skein, 'lock'> => ({
+export const createLocks = (link: NodeLink): Pick<Skein, 'lock' | 'latch' | 'barrier'> => ({
   async lock(name, work, { signal, ...request } = {}) {
-    const acquired = await acquire(api, { ...request, name }, link.withCloseSignal(signal));
-    const lost = new AbortController();
-    let isOver = false;
-    const lose = (reason: string): void => {
-      if (!isOver) lost.abort(lostError(name, reason));
-    };
-    const ended = watchForLoss(acquired.events, lose);
-    let isSilent = false;
-    const stopHeartbeat = startHeartbeat(api, acquired.leaseMs, () => {
-      isSilent = true;
-      lose('the node does not answer');
-    });
-    try {
-      const result = await work({ name, token: acquired.token, signal: lost.signal });
-      lost.signal.throwIfAborted();
-      return result;
-    } catch (error) {
-      const loss: unknown = lost.signal.reason;
-      if (loss instanceof SkeinError && error !== loss) throw new SkeinError(loss, { cause: error });
-      throw error;
-    } finally {
-      isOver = true;
-      stopHeartbeat();
-      acquired.leave();
-      if (!isSilent) await awaitCleanup(ended);
+    const grant = await acquireLock(link.reconnector, { ...request, name }, { signal: link.withCloseSignal(signal) });
+    const outcome = await workUnder(grant, name, work);
+    if ('loss' in outcome) throw outcome.loss;
+    return outcome.result;
+  },
+  async latch(name, work, { signal: cancelled, ...request } = {}) {
+    const signal = link.withCloseSignal(cancelled);
+    for (let isRequeued = false; ; isRequeued = true) {
+      const grant = await acquireLock(link.reconnector, { ...request, name }, { signal, isRequeued });
+      const outcome = await workUnder(grant, name, (lock) =>
+        work({ ...lock, signal: AbortSignal.any([lock.signal, signal]) }),
+      );
+      if (!('loss' in outcome)) return outcome.result;
+      link.warn(outcome.loss.message);
     }
   },
+  barrier: (name, parties, work, { signal, ...options } = {}) =>
+    passBarrier(link.reconnector, { ...options, name, parties, signal: link.withCloseSignal(signal) }, work),
 });
 
-/** Waits for the lock, rejoining the wait queue if the node restarts meanwhile. */
-async function acquire(api: Contract, request: HoldInput, signal: AbortSignal): Promise<AcquiredLock> {
-  const giveUpAt = performance.now() + (request.waitMs ?? Infinity);
-  for (;;) {
-    signal.throwIfAborted();
-    const cancellation = new AbortController();
-    const leave = (): void => cancellation.abort(signal.reason);
-    signal.addEventListener('abort', leave, { once: true });
-    try {
-      const waitMs =
-        request.waitMs === undefined ? {} : { waitMs: Math.max(0, Math.ceil(giveUpAt - performance.now())) };
-      const events = await api.locks.hold({ ...request, ...waitMs }, { signal: cancellation.signal });
-      for (let next = await events.next(); next.done !== true; next = await events.next())
-        if (next.value.type === 'granted') {
-          const { token, leaseMs } = next.value;
-          return { token, leaseMs, events, leave: () => cancellation.abort() };
-        }
-    } catch (error) {
-      if (!(error instanceof ConnectionLostError)) throw error;
-    } finally {
-      signal.removeEventListener('abort', leave);
-    }
-    await pause(retryMs);
+/** Runs `work` and releases the lock. */
+async function workUnder<Result>(
+  grant: Grant,
+  name: string,
+  work: (lock: HeldLock) => Result | PromiseLike<Result>,
+): Promise<{ readonly result: Result } | { readonly loss: SkeinError }> {
+  const { client, token, leaseMs } = grant;
+  const lost = new AbortController();
+  let [isOver, isSilent] = [false, false];
+  const lose = (reason: string): void => {
+    if (!isOver) lost.abort(lostError(name, reason));
+  };
+  void grant.lost.then(lose);
+  const stopHeartbeat = startHeartbeat(client, leaseMs, () => {
+    isSilent = true;
+    lose('the node does not answer');
+  });
+  // The wall clock also counts a sleep.
+  const startedAt = Date.now();
+  try {
+    const result = await work({ name, token, signal: lost.signal });
+    // If the work has blocked this process, or the machine has slept, news of a loss may still be on its way.
+    if (
+      Date.now() - startedAt > leaseMs * heartbeatInterval &&
+      !(await unlessAborted(isStillHeld(grant, name), lost.signal))
+    )
+      lose('it ended before the work did');
+    lost.signal.throwIfAborted();
+    return { result };
+  } catch (error) {
+    const loss: unknown = lost.signal.reason;
+    if (!(loss instanceof SkeinError)) throw error;
+    return { loss: error === loss ? loss : new SkeinError(loss, { cause: error }) };
+  } finally {
+    isOver = true;
+    stopHeartbeat();
+    const released = grant.release();
+    if (!isSilent) await released;
   }
 }
 
-/** Calls `lose` when the lock is lost, and resolves when the node has ended the subscription. */
-async function watchForLoss(events: HoldEvents, lose: (reason: string) => void): Promise<void> {
-  try {
-    for await (const event of events) if (event.type === 'lost') lose(event.reason);
-    lose('the node stopped');
-  } catch {
-    lose('the node stopped or is gone'); // Whatever broke the connection, lease renewal can no longer be confirmed.
-  }
-}
+const isStillHeld = ({ client, token }: Grant, name: string): Promise<boolean> =>
+  client.locks.guard({ name, token, isOver: true }).then(
+    ({ isHeld }) => isHeld !== false,
+    () => false,
+  );
 
 /**
  * Sends heartbeats to detect a hung node, which neither renews the lease nor reports its loss. Returns a function that
  * stops them.
  */
-function startHeartbeat(api: Contract, leaseMs: number, onSilence: () => void): () => void {
+function startHeartbeat(client: SkeinClient, leaseMs: number, onSilence: () => void): () => void {
   let sentAt: number | null = null;
   const onResponse = (): void => {
     sentAt = null;
@@ -103,7 +95,7 @@ function startHeartbeat(api: Contract, leaseMs: number, onSilence: () => void): 
     // Defer the check so that a response that arrived while this process was busy is read first.
     if (sentAt !== null) return void setImmediate(checkTimeout);
     sentAt = performance.now();
-    api.policy.get().then(onResponse, onResponse);
+    client.policy.get().then(onResponse, onResponse);
   }, leaseMs * heartbeatInterval);
   return () => clearInterval(timer);
 }

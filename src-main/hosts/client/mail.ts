@@ -1,25 +1,35 @@
 import { randomUUID } from 'node:crypto';
 import type { Contract } from './contract.ts';
-import { resubscribing, retryIdempotent, type NodeLink } from './node-link.ts';
+import { framesOf, retryIdempotent, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { MailReceipt, ReceivedMessage, Skein } from './skein.ts';
 
 export const createMail = (api: Contract, link: NodeLink): Pick<Skein, 'send' | 'receive'> => ({
-  send(machine, box, body, { wait, signal } = {}): Promise<MailReceipt> {
+  send(machine, box, body, { signal, ...options } = {}): Promise<MailReceipt> {
     // The idempotency key makes retries deliver the message only once.
-    const message = { to: machine, box, body, wait, key: randomUUID() };
-    return retryIdempotent(() => api.mail.send(message, { signal }));
+    const message = { ...options, to: machine, box, body, key: randomUUID() };
+    if (options.wait !== true) return retryIdempotent(() => api.mail.send(message, { signal }));
+    return link.reconnector.run(link.withCloseSignal(signal), ({ client }) =>
+      client.mail.send(message, signal && { signal }),
+    );
   },
-  receive: (box, { signal } = {}) => receive(api, box, link.withCloseSignal(signal)),
+  receive: (box, { signal } = {}) => receive(api, link, box, link.withCloseSignal(signal)),
 });
 
-async function* receive(api: Contract, box: string, signal: AbortSignal): AsyncGenerator<ReceivedMessage, void, void> {
-  for await (const next of resubscribing(() => api.mail.read({ box }, { signal }), signal)) {
+async function* receive(
+  api: Contract,
+  link: NodeLink,
+  box: string,
+  signal: AbortSignal,
+): AsyncGenerator<ReceivedMessage, void, void> {
+  for await (const next of framesOf(() => api.mail.read({ box }, { signal }), signal)) {
     if (next.type !== 'message') continue;
     const { id, from, at, body } = next;
     let isConfirmed = false;
     const confirm = async (): Promise<void> => {
-      await retryIdempotent(() => api.mail.confirm({ id }));
+      // A reader that has been told to stop may still confirm its last message.
+      if (signal.aborted) await retryIdempotent(() => api.mail.confirm({ id }));
+      else await link.reconnector.retry(signal, ({ client }) => client.mail.confirm({ id }));
       isConfirmed = true;
     };
     yield { id, from: from.name, at: new Date(at), body, confirm };

@@ -9,29 +9,29 @@ import { offerService } from './service-host.ts';
 import { createQueues } from './queues.ts';
 import { ServiceCaller } from './service-caller.ts';
 import type { ConnectOptions, Skein } from './skein.ts';
+import { createTopics } from './topics.ts';
 import { createKvMethods } from './kv.ts';
 
 export type * from './contract.ts';
 export type * from './skein.ts';
 export { SkeinError } from './skein-error.ts';
 
-const waitMsDefault = 30_000;
-
 /** Connects to the node running on this machine. Throws a `SkeinError` with code `not-running` if there is none. */
-export async function connect({ home, waitMs = waitMsDefault }: ConnectOptions = {}): Promise<Skein> {
-  const link = new NodeLink(homeFolder(home, process.env), waitMs);
+export async function connect(options: ConnectOptions = {}): Promise<Skein> {
+  const link = new NodeLink(homeFolder(options.home, process.env), options);
   await link.open(undefined, 0);
   const api: Contract = createORPCClient<Contract>(link);
   const caller = new ServiceCaller(link);
   return {
     api,
     ...createKvMethods(api, link),
-    ...createLocks(api, link),
+    ...createLocks(link),
+    ...createTopics(api),
     ...createJobs(api, link),
     ...createQueues(api, link),
     ...createMail(api, link),
-    call: (service, options) => caller.call(service, options),
-    offer: (service, handler, options) => offerService(api, link, service, handler, options),
+    call: (...call) => caller.call(...call),
+    offer: (...offer) => offerService(api, link, ...offer),
     close: () => link.close(),
   };
 }

@@ -1,16 +1,23 @@
+import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
+import { createORPCClient, ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { failureOf } from '../../../shared/contract/client.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
-import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, toFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { controlPath, notRunning } from '../cli/control-socket-path.ts';
 import { openTextChannel, type NodeChannel } from '../cli/text-channel.ts';
+import { unlessAborted } from '../operations/cancellation.ts';
+import { Reconnector, type Connection } from '../operations/reconnector.ts';
 import type { Cancellable } from './contract.ts';
 import { SkeinError } from './skein-error.ts';
+import type { ConnectOptions } from './skein.ts';
+import { createCursor } from '../operations/cursors.ts';
+import { createResumingLink } from '../operations/resuming-link.ts';
 
 const framesMax = 1_000;
 const redialMs = 100;
-const cleanupTimeoutMs = 5_000;
+const waitMsDefault = 30_000;
+const endTimeoutMs = 5_000;
 /** The maximum number of tries for an idempotent call that loses its connection. */
 const idempotentTriesMax = 5;
 
@@ -18,18 +25,32 @@ const idempotentTriesMax = 5;
  * The connection was lost during a call. Use this error for nothing else, since it is the only one that justifies a
  * retry.
  */
-export class ConnectionLostError extends SkeinError {}
+class ConnectionLostError extends SkeinError {}
+
+interface Channel extends NodeChannel, Connection {}
 
 /** A link to a home's node that survives node restarts: each call reconnects if necessary. */
 export class NodeLink implements ClientLink<ClientContext> {
   readonly home: string;
+  readonly reconnector: Reconnector;
+  readonly warn: (warning: string) => void;
   readonly #waitMs: number;
   readonly #closing = new AbortController();
-  #channel: Promise<NodeChannel> | null = null;
+  readonly #resuming: ClientLink<ClientContext>;
+  #channel: Promise<Channel> | null = null;
 
-  constructor(home: string, waitMs: number) {
+  constructor(home: string, { waitMs = waitMsDefault, onStatus, onWarning = emitWarning }: ConnectOptions) {
     this.home = home;
+    this.warn = onWarning;
     this.#waitMs = waitMs;
+    this.reconnector = new Reconnector({
+      connect: (signal) => this.open(signal),
+      failureOf: failureOfError,
+      toError: (failure) => new SkeinError(failure),
+      onStatus: onStatus && ((status) => onStatus(status)),
+    });
+    this.#resuming = createResumingLink(this.reconnector);
+    setMaxListeners(0, this.closed);
   }
 
   /** Aborts when the client closes the link. */
@@ -51,7 +72,7 @@ export class NodeLink implements ClientLink<ClientContext> {
   }
 
   /** Resolves with an open channel, waiting up to `waitMs` for a node that is not running. Nothing is sent until then. */
-  async open(signal?: AbortSignal, waitMs = this.#waitMs): Promise<NodeChannel> {
+  async open(signal?: AbortSignal, waitMs = this.#waitMs): Promise<Channel> {
     const giveUpAt = performance.now() + waitMs;
     for (;;) {
       this.closed.throwIfAborted();
@@ -67,23 +88,24 @@ export class NodeLink implements ClientLink<ClientContext> {
   }
 
   async call(path: readonly string[], input: unknown, { signal }: Cancellable): Promise<unknown> {
-    const channel = await this.open(signal);
-    try {
-      const answer = await channel.link.call(path, input, { context: {}, ...(signal === undefined ? {} : { signal }) });
-      return isFrames(answer)
-        ? new Frames(answer, (error) => errorOf(error, subscriptionInterrupted(path), signal))
-        : answer;
-    } catch (error) {
-      throw errorOf(error, callInterrupted(path), signal);
-    }
+    if (createCursor(path.join('.'), input) === null) return callOn(await this.open(signal), path, input, signal);
+    return this.#resuming.call(path, input, { context: {}, signal: this.withCloseSignal(signal) });
   }
 
   /** Makes one connection attempt, shared by all calls that wait for a channel. */
-  async #dial(): Promise<NodeChannel> {
+  async #dial(): Promise<Channel> {
     try {
-      const channel = await openChannel(this.home);
-      void channel.closed.then(() => (this.#channel = null));
-      return channel;
+      const channel = await openChannel(this.home, once(this.warn));
+      const lost = new AbortController();
+      setMaxListeners(0, lost.signal);
+      void channel.closed.then(() => {
+        this.#channel = null;
+        lost.abort();
+      });
+      const link: ClientLink<ClientContext> = {
+        call: (path, input, { signal }) => callOn(channel, path, input, signal),
+      };
+      return { ...channel, client: createORPCClient(link), lost: lost.signal };
     } catch (error) {
       this.#channel = null;
       throw error;
@@ -91,10 +113,34 @@ export class NodeLink implements ClientLink<ClientContext> {
   }
 }
 
-async function openChannel(home: string): Promise<NodeChannel> {
+export const failureOfError = (error: unknown): Failure =>
+  error instanceof SkeinError ? { code: error.code, message: error.message } : toFailure(error);
+
+const emitWarning = (warning: string): void => process.emitWarning(warning, 'SkeinWarning');
+
+function once(warn: (warning: string) => void): (warning: string) => void {
+  const given = new Set<string>();
+  return (warning) => {
+    if (!given.has(warning)) warn(warning);
+    given.add(warning);
+  };
+}
+
+async function callOn({ link }: NodeChannel, path: readonly string[], input: unknown, signal: AbortSignal | undefined) {
+  try {
+    const answer = await link.call(path, input, { context: {}, ...(signal === undefined ? {} : { signal }) });
+    return isFrames(answer)
+      ? new Frames(answer, (error) => errorOf(error, subscriptionInterrupted(path), signal))
+      : answer;
+  } catch (error) {
+    throw errorOf(error, callInterrupted(path), signal);
+  }
+}
+
+async function openChannel(home: string, onWarning: (warning: string) => void): Promise<NodeChannel> {
   let channel: NodeChannel | null;
   try {
-    channel = await openTextChannel(await controlPath(home), { letsExit: true, framesMax });
+    channel = await openTextChannel(await controlPath(home), { letsExit: true, framesMax, endTimeoutMs, onWarning });
   } catch (error) {
     throw new SkeinError(notRunning(home, error).failure, { cause: error });
   }
@@ -126,7 +172,7 @@ class Frames implements AsyncIterableIterator<unknown> {
   }
 
   async return(): Promise<IteratorResult<unknown>> {
-    await awaitCleanup(this.#frames.return?.());
+    await this.#frames.return?.();
     return { done: true, value: undefined };
   }
 
@@ -162,17 +208,6 @@ const closed = new SkeinError({
   hint: 'Connect again.',
 });
 
-/** Settles like `result`, or rejects with the signal's reason if it aborts first. */
-export function unlessAborted<Result>(result: Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
-  if (signal === undefined) return result;
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason as Error);
-    if (signal.aborted) onAbort();
-    signal.addEventListener('abort', onAbort, { once: true });
-    void result.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
-  });
-}
-
 const connectTriesMax = 5;
 
 /**
@@ -195,11 +230,6 @@ export async function connectWithRetry<Connection>(
   }
 }
 
-/** Waits briefly for the node to clean up after a subscription. The node cleans up even if nobody waits. */
-export async function awaitCleanup(ended: Promise<unknown> | undefined): Promise<void> {
-  await Promise.race([ended, pause(cleanupTimeoutMs, undefined, { ref: false })]);
-}
-
 /** Retries an idempotent call if the connection was lost during it. */
 export async function retryIdempotent<Answer>(call: () => Promise<Answer>): Promise<Answer> {
   for (let tries = 1; ; tries++) {
@@ -211,27 +241,14 @@ export async function retryIdempotent<Answer>(call: () => Promise<Answer>): Prom
   }
 }
 
-/**
- * Yields a subscription's frames, resubscribing whenever the node restarts or the reader falls too far behind. Ends
- * without an error when `signal` aborts.
- */
-export async function* resubscribing<Frame>(
+/** Subscribes when the first frame is asked for, and ends without an error when `signal` aborts. */
+export async function* framesOf<Frame>(
   subscribe: () => Promise<AsyncIterable<Frame>>,
   signal: AbortSignal,
 ): AsyncGenerator<Frame, void, void> {
-  while (!signal.aborted) {
-    let hasReceived = false;
-    try {
-      for await (const frame of await subscribe()) {
-        hasReceived = true;
-        yield frame;
-      }
-    } catch (error) {
-      if (signal.aborted) return;
-      const wasSlow = hasReceived && error instanceof SkeinError && error.code === 'limit-reached';
-      if (!wasSlow && !(error instanceof ConnectionLostError)) throw error;
-    }
-    // Pause, because a node that is shutting down still accepts subscriptions and ends them immediately.
-    await pause(redialMs);
+  try {
+    yield* await subscribe();
+  } catch (error) {
+    if (!signal.aborted) throw error;
   }
 }

@@ -3,9 +3,10 @@ import { encodeMachine, encodeTarget } from '../call-target.ts';
 import { headBytesMax, headersFromLines, headersToLines, packHead, partBytesMax, unpackHead } from '../call-mux.ts';
 import { openMuxClient, type MuxResponse, type MuxClient } from './mux-client.ts';
 import { callByHttp } from './http-call.ts';
-import { connectWithRetry, unlessAborted, type NodeLink } from './node-link.ts';
+import { connectWithRetry, type NodeLink } from './node-link.ts';
 import type { CallOptions } from './skein.ts';
 import { isWithoutBody } from './fetch-conversion.ts';
+import { unlessAborted } from '../operations/cancellation.ts';
 
 /**
  * Calls services through the node. It never resends a request: the node itself fails over to another machine when that

@@ -5,7 +5,7 @@ import { listenPrivately, type PrivateSocket } from '../private-socket.ts';
 import type { ServiceHandlerConfig } from './service-handler.ts';
 import type { Contract } from './contract.ts';
 import { handleHttpCall } from './http-handler.ts';
-import { resubscribing, awaitCleanup, type NodeLink } from './node-link.ts';
+import { framesOf, type NodeLink } from './node-link.ts';
 import type { Offer, OfferOptions } from './skein.ts';
 import { handleMuxCalls } from './mux-handler.ts';
 
@@ -29,7 +29,7 @@ export async function offerService(
     await link.open(signal, Infinity);
     return api.services.offer({ ...terms, name, speaks: 'http', target: { path: socket.path } }, { signal });
   };
-  const registration = resubscribing(subscribe, signal);
+  const registration = framesOf(subscribe, signal);
   try {
     for (let next = await registration.next(); next.done !== true && !next.value.isOffered;)
       next = await registration.next();
@@ -43,7 +43,7 @@ export async function offerService(
   return {
     async close() {
       closing.abort();
-      await awaitCleanup(ended);
+      await ended;
       await socket.close();
     },
   };

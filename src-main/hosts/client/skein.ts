@@ -3,13 +3,25 @@ import type { Cancellable, Contract, Job, KvChange, Submission, Task } from './c
 export interface ConnectOptions {
   /** The node's home folder. Defaults to the same one as the command line: `SKEIN_HOME`, or the user's data folder. */
   readonly home?: string | undefined;
-  /** How long a call waits for a stopped node to restart, in milliseconds. Defaults to 30 seconds. */
+  /**
+   * How long a single call waits for a stopped node to restart, in milliseconds. Defaults to 30 seconds. Whatever already
+   * waits, watches, consumes or serves has no such limit.
+   */
   readonly waitMs?: number | undefined;
+  /** Called when whatever waits, watches, consumes or serves is cut off, and when it is connected again. */
+  readonly onStatus?: ((status: Status) => void) | undefined;
+  /** Called for an ignored field, a lost message and a latch's lost lock. Defaults to `process.emitWarning`. */
+  readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
-export interface PutOptions extends Cancellable {
+export type Status = 'connected' | 'node-stopped' | 'node-silent' | 'no-majority';
+
+export interface FencingOptions extends Cancellable {
   /** Writes only if this lock is still held with this token; otherwise the call fails with `precondition-failed`. */
   readonly lock?: Pick<HeldLock, 'name' | 'token'> | undefined;
+}
+
+export interface PutOptions extends FencingOptions {
   /** Ties the key to this machine's session: the key is deleted when the node stops or is lost. */
   readonly withSession?: boolean | undefined;
 }
@@ -41,6 +53,25 @@ export interface HeldLock {
  * already held.
  */
 export type LockOptions = Cancellable & Omit<Parameters<Contract['locks']['hold']>[0], 'name'>;
+
+export interface BarrierOptions extends Cancellable {
+  /** Fails with `timed-out` unless all participants have finished within this many milliseconds. */
+  readonly waitMs?: number | undefined;
+}
+
+export type EnqueueOptions = Cancellable & Omit<Parameters<Contract['queues']['put']>[0]['messages'][number], 'body'>;
+
+export type PublishOptions = Cancellable & Pick<Parameters<Contract['topics']['publish']>[0], 'order'>;
+
+export interface SubscribeOptions extends Cancellable {
+  /** Starts with the retained posts of this many past milliseconds. */
+  readonly sinceMs?: number | undefined;
+}
+
+/** A post, or the number of posts that are lost for good. `from` names the machine, unless there were several. */
+export type TopicEvent =
+  | { readonly type: 'post'; readonly from: string; readonly at: Date; readonly body: string }
+  | { readonly type: 'missed'; readonly from: string | null; readonly count: number };
 
 type JobFields = Omit<Submission, 'argv' | 'cwd' | 'isFollowed' | 'ticket'>;
 
@@ -170,7 +201,7 @@ export interface Skein {
    */
   compareAndSet(key: string, before: string | null, value: string, options?: Cancellable): Promise<boolean>;
   /** Deletes a key. Returns whether it existed. */
-  delete(key: string, options?: Cancellable): Promise<boolean>;
+  delete(key: string, options?: FencingOptions): Promise<boolean>;
   /**
    * Yields a key's value (null if absent) now and whenever it changes. A slow reader may miss intermediate values, but
    * always gets the latest.
@@ -191,17 +222,39 @@ export interface Skein {
     work: (lock: HeldLock) => Result | PromiseLike<Result>,
     options?: LockOptions,
   ): Promise<Result>;
+  /**
+   * Like `lock`, for keeping one copy running. After a loss, it waits for `work` to stop, queues for a new token and runs
+   * `work` again. The lock's `signal` also aborts with that of the options.
+   */
+  latch<Result>(
+    name: string,
+    work: (lock: HeldLock) => Result | PromiseLike<Result>,
+    options?: LockOptions,
+  ): Promise<Result>;
+  /** Runs `work` once `parties` participants have arrived, and returns its result once all have finished. */
+  barrier<Result>(
+    name: string,
+    parties: number,
+    work: () => Result | PromiseLike<Result>,
+    options?: BarrierOptions,
+  ): Promise<Result>;
 
   /** Submits a job that runs a command in the swarm: once, or once per file or line. Resolves when the job is accepted. */
   submit(command: readonly string[], options?: JobOptions): Promise<SubmittedJob>;
   /** Returns a handle for a previously submitted job. */
   job(id: number): SubmittedJob;
 
+  /** Adds a message to a queue. Returns false if the queue already has one with this `key`. */
+  enqueue(queue: string, body: string, options?: EnqueueOptions): Promise<boolean>;
   /**
    * Consumes a queue's messages one at a time. A message is acknowledged when `work` returns, and retried later if
    * `work` throws. Aborting `signal` stops after the current message.
    */
   take(queue: string, work: (message: TakenMessage) => unknown, options?: Cancellable): Promise<void>;
+
+  publish(topic: string, body: string, options?: PublishOptions): Promise<void>;
+  /** Resolves once the subscription is active, so that it gets whatever is published afterwards. */
+  subscribe(topic: string, options?: SubscribeOptions): Promise<AsyncIterable<TopicEvent>>;
 
   /** Sends a message to a mailbox on one machine. Fails if that machine has no capacity for it. */
   send(machine: string, box: string, body: string, options?: SendOptions): Promise<MailReceipt>;

@@ -43,7 +43,12 @@ export const askAfterFailure = (failure: Failure) =>
 
 const runningText = (running: number): string => (running === 0 ? '' : t('desktop.tasksRunningHere', { running }));
 
-export const askBeforeQuit = (facts: { running: number; staysInMenuBar: boolean; hasInput: boolean }) =>
+export const askBeforeQuit = (facts: {
+  running: number;
+  hasVote: boolean;
+  staysInMenuBar: boolean;
+  hasInput: boolean;
+}) =>
   ask(
     {
       type: 'question',
@@ -51,10 +56,11 @@ export const askBeforeQuit = (facts: { running: number; staysInMenuBar: boolean;
       detail: [
         runningText(facts.running),
         facts.staysInMenuBar ? t('desktop.quitDetailMenuBar') : t('desktop.quitDetail'),
+        facts.hasVote ? t('desktop.quitWithVote') : '',
         facts.hasInput ? t('desktop.quitLosesInput') : '',
       ]
-        .join('\n\n')
-        .trim(),
+        .filter(Boolean)
+        .join('\n\n'),
     },
     { background: t('desktop.keepWorking'), stop: t('desktop.stopAndQuit'), cancel: t('common.cancel') },
   );

@@ -1,4 +1,5 @@
 import { app, powerMonitor } from 'electron';
+import { hasDecidingVote } from '../../../shared/contract/deciding-vote.ts';
 import { t } from '../../../shared/language/i18n.ts';
 import { askBeforeQuit, reportFailure } from './dialogs.ts';
 import type { NodeSupervisor } from './node/node-supervisor.ts';
@@ -54,7 +55,8 @@ export class Quitting {
     // macOS may withdraw a node's access to the local network once the app that started it has exited.
     const staysInMenuBar = process.platform === 'darwin' && hasStartedNode;
     const running = overview?.view.self.status.tasks ?? 0;
-    const answer = await askBeforeQuit({ running, staysInMenuBar, hasInput: this.#window.keepsPage });
+    const hasVote = overview !== null && hasDecidingVote(overview.view);
+    const answer = await askBeforeQuit({ running, hasVote, staysInMenuBar, hasInput: this.#window.keepsPage });
     if (answer === 'stop') await this.#stopAndQuit();
     if (answer === 'background') return staysInMenuBar ? this.#window.current?.close() : this.now();
   }

@@ -13,11 +13,12 @@ import type { ServiceHttpAgent } from './service-http-agent.ts';
 import { sendAndAwaitResponse, openServiceRequest, type UpstreamHttpResponse } from './service-http-request.ts';
 import { bufferShortBody } from './short-body.ts';
 import { sendFailure } from './web-guard.ts';
+import { headersForService } from './call-headers.ts';
 
 export type CallRoute = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
 /** Proxies an HTTP request to an instance of a service on any machine, streaming in both directions. */
-export function createCallRoute(calls: ServiceCalls, agent: ServiceHttpAgent): CallRoute {
+export function createCallRoute(calls: ServiceCalls, agent: ServiceHttpAgent, apiToken: string): CallRoute {
   return async (request, response) => {
     const disconnected = new AbortController();
     response.once('close', () => {
@@ -29,7 +30,7 @@ export function createCallRoute(calls: ServiceCalls, agent: ServiceHttpAgent): C
       timeoutMs === null ? null : setLongTimeout(() => timedOut.abort(), timeoutMs, { ref: false });
     const signal = timeoutMs === null ? disconnected.signal : AbortSignal.any([disconnected.signal, timedOut.signal]);
     try {
-      const answer = await forwardRequest({ agent, calls, request, signal, left: disconnected.signal });
+      const answer = await forwardRequest({ agent, calls, apiToken, request, signal, left: disconnected.signal });
       if (!disconnected.signal.aborted) await forwardResponse(answer, response, readsTrailers(request));
       if (!request.complete) {
         // The response finished before the request, so only the socket can still signal a disconnect.
@@ -52,13 +53,14 @@ export function createCallRoute(calls: ServiceCalls, agent: ServiceHttpAgent): C
 interface Call {
   readonly agent: ServiceHttpAgent;
   readonly calls: ServiceCalls;
+  readonly apiToken: string;
   readonly request: IncomingMessage;
   readonly signal: AbortSignal;
   /** Aborts when the caller disconnects. */
   readonly left: AbortSignal;
 }
 
-async function forwardRequest({ agent, calls, request, signal, left }: Call): Promise<IncomingMessage> {
+async function forwardRequest({ agent, calls, apiToken, request, signal, left }: Call): Promise<IncomingMessage> {
   const url = new URL(request.url ?? '', 'http://localhost');
   const [name = '', ...path] = url.pathname.slice(serviceCallPath.length).split('/');
   const bufferedBody = await bufferShortBody(request);
@@ -69,7 +71,10 @@ async function forwardRequest({ agent, calls, request, signal, left }: Call): Pr
     method,
     isKept: bufferedBody !== null,
     async begin(route, mayWait) {
-      const headers = { ...forwardedHeaders(request.headers), ...framing(request, bufferedBody) };
+      const headers = {
+        ...Object.fromEntries(headersForService(Object.entries(request.headers), apiToken)),
+        ...framing(request, bufferedBody),
+      };
       const sent = {
         agent,
         endpoint: route,

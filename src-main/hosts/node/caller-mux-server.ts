@@ -27,10 +27,12 @@ import { callWithFailover, type UpstreamResponse } from './call-failover.ts';
 import type { ServiceHttpAgent } from './service-http-agent.ts';
 import { sendAndAwaitResponse, openServiceRequest } from './service-http-request.ts';
 import type { InstanceMux, InstanceMuxPool } from './instance-mux-pool.ts';
+import { headersForService } from './call-headers.ts';
 
 interface Dependencies {
   readonly calls: ServiceCalls;
   readonly agent: ServiceHttpAgent;
+  readonly apiToken: string;
   readonly programs: InstanceMuxPool;
 }
 
@@ -104,7 +106,7 @@ class ProxiedCall {
     this.#dependencies = dependencies;
     this.#mux = mux;
     this.#callId = callId;
-    this.#request = request;
+    this.#request = withServiceHeaders(request, dependencies.apiToken);
   }
 
   grantCredit(payload: Buffer): void {
@@ -252,3 +254,11 @@ const tooMany: Failure = {
   message: `this program already has ${callsPerMuxMax} calls open`,
   hint: 'Wait for some of them first.',
 };
+
+/** Most requests need no change, and are not copied. */
+function withServiceHeaders(request: Buffer, apiToken: string): Buffer {
+  const { lines, body } = unpackHead(request);
+  if (!lines.some((line) => line === serviceCallHeaders.authorization || line.includes(apiToken))) return request;
+  const headers = headersForService(headersFromLines(lines, 3), apiToken);
+  return Buffer.concat([packHead([...lines.slice(0, 3), ...headersToLines(headers)]), body]);
+}

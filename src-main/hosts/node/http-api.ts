@@ -39,7 +39,8 @@ export function createHttpApi(router: SkeinRouter): HttpApi {
   let documentText: string | null = null;
   return {
     async handle(request, response) {
-      const context: ApiContext = { caller: newCaller() };
+      const warn = (text: string): void => void response.appendHeader('skein-warning', toHeaderValue(text));
+      const context: ApiContext = { caller: newCaller(), warn };
       const path = request.url ?? '';
       const result = path.startsWith(`${httpPaths.rest}/`)
         ? await rest.handle(request, response, { prefix: httpPaths.rest, context })
@@ -52,6 +53,8 @@ export function createHttpApi(router: SkeinRouter): HttpApi {
     },
   };
 }
+
+const toHeaderValue = (text: string): string => text.replaceAll(/[“”]/g, '"').replaceAll(/[^ -~]/g, '?');
 
 /** Gives each failure its own HTTP status. The contract has one error for all failures, which oRPC would send as 500. */
 async function withFailureStatus<Result>(call: {

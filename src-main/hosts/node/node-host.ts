@@ -58,9 +58,9 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
   const rpcSockets = createRpcSockets(router, log);
   const { serviceCalls: calls = () => [] } = options;
   const agent = new ServiceHttpAgent();
-  const callRoute = createCallRoute(calls, agent);
-  const attachRoute = new AttachRoute(options.attachToTask);
   const apiToken = await readApiToken(home);
+  const callRoute = createCallRoute(calls, agent, apiToken);
+  const attachRoute = new AttachRoute(options.attachToTask);
   const web = await startWeb(options.webPort, home, {
     ...{ httpApi, rpcSockets, callRoute, attachRoute, apiToken, uiFolder: options.uiFolder, log },
     takeUpload: options.takeUpload,
@@ -75,7 +75,7 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
       attachRoute,
       rpcSockets,
       callSockets: createCallSockets(createProcedureTable(options.services), log),
-      callerTrunks: new CallerMuxServer({ calls, agent, programs: new InstanceMuxPool(agent) }),
+      callerTrunks: new CallerMuxServer({ calls, agent, apiToken, programs: new InstanceMuxPool(agent) }),
       bulkOutput: options.bulkOutput,
       resultDownload: options.resultDownload,
       webOrigin: web.origin,

@@ -54,7 +54,13 @@ export function createServicesService(
       const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
       const nameOf = (node: Parameters<typeof nodeRef>[1]): string => nodeRef(membership, node).name;
       const connect = (wanted: ServiceQuery) => requirePeer(holder).serviceRouter.connect(wanted);
-      return forwardPort({ sockets, connect, nameOf }, { service: name, on: onNode, policy, port: port ?? 0 }, signal);
+      const wanted = { service: name, on: onNode, policy, port: port ?? 0 };
+      return fromEachPeer(holder, signal, async function* (_peer, until) {
+        for await (const event of forwardPort({ sockets, connect, nameOf }, wanted, until)) {
+          if (event.type === 'listening') wanted.port = event.port;
+          yield event;
+        }
+      });
     },
   };
 }

@@ -70,9 +70,7 @@ async function* follow(
   let quiet = quietChangesMax;
   while (!signal.aborted) {
     wake.reset();
-    const { kv } = replica.state();
-    const changes = kv.changesFrom(next, changesPerFrame);
-    if (changes === null) throw new FailureError(compacted(next, kv.oldestRevision));
+    const changes = retainedChanges(replica, next, changesPerFrame);
     const last = changes.at(-1);
     // If the watch starts at a future revision, all changes before it are skipped.
     const through = last === undefined ? slot(Math.max(next - 1, replica.status().applied)) : revisionOf(last);
@@ -85,6 +83,14 @@ async function* follow(
     }
     if (changes.length === 0) await wake.whenChanged();
   }
+}
+
+/** Throws `precondition-failed` if the revisions were compacted. */
+export function retainedChanges(replica: Replica, from: Slot, limit: number) {
+  const { kv } = replica.state();
+  const changes = kv.changesFrom(from, limit);
+  if (changes === null) throw new FailureError(compacted(from, kv.oldestRevision));
+  return changes;
 }
 
 /** Records that the store has changed, even while nobody is waiting. */

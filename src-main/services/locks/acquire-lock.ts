@@ -5,6 +5,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { LockCommand, LockMode, LockOwner } from '../../core/locks/commands.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { noTimeoutMs, type Replica } from '../replica/replica.ts';
+import type { SessionManager } from '../replica/session-manager.ts';
 
 export const noSession = fail(
   'no-coordinator',
@@ -89,6 +90,28 @@ export async function acquireLock(
     void proposal.then((answer) => (answer.ok ? abandon(replica, request) : undefined));
     throw error;
   }
+}
+
+/** A waiter loses its place with its session, as after a sleep. It then queues again under the next one. */
+export async function acrossSessions<Grant>(
+  { replica, sessionManager }: { readonly replica: Replica; readonly sessionManager: SessionManager },
+  request: LockAcquireRequest,
+  signal: AbortSignal,
+  acquire: (request: LockAcquireRequest) => Promise<Grant>,
+): Promise<Grant> {
+  let session: SessionId | null = request.session;
+  do {
+    if (session !== null) {
+      try {
+        return await acquire({ ...request, session });
+      } catch (error) {
+        if (!request.wait || replica.state().sessions.get(session) !== null || sessionManager.held === session)
+          throw error;
+      }
+    }
+    session = await sessionManager.waitUntilHeld(signal);
+  } while (!signal.aborted && sessionManager.state !== 'closed');
+  throw new FailureError(lockWaitCancelled(request.name));
 }
 
 async function releaseLock(

@@ -36,6 +36,11 @@ export class GuardedProcesses {
     return true;
   }
 
+  /** False from the moment that its processes are asked to exit. */
+  isOpen(name: string, token: number): boolean {
+    return this.#holds.has(keyOf(name, token));
+  }
+
   /** Stops guarding a process that has exited by itself. */
   forget(name: string, token: number, pid: number): void {
     const trees = this.#holds.get(keyOf(name, token))?.trees;

@@ -20,6 +20,7 @@ import type { LockDelayReleaser } from './lock-delay-releaser.ts';
 import type { ExclusiveLocks } from './exclusive-locks.ts';
 import {
   acquireLock,
+  acrossSessions,
   requestedLockNames,
   noSession,
   releaseWaitMs,
@@ -52,7 +53,7 @@ export function createLocksService(
   holder: PeerHolder<LocksDependencies>,
   changes: ChangeNotifier,
   guard: ProcessGuard,
-): SkeinServices['locks'] {
+): Omit<SkeinServices['locks'], 'barrier'> {
   const guarded = new GuardedProcesses(guard);
   const holds: Holds = new Map();
   const listFrame = (): LocksFrame => {
@@ -73,8 +74,9 @@ export function createLocksService(
       if (lock === null) throw new FailureError(noSuchLock(name));
       return { sequence: changes.sequence, provenance: provenanceOf(peer), view: lockView(peer, lock) };
     },
-    hold: (input, call) => hold(requirePeer(holder), input, call.signal, guarded, holds),
-    acquire: (input, { signal }) => acquirePersistent(requirePeer(holder), input, signal),
+    hold: (input, call) => hold(holder, input, call.signal, guarded, holds),
+    acquire: (input, { signal }) =>
+      acquirePersistent(requirePeer(holder), input, AbortSignal.any([signal, holder.replaced])),
     release: async ({ names, token }, { signal }) => {
       const peer = requirePeer(holder);
       const session = await heldSession(peer, signal);
@@ -105,12 +107,13 @@ export function createLocksService(
       return { downgraded: true };
     },
     guard: async ({ name, token, pid = 0, isOver }) => {
-      if (isOver) {
-        guarded.forget(name, token, pid);
-        return { guarded: false };
-      }
       // After a sleep, this call may arrive before the session's timer has noticed that the lease is over.
       const isSure = requirePeer(holder).sessionManager.trustLeftMs() > 0;
+      if (isOver) {
+        const isHeld = isSure && guarded.isOpen(name, token);
+        if (isHeld) guarded.forget(name, token, pid);
+        return { guarded: false, isHeld };
+      }
       if (!isSure || !guarded.add(name, token, pid)) {
         throw new FailureError(notHeldHere(name, token));
       }
@@ -134,12 +137,14 @@ export function createLocksService(
 }
 
 async function* hold(
-  peer: LocksDependencies,
+  holder: PeerHolder<LocksDependencies>,
   input: HoldInput,
   signal: AbortSignal,
   guarded: GuardedProcesses,
   holds: Holds,
 ): AsyncGenerator<HoldEvent> {
+  const peer = requirePeer(holder);
+  const { replaced } = holder;
   const timeout = input.waitMs === undefined ? null : deadlineAfter(input.waitMs);
   const leaving = new AbortController();
   const giveUp = AbortSignal.any([signal, leaving.signal, ...(timeout === null ? [] : [timeout.signal])]);
@@ -154,10 +159,12 @@ async function* hold(
   const isAlone = input.mode === 'exclusive' && input.also.length === 0;
   const granting = isAlone
     ? peer.ownLocks.acquire({ ...request, delayMs: input.delayMs }, giveUp, queued.resolve)
-    : acquireLock(peer.replica, request, giveUp, queued.resolve);
+    : acrossSessions(peer, request, giveUp, (again) => acquireLock(peer.replica, again, giveUp, queued.resolve));
   const ended = Promise.withResolvers<void>();
   let held: HeldLock | null = null;
   let endUse = (): void => undefined;
+  const stopWaiting = (): void => leaving.abort();
+  replaced.addEventListener('abort', stopWaiting);
   try {
     const first = await Promise.race([granting, queued.promise]);
     if (typeof first === 'number') yield { type: 'waiting', position: first };
@@ -188,7 +195,8 @@ async function* hold(
     throw input.wait ? error : withHolder(peer, request, error);
   } finally {
     timeout?.cancel();
-    leaving.abort();
+    replaced.removeEventListener('abort', stopWaiting);
+    stopWaiting();
     // The lock may have been granted after the caller left.
     held ??= await granting.catch(() => null);
     if (held !== null) {
@@ -217,12 +225,23 @@ async function acquirePersistent(
   input: Parameters<SkeinServices['locks']['acquire']>[0],
   signal: AbortSignal,
 ): Promise<{ token: number; names: string[] }> {
-  const request = await toLockRequest(peer, input, { wait: input.waitMs > 0, keeps: true }, signal);
+  const { requestId } = input;
+  const request = await toLockRequest(peer, input, { wait: input.waitMs > 0, keeps: true, requestId }, signal);
   const timeout = deadlineAfter(Math.max(input.waitMs, releaseWaitMs));
+  const giveUp = AbortSignal.any([signal, timeout.signal]);
   try {
-    const held = await acquireLock(peer.replica, request, AbortSignal.any([signal, timeout.signal]), () => undefined);
-    held.forget();
-    return { token: held.token, names: requestedLockNames(request).map(String) };
+    const token = await acrossSessions(peer, request, giveUp, async (again) => {
+      // A grant outlives the session that asked for it.
+      const earlier = peer.replica
+        .state()
+        .locks.get(request.name)
+        ?.holders.find(({ owner }) => owner === request.owner);
+      if (earlier !== undefined) return earlier.token;
+      const held = await acquireLock(peer.replica, again, giveUp, () => undefined);
+      held.forget();
+      return held.token;
+    });
+    return { token, names: requestedLockNames(request).map(String) };
   } catch (error) {
     if (timeout.signal.aborted && !signal.aborted) throw new FailureError(timeoutFailure(input.name, input.waitMs));
     throw input.waitMs > 0 ? error : withHolder(peer, request, error);
@@ -234,14 +253,14 @@ async function acquirePersistent(
 async function toLockRequest(
   peer: LocksDependencies,
   input: Omit<HoldInput, 'wait' | 'waitMs'>,
-  { wait, keeps }: { readonly wait: boolean; readonly keeps: boolean },
+  { wait, keeps, requestId = randomUUID() }: { wait: boolean; keeps: boolean; requestId?: string | undefined },
   signal: AbortSignal,
 ): Promise<LockAcquireRequest> {
   const { permits, delayMs, label } = input;
   return {
     name: parseLockName(input.name),
     session: await heldSession(peer, signal),
-    owner: `client:${randomUUID()}`,
+    owner: `client:${requestId}`,
     label,
     wait,
     terms: {

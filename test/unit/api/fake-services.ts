@@ -404,6 +404,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       show: async () => framed(lock),
       guard: async () => ({ guarded: true }),
       forceRelease: async () => ({ released: true }),
+      barrier: notStubbed('locks.barrier'),
       ...fakes.locks,
     },
     consensus: {

@@ -45,7 +45,7 @@ beforeEach(async () => {
     routed += 1;
     return programs.map(routeTo);
   };
-  const node = new CallerMuxServer({ calls, agent, programs: new InstanceMuxPool(agent) });
+  const node = new CallerMuxServer({ calls, agent, apiToken: 'own-token', programs: new InstanceMuxPool(agent) });
   const control = createServer().on('upgrade', (_request, socket, head) => node.serve(socket, head));
   control.listen(join(folder, 'socket'));
   await once(control, 'listening');

@@ -6,6 +6,7 @@ import { ok } from '../../../shared/domain/failure.ts';
 import { sessionId } from '../../../shared/domain/ids.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
 import { FakeMembership } from '../services/fake-membership.ts';
+import { createBarriers } from '../../../src-main/services/kv/barriers.ts';
 
 const session = sessionId('self#aa.1');
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
@@ -27,7 +28,9 @@ async function start(): Promise<LocalReplica> {
     membership: new FakeMembership([]),
     hints: { coordinatorSilentMs: () => clock.now() },
   };
-  cli = await cliHarness({ kv: createKvService(holderOf(peer)) });
+  const kv = createKvService(holderOf(peer));
+  const barrier = createBarriers({ holder: holderOf(peer), kv, clock, stopping: new AbortController().signal });
+  cli = await cliHarness({ locks: { barrier } });
   return replica;
 }
 
@@ -50,6 +53,6 @@ describe('skein lock barrier', () => {
     const replica = await start();
     const alone = meet(2, '', '--timeout', '300ms');
     expect((await alone.result).code).toBe(8);
-    expect(replica.state().kv.size).toBe(0);
+    await expect.poll(() => replica.state().kv.size).toBe(0);
   });
 });

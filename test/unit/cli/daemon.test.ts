@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { exitCodes } from '../../../src-main/hosts/cli/exit-codes.ts';
 import { cliHarness } from './cli-harness.ts';
+import { fakeServices } from '../api/fake-services.ts';
 
 const program = join(import.meta.dirname, '../../../src-main/hosts/cli/main.ts');
 /** Half of the time that the command waits for a node that neither exits nor responds. */
@@ -41,4 +42,17 @@ it('skein daemon stop says so if it could not count the tasks', async () => {
   const harness = await cliHarness({ swarm: { overview: () => Promise.reject(new Error('busy')) } });
   onTestFinished(() => harness.stop());
   expect((await harness.start(['daemon', 'stop']).result).err).toContain('some may have been interrupted');
+});
+
+it.each([
+  { total: 2, reachable: 1, needed: 1, warns: true },
+  { total: 3, reachable: 3, needed: 2, warns: false },
+  { total: 1, reachable: 1, needed: 1, warns: false },
+])('skein daemon stop on a voter explains the vote if others need it: %j', async ({ total, warns, ...counts }) => {
+  const frame = await fakeServices({}).swarm.overview({ signal: new AbortController().signal });
+  const quorum = { ...counts, mayFail: 0, voters: [{ node: frame.view.self, rank: 1, reachable: true }] };
+  const view = { ...frame.view, members: { total, reachable: total }, quorum };
+  const harness = await cliHarness({ swarm: { overview: async () => ({ ...frame, view }) } });
+  onTestFinished(() => harness.stop());
+  expect((await harness.skein(['daemon', 'stop'])).err.includes('skein peer pin NAME home-base')).toBe(warns);
 });

@@ -1,31 +1,36 @@
 import { expect, it } from 'vitest';
-import { ConnectionLostError, resubscribing } from '../../../src-main/hosts/client/node-link.ts';
-import { SkeinError } from '../../../src-main/hosts/client/skein-error.ts';
+import { createSkeinClient, failureOf } from '../../../shared/contract/client.ts';
+import { FailureError, type FailureCode } from '../../../shared/domain/failure.ts';
+import { Reconnector } from '../../../src-main/hosts/operations/reconnector.ts';
+import { createResumingLink } from '../../../src-main/hosts/operations/resuming-link.ts';
 
-/** A subscription that yields `from` to `to`, then ends or throws `error`. */
-async function* numbers(from: number, to: number, error?: Error): AsyncGenerator<number> {
-  for (let number = from; number <= to; number++) yield number;
-  if (error !== undefined) throw error;
+const failure = (code: FailureCode) => new FailureError({ code, message: code });
+
+function clientWith(watch: (input: { fromRevision: number }) => unknown) {
+  const connect = async () => ({ client: { kv: { watch } } as never, lost: AbortSignal.abort() });
+  return createSkeinClient(
+    createResumingLink(new Reconnector({ connect, failureOf, toError: ({ code }) => failure(code) })),
+  );
 }
 
-const tooSlow = new SkeinError({ code: 'limit-reached', message: 'unread for too long' });
-const broken = new ConnectionLostError({ code: 'not-running', message: 'the node stopped' });
-
-it('resumes where it left off after a disconnect, an end or a slow reader, until it is aborted', async () => {
-  const leaving = new AbortController();
-  const endings = [broken, undefined, tooSlow, undefined];
-  let told = 0;
-  const subscribe = () => Promise.resolve(numbers(told + 1, told + 2, endings.shift()));
-  for await (const number of resubscribing(subscribe, leaving.signal)) {
-    expect(number).toBe(told + 1);
-    told = number;
-    if (number === 8) leaving.abort();
-  }
-  expect(told).toBe(8);
-  expect(endings).toEqual([]);
+it('resumes where it left off after a disconnect, an end, a slow reader or an outage, but not after a gap', async () => {
+  const endings: (FailureCode | null)[] = [
+    'not-running',
+    null,
+    'limit-reached',
+    'no-coordinator',
+    'precondition-failed',
+  ];
+  const client = clientWith(async function* ({ fromRevision }) {
+    yield { through: fromRevision };
+    const code = endings.shift();
+    if (code) throw failure(code);
+  });
+  const frames = await client.kv.watch({ fromRevision: 1 });
+  for (const through of [1, 2, 3, 4, 5]) expect((await frames.next()).value).toEqual({ through });
+  await expect(frames.next()).rejects.toThrow('precondition-failed');
 });
 
-it('rethrows other errors, including a limit reached before any frame arrived', async () => {
-  const refused = () => Promise.reject(tooSlow);
-  await expect(resubscribing(refused, new AbortController().signal).next()).rejects.toBe(tooSlow);
+it.each(['limit-reached', 'no-coordinator'] as const)('fails with %s if it could not begin', async (code) => {
+  await expect(clientWith(() => Promise.reject(failure(code))).kv.watch({})).rejects.toThrow(code);
 });

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createLocks } from '../../../src-main/hosts/client/locks.ts';
+import { Reconnector } from '../../../src-main/hosts/operations/reconnector.ts';
 
 const leaseMs = 20_000;
 const never = new Promise(() => undefined);
@@ -13,7 +14,10 @@ it('a client gives up its lock well within the lease once its node stops answeri
     await never;
   }
   const api = { locks: { hold }, policy: { get: async () => (hangs ? never : {}) } };
-  const locks = createLocks(api as never, { withCloseSignal: () => new AbortController().signal } as never);
+  const locks = createLocks({
+    reconnector: new Reconnector({ connect: async () => ({ client: api }) } as never),
+    withCloseSignal: () => new AbortController().signal,
+  } as never);
   const onLoss = vi.fn();
   void locks.lock('hang', ({ signal }) => {
     signal.addEventListener('abort', onLoss);

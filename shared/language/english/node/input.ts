@@ -63,4 +63,9 @@ export const input = {
   'input.maxEntries': 'must have at most {count} entries',
   'input.maxSeconds': 'must be at most {count} seconds',
   'input.maxValue': 'must be at most {count}',
+  'input.unknownField': '{procedure} has no field “{name}”.',
+  'input.intendedField': 'Did you mean “{meant}”?',
+  'input.guardWithCompares':
+    'Nothing was changed. Conditions and locks go into “compares” of kv.transact. The libraries’ put() takes a “lock”.',
+  'input.knownFields': 'Nothing was changed. It takes no such condition, only: {known}',
 } as const;

@@ -65,4 +65,9 @@ export const input: Record<keyof typeof english, string> = {
   'input.maxEntries': 'darf höchstens {count} Einträge haben',
   'input.maxSeconds': 'darf höchstens {count} Sekunden sein',
   'input.maxValue': 'darf höchstens {count} sein',
+  'input.unknownField': '{procedure} hat kein Feld „{name}“.',
+  'input.intendedField': 'Meintest du „{meant}“?',
+  'input.guardWithCompares':
+    'Nichts wurde geändert. Bedingungen und Sperren gehören in „compares“ von kv.transact. put() in den Bibliotheken nimmt ein „lock“.',
+  'input.knownFields': 'Nichts wurde geändert. Es nimmt keine solche Bedingung, nur: {known}',
 };

@@ -1,4 +1,6 @@
 import type { Command } from 'commander';
+import { hasDecidingVote } from '../../../../shared/contract/deciding-vote.ts';
+import type { Overview } from '../../../../shared/contract/swarm.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { controlRequest } from '../control-request.ts';
@@ -9,6 +11,11 @@ import type { ActionFactory } from '../command-action.ts';
 import { formatCountOf, formatTimeAgo } from '../format.ts';
 import { machineOption, onMachine } from '../machine-option.ts';
 import { addRestartCommand } from './restart-command.ts';
+
+const voteNotice = `This machine had the deciding vote. Unless another has taken it over (see
+“skein status” there), locks, queues and values stop working on all machines
+until this one is back. To move the vote to a machine that stays on, start this
+node again and run: skein peer pin NAME home-base`;
 
 interface NodeFlags {
   readonly name?: string;
@@ -83,7 +90,8 @@ async function start(context: CliContext, flags: NodeFlags): Promise<number> {
 
 async function stop(context: CliContext): Promise<number> {
   const before = await controlRequest(context.home, 'GET', '/control/status');
-  const tasks = await countTasks(context).catch(() => null);
+  const overview = await readOverview(context).catch(() => null);
+  const tasks = overview?.self.status.tasks ?? null;
   await controlRequest(context.home, 'POST', '/control/stop');
   await waitUntilStopped(context.home, Number(before['pid']));
   const interrupted =
@@ -93,13 +101,14 @@ async function stop(context: CliContext): Promise<number> {
         ? ''
         : ` It had ${formatCountOf(tasks, 'unfinished task')}.`;
   if (!context.outJson('Daemon', { running: false })) context.note(`The node has stopped.${interrupted}`);
+  if (overview !== null && hasDecidingVote(overview)) context.note(voteNotice);
   return exitCodes.done;
 }
 
 /** A node that does not answer must still be stopped, so this gives up soon. */
-async function countTasks(context: CliContext): Promise<number> {
+async function readOverview(context: CliContext): Promise<Overview> {
   const { client } = await context.node();
-  return (await client.swarm.overview(undefined, { signal: AbortSignal.timeout(2_000) })).view.self.status.tasks;
+  return (await client.swarm.overview(undefined, { signal: AbortSignal.timeout(2_000) })).view;
 }
 
 async function log(context: CliContext): Promise<number> {

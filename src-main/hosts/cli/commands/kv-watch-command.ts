@@ -11,7 +11,7 @@ export interface WatchFlags {
 
 /** Prints one line (or JSON document) per key change until interrupted. */
 export async function watchKeys(context: CliContext, flags: WatchFlags, prefix: string | undefined): Promise<number> {
-  let fromRevision = parseIntegerOption('--from-revision', flags.fromRevision, 1, Number.MAX_SAFE_INTEGER);
+  const fromRevision = parseIntegerOption('--from-revision', flags.fromRevision, 1, Number.MAX_SAFE_INTEGER);
   let isAnnounced = false;
   await followUntilInterrupted(context, async (client, signal) => {
     const frames = await client.kv.watch(
@@ -26,7 +26,6 @@ export async function watchKeys(context: CliContext, flags: WatchFlags, prefix: 
       if (!isAnnounced) context.note(`Watching from revision ${fromRevision ?? through + 1}. Press Ctrl+C to stop.`);
       isAnnounced = true;
       for (const change of changes) if (!context.outJson('KvChange', change)) context.outRaw(formatChange(change));
-      fromRevision = Math.max(fromRevision ?? 0, through + 1);
     }
   });
   return exitCodes.interrupted;

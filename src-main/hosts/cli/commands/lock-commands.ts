@@ -2,7 +2,10 @@ import type { Command } from 'commander';
 import { usage, type CliContext } from '../cli-context.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { holdAndRun, lockTermsFields, type LockTerms } from '../run-under-lock.ts';
+import { acquirePersistentLock, type LockRequest } from '../../operations/acquire-lock.ts';
+import { formatArgv } from '../format.ts';
+import { reconnectorOf } from '../reconnect.ts';
+import { holdAndRun } from '../run-under-lock.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { addBarrierCommand } from './barrier-command.ts';
@@ -20,6 +23,7 @@ interface HoldFlags {
   readonly untilReleased?: boolean;
 }
 
+const labelCharsMax = 200;
 const tokenMax = Number.MAX_SAFE_INTEGER;
 
 const exitCodeHelp = `
@@ -37,7 +41,8 @@ export function addLockCommands(program: Command, run: ActionFactory): void {
     .command('lock')
     .description('run a command while holding a swarm-wide lock')
     .usage('NAME [options] -- COMMAND… | list | show | history | release | force | latch | barrier')
-    .addHelpText('after', exitCodeHelp);
+    .addHelpText('after', exitCodeHelp)
+    .hook('preAction', warnOfIgnoredFlags);
   addHoldFlags(lock.argument('[name]', 'lock name')).action(hold);
   addHoldFlags(
     lock
@@ -58,16 +63,25 @@ export function addLockCommands(program: Command, run: ActionFactory): void {
   ).action(
     run((context, _flags: object, name: string) => holdLock(context, { ...lock.opts<HoldFlags>(), try: true }, name)),
   );
-  addHoldFlags(
+  addRequestFlags(
     lock
       .command('latch')
       .argument('<name>', 'latch name')
       .description('keep one copy of a command running in the swarm; a machine that loses the lock waits for it again')
       .usage('NAME [options] -- COMMAND…'),
-  ).action(run((context, _flags: object, name: string) => latch(context, lock.opts<HoldFlags>(), name)));
+  ).action(run((context, _flags: object, name: string) => runUnderLock(context, lock.opts<HoldFlags>(), name, true)));
   addBarrierCommand(lock, run);
   addLockViewCommands(lock, run);
   addReleaseCommands(lock, run);
+}
+
+/** Every subcommand accepts the flags of `lock NAME`, but uses only those that it lists. */
+function warnOfIgnoredFlags(lock: Command, command: Command): void {
+  for (const option of lock.options) {
+    const isGiven = lock.getOptionValueSource(option.attributeName()) === 'cli';
+    if (isGiven && !command.options.some(({ long }) => long === option.long))
+      lock.configureOutput().writeErr?.(`skein: ${option.long} has no effect on “lock ${command.name()}”.\n`);
+  }
 }
 
 function addReleaseCommands(lock: Command, run: ActionFactory): void {
@@ -94,7 +108,13 @@ function addReleaseCommands(lock: Command, run: ActionFactory): void {
     .action(run(downgrade));
 }
 
-function addHoldFlags(command: Command): Command {
+const addHoldFlags = (command: Command): Command =>
+  addRequestFlags(command).option(
+    '--until-released',
+    'hold the lock beyond this machine’s session, until it is released or forced',
+  );
+
+function addRequestFlags(command: Command): Command {
   return command
     .option('--no-wait', 'fail immediately if the lock is held')
     .option('--try', 'same as --no-wait')
@@ -103,19 +123,21 @@ function addHoldFlags(command: Command): Command {
     .option('--shared', 'take a shared (read) lock')
     .option('--slots <n>', 'use the lock as a semaphore with n permits; all users must give the same number')
     .option('--also <names...>', 'also acquire these locks, all or none')
-    .option('--delay <duration>', 'how long the lock stays unavailable after it is lost (default: 15s)')
-    .option('--until-released', 'hold the lock beyond this machine’s session, until it is released or forced');
+    .option('--delay <duration>', 'how long the lock stays unavailable after it is lost (default: 15s)');
 }
 
 async function holdLock(context: CliContext, flags: HoldFlags, name: string | undefined): Promise<number> {
   if (name === undefined)
     throw usage('a lock name is required', 'Use: skein lock NAME -- COMMAND…, or skein lock list');
-  const waitMs = flags.timeout === undefined ? null : parseDuration(flags.timeout, '--timeout');
-  const wait = flags.wait && flags.try !== true;
-  const terms = parseLockTerms(flags);
-  if (flags.untilReleased === true) return acquirePersistent(context, flags, { name, terms, wait, waitMs });
+  if (flags.untilReleased === true) return acquirePersistent(context, parseRequest(flags, name));
+  return runUnderLock(context, flags, name, false);
+}
+
+function runUnderLock(context: CliContext, flags: HoldFlags, name: string, isLatch: boolean): Promise<number> {
+  const request = parseRequest(flags, name);
   const argv = requireCommand(context, name);
-  return holdAndRun(context, { name, terms, argv, label: flags.label ?? null, wait, waitMs });
+  const label = (flags.label ?? formatArgv(argv)).slice(0, labelCharsMax);
+  return holdAndRun(context, { ...request, label }, { argv, isLatch });
 }
 
 function requireCommand(context: CliContext, name: string): readonly string[] {
@@ -126,70 +148,33 @@ function requireCommand(context: CliContext, name: string): readonly string[] {
   );
 }
 
-function parseLockTerms(flags: HoldFlags): LockTerms {
+function parseRequest(flags: HoldFlags, name: string): LockRequest {
   if (flags.shared === true && flags.slots !== undefined)
     throw usage('--shared and --slots cannot be used together', 'A semaphore has no readers and writers.');
   const permits = parseIntegerOption('--slots', flags.slots, 1, 1_000);
   return {
-    also: flags.also ?? [],
+    name,
+    label: flags.label,
+    wait: flags.wait && flags.try !== true,
+    waitMs: flags.timeout === undefined ? undefined : parseDuration(flags.timeout, '--timeout'),
+    also: [...(flags.also ?? [])],
     mode: permits !== undefined ? 'permit' : flags.shared === true ? 'shared' : 'exclusive',
     permits: permits ?? 1,
-    delayMs: flags.delay === undefined ? null : parseDuration(flags.delay, '--delay'),
+    delayMs: flags.delay === undefined ? undefined : parseDuration(flags.delay, '--delay'),
   };
 }
 
-interface PersistentLockRequest {
-  readonly name: string;
-  readonly terms: LockTerms;
-  readonly wait: boolean;
-  readonly waitMs: number | null;
-}
-
-/** The longest wait for an `--until-released` lock: one day. */
-const persistentWaitMaxMs = 86_400_000;
-
-async function acquirePersistent(
-  context: CliContext,
-  flags: HoldFlags,
-  { name, terms, wait, waitMs }: PersistentLockRequest,
-): Promise<number> {
+async function acquirePersistent(context: CliContext, request: LockRequest): Promise<number> {
   if (context.command !== null)
     throw usage(
       '--until-released cannot be used with a command',
       'Remove either the command after “--” or --until-released.',
     );
-  const { client } = await context.node();
-  const label = flags.label ?? '';
-  const { token, names } = await client.locks.acquire({
-    name,
-    label,
-    ...lockTermsFields(terms),
-    waitMs: wait ? (waitMs ?? persistentWaitMaxMs) : 0,
-  });
+  const { token, names } = await acquirePersistentLock(reconnectorOf(context), request, new AbortController().signal);
   if (context.outJson('LockAcquired', { names, token })) return exitCodes.done;
   context.out(String(token));
   context.note(`Held with token ${token} until: skein lock release ${names.join(' ')} --token ${token}`);
   return exitCodes.done;
-}
-
-/**
- * Runs the command whenever this machine holds the lock, re-acquiring it after a loss, until the command exits by
- * itself.
- */
-async function latch(context: CliContext, flags: HoldFlags, name: string): Promise<number> {
-  const argv = requireCommand(context, name);
-  const terms = { ...parseLockTerms(flags), mode: 'exclusive' as const };
-  for (;;) {
-    let isLost = false;
-    const code = await holdAndRun(context, {
-      ...{ name, terms, argv, label: flags.label ?? null, wait: true, waitMs: null },
-      onLost: () => {
-        isLost = true;
-      },
-    });
-    if (!isLost) return code;
-    context.note(`Waiting to lead “${name}” again.`);
-  }
 }
 
 interface ReleaseFlags {

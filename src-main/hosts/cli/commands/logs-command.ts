@@ -6,7 +6,7 @@ import { writeAndFlush, usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodeOf, exitCodes } from '../exit-codes.ts';
 import { selectsOneTask } from '../job-outcome.ts';
-import { outputRetentionHelp, describeMissingOutput, readLog } from '../task-output-reader.ts';
+import { outputRetentionHelp, describeMissingOutput, followLog, readLog } from '../task-output-reader.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { withWaitNotice } from '../wait-notice.ts';
 import { OutputTranscoder } from '../../../windows/code-page.ts';
@@ -79,7 +79,6 @@ interface LogSource {
 }
 
 async function printLog(context: CliContext, flags: LogFlags, { task, attempt, mark }: LogSource): Promise<void> {
-  const node = await context.node();
   const stream = flags.stderr === true ? 'stderr' : 'stdout';
   const selector = `${task.job}.${task.index}`;
   const asJson = context.format === 'json';
@@ -88,7 +87,8 @@ async function printLog(context: CliContext, flags: LogFlags, { task, attempt, m
   const converts = flags.raw !== true || context.world.stdout.isTTY === true;
   const { signal } = new AbortController();
   const how = { follow: flags.follow === true, hold: false, encoding: asJson ? 'text' : 'base64', signal } as const;
-  const parts = readLog(node, { selector, attempt, stream, ...how });
+  const request = { selector, attempt, stream, ...how } as const;
+  const parts = request.follow ? followLog(context, request) : readLog(await context.node(), request);
   const waiting = task.state === 'waiting' ? `Waiting for output of ${selector}. Why: skein explain ${selector}` : '';
   let isEmpty = true;
   for await (const { bytes, chunk } of withWaitNotice(context, waiting, parts)) {

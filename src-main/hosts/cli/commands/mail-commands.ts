@@ -12,7 +12,7 @@ import { withConfirmedOutput, type ConfirmedOutput } from '../confirmed-output.t
 import { exitCodes } from '../exit-codes.ts';
 import { sendLines, withEachLineHint } from '../input-lines.ts';
 import { runForMessage } from '../message-handler-process.ts';
-import { acrossRestarts } from '../reconnect.ts';
+import { reconnectorOf } from '../reconnect.ts';
 import { readStdin } from '../standard-input.ts';
 import { untilInterrupted } from '../until-interrupted.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
@@ -103,7 +103,9 @@ async function send(context: CliContext, flags: SendFlags, to: string, box: stri
       context.note(`${receipt.reason} The message stays in the outbox for up to a week and is sent automatically.`);
     if (!receipt.arrived && wait === true) {
       context.note('Ctrl+C stops waiting; the message will still be sent.');
-      receipt = await client.mail.send({ ...message, wait }, { signal });
+      receipt = await reconnectorOf(context).retry(signal, (node) =>
+        node.client.mail.send({ ...message, wait }, { signal }),
+      );
     }
     if (!context.outJson('MailReceipt', receipt))
       context.note(receipt.arrived ? 'Delivered.' : `To cancel it: skein mail withdraw ${receipt.id}`);
@@ -151,7 +153,8 @@ function read(context: CliContext, { follow }: { readonly follow?: boolean }, bo
     const isFollowing = follow === true;
     const state: ReaderState = { box, isFollowing, output, failures: 0, hasWaited: false, handled: null };
     if (!isFollowing) return readMessages(context, (await context.node()).client, state, output.signal);
-    return acrossRestarts(context, output.signal, async (client, signal) => {
+    const { signal } = output;
+    return reconnectorOf(context).run<number>(signal, async ({ client }) => {
       while ((await readMessages(context, client, state, signal)) === exitCodes.error) {
         // Read the message again after the delay, since it may have been removed meanwhile.
         await pause(backoffMs(handlerRetry, ++state.failures), undefined, { signal });

@@ -163,16 +163,12 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
 }
 
 async function forward(context: CliContext, flags: RoutingFlags, name: string, input?: string): Promise<number> {
-  let port = parseIntegerOption('the port', input, 1, 65_535);
-  let isAnnounced = false;
+  const port = parseIntegerOption('the port', input, 1, 65_535);
   await followUntilInterrupted(context, async (client, signal) => {
     const wanted = { name: name.toLowerCase(), ...parseRoutingFlags(flags), ...(port === undefined ? {} : { port }) };
     for await (const event of await client.services.forward(wanted, { signal })) {
-      if (event.type === 'listening' && !isAnnounced) {
-        // Remember the port: clients already know it, so the same one is reopened after a node restart.
-        port = event.port;
-        isAnnounced = true;
-        if (!context.outJson('Forward', { port })) context.outRaw(`127.0.0.1:${port}`);
+      if (event.type === 'listening') {
+        if (!context.outJson('Forward', { port: event.port })) context.outRaw(`127.0.0.1:${event.port}`);
         context.note(`Forwarding this port to “${wanted.name}”. Press Ctrl+C to stop.`);
       } else if (event.type === 'failed') context.note(`A connection could not be forwarded: ${event.failure.message}`);
     }

@@ -10,7 +10,7 @@ import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { withConfirmedOutput } from '../confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { sendLines, withEachLineHint } from '../input-lines.ts';
-import { acrossRestarts } from '../reconnect.ts';
+import { resumingClient } from '../reconnect.ts';
 import { readStdin } from '../standard-input.ts';
 import { formatTimeAgo } from '../format.ts';
 
@@ -89,38 +89,21 @@ interface SubscribeFlags {
 async function subscribe(context: CliContext, flags: SubscribeFlags, name: string): Promise<number> {
   const sinceMs = flags.since === undefined ? 0 : parseDuration(flags.since, '--since');
   const from = parseIntegerOption('--from', flags.from, 0, Number.MAX_SAFE_INTEGER);
-  let cursor: Record<string, number> | undefined;
-  let disconnectedAt: number | undefined;
-  return withConfirmedOutput(context, (output) =>
-    acrossRestarts(context, output.signal, async (client, signal) => {
-      const isResumed = disconnectedAt !== undefined;
-      // An older node provides no cursor, so resume from the time of the disconnect instead.
-      const start =
-        disconnectedAt === undefined
-          ? { sinceMs, from }
-          : { sinceMs: Math.max(1, Date.now() - disconnectedAt), cursor };
-      let isListening = false;
-      try {
-        for await (const event of await client.topics.subscribe({ topic: name, ...start }, { signal })) {
-          if (event.type === 'listening') {
-            if (!isResumed) context.note(`Listening to “${name}”. Press Ctrl+C to stop.`);
-            ({ cursor } = event);
-            isListening = true;
-          } else if (event.type === 'missed') {
-            if (!context.outJson('TopicNews', event)) context.note(formatMissed(event));
-          } else {
-            const { source, ...post } = event;
-            const line = `${post.sender.name}\t${post.body.replaceAll('\n', '\\n')}`;
-            if (!(await output.print('TopicNews', post, line))) break;
-            if (cursor !== undefined && source !== undefined) cursor[source] = post.number;
-          }
-        }
-      } finally {
-        if (isListening) disconnectedAt = Date.now();
+  return withConfirmedOutput(context, async ({ signal, print }) => {
+    for await (const event of await resumingClient(context).topics.subscribe(
+      { topic: name, sinceMs, from },
+      { signal },
+    )) {
+      if (event.type === 'listening') context.note(`Listening to “${name}”. Press Ctrl+C to stop.`);
+      else if (event.type === 'missed') {
+        if (!context.outJson('TopicNews', event)) context.note(formatMissed(event));
+      } else {
+        const { source: _source, ...post } = event;
+        if (!(await print('TopicNews', post, `${post.sender.name}\t${post.body.replaceAll('\n', '\\n')}`))) break;
       }
-      return undefined;
-    }),
-  );
+    }
+    return undefined;
+  });
 }
 
 const formatMissed = ({ sender, count }: Extract<TopicEvent, { type: 'missed' }>): string =>

@@ -17,6 +17,7 @@ import { ProgressLine, formatTransferProgress } from '../progress-line.ts';
 import { withInputToSend } from '../standard-input.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { formatTimeAgo } from '../format.ts';
+import { resumingClient } from '../reconnect.ts';
 
 interface SendFlags {
   readonly text?: string;
@@ -128,7 +129,7 @@ async function waitForState(
   id: number,
   isEnd: (state: UserTransferState) => boolean,
 ): Promise<UserTransfer> {
-  const { client } = await context.node();
+  const client = resumingClient(context);
   const stop = new AbortController();
   const line = new ProgressLine(context);
   let last: UserTransferState | null = null;
@@ -153,8 +154,7 @@ async function waitForState(
   }
   throw new FailureError({
     code: 'not-running',
-    message: 'the node stopped while this command was waiting',
-    hint: 'The transfer continues when the node is started again: skein daemon start',
+    message: `transfer ${id} was removed while this command was waiting`,
   });
 }
 

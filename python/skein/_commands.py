@@ -1,0 +1,126 @@
+"""Jobs that run commands."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import http.client
+import itertools
+import os
+import time
+from typing import Any, BinaryIO, Iterable, Iterator, cast
+
+from ._connection import RESTART_SECONDS, SkeinError
+from ._outages import Client, Operation
+
+OVER = {"succeeded", "failed", "cancelled", "timed-out"}
+
+
+class Commands(Client):
+    def submit(self, command: Iterable[object], files: Iterable[object] | None = None, lines: Iterable[object] | None = None, cwd: str | os.PathLike[str] = ".", **more: Any) -> Job:
+        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`."""
+        if files is not None:
+            more["each"] = {"type": "files", "globs": [files] if isinstance(files, str) else [str(one) for one in files]}
+        elif lines is not None:
+            more["each"] = {"type": "lines", "lines": [str(line) for line in lines]}
+        argv = [str(word) for word in command]
+        return Job(self, self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), **more)["job"])
+
+    def job(self, id: int) -> Job:
+        """Returns a job that was submitted earlier."""
+        return Job(self, id)
+
+    @contextlib.contextmanager
+    def attach(self, task: str) -> Iterator[BinaryIO]:
+        """Waits until a task that was submitted with `interactive="pipe"` runs, and yields its standard input and output."""
+        with contextlib.closing(self._connect(RESTART_SECONDS)) as connection, connection.sock.makefile("rwb") as pipe:
+            headers = {"authorization": f"Bearer {self.token}", "connection": "upgrade", "upgrade": "skein-attach"}
+            connection.request("GET", f"/api/attach/{task}/stdio", headers=headers)
+            if b" 101 " not in pipe.readline():
+                raise SkeinError("not-found", f"Task {task} has ended.")
+            http.client.parse_headers(pipe)
+            yield cast(BinaryIO, pipe)
+
+
+class Job:
+    """A submitted job. Its `id` can be passed to `skein show`."""
+
+    def __init__(self, skein: Client, id: int) -> None:
+        self.skein = skein
+        self.id = id
+
+    def results(self, *, timeout: float | None = None) -> Iterator[Task]:
+        """Yields the tasks in order, each as soon as it and all earlier ones have finished and their files are delivered."""
+        operation, yielded, total = self._following(timeout), 0, 1
+        while yielded < total:
+            offset = yielded
+            for frame in operation.resume("tasks/watchOne", selector=str(self.id), offset=offset, limit=100):
+                tasks, total = frame["view"]["tasks"], frame["view"]["tasksTotal"]
+                for task in itertools.takewhile(lambda one: one["state"] in OVER and not one.get("undelivered"), tasks[yielded - offset :]):
+                    yielded += 1
+                    yield Task(self.skein, task)
+                if yielded == offset + len(tasks):
+                    break
+                if frame["view"]["job"]["state"] in OVER:
+                    self._check_delivery(frame["view"]["job"]["delivery"])
+
+    def done(self, *, timeout: float | None = None) -> dict[str, Any]:
+        """Waits until the job has finished and its results are delivered. Returns the job's details; `state` is the outcome."""
+        for frame in self._following(timeout).resume("tasks/watchOne", selector=str(self.id), limit=1):
+            job = frame["view"]["job"]
+            delivery = job["delivery"]
+            if job["state"] in OVER and not (delivery and delivery["pending"] and not delivery["error"]):
+                fails = job["state"] == "succeeded" and job["counts"]["failed"] and "stopAfter" not in job
+                if job["state"] == "succeeded" and not fails:
+                    self._check_delivery(delivery)
+                return {**job, "state": "failed"} if fails else job
+        raise AssertionError("a followed subscription does not end")
+
+    def cancel(self, reason: str = "") -> None:
+        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason)
+
+    def _following(self, timeout: float | None) -> Operation:
+        return Operation(self.skein._monitor, timeout=timeout, awaited=f"job {self.id}", has_begun=True)
+
+    def _check_delivery(self, delivery: dict[str, Any] | None) -> None:
+        if delivery and delivery["error"]:
+            raise SkeinError("precondition-failed", f"The results of job {self.id} are not all in their folder: {delivery['error']}")
+
+
+class Task:
+    """The outcome of one task. `label` is its input file or line."""
+
+    def __init__(self, skein: Client, task: dict[str, Any]) -> None:
+        last: Any = task["attempts"][-1] if task["attempts"] else None
+        self.skein = skein
+        self.index, self.label, self.state = task["index"], task["label"], task["state"]
+        self.exit_code = last and last["exitCode"]
+        self.machine = last and last["node"]["name"]
+        self._output = last and {"selector": f"{task['job']}.{task['index']}", "attempt": last["number"]}
+
+    def text(self, stream: str = "stdout") -> str:
+        """Returns the task's standard output, or its standard error if given "stderr"."""
+        parts, offset, until, code_page = [], 0, time.monotonic() + 30, None
+        while self._output:
+            part = self.skein.ask("tasks/readLog", **self._output, stream=stream, offset=offset, bytesMax=2**20, encoding="base64")
+            if part["missingBytes"] or part["droppedBytes"]:
+                raise SkeinError("limit-reached", f"{self.label} wrote more than is kept.", "Have it write a file.")
+            if part["source"] == "none":
+                if time.monotonic() > until:
+                    raise SkeinError("peer-unreachable", f"{self.machine}, which has the output, cannot be asked.")
+                time.sleep(0.5)
+                continue
+            parts.append(base64.b64decode(part["base64"]) if "base64" in part else part["text"].encode())
+            code_page = part.get("codePage")
+            if part["ended"] and part["nextOffset"] >= part["totalBytes"]:
+                break
+            offset = part["nextOffset"]
+        return "".join(_decoded(line, code_page) for line in b"".join(parts).splitlines(keepends=True))
+
+
+def _decoded(line: bytes, code_page: int | None) -> str:
+    """On Windows, console programs write in the machine's code page and others in UTF-8."""
+    try:
+        return line.decode()
+    except UnicodeDecodeError:
+        return line.decode(f"cp{code_page}" if code_page else "utf-8", errors="replace")

@@ -1,0 +1,218 @@
+"""Single requests to the local node, over plain HTTP."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import itertools
+import json
+import os
+import pathlib
+import socket
+import sys
+import threading
+import time
+import urllib.parse
+import warnings
+from typing import Any, Callable, Iterable, Iterator
+
+RETRY_SECONDS = 0.2
+RESTART_SECONDS = 30
+BROKEN = (ConnectionError, http.client.HTTPException)
+
+
+class SkeinError(Exception):
+    """An error from Skein. Check `code` in programs; show `str()` to users."""
+
+    def __init__(self, code: str, message: str, hint: str = "") -> None:
+        super().__init__(f"{message.rstrip('.')}. {hint}".strip())
+        self.code = code
+
+
+def home_folder() -> pathlib.Path:
+    """Returns the default home folder, the same one that the CLI uses."""
+    home = pathlib.Path.home()
+    if os.environ.get("SKEIN_HOME"):
+        return pathlib.Path(os.environ["SKEIN_HOME"])
+    if os.environ.get("XDG_DATA_HOME"):
+        return pathlib.Path(os.environ["XDG_DATA_HOME"], "skein")
+    if sys.platform == "darwin":
+        return home / "Library" / "Application Support" / "skein"
+    if sys.platform == "win32":
+        return pathlib.Path(os.environ.get("LOCALAPPDATA", home / "AppData" / "Local"), "skein")
+    return home / ".local" / "share" / "skein"
+
+
+class Line(socket.socket):
+    """A socket whose reads can be given up: `check` is called regularly with the seconds of silence, and may raise."""
+
+    check: Callable[[float], None] | None = None
+
+    def recv_into(self, *args: Any, **kwargs: Any) -> int:
+        silence = 0.0
+        while True:
+            try:
+                return super().recv_into(*args, **kwargs)
+            except socket.timeout:
+                silence += RETRY_SECONDS
+                if self.check is not None:
+                    self.check(silence)
+
+
+class Connection:
+    def __init__(self, home: str | os.PathLike[str] | None = None) -> None:
+        self.home = pathlib.Path(home or home_folder())
+        self._connect(patience=0).close()
+
+    def ask(self, procedure: str, **given: Any) -> Any:
+        """Calls a procedure, such as `kv/get`, and returns its result."""
+        naming = self._naming_job(given) if procedure in ("tasks/submit", "tasks/submitPrivate") else contextlib.nullcontext()
+        with naming, _whole(), self._begin(procedure, given) as answer:
+            return json.load(answer)
+
+    @contextlib.contextmanager
+    def _naming_job(self, submission: dict[str, Any]) -> Iterator[None]:
+        """Gives the submission a ticket. If the node then dies, the error names the job that may exist."""
+        with contextlib.ExitStack() as stack:
+            frames: Iterator[Any] = iter(())
+            ticket = submission.setdefault("ticket", os.urandom(16).hex())
+            try:
+                with _whole():
+                    frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket})))
+                    next(frames, None)
+            except SkeinError as error:
+                # Older nodes lack this procedure.
+                if error.code in ("not-running", "unknown-outcome"):
+                    raise
+            try:
+                yield
+            except SkeinError as error:
+                with contextlib.suppress(*BROKEN):
+                    for frame in frames if error.code == "unknown-outcome" else ():
+                        hint = f"Job {frame['job']} may exist and keep running. Check it before you submit it again."
+                        raise SkeinError(error.code, "The node did not confirm the job.", hint) from error
+                raise
+
+    def _begin(self, procedure: str, given: Any, check: Callable[[float], None] | None = None) -> Any:
+        """Calls a procedure. With `check`, the caller decides how long to wait, also for a node that does not run."""
+        body = json.dumps(given, default=_as_json).encode()
+        connection = self._connect(RESTART_SECONDS if check is None else 0)
+        with Line(fileno=connection.sock.detach()) as line:
+            connection.sock, line.check = line, check
+            connection.request("POST", f"/api/v1/{procedure}", body, {"authorization": f"Bearer {self.token}", "content-type": "application/json"})
+            if check is not None:
+                line.settimeout(RETRY_SECONDS)
+            answer = _accepted(connection.getresponse(), line)
+        for warning in answer.headers.get_all("skein-warning", []):
+            warnings.warn(warning, stacklevel=3)
+        return answer
+
+    def _open(self, method: str, path: str, body: Any, headers: dict[str, str], problems: list[Exception]) -> Any:
+        """Sends the body concurrently, since a service may respond before reading all of it. Its errors go to `problems`."""
+        connection = self._connect(RESTART_SECONDS)
+        with connection.sock as line:
+            framing, parts = _framed(body)
+            connection.request(method, path, None, {**headers, **framing, "authorization": f"Bearer {self.token}"})
+            threading.Thread(target=_send, args=(line, parts, problems), daemon=True).start()
+            answer: Any = connection.getresponse()
+            # A closed socket lasts as long as a file of it does. This one lets a sender be interrupted after the response has ended.
+            answer.keeper = line.makefile("rb")
+        return _accepted(answer, line)
+
+    def _connect(self, patience: float) -> http.client.HTTPConnection:
+        """Connects to the node, waiting up to `patience` seconds for it to restart."""
+        until = time.monotonic() + patience
+        while True:
+            try:
+                self.address = json.loads((self.home / "control.json").read_text())["web"]
+                self.token = (self.home / "api-token").read_text().strip()
+                connection = http.client.HTTPConnection(urllib.parse.urlsplit(self.address).netloc)
+                connection.connect()
+                return connection
+            except (FileNotFoundError, ConnectionError, json.JSONDecodeError):
+                if time.monotonic() >= until:
+                    raise SkeinError("not-running", f"No node runs on {self.home}.", "Start it: skein daemon start") from None
+                time.sleep(RETRY_SECONDS)
+
+
+def _accepted(answer: Any, line: socket.socket) -> Any:
+    if answer.status >= 400:
+        with answer:
+            text, exit_code = answer.read().decode(errors="replace"), answer.getheader("skein-exit-code")
+        _hang_up(line)
+        if exit_code is not None:
+            raise SkeinError(f"http-{answer.status}", f"The command ended with exit code {exit_code}.", text)
+        raise _failure(text or answer.reason, f"http-{answer.status}")
+    answer.line = line
+    return answer
+
+
+def _as_json(value: Any) -> Any:
+    if isinstance(value, os.PathLike):
+        return os.fspath(value)
+    hint = "Pass a lock to put() or delete()." if hasattr(value, "token") else "Convert it first, such as with str() or decode()."
+    raise TypeError(f"Skein cannot send a {type(value).__name__}. {hint}")
+
+
+def _framed(body: Any) -> tuple[dict[str, str], Iterable[bytes]]:
+    """Returns the header that frames a request body, and the chunks to send."""
+    if isinstance(body, dict):
+        raise TypeError("a request is bytes or text: use json.dumps()")
+    if body is None or isinstance(body, (str, bytes, bytearray, memoryview)):
+        whole = _bytes(body or b"")
+        return {"content-length": str(len(whole))}, [whole]
+    parts = iter(lambda: body.read1(65536), b"") if hasattr(body, "read1") else body
+    chunks = (b"%x\r\n%b\r\n" % (len(part), part) for part in map(_bytes, parts) if part)
+    return {"transfer-encoding": "chunked"}, itertools.chain(chunks, [b"0\r\n\r\n"])
+
+
+def _bytes(part: Any) -> bytes:
+    return part.encode() if isinstance(part, str) else memoryview(part).tobytes()
+
+
+def _send(line: socket.socket, parts: Iterable[bytes], problems: list[Exception]) -> None:
+    try:
+        for part in parts:
+            try:
+                line.sendall(part)
+            except OSError:
+                return  # The response, or the failure to read one, reports the cause.
+    except Exception as error:
+        problems.append(error)
+        _hang_up(line)
+
+
+def _hang_up(line: socket.socket) -> None:
+    with contextlib.suppress(OSError):
+        line.shutdown(socket.SHUT_RDWR)
+
+
+@contextlib.contextmanager
+def _whole() -> Iterator[None]:
+    try:
+        yield
+    except BROKEN:
+        raise SkeinError("unknown-outcome", "The node stopped before it had answered.", "Look whether it was done.") from None
+
+
+def _frames(answer: Iterable[bytes]) -> Iterator[Any]:
+    event = b""
+    for line in answer:
+        if not line.endswith(b"\n"):
+            raise http.client.IncompleteRead(line)
+        name, _, data = line.rstrip().partition(b": ")
+        if name == b"event":
+            event = data
+        elif name == b"data" and event == b"error":
+            raise _failure(data.decode(), "broken-off")
+        elif name == b"data" and event == b"message":
+            yield json.loads(data)
+
+
+def _failure(text: str, otherwise: str) -> SkeinError:
+    try:
+        data = json.loads(text)
+        failure = data.get("error") or data["data"]
+        return SkeinError(failure["code"], failure["message"], failure.get("hint", ""))
+    except (ValueError, KeyError, AttributeError, TypeError):
+        return SkeinError(otherwise, text)

@@ -1,0 +1,146 @@
+"""Locks, latches and barriers."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import threading
+from typing import Any, Callable, Generator, Iterator, TypeVar
+
+from ._connection import BROKEN, SkeinError, _hang_up
+from ._handlers import run_handler
+from ._outages import Client, Operation, log, silence_limit
+
+Result = TypeVar("Result")
+
+# A node that runs reports a timeout itself, so that it cannot cross a grant.
+ANSWER_SECONDS = 1
+# The timeout of a request that does not wait for other holders.
+TRY_SECONDS = 30
+# The node sends a heartbeat every five seconds. If two are missed, it is hung and no longer renews the lease.
+SILENCE_SECONDS = 10
+
+
+class Lock:
+    """A held lock. `token` is the fencing token: pass it to the resource you write to. `lost` is set once the lock may be lost."""
+
+    def __init__(self, token: int, name: str = "") -> None:
+        self.name, self.token = name, token
+        self.lost = threading.Event()
+
+
+class LockRequest(Operation):
+    """Waits through outages, but a lock that has been granted ends with its connection."""
+
+    is_granted = False
+
+    def passes(self, code: str) -> bool:
+        return not self.is_granted and code != "timed-out" and super().passes(code)
+
+    def check(self, silence: float = 0) -> None:
+        if self.is_granted:
+            silence_limit(SILENCE_SECONDS)(silence)
+        else:
+            super().check()
+
+
+class Locks(Client):
+    @contextlib.contextmanager
+    def lock(self, name: str, *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Iterator[Lock]:
+        """Waits for the lock, for at most `timeout` seconds or until `stop` is set. It is released at the end of the block, or
+        when this program dies. Raises `unknown-outcome` there if it was lost. `more` is passed on to `locks/hold`.
+        """
+        with self._holding({**more, "name": name}, timeout, stop, False) as lock:
+            yield lock
+            if not self._is_held(lock):
+                raise SkeinError("unknown-outcome", f"The lock {name} was lost.", "Another program may have held it meanwhile.")
+
+    def latch(self, name: str, work: Callable[[Lock], Result], *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Result:
+        """Keeps one copy running. `work` must return when `lock.lost` is set, and is then called again with a new token."""
+        is_requeued = False
+        while True:
+            with self._holding({**more, "name": name}, timeout, stop, is_requeued) as lock:
+                try:
+                    result: Result = run_handler(work, lock)
+                    if self._is_held(lock):
+                        return result
+                except Exception:
+                    if self._is_held(lock):
+                        raise
+            log.warning("The lock %s was lost. Waiting for it again.", name)
+            is_requeued = more["wait"] = True
+
+    @contextlib.contextmanager
+    def _holding(self, wanted: dict[str, Any], timeout: float | None, stop: threading.Event | None, is_requeued: bool) -> Iterator[Lock]:
+        if timeout is not None and timeout <= 0:
+            # As in `threading.Lock`, -1 means forever.
+            wanted, timeout = {**wanted, "wait": timeout < 0}, None
+        elif timeout is None and "waitMs" in wanted:
+            timeout = wanted["waitMs"] / 1000
+        limit = timeout + ANSWER_SECONDS if timeout is not None else None if wanted.get("wait", True) else TRY_SECONDS
+        request = LockRequest(self._monitor, stop, limit, f"the lock {wanted['name']}", is_requeued)
+        frames = request.follow("locks/hold", lambda: wanted if timeout is None else {**wanted, "waitMs": max(0, round(1000 * (timeout - request.age)))})
+        grant = next((frame for frame in frames if frame["type"] == "granted"), None)
+        if grant is None:
+            raise request.stopped()
+        request.is_granted = True
+        lock = Lock(grant["token"], wanted["name"])
+        # This keeps the connection open after a loss: closing it tells the node that the work has stopped.
+        with request.line.makefile("rb"):
+            try:
+                threading.Thread(target=_watch_for_loss, args=(frames, lock), daemon=True).start()
+                yield lock
+            finally:
+                _hang_up(request.line)
+
+    def _is_held(self, lock: Lock) -> bool:
+        """Asks the node, because after a sleep the news of a loss may still be on its way."""
+        given = {"name": lock.name, "token": lock.token, "isOver": True}
+        if not lock.lost.is_set():
+            with contextlib.suppress(SkeinError, *BROKEN), self._begin("locks/guard", given, silence_limit(SILENCE_SECONDS)) as answer:
+                return bool(json.load(answer).get("isHeld", True))
+        return False
+
+    @contextlib.contextmanager
+    def barrier(self, name: str, parties: int, *, timeout: float | None = None, stop: threading.Event | None = None) -> Iterator[None]:
+        """Enters the block once `parties` participants have arrived, and leaves it once all have finished theirs."""
+        given = {"name": name, "parties": parties, "participant": os.urandom(16).hex()}
+        awaited = f"{parties} participants at the barrier {name}"
+
+        def states(operation: Operation) -> Generator[Any, None, None]:
+            for given["state"] in operation.follow("locks/barrier", lambda: given):
+                yield given["state"]
+            raise operation.stopped()
+
+        inside = Operation(self._monitor, stop, timeout, awaited)
+        leaving = Operation(self._monitor, stop, timeout, awaited, has_begun=True)
+        frames = states(inside)
+        next(state for state in frames if state["round"])
+        inside.stop, inside.timeout = threading.Event(), None
+        reader = threading.Thread(target=_read_on, args=(frames,), daemon=True)
+        reader.start()
+        try:
+            yield
+        finally:
+            inside.stop.set()
+            _hang_up(inside.line)
+            reader.join()
+        given["isDone"] = True
+        with contextlib.closing(states(leaving)) as frames:
+            next(state for state in frames if state["place"] == "finished" and not state["unfinished"])
+
+
+def _watch_for_loss(frames: Iterator[Any], lock: Lock) -> None:
+    try:
+        with contextlib.suppress(OSError, ValueError, SkeinError, *BROKEN):
+            next((frame for frame in frames if frame["type"] == "lost"), None)
+    finally:
+        lock.lost.set()
+
+
+def _read_on(frames: Iterator[Any]) -> None:
+    """A failure comes again when the participant leaves."""
+    with contextlib.suppress(SkeinError):
+        for _ in frames:
+            pass

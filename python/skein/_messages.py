@@ -1,0 +1,148 @@
+"""Queues, topics and mailboxes."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import datetime
+import threading
+import uuid
+from typing import Any, Callable, Iterator, Literal, NamedTuple, TypedDict
+
+from ._connection import RESTART_SECONDS, SkeinError
+from ._handlers import NotRunnable, run_handler
+from ._outages import Client, Operation, log
+
+# How long a stopping consumer waits for the answer to its last report. The node logs the report either way.
+LAST_REPORT_SECONDS = 2
+
+
+class _MessageFields(TypedDict):
+    id: int
+    body: str
+    tries: int
+
+
+class Message(_MessageFields, total=False):
+    """A queue's message. One that is large or not text is in `file`, and `body` is only its first line."""
+
+    file: str
+
+
+class Post(NamedTuple):
+    sender: str
+    at: datetime.datetime
+    body: str
+
+
+@dataclasses.dataclass(frozen=True)
+class Missed:
+    """Posts that are lost for good. `sender` is None if they came from several machines."""
+
+    sender: str | None
+    count: int
+
+
+class Receipt(NamedTuple):
+    """Unless the message has arrived, it waits on this machine for up to a week, and `reason` says why."""
+
+    id: int
+    arrived: bool
+    reason: str
+
+
+class Mail:
+    def __init__(self, frame: Any, operation: Operation) -> None:
+        self.id: int = frame["id"]
+        self.sender: str = frame["from"]["name"]
+        self.at = _time_of(frame)
+        self.body: str = frame["body"]
+        self.is_confirmed = False
+        self._operation = operation
+
+    def confirm(self) -> None:
+        """Removes the message from its mailbox."""
+        self._operation.ask("mail/confirm", id=self.id)
+        self.is_confirmed = True
+
+
+class Report(Operation):
+    """A report on a message is still sent after `stop`, and gets a moment for its answer."""
+
+    def check(self, silence: float = 0) -> None:
+        if self.age >= LAST_REPORT_SECONDS:
+            super().check()
+
+
+class Messages(Client):
+    def enqueue(self, queue: str, body: str, **more: Any) -> bool:
+        """Adds a message; `more` is `key`, `priority`, `retries`, `delayMs` or `file`. Returns False if the `key` is there already."""
+        return bool(self.ask("queues/put", queue=queue, messages=[{"body": body, **more}])["count"])
+
+    def take(self, queue: str, work: Callable[[Message], object] | Callable[[dict[str, Any]], object], *, stop: threading.Event | None = None) -> None:
+        """Calls `work` with each message in turn, until `stop` is set. Returning acknowledges the message; raising has it redelivered."""
+        with contextlib.closing(Operation(self._monitor, stop).resume("queues/take", queue=queue, callsBegin=True)) as messages:
+            for message in messages:
+                delivery = {"queue": queue, "id": message["id"], "token": message["token"]}
+                # After `begin`, a message that crashes this process uses up a try. Older nodes have no `begin` and send no mark.
+                if "mark" in message and not self._report("queues/begin", delivery, stop):
+                    continue
+                try:
+                    run_handler(work, message)
+                    outcome = {"type": "done"}
+                except (KeyboardInterrupt, NotRunnable):
+                    self._report("queues/settle", {**delivery, "outcome": {"type": "back"}}, stop, LAST_REPORT_SECONDS)
+                    raise
+                except Exception as error:
+                    outcome = {"type": "failed", "reason": _reason_of(error)}
+                if not self._report("queues/settle", {**delivery, "outcome": outcome}, stop):
+                    log.warning("Message %s of %s may have gone back to the queue, and may be processed again.", delivery["id"], queue)
+
+    def _report(self, procedure: str, given: dict[str, Any], stop: threading.Event | None, timeout: float | None = None) -> bool:
+        """Returns False if the message may belong to another consumer by now, for example after a node restart."""
+        try:
+            Report(self._monitor, stop, timeout, has_begun=True).ask(procedure, **given)
+            return True
+        except SkeinError as error:
+            if error.code not in ("precondition-failed", "not-found", "cancelled", "timed-out"):
+                raise
+            return False
+
+    def publish(self, topic: str, body: str, *, order: Literal["none", "sender", "causal", "total"] = "sender") -> None:
+        self.ask("topics/publish", topic=topic, body=body, order=order)
+
+    def subscribe(self, topic: str, *, since: float = 0, stop: threading.Event | None = None) -> Iterator[Post | Missed]:
+        """Yields what is published after this call, beginning with the retained posts of the last `since` seconds."""
+        events = Operation(self._monitor, stop).resume("topics/subscribe", topic=topic, sinceMs=round(1000 * since))
+        next(events, None)
+        return map(_topic_event, events)
+
+    def send(self, machine: str, box: str, body: str, *, wait: bool = False, stop: threading.Event | None = None) -> Receipt:
+        """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived."""
+        operation = Operation(self._monitor, stop, None if wait else 2 * RESTART_SECONDS, f"the message to {machine}")
+        # With this key, a repeated call delivers the message only once.
+        receipt = operation.ask("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
+        return Receipt(receipt["id"], receipt["arrived"], receipt["reason"])
+
+    def receive(self, box: str, *, stop: threading.Event | None = None) -> Iterator[Mail]:
+        """Yields the messages in one of this machine's mailboxes, including future ones. Confirm each before the next."""
+        with contextlib.closing(Operation(self._monitor, stop).resume("mail/read", box=box)) as frames:
+            for frame in (each for each in frames if each["type"] == "message"):
+                mail = Mail(frame, Operation(self._monitor, stop, has_begun=True))
+                yield mail
+                if not mail.is_confirmed:
+                    raise SkeinError("precondition-failed", f"Message {mail.id} of {box} was not confirmed.", "Call its confirm() before the next one.")
+
+
+def _reason_of(error: Exception) -> str:
+    """The node allows 400 UTF-16 units."""
+    return (str(error) or type(error).__name__).encode("utf-16-le", "replace")[:800].decode("utf-16-le", "ignore")
+
+
+def _topic_event(event: Any) -> Post | Missed:
+    sender = event["sender"] and event["sender"]["name"]
+    return Missed(sender, event["count"]) if event["type"] == "missed" else Post(sender, _time_of(event), event["body"])
+
+
+def _time_of(frame: Any) -> datetime.datetime:
+    return datetime.datetime.fromtimestamp(frame["at"] / 1000, datetime.timezone.utc)

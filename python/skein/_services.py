@@ -1,0 +1,98 @@
+"""Calling and offering services."""
+
+from __future__ import annotations
+
+import http.client
+import re
+import threading
+import time
+import urllib.parse
+from typing import Any, Iterable, Iterator, Mapping, Union
+
+from ._connection import BROKEN, SkeinError, _hang_up
+from ._outages import Client, Operation, log
+
+Body = Union[bytes, str, Iterable[bytes], Iterable[str], None]
+
+
+class Offer:
+    """A registered service. If it ends by itself, as when this machine leaves the swarm, the cause is logged and in `error`."""
+
+    def __init__(self, service: str, states: Iterator[Any], stop: threading.Event) -> None:
+        self.error: Exception | None = None
+        self._stop = stop
+        self._keeper = threading.Thread(target=self._keep, args=(service, states), daemon=True)
+        self._keeper.start()
+
+    def wait(self) -> None:
+        """Waits until the offer is closed, or raises what has ended it."""
+        while self._keeper.is_alive():
+            # On Windows, Ctrl+C interrupts no wait without a timeout.
+            self._keeper.join(1)
+        if self.error is not None:
+            raise self.error
+
+    def close(self) -> None:
+        self._stop.set()
+        self._keeper.join()
+
+    def __enter__(self) -> Offer:
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.close()
+
+    def _keep(self, service: str, states: Iterator[Any]) -> None:
+        try:
+            for state in states:
+                if not state["isOffered"]:
+                    log.info("The service %s is not offered now: %s", service, state["reason"])
+        except Exception as error:
+            self.error = error
+            log.error("The service %s is no longer offered: %s", service, error)
+
+
+class Services(Client):
+    def call(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> bytes:
+        """Calls a service and returns the response body as bytes."""
+        return b"".join(self.stream(service, request, path, timeout, method=method, headers=headers, on=on))
+
+    def stream(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> Iterator[bytes]:
+        """Yields a service's response in chunks as they arrive. `request` is bytes, text, or an iterable of either, such as a
+        file. `on` names the one machine to ask.
+        """
+        fields = {name.lower(): value for name, value in (headers or {}).items() if name.lower() not in ("host", "content-length", "transfer-encoding")}
+        # The header itself carries Skein's token. The node puts this one in its place.
+        if "authorization" in fields:
+            fields["skein-authorization"] = fields.pop("authorization")
+        if timeout is not None:
+            fields["skein-timeout-ms"] = str(int(timeout * 1000))
+        if on is not None:
+            fields["skein-on"] = re.sub("[^ -\xff]+", lambda found: urllib.parse.quote(found[0]), on)
+        # Existing percent-escapes are preserved.
+        target = urllib.parse.quote(re.sub("%(?![0-9A-Fa-f]{2})", "%25", path), safe="%/?#[]@!$&'()*+,;=:")
+        target = f"/api/call/{urllib.parse.quote(service, safe='')}/{target.lstrip('/')}"
+        began = time.monotonic()
+        problems: list[Exception] = []
+        try:
+            with self._open(method.upper(), target, request, fields, problems) as answer:
+                try:
+                    yield from iter(answer.read1, b"")
+                    if answer.length:
+                        raise http.client.IncompleteRead(b"", answer.length)
+                finally:
+                    _hang_up(answer.line)
+        except BROKEN:
+            if problems:
+                raise problems[0] from None
+            if timeout is not None and time.monotonic() - began >= timeout:
+                raise SkeinError("timed-out", f"The answer of {service} was not complete after {timeout} s.") from None
+            message = f"The answer of {service} broke off: its command failed, or the connection was lost."
+            raise SkeinError("unknown-outcome", message, "See what “skein serve” has printed there.") from None
+
+    def offer(self, service: str, port: int, **more: Any) -> Offer:
+        """Registers the HTTP server on this port until the offer is closed or this program exits. Returns once it is announced."""
+        stop = threading.Event()
+        states = Operation(self._monitor, stop).resume("services/offer", name=service, target={"port": port}, **more)
+        next(state for state in states if state["isOffered"])
+        return Offer(service, states, stop)

@@ -1,0 +1,19 @@
+import type { TopicEvent as NodeEvent } from '../../../shared/contract/topics.ts';
+import type { Contract } from './contract.ts';
+import type { Skein, TopicEvent } from './skein.ts';
+
+export const createTopics = (api: Contract): Pick<Skein, 'publish' | 'subscribe'> => ({
+  async publish(topic, body, { signal, ...options } = {}) {
+    await api.topics.publish({ ...options, topic, body }, { signal });
+  },
+  subscribe: async (topic, { signal, ...start } = {}) =>
+    eventsOf(await api.topics.subscribe({ ...start, topic }, { signal })),
+});
+
+async function* eventsOf(events: AsyncIterable<NodeEvent>): AsyncGenerator<TopicEvent, void, void> {
+  for await (const event of events) {
+    if (event.type === 'post')
+      yield { type: 'post', from: event.sender.name, at: new Date(event.at), body: event.body };
+    if (event.type === 'missed') yield { type: 'missed', from: event.sender?.name ?? null, count: event.count };
+  }
+}

@@ -1,0 +1,100 @@
+import type { KvWatchFrame } from '../../../shared/contract/kv.ts';
+import type { JobDetail } from '../../../shared/contract/tasks.ts';
+import type { TopicEvent } from '../../../shared/contract/topics.ts';
+
+/** How far a subscription has got. */
+export interface Cursor<Frame = unknown> {
+  /** Returns false for a frame that only repeats the subscription's start. */
+  advance(frame: Frame): boolean;
+  /** The fields of the input that resume from here. */
+  position(): object;
+  /** Whether a node that has not restarted would send some frames again. */
+  readonly mayRepeat?: boolean;
+}
+
+class KeyCursor implements Cursor<KvWatchFrame> {
+  #through = 0;
+
+  advance({ through }: KvWatchFrame): boolean {
+    this.#through = through;
+    return true;
+  }
+
+  position = () => ({ fromRevision: this.#through + 1 });
+}
+
+class TopicCursor implements Cursor<TopicEvent> {
+  mayRepeat = false;
+  #read: Record<string, number> | undefined;
+  #lastEventAt: number | null = null;
+
+  advance(event: TopicEvent): boolean {
+    const isFirst = this.#lastEventAt === null;
+    this.#lastEventAt = Date.now();
+    if (event.type === 'listening') this.#read = event.cursor && { ...event.cursor };
+    if (event.type !== 'post') return isFirst || event.type === 'missed';
+    if (this.#read === undefined || event.source === undefined) this.mayRepeat = true;
+    else this.#read[event.source] = event.number;
+    return true;
+  }
+
+  /** An older node gives no cursor, and resumes by time. */
+  position = () => ({
+    cursor: this.#read,
+    from: undefined,
+    sinceMs: Math.max(1, Date.now() - (this.#lastEventAt ?? 0)),
+  });
+}
+
+/** Stays with one job, even if the selector was `last`. */
+class JobCursor implements Cursor<{ view: JobDetail }> {
+  #selector: string;
+
+  constructor(selector: string) {
+    this.#selector = selector;
+  }
+
+  advance({ view }: { view: JobDetail }): boolean {
+    this.#selector = `${view.job.id}${/\.\d+$/.exec(this.#selector)?.[0] ?? ''}`;
+    return true;
+  }
+
+  position = () => ({ selector: this.#selector });
+}
+
+/** Opens the same port again, because clients know it. */
+class PortCursor implements Cursor<{ port?: number }> {
+  #port: number | undefined;
+
+  advance({ port }: { port?: number }): boolean {
+    const isRepeated = port !== undefined && this.#port !== undefined;
+    this.#port ??= port;
+    return !isRepeated;
+  }
+
+  position = () => ({ port: this.#port });
+}
+
+/** For a view, whose frames are whole, and for subscriptions whose position the node keeps. */
+const noCursor: Cursor = { advance: () => true, position: () => ({}) };
+
+/** Returns null for a single call, and for a subscription that must end with its node, such as a held lock. */
+export function createCursor(procedure: string, input: unknown): Cursor | null {
+  switch (procedure) {
+    case 'kv.watch':
+      return new KeyCursor();
+    case 'topics.subscribe':
+      return new TopicCursor();
+    case 'tasks.watchOne':
+      return new JobCursor((input as { selector?: string } | undefined)?.selector ?? '');
+    case 'services.forward':
+      return new PortCursor();
+    case 'queues.take':
+    case 'mail.read':
+    case 'services.offer':
+    case 'consensus.watchLog':
+      return noCursor;
+    default:
+      return procedure.endsWith('.watch') ? noCursor : null;
+  }
+}

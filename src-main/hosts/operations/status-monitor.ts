@@ -1,0 +1,72 @@
+import type { SkeinClient } from '../../../shared/contract/client.ts';
+
+/** A connection to one run of the node. */
+export interface Connection {
+  readonly client: SkeinClient;
+  readonly lost: AbortSignal;
+}
+
+export type Status = 'connected' | 'node-stopped' | 'node-silent' | 'no-majority';
+
+const heartbeatMs = 2_000;
+/** Neither an election nor a busy moment is worth a report. */
+const badHeartbeatsMin = 2;
+
+/** Reports the changes of a client's status, and sends heartbeats for as long as an operation lasts. */
+export class StatusMonitor {
+  readonly #report: ((status: Status, previous: Status) => void) | undefined;
+  #status: Status = 'connected';
+  #node: Connection | null = null;
+  #operations = 0;
+  #timer: NodeJS.Timeout | null = null;
+  #pending: AbortController | null = null;
+  #unanswered = 0;
+  #stale = 0;
+
+  constructor(report: ((status: Status, previous: Status) => void) | undefined) {
+    this.#report = report;
+  }
+
+  operationBegan(): void {
+    this.#operations += 1;
+    if (this.#report !== undefined) this.#timer ??= setInterval(() => void this.#beat(), heartbeatMs).unref();
+  }
+
+  operationEnded(): void {
+    this.#operations -= 1;
+    // An open call would keep the process alive.
+    if (this.#operations === 0) this.#pending?.abort();
+  }
+
+  connected(node: Connection): void {
+    this.#node = node;
+    if (this.#status === 'node-stopped') this.#set('connected');
+  }
+
+  checkConnection(): void {
+    if (this.#node?.lost.aborted === true) this.#set('node-stopped');
+  }
+
+  async #beat(): Promise<void> {
+    if (this.#operations === 0 && this.#timer !== null) {
+      clearInterval(this.#timer);
+      this.#timer = null;
+    }
+    if (this.#operations === 0 || this.#node === null) return;
+    if (this.#node.lost.aborted) return this.checkConnection();
+    if (this.#pending !== null) return ++this.#unanswered >= badHeartbeatsMin ? this.#set('node-silent') : undefined;
+    const { signal } = (this.#pending = new AbortController());
+    // The operations themselves report a failure.
+    const answer = await this.#node.client.kv.usage(undefined, { signal }).catch(() => null);
+    [this.#pending, this.#unanswered] = [null, 0];
+    if (answer === null) return;
+    this.#stale = answer.provenance.consistency === 'stale' ? this.#stale + 1 : 0;
+    this.#set(this.#stale >= badHeartbeatsMin ? 'no-majority' : 'connected');
+  }
+
+  #set(status: Status): void {
+    const previous = this.#status;
+    this.#status = status;
+    if (status !== previous) this.#report?.(status, previous);
+  }
+}

@@ -1,0 +1,98 @@
+import type { MessageOutcome, TakenMessage } from '../../../shared/contract/queues.ts';
+import type { Failure } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
+import { Cancellation } from './cancellation.ts';
+import type { Connection, Reconnector } from './reconnector.ts';
+
+/** How long a stopping consumer waits for the response to its last report. The node logs the report either way. */
+const lastReportMs = 2_000;
+
+/**
+ * Yields a queue's messages until `signal` aborts. It never unsubscribes while the caller holds one, which the node would
+ * take for a crashed consumer.
+ */
+export async function* takeMessages(
+  reconnector: Reconnector,
+  input: { readonly queue: string },
+  signal: AbortSignal,
+): AsyncGenerator<Delivery, void, void> {
+  const subscription = new Cancellation(signal);
+  async function* subscribe(node: Connection): AsyncGenerator<Delivery> {
+    const messages = await node.client.queues.take({ ...input, callsBegin: true }, { signal: subscription.signal });
+    for await (const message of messages)
+      yield new Delivery(message, { reconnector, node, queue: input.queue, signal });
+  }
+  try {
+    for await (const delivery of reconnector.follow(subscription.signal, subscribe)) {
+      // A message that arrived just as the subscription ended has already been returned to the queue.
+      if (subscription.signal.aborted) return;
+      subscription.detach();
+      yield delivery;
+      subscription.attach();
+    }
+  } finally {
+    subscription.end();
+  }
+}
+
+interface Consumer {
+  readonly reconnector: Reconnector;
+  readonly node: Connection;
+  readonly queue: string;
+  readonly signal: AbortSignal;
+}
+
+/** A message in the hands of a consumer. */
+export class Delivery {
+  readonly message: TakenMessage;
+  /** Aborts when the node is gone, and the message with it. */
+  readonly lost: AbortSignal;
+  readonly #consumer: Consumer;
+  readonly #reference: { readonly queue: string; readonly id: number; readonly token: number };
+
+  constructor(message: TakenMessage, consumer: Consumer) {
+    this.message = message;
+    this.lost = consumer.node.lost;
+    this.#consumer = consumer;
+    this.#reference = { queue: consumer.queue, id: message.id, token: message.token };
+  }
+
+  /** From now on, a crash of this process uses up a try. Returns false if the message must not be worked on. */
+  async begin(process: { readonly guard?: boolean; readonly pid?: number } = {}): Promise<boolean> {
+    // Older nodes have no `begin`, and send no mark.
+    if (this.message.mark === undefined) return true;
+    const { queues } = this.#consumer.node.client;
+    return (await this.#report((signal) => queues.begin({ ...this.#reference, ...process }, { signal }))) === null;
+  }
+
+  /** Waits for a majority if need be. Returns null, or why the outcome may not count. */
+  settle(outcome: MessageOutcome): Promise<Failure | null> {
+    const { queues } = this.#consumer.node.client;
+    return this.#report((signal) => queues.settle({ ...this.#reference, outcome }, { signal }));
+  }
+
+  async #report(call: (signal: AbortSignal) => Promise<object>): Promise<Failure | null> {
+    const { reconnector, signal } = this.#consumer;
+    const report = new Cancellation(this.lost);
+    const giveUpSoon = (): void => report.abortAfter(lastReportMs, () => signal.reason);
+    if (signal.aborted) giveUpSoon();
+    signal.addEventListener('abort', giveUpSoon);
+    try {
+      await reconnector.retry(report.signal, () => call(report.signal));
+      return null;
+    } catch (error) {
+      if (report.signal.aborted) return unconfirmed(this.#reference);
+      if (!reconnector.hasCode(error, 'precondition-failed', 'not-found')) throw error;
+      return reconnector.access.failureOf(error);
+    } finally {
+      signal.removeEventListener('abort', giveUpSoon);
+      report.detach();
+    }
+  }
+}
+
+const unconfirmed = ({ id, queue }: { readonly id: number; readonly queue: string }): Failure => ({
+  code: 'not-running',
+  message: `Message ${id} of “${queue}” may go back to the queue: the node stopped or did not answer.`,
+  hint: msg('messaging.mayBeProcessedTwice'),
+});

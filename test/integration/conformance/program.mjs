@@ -1,0 +1,52 @@
+/** `program.mjs LIBRARY OPERATION NAME`: one operation of the conformance suite. It uses the calls of Skein 0.5 where they exist. */
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const [library, operation, name] = process.argv.slice(2);
+const { connect } = await import(library);
+const skein = await connect({ waitMs: 1_000, onStatus: (status) => console.error(status) });
+const interruption = new AbortController();
+process.on('SIGINT', () => interruption.abort());
+const options = { signal: interruption.signal };
+const say = (text) => console.log(String(text));
+
+async function work(text) {
+  say(text);
+  while (!existsSync(`${name}.go`)) await sleep(200, null, options);
+}
+
+function lead({ token, signal }) {
+  say(token);
+  return once(signal, 'abort', options);
+}
+
+const operations = {
+  lock: () => skein.lock(name, () => say('ran'), options),
+  semaphore: () => skein.lock(name, () => say('ran'), { ...options, mode: 'permit' }),
+  hold: () => skein.lock(name, lead, { delayMs: 0 }),
+  latch: () => skein.latch(name, lead, { ...options, delayMs: 0 }),
+  barrier: () => skein.barrier(name, 2, () => work('ran'), options),
+  async watch() {
+    for await (const { entry } of skein.changes({ ...options, key: name })) say(entry.value);
+  },
+  take: () => skein.take(name, ({ body }) => work(body), options),
+  async subscribe() {
+    for await (const event of await skein.api.topics.subscribe({ topic: name }, options))
+      if (event.type !== 'listening') say(event.body);
+  },
+  async mail() {
+    for await (const message of skein.receive(name, options)) {
+      await work(message.body);
+      await message.confirm();
+    }
+  },
+  async serve() {
+    const { promise, resolve, reject } = Promise.withResolvers();
+    const offer = await skein.offer(name, () => new Response('served\n'), { onError: reject });
+    process.on('SIGINT', () => resolve(offer.close()));
+    await promise;
+  },
+  job: async () => say((await skein.job(Number(name)).done(options)).state),
+};
+await operations[operation]();

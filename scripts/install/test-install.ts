@@ -6,7 +6,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { globSync, mkdirSync, symlinkSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -73,6 +73,18 @@ async function useAsLibrary(project: string, context: RunContext): Promise<void>
   if (output !== 'true 1') throw new Error(`the program said ${output}`);
 }
 
+/** The client's own package serves the same program, and brings nothing else into a project. */
+async function useClientPackage(project: string, context: RunContext): Promise<void> {
+  const cwd = join(context.cwd, 'client-only');
+  await mkdir(cwd);
+  await writeFile(join(cwd, 'package.json'), '{ "type": "module" }');
+  const packed = run('npm', ['pack', '--silent', join(project, 'node_modules/skein/out/client')], { cwd });
+  run('npm', ['install', '--no-audit', `skein@file:${packed}`], { cwd });
+  const installed = (await readdir(join(cwd, 'node_modules'))).filter((name) => name !== '.package-lock.json');
+  if (installed.join() !== 'skein') throw new Error(`the client package installed ${installed.join(', ')}`);
+  await useAsLibrary(cwd, context);
+}
+
 /** Pushes the current state of the tracked files, committed or not, to a temporary repository and returns its URL. */
 function publish(folder: string): string {
   const repository = join(folder, 'skein.git');
@@ -100,7 +112,10 @@ async function use({ skein, project, ...programs }: Installed, folder: string): 
       const packed = await readFile(join(folder, 'packed', `${name}.gz`));
       if (gunzipSync(packed).toString() !== text) throw new Error(`${name} came back changed`);
     }
-    if (project !== undefined) await useAsLibrary(project, context);
+    if (project !== undefined) {
+      await useAsLibrary(project, context);
+      await useClientPackage(project, context);
+    }
     const page = await (await fetch(address)).text();
     const [, script] = /src="\.(\/assets\/[^"]+\.js)"/.exec(page) ?? [];
     if (script === undefined || !(await fetch(new URL(script, address))).ok) throw new Error(`no pages at ${address}`);

@@ -12,10 +12,8 @@ const changing =
   /^(kv\.(put|compareAndSet|delete|transact)|locks\.(?!list|watch|show)\w+|queues\.(?!list|watch|show)\w+|table\.(put|remove))$/;
 
 /** Words that make a write conditional, here or in etcd, Redis, Consul and HTTP. */
-const guardWords = (
-  'lock locks token fence fenced fencing guard compare compares condition precondition expect expected revision version ' +
-  'previous prev before etag match exists absent if unless when cas nx xx lease'
-).split(' ');
+const guardWord =
+  /^(locks?|token|fenc(ed?|ing)|guard|compares?|(pre)?conditions?|expect(ed)?|revision|version|prev(ious)?|before|etag|match|exists|absent|if|unless|when|cas|nx|xx|lease)$/;
 
 /** What the command line and other libraries call our fields. */
 const synonyms: ReadonlyMap<string, string> = new Map(
@@ -55,7 +53,12 @@ export function checkUnknownFields(procedure: string, schema: $ZodType, input: u
     const hint = meant === null ? undefined : msg('input.intendedField', { meant });
     if (changing.test(procedure) && (hint !== undefined || isGuard(field.name)))
       return fail('bad-input', message, hint ?? guardHint(procedure, field));
-    if (warnings.size < fieldsMax) warnings.add(`${english(message)} It was ignored. ${english(hint) ?? ''}`.trim());
+    if (warnings.size < fieldsMax)
+      warnings.add(
+        english([message, msg('input.fieldIgnored'), hint ?? ''])
+          .join(' ')
+          .trim(),
+      );
   }
   return ok([...warnings]);
 }
@@ -88,7 +91,7 @@ const wordsOf = (name: string): string[] =>
     .split(/[\s_-]+/);
 
 const isGuard = (name: string): boolean =>
-  wordsOf(name).some((word) => guardWords.includes(word)) ||
+  wordsOf(name).some((word) => guardWord.test(word)) ||
   findClosestWord(['lock', 'token', 'compares', 'expected', 'revision'], name.toLowerCase()) !== null;
 
 function findIntended({ name, known, given }: UnknownField): string | null {

@@ -80,8 +80,9 @@ describe('skein lock NAME -- COMMAND', () => {
     const { code, err } = await cli.skein(['lock', 'gpu', '--', ...script('process.exit(9)')]);
     expect(code).toBe(9);
     expect(err).toContain('place 1');
-    expect(guarded).toHaveLength(1);
-    expect(over).toEqual(guarded);
+    expect(over).toHaveLength(1);
+    // The second call confirms that the lock has lasted until the end.
+    expect(guarded).toEqual([...over, ...over]);
     await released;
   });
 

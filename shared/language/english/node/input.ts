@@ -68,4 +68,5 @@ export const input = {
   'input.guardWithCompares':
     'Nothing was changed. Conditions and locks go into “compares” of kv.transact. The libraries’ put() takes a “lock”.',
   'input.knownFields': 'Nothing was changed. It takes no such condition, only: {known}',
+  'input.fieldIgnored': 'It was ignored.',
 } as const;

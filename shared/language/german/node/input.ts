@@ -70,4 +70,5 @@ export const input: Record<keyof typeof english, string> = {
   'input.guardWithCompares':
     'Nichts wurde geändert. Bedingungen und Sperren gehören in „compares“ von kv.transact. put() in den Bibliotheken nimmt ein „lock“.',
   'input.knownFields': 'Nichts wurde geändert. Es nimmt keine solche Bedingung, nur: {known}',
+  'input.fieldIgnored': 'Es wurde ignoriert.',
 };

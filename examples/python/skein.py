@@ -39,6 +39,7 @@ import logging
 import os
 import pathlib
 import re
+import selectors
 import socket
 import sys
 import threading
@@ -51,6 +52,8 @@ import weakref
 RETRY_SECONDS = 0.2
 RESTART_SECONDS = 30
 BROKEN = (ConnectionError, http.client.HTTPException)
+# Needs no descriptor of its own. Windows has only `select`.
+Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
 
 class SkeinError(Exception):
@@ -82,13 +85,16 @@ class Line(socket.socket):
 
     def recv_into(self, *args: Any, **kwargs: Any) -> int:
         silence = 0.0
-        while True:
-            try:
-                return super().recv_into(*args, **kwargs)
-            except socket.timeout:
-                silence += RETRY_SECONDS
-                if self.check is not None:
-                    self.check(silence)
+        while self.check is not None:
+            with Selector() as selector:
+                selector.register(self, selectors.EVENT_READ)
+                if selector.select(RETRY_SECONDS):
+                    break
+            silence += RETRY_SECONDS
+            self.check(silence)
+            if silence > (self.gettimeout() or silence):
+                raise socket.timeout("timed out")
+        return super().recv_into(*args, **kwargs)
 
 
 class Connection:
@@ -132,8 +138,6 @@ class Connection:
         with Line(fileno=connection.sock.detach()) as line:
             connection.sock, line.check = line, check
             connection.request("POST", f"/api/v1/{procedure}", body, {"authorization": f"Bearer {self.token}", "content-type": "application/json"})
-            if check is not None:
-                line.settimeout(RETRY_SECONDS)
             answer = _accepted(connection.getresponse(), line)
         for warning in answer.headers.get_all("skein-warning", []):
             warnings.warn(warning, stacklevel=3)
@@ -325,7 +329,7 @@ class StatusMonitor:
             except SkeinError as error:
                 if error.code == "timed-out":
                     self.set("node-silent")
-            except BROKEN:
+            except (OSError, *BROKEN):
                 pass  # The operations themselves report any other failure.
 
 
@@ -430,10 +434,10 @@ def _position(procedure: str, given: dict[str, Any], frame: Any) -> dict[str, An
         return {"selector": f"{frame['view']['job']['id']}{task[0] if task else ''}"}
     if procedure == "services/forward" and "port" in frame:
         return {"port": frame["port"]}
-    if procedure == "topics/subscribe" and "cursor" in frame:
+    if procedure == "topics/subscribe" and frame["type"] == "listening" and "cursor" in frame:
         return {"cursor": frame["cursor"]}
     if procedure == "topics/subscribe" and "source" in frame and "cursor" in given:
-        return {"cursor": {**given["cursor"], frame["source"]: frame["number"]}}
+        return {"cursor": {**given["cursor"], **frame.get("cursor", {}), frame["source"]: frame["number"]}}
     return {}
 
 
@@ -608,13 +612,13 @@ class Lock:
 class LockRequest(Operation):
     """Waits through outages, but a lock that has been granted ends with its connection."""
 
-    is_granted = False
+    lock: Lock | None = None
 
     def passes(self, code: str) -> bool:
-        return not self.is_granted and code != "timed-out" and super().passes(code)
+        return self.lock is None and code != "timed-out" and super().passes(code)
 
     def check(self, silence: float = 0) -> None:
-        if self.is_granted:
+        if self.lock is not None:
             silence_limit(SILENCE_SECONDS)(silence)
         else:
             super().check()
@@ -632,10 +636,14 @@ class Locks(Client):
                 raise SkeinError("unknown-outcome", f"The lock {name} was lost.", "Another program may have held it meanwhile.")
 
     def latch(self, name: str, work: Callable[[Lock], Result], *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Result:
-        """Keeps one copy running. `work` must return when `lock.lost` is set, and is then called again with a new token."""
+        """Keeps one copy running. `work` must return when `lock.lost` is set, and is then called again with a new token.
+        `stop` sets `lock.lost` too, and ends the latch with `cancelled`.
+        """
         is_requeued = False
         while True:
             with self._holding({**more, "name": name}, timeout, stop, is_requeued) as lock:
+                if stop is not None:
+                    threading.Thread(target=_pass_on, args=(stop, lock.lost), daemon=True).start()
                 try:
                     result: Result = run_handler(work, lock)
                     if self._is_held(lock):
@@ -643,7 +651,8 @@ class Locks(Client):
                 except Exception:
                     if self._is_held(lock):
                         raise
-            log.warning("The lock %s was lost. Waiting for it again.", name)
+            if stop is None or not stop.is_set():
+                log.warning("The lock %s was lost. Waiting for it again.", name)
             is_requeued = more["wait"] = True
 
     @contextlib.contextmanager
@@ -659,8 +668,8 @@ class Locks(Client):
         grant = next((frame for frame in frames if frame["type"] == "granted"), None)
         if grant is None:
             raise request.stopped()
-        request.is_granted = True
-        lock = Lock(grant["token"], wanted["name"])
+        request.line.settimeout(None)
+        lock = request.lock = Lock(grant["token"], wanted["name"])
         # This keeps the connection open after a loss: closing it tells the node that the work has stopped.
         with request.line.makefile("rb"):
             try:
@@ -712,6 +721,12 @@ def _watch_for_loss(frames: Iterator[Any], lock: Lock) -> None:
             next((frame for frame in frames if frame["type"] == "lost"), None)
     finally:
         lock.lost.set()
+
+
+def _pass_on(stop: threading.Event, lost: threading.Event) -> None:
+    while not lost.wait(RETRY_SECONDS):
+        if stop.is_set():
+            lost.set()
 
 
 def _read_on(frames: Iterator[Any]) -> None:

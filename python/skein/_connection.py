@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import pathlib
+import selectors
 import socket
 import sys
 import threading
@@ -19,6 +20,8 @@ from typing import Any, Callable, Iterable, Iterator
 RETRY_SECONDS = 0.2
 RESTART_SECONDS = 30
 BROKEN = (ConnectionError, http.client.HTTPException)
+# Needs no descriptor of its own. Windows has only `select`.
+Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
 
 class SkeinError(Exception):
@@ -50,13 +53,16 @@ class Line(socket.socket):
 
     def recv_into(self, *args: Any, **kwargs: Any) -> int:
         silence = 0.0
-        while True:
-            try:
-                return super().recv_into(*args, **kwargs)
-            except socket.timeout:
-                silence += RETRY_SECONDS
-                if self.check is not None:
-                    self.check(silence)
+        while self.check is not None:
+            with Selector() as selector:
+                selector.register(self, selectors.EVENT_READ)
+                if selector.select(RETRY_SECONDS):
+                    break
+            silence += RETRY_SECONDS
+            self.check(silence)
+            if silence > (self.gettimeout() or silence):
+                raise socket.timeout("timed out")
+        return super().recv_into(*args, **kwargs)
 
 
 class Connection:
@@ -100,8 +106,6 @@ class Connection:
         with Line(fileno=connection.sock.detach()) as line:
             connection.sock, line.check = line, check
             connection.request("POST", f"/api/v1/{procedure}", body, {"authorization": f"Bearer {self.token}", "content-type": "application/json"})
-            if check is not None:
-                line.settimeout(RETRY_SECONDS)
             answer = _accepted(connection.getresponse(), line)
         for warning in answer.headers.get_all("skein-warning", []):
             warnings.warn(warning, stacklevel=3)

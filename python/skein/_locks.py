@@ -8,7 +8,7 @@ import os
 import threading
 from typing import Any, Callable, Generator, Iterator, TypeVar
 
-from ._connection import BROKEN, SkeinError, _hang_up
+from ._connection import BROKEN, RETRY_SECONDS, SkeinError, _hang_up
 from ._handlers import run_handler
 from ._outages import Client, Operation, log, silence_limit
 
@@ -33,13 +33,13 @@ class Lock:
 class LockRequest(Operation):
     """Waits through outages, but a lock that has been granted ends with its connection."""
 
-    is_granted = False
+    lock: Lock | None = None
 
     def passes(self, code: str) -> bool:
-        return not self.is_granted and code != "timed-out" and super().passes(code)
+        return self.lock is None and code != "timed-out" and super().passes(code)
 
     def check(self, silence: float = 0) -> None:
-        if self.is_granted:
+        if self.lock is not None:
             silence_limit(SILENCE_SECONDS)(silence)
         else:
             super().check()
@@ -57,10 +57,14 @@ class Locks(Client):
                 raise SkeinError("unknown-outcome", f"The lock {name} was lost.", "Another program may have held it meanwhile.")
 
     def latch(self, name: str, work: Callable[[Lock], Result], *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Result:
-        """Keeps one copy running. `work` must return when `lock.lost` is set, and is then called again with a new token."""
+        """Keeps one copy running. `work` must return when `lock.lost` is set, and is then called again with a new token.
+        `stop` sets `lock.lost` too, and ends the latch with `cancelled`.
+        """
         is_requeued = False
         while True:
             with self._holding({**more, "name": name}, timeout, stop, is_requeued) as lock:
+                if stop is not None:
+                    threading.Thread(target=_pass_on, args=(stop, lock.lost), daemon=True).start()
                 try:
                     result: Result = run_handler(work, lock)
                     if self._is_held(lock):
@@ -68,7 +72,8 @@ class Locks(Client):
                 except Exception:
                     if self._is_held(lock):
                         raise
-            log.warning("The lock %s was lost. Waiting for it again.", name)
+            if stop is None or not stop.is_set():
+                log.warning("The lock %s was lost. Waiting for it again.", name)
             is_requeued = more["wait"] = True
 
     @contextlib.contextmanager
@@ -84,8 +89,8 @@ class Locks(Client):
         grant = next((frame for frame in frames if frame["type"] == "granted"), None)
         if grant is None:
             raise request.stopped()
-        request.is_granted = True
-        lock = Lock(grant["token"], wanted["name"])
+        request.line.settimeout(None)
+        lock = request.lock = Lock(grant["token"], wanted["name"])
         # This keeps the connection open after a loss: closing it tells the node that the work has stopped.
         with request.line.makefile("rb"):
             try:
@@ -137,6 +142,12 @@ def _watch_for_loss(frames: Iterator[Any], lock: Lock) -> None:
             next((frame for frame in frames if frame["type"] == "lost"), None)
     finally:
         lock.lost.set()
+
+
+def _pass_on(stop: threading.Event, lost: threading.Event) -> None:
+    while not lost.wait(RETRY_SECONDS):
+        if stop.is_set():
+            lost.set()
 
 
 def _read_on(frames: Iterator[Any]) -> None:

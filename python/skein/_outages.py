@@ -89,7 +89,7 @@ class StatusMonitor:
             except SkeinError as error:
                 if error.code == "timed-out":
                     self.set("node-silent")
-            except BROKEN:
+            except (OSError, *BROKEN):
                 pass  # The operations themselves report any other failure.
 
 
@@ -194,10 +194,10 @@ def _position(procedure: str, given: dict[str, Any], frame: Any) -> dict[str, An
         return {"selector": f"{frame['view']['job']['id']}{task[0] if task else ''}"}
     if procedure == "services/forward" and "port" in frame:
         return {"port": frame["port"]}
-    if procedure == "topics/subscribe" and "cursor" in frame:
+    if procedure == "topics/subscribe" and frame["type"] == "listening" and "cursor" in frame:
         return {"cursor": frame["cursor"]}
     if procedure == "topics/subscribe" and "source" in frame and "cursor" in given:
-        return {"cursor": {**given["cursor"], frame["source"]: frame["number"]}}
+        return {"cursor": {**given["cursor"], **frame.get("cursor", {}), frame["source"]: frame["number"]}}
     return {}
 
 

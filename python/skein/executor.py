@@ -19,6 +19,7 @@ from ._calls import Call, CallQueue
 from ._effects import ResultFolder
 from ._job import job_fields, worker_job
 from ._modules import ModuleSnapshot
+from ._outages import OUTAGES
 from ._remote import NOT_NEEDED, Pool, RemoteWorker
 from .client import Skein, SkeinError
 
@@ -194,7 +195,7 @@ class Executor(concurrent.futures.Executor):
                         self._explain_no_machine()
                 self._start_workers(slots)
             except SkeinError as error:
-                if not alive and error.code != "unknown-outcome":
+                if not alive and error.code not in OUTAGES:
                     self._queue.fail_waiting(error)
 
     def _update_blame(self, slots: dict[str, int]) -> None:

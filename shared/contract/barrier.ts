@@ -15,9 +15,9 @@ const barrierStateSchema = z.object({
   openedAt: count,
   /** The revision at which it opened for this participant, which may then start its work; 0 until then. */
   round: count,
-  /** How many participants of that round have not finished, and how many of those are away. */
+  /** How many participants of that round have not finished, and the machines of those that are away. */
   unfinished: count,
-  away: count,
+  away: z.array(z.string()),
 });
 export type BarrierState = z.infer<typeof barrierStateSchema>;
 

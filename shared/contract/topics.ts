@@ -35,6 +35,8 @@ export const topicEventSchema = z.discriminatedUnion('type', [
     number: z.number(),
     /** The sequence that `number` belongs to; absent for the order `none`. */
     source: z.optional(z.string()),
+    /** Further entries for the subscriber's cursor, with which missed posts of the order `total` are counted. */
+    cursor: z.optional(cursorSchema),
     body: z.string(),
   }),
   /**

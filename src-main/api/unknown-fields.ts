@@ -13,7 +13,7 @@ const changing =
 
 /** Words that make a write conditional, here or in etcd, Redis, Consul and HTTP. */
 const guardWord =
-  /^(locks?|token|fenc(ed?|ing)|guard|compares?|(pre)?conditions?|expect(ed)?|revision|version|prev(ious)?|before|etag|match|exists|absent|if|unless|when|cas|nx|xx|lease)$/;
+  /^(lock|token|fenc|guard|compar|check|(pre)?condition|expect|requir|revision|version|prev|match|exist)|^(cmp|cond|rev|old|before|only|create|overwrite|etag|absent|if|unless|when|cas|nx|xx|lease)$/;
 
 /** What the command line and other libraries call our fields. */
 const synonyms: ReadonlyMap<string, string> = new Map(
@@ -51,7 +51,7 @@ export function checkUnknownFields(procedure: string, schema: $ZodType, input: u
     const meant = findIntended(field);
     const message = msg('input.unknownField', { procedure, name: field.name });
     const hint = meant === null ? undefined : msg('input.intendedField', { meant });
-    if (changing.test(procedure) && (hint !== undefined || isGuard(field.name)))
+    if (changing.test(procedure) && (hint !== undefined || isGuard(field.name) || isMisplaced(procedure, field)))
       return fail('bad-input', message, hint ?? guardHint(procedure, field));
     if (warnings.size < fieldsMax)
       warnings.add(
@@ -62,6 +62,12 @@ export function checkUnknownFields(procedure: string, schema: $ZodType, input: u
   }
   return ok([...warnings]);
 }
+
+/** A message's option beside the list of messages, or the value that a key must have to be deleted. */
+const isMisplaced = (procedure: string, { name, known }: UnknownField): boolean =>
+  known.includes('messages')
+    ? /^(key|delay|priority|retries)/.test(name)
+    : procedure.startsWith('kv.') && name === 'value';
 
 const guardHint = (procedure: string, { known }: UnknownField) =>
   procedure.startsWith('kv.') ? msg('input.guardWithCompares') : msg('input.knownFields', { known: known.join(', ') });

@@ -5,13 +5,13 @@ import { AttemptPrinter } from './attempt-printer.ts';
 import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import { isDelivering, isOver } from './job-outcome.ts';
-import { ProgressLine, formatTransferProgress } from './progress-line.ts';
-import { errorWhileFollowing, submitWithProgress } from './submit-job.ts';
+import { formatTransferProgress, ProgressLine } from './progress-line.ts';
+import { reconnectorOf, resumingClient } from './reconnect.ts';
 import { feedInput, stdinUnsupportedMessage } from './standard-input.ts';
+import { errorWhileFollowing, submitWithProgress } from './submit-job.ts';
 import { hintAtUnsentFiles } from './unsent-files-hint.ts';
-import { formatJobWait, WaitNotice } from './wait-notice.ts';
 import { resultRemarks } from './wait-for-job.ts';
-import { resumingClient } from './reconnect.ts';
+import { formatJobWait, WaitNotice } from './wait-notice.ts';
 
 const interruptMs = 10_000;
 
@@ -31,7 +31,8 @@ export async function runAttached(context: CliContext, submission: Submission): 
   // Input, a terminal and a port pass through the node, and cannot be resumed.
   const hasStreams = stdin === true || port !== undefined || interactive !== undefined;
   const client = hasStreams ? node.client : resumingClient(context);
-  const cancel = (reason: string): Promise<unknown> => client.tasks.cancel({ selector: id, reason });
+  const cancel = (reason: string): Promise<unknown> =>
+    reconnectorOf(context).retry(detach.signal, (current) => current.client.tasks.cancel({ selector: id, reason }));
   const attachment = () => import('./task-attachment.ts');
   // A cancelled task returns no files, which would lose the notebooks of a server that is always ended with Ctrl+C.
   // Detaching does not withdraw the request: a terminal that is closed sends several signals at once.
@@ -51,6 +52,7 @@ export async function runAttached(context: CliContext, submission: Submission): 
       `${project === undefined ? 'Cancelling' : 'Stopping'} job ${id}. Press Ctrl+C again to exit without waiting.`,
     );
     interrupt('Ctrl+C').catch((error: unknown) => {
+      if (detach.signal.aborted) return;
       context.note(`Job ${id} could not be cancelled: ${english(context.failureOf(error).message)}`);
     });
   });

@@ -37,12 +37,18 @@ export async function holdAndRun(
   const { name } = request;
   const interruption = new AbortController();
   const { signal } = interruption;
-  const unhook = context.world.onInterrupt(() => interruption.abort());
+  let isRunning = false;
+  // To a daemon, SIGHUP means that it should reload its settings.
+  const unhook = context.world.onInterrupt(
+    (received) => (isLatch && isRunning && received === 'SIGHUP') || interruption.abort(),
+  );
   const onWaiting = (position: number): void => context.note(`Waiting for “${name}”, place ${position} in the queue.`);
   try {
     for (let isRequeued = false; ; isRequeued = true) {
       const grant = await acquireLock(reconnectorOf(context), request, { signal, onWaiting, isRequeued });
+      isRunning = true;
       const outcome = await runCommand(context, { ...grant, name }, argv, signal).finally(grant.release);
+      isRunning = false;
       if (outcome === null && request.wait !== false) continue;
       if (outcome !== null && 'code' in outcome) return outcome.code;
       context.note(`skein: the lock “${name}” is lost: ${outcome?.loss ?? lostEarly}`);

@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { acquireLock, type Grant } from '../operations/acquire-lock.ts';
 import { unlessAborted } from '../operations/cancellation.ts';
@@ -28,9 +29,24 @@ export const createLocks = (link: NodeLink): Pick<Skein, 'lock' | 'latch' | 'bar
       link.warn(outcome.loss.message);
     }
   },
-  barrier: (name, parties, work, { signal, ...options } = {}) =>
-    passBarrier(link.reconnector, { ...options, name, parties, signal: link.withCloseSignal(signal) }, work),
+  async barrier(name, parties, work, { signal, waitMs, ...unknown } = {}) {
+    const misspelt = Object.keys(unknown).find((option) => /time|wait/i.test(option));
+    if (misspelt !== undefined)
+      throw new SkeinError({
+        code: 'bad-input',
+        message: `barrier() has no option “${misspelt}”.`,
+        hint: 'Did you mean “waitMs”?',
+      });
+    const options = { ...unknown, name, parties, waitMs, signal: link.withCloseSignal(signal) };
+    return passBarrier(link.reconnector, options, () => runToEnd(work));
+  },
 });
+
+async function runToEnd<Result>(work: () => Result | PromiseLike<Result>): Promise<Result> {
+  const result = await work();
+  if (types.isGeneratorObject(result)) throw new TypeError('the work is a generator, whose body would run too late');
+  return result;
+}
 
 /** Runs `work` and releases the lock. */
 async function workUnder<Result>(
@@ -52,13 +68,11 @@ async function workUnder<Result>(
   // The wall clock also counts a sleep.
   const startedAt = Date.now();
   try {
-    const result = await work({ name, token, signal: lost.signal });
-    // If the work has blocked this process, or the machine has slept, news of a loss may still be on its way.
-    if (
-      Date.now() - startedAt > leaseMs * heartbeatInterval &&
-      !(await unlessAborted(isStillHeld(grant, name), lost.signal))
-    )
-      lose('it ended before the work did');
+    const result = await runToEnd(() => work({ name, token, signal: lost.signal })).finally(async () => {
+      // If the work has blocked this process, or the machine has slept, news of a loss may still be on its way.
+      if (lost.signal.aborted || Date.now() - startedAt <= leaseMs * heartbeatInterval) return;
+      if (!(await unlessAborted(isStillHeld(grant, name), lost.signal))) lose('it ended before the work did');
+    });
     lost.signal.throwIfAborted();
     return { result };
   } catch (error) {

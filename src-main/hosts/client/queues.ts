@@ -12,7 +12,9 @@ export const createQueues = (api: Contract, link: NodeLink): Pick<Skein, 'enqueu
   enqueue: async (queue, body, { signal, ...fields } = {}) =>
     (await api.queues.put({ queue, messages: [{ ...fields, body }] }, { signal })).count > 0,
   async take(queue, work, { signal, ...unknown } = {}) {
-    for await (const delivery of takeMessages(link.reconnector, { ...unknown, queue }, link.withCloseSignal(signal))) {
+    // A held lock may be passed for its signal.
+    const input = { ...unknown, queue, name: undefined, token: undefined };
+    for await (const delivery of takeMessages(link.reconnector, input, link.withCloseSignal(signal))) {
       if (!(await delivery.begin())) continue;
       const outcome = await outcomeOf(() => work(delivery.message));
       const loss = await delivery.settle(outcome);

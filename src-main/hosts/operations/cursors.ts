@@ -34,7 +34,7 @@ class TopicCursor implements Cursor<TopicEvent> {
     if (event.type === 'listening') this.#read = event.cursor && { ...event.cursor };
     if (event.type !== 'post') return isFirst || event.type === 'missed';
     if (this.#read === undefined || event.source === undefined) this.mayRepeat = true;
-    else this.#read[event.source] = event.number;
+    else Object.assign(this.#read, event.cursor)[event.source] = event.number;
     return true;
   }
 

@@ -25,7 +25,7 @@ export const barrierKeys = ({ name }: Participant, round = 0) => ({
 
 export function afterChange(self: Participant, state: BarrierState, change: KvChange): BarrierState {
   const keys = barrierKeys(self, state.round);
-  const { key, revision } = change.type === 'put' ? change.entry : change;
+  const { key, revision, by } = change.type === 'put' ? change.entry : change;
   if (key === keys.open) {
     if (change.type === 'removed') return { ...state, openedAt: 0 };
     const isOwnRound = state.place === 'inside' && state.round === 0;
@@ -37,16 +37,16 @@ export function afterChange(self: Participant, state: BarrierState, change: KvCh
   if (change.type === 'put')
     return isInside
       ? { ...state, place: moveTo('inside'), arrived: state.arrived + 1 }
-      : { ...state, place: moveTo('back'), away: Math.max(0, state.away - 1) };
+      : { ...state, place: moveTo('back'), away: state.away.filter((_, at) => at !== state.away.indexOf(by.id)) };
   const arrived = state.arrived - Number(isInside);
   const isOfOwnRound = state.round !== 0 && (!isInside || state.openedAt === state.round);
   if (!isOfOwnRound) return { ...state, arrived, place: moveTo(state.round === 0 ? 'outside' : 'finished') };
   return change.cause === 'session-ended'
-    ? { ...state, arrived, place: moveTo('away'), away: state.away + 1 }
+    ? { ...state, arrived, place: moveTo('away'), away: [...state.away, by.id] }
     : { ...state, arrived, place: moveTo('finished'), unfinished: Math.max(0, state.unfinished - 1) };
 }
 
-/** What the participant has to write now, if anything. Each write does no harm if `state` is out of date. */
+/** What the participant has to write now, if anything. One that leaves just as the barrier opens counts as having finished. */
 export function nextWrite(self: Participant, state: BarrierState, isLeaving: boolean): Transaction | null {
   const { place, arrived, openedAt } = state;
   const keys = barrierKeys(self, state.round);

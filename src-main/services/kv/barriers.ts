@@ -1,6 +1,6 @@
 import type { BarrierState } from '../../../shared/contract/barrier.ts';
 import { isOutage, toFailure } from '../../../shared/domain/failure.ts';
-import { kvKey, slot } from '../../../shared/domain/ids.ts';
+import { kvKey, nodeId, slot, type NodeId } from '../../../shared/domain/ids.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { revisionOf } from '../../core/kv/records.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
@@ -15,6 +15,8 @@ import { changeView } from './kv-view.ts';
 import { retainedChanges } from './kv-watch.ts';
 
 const retryMs = 500;
+/** A participant that has not returned this long after its machine did has been interrupted meanwhile. */
+const returnMs = 20_000;
 
 interface BarrierOptions {
   readonly holder: PeerHolder<KvDependencies>;
@@ -66,7 +68,7 @@ async function currentState({ holder }: BarrierOptions, self: Participant, signa
   const keys = barrierKeys(self);
   const arrived = kv.count(prefixRange(keys.inside));
   const openedAt = kv.get(kvKey(keys.open))?.revision ?? 0;
-  const state = { through: peer.replica.status().applied, arrived, openedAt, away: 0 };
+  const state = { through: peer.replica.status().applied, arrived, openedAt, away: [] };
   return kv.get(kvKey(`${keys.inside}${self.participant}`)) === null
     ? { ...state, place: 'outside', round: 0, unfinished: 0 }
     : { ...state, place: 'inside', round: openedAt, unfinished: arrived };
@@ -76,6 +78,7 @@ class Participation {
   state: BarrierState;
   readonly #options: BarrierOptions;
   readonly #self: Participant;
+  #machinesBackAt: number | null = null;
 
   constructor(options: BarrierOptions, self: Participant, state: BarrierState) {
     this.#options = options;
@@ -105,10 +108,23 @@ class Participation {
 
   /** Also returns after many changes of other keys, so that the caller's state stays within the retained history. */
   async nextChange(signal: AbortSignal): Promise<void> {
+    const { place, away, unfinished } = this.state;
+    if (place === 'finished' && unfinished > 0 && unfinished === away.length) return this.#awaitReturn(signal);
+    this.#machinesBackAt = null;
     const range = { prefix: barrierKeys(this.#self).all, fromRevision: this.state.through + 1 };
     let frames = 0;
     for await (const { changes } of this.#options.kv.watch(range, { signal }))
       if (changes.length > 0 || ++frames > 1) return;
+  }
+
+  async #awaitReturn(signal: AbortSignal): Promise<void> {
+    const { holder, clock } = this.#options;
+    const { replica, membership } = requirePeer(holder);
+    const isAway = (node: NodeId): boolean =>
+      membership.isMember(node) && replica.state().sessions.ofNode(node) === null;
+    this.#machinesBackAt = this.state.away.map(nodeId).some(isAway) ? null : (this.#machinesBackAt ?? clock.now());
+    if (clock.now() - (this.#machinesBackAt ?? Infinity) < returnMs) await pause(clock, retryMs, signal);
+    else this.state = { ...this.state, unfinished: 0, away: [] };
   }
 
   async #catchUp(signal: AbortSignal): Promise<void> {

@@ -5,6 +5,11 @@ type PostItem = Extract<TopicHistoryItem, { type: 'post' }>;
 /** Totally ordered posts share one sequence: the revisions of the log. */
 const totalSource = 'total';
 
+/** Revisions have gaps, so a cursor also holds the number of such posts. Older clients let that fall behind `totalSource`. */
+const [countKey, countedAtKey] = ['total count', 'total counted at'];
+
+export const totalCountFields = (revision: number, count: number) => ({ [countKey]: count, [countedAtKey]: revision });
+
 /** Returns the sequence that a post's number belongs to. Unordered posts have none: they are never redelivered. */
 export const sequenceSourceOf = ({ order, post }: PostItem): string | undefined =>
   order === 'total' ? totalSource : post?.source;
@@ -15,16 +20,22 @@ export const sequenceSourceOf = ({ order, post }: PostItem): string | undefined 
  */
 export class TopicCursor {
   readonly #read: Map<string, number>;
-  /** Sources with no post since the subscription was resumed. Later gaps are reported by the feed. */
-  readonly #unchecked: Set<string>;
+  readonly #since: number;
+  /** Posts that were reported as dropped, and will show as gaps. */
+  #reported = 0;
 
-  constructor(read: Readonly<Record<string, number>> = {}) {
+  /** If a source's first post was published after `since`, its earlier ones count as missed. */
+  constructor(read: Readonly<Record<string, number>> = {}, since = 0) {
     this.#read = new Map(Object.entries(read));
-    this.#unchecked = new Set(this.#read.keys());
+    this.#since = since;
   }
 
   get read(): Record<string, number> {
     return Object.fromEntries(this.#read);
+  }
+
+  dropped(count: number): void {
+    this.#reported += count;
   }
 
   /**
@@ -32,13 +43,24 @@ export class TopicCursor {
    * the size of any gap.
    */
   advance(item: TopicHistoryItem): readonly TopicHistoryItem[] {
-    const source = item.type === 'post' ? sequenceSourceOf(item) : undefined;
-    if (item.type !== 'post' || source === undefined) return [item];
-    const last = this.#read.get(source) ?? 0;
-    const isFirst = this.#unchecked.delete(source);
-    if (item.number <= last) return [];
+    // The post that follows shows how much of the gap is new to this subscriber.
+    if (item.type !== 'post') return [];
+    const source = sequenceSourceOf(item);
+    if (source === undefined) return [item];
+    const last = this.#read.get(source);
+    if (item.number <= (last ?? 0)) return [];
     this.#read.set(source, item.number);
-    const count = isFirst && source !== totalSource ? item.number - last - 1 : 0;
+    const before = last ?? (item.at >= this.#since ? 0 : item.number);
+    const gap = Math.max(0, source === totalSource ? this.#advanceTotal(item, last ?? 0) : item.number - before - 1);
+    const count = gap - this.#reported;
+    this.#reported = Math.max(0, -count);
     return count > 0 ? [{ type: 'missed', sender: item.sender, count }, item] : [item];
+  }
+
+  #advanceTotal({ number, totalCount }: PostItem, last: number): number {
+    if (totalCount === undefined) return 0;
+    const before = this.#read.get(countedAtKey) === last ? this.#read.get(countKey) : undefined;
+    this.#read.set(countKey, totalCount).set(countedAtKey, number);
+    return before === undefined ? 0 : totalCount - before - 1;
   }
 }

@@ -10,6 +10,8 @@ export type TopicHistoryItem =
       readonly order: TopicOrder;
       readonly number: number;
       readonly body: string;
+      /** For the order `total`: how many such posts the topic has had, including this one. */
+      readonly totalCount?: number;
       /** The post as received, for machines that missed it; null if it is in the log or is unordered. */
       readonly post: TopicPost | null;
     }

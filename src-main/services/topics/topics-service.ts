@@ -4,10 +4,10 @@ import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
-import { provenanceOf } from '../common/provenance.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { provenanceOf } from '../common/provenance.ts';
 import type { Replica } from '../replica/replica.ts';
-import { TopicCursor, sequenceSourceOf } from './topic-cursor.ts';
+import { sequenceSourceOf, TopicCursor, totalCountFields } from './topic-cursor.ts';
 import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
 import type { Topics } from './topics.ts';
 
@@ -47,7 +47,7 @@ export function createTopicsService(
     subscribe: ({ topic, sinceMs, from: number, cursor: resumed }, { signal }) => {
       let read = resumed;
       return fromEachPeer(holder, signal, async function* ({ topics, membership }, until) {
-        const cursor = new TopicCursor(read);
+        const cursor = read ? new TopicCursor(read) : new TopicCursor(topics.cursorBeforeHistory(topic), Date.now());
         const start = (history: TopicHistory): number => {
           const first = history.end - history.items.length;
           if (read !== undefined) return first;
@@ -61,8 +61,10 @@ export function createTopicsService(
         for await (const items of topics.listen(topic, start, until))
           for (const item of items) {
             if (item === 'listening') yield { type: 'listening', cursor: cursor.read };
-            else if (typeof item === 'number') yield { type: 'missed', sender: null, count: item };
-            else for (const delivered of cursor.advance(item)) yield toSubscriberEvent(membership, delivered);
+            else if (typeof item === 'number') {
+              cursor.dropped(item);
+              yield { type: 'missed', sender: null, count: item };
+            } else for (const delivered of cursor.advance(item)) yield toSubscriberEvent(membership, delivered);
           }
         read = cursor.read;
       });
@@ -73,9 +75,18 @@ export function createTopicsService(
 function toSubscriberEvent(membership: MembershipSet, item: TopicHistoryItem): TopicEvent {
   const sender = nodeRef(membership, item.sender);
   if (item.type === 'missed') return { type: 'missed', sender, count: item.count };
-  const { at, order, number, body } = item;
+  const { at, order, number, body, totalCount } = item;
   const source = sequenceSourceOf(item);
-  return { type: 'post', sender, at, order, number, body, ...(source === undefined ? {} : { source }) };
+  return {
+    type: 'post',
+    sender,
+    at,
+    order,
+    number,
+    body,
+    ...(source === undefined ? {} : { source }),
+    ...(totalCount !== undefined && { cursor: totalCountFields(number, totalCount) }),
+  };
 }
 
 function topicViews({ topics, membership }: TopicsDependencies): TopicView[] {

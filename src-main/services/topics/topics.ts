@@ -1,23 +1,21 @@
-import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { kvKey, slot, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { revisionOf, type KvChange } from '../../core/kv/records.ts';
+import { level34 } from '../../core/levels/feature-levels.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { TopicOrderBuffer, type TopicDelivery, type TopicPost } from '../../core/topics/topic-order-buffer.ts';
 import type { RequestOf } from '../../formats/request-type.ts';
-import { requests, postsPerMessageMax } from '../../formats/requests.ts';
+import { postsPerMessageMax, requests } from '../../formats/requests.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Signer } from '../../swarm/signature.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
 import type { Replica } from '../replica/replica.ts';
-import { SubscriberCounts } from './subscriber-counts.ts';
-import { TopicHistory, type TopicHistoryItem } from './topic-history.ts';
-import { level34 } from '../../core/levels/feature-levels.ts';
 import {
   bodyBytesMax,
   checkBodySize,
@@ -30,6 +28,9 @@ import {
   unorderedSource,
   type AddressedPost,
 } from './post-codec.ts';
+import { SubscriberCounts } from './subscriber-counts.ts';
+import { sequenceSourceOf, totalCountFields } from './topic-cursor.ts';
+import { TopicHistory, type TopicHistoryItem } from './topic-history.ts';
 
 export const postsTopic = 'skein/posts/1';
 /** Posts with the order `total` are stored as changes of one key per topic. */
@@ -126,6 +127,15 @@ export class Topics {
   /** This machine's history of each topic, by name. */
   get histories(): ReadonlyMap<string, TopicHistory> {
     return new Map([...this.#topics].map(([name, { history }]) => [name, history]));
+  }
+
+  /** The cursor of a subscriber that starts before the retained posts. */
+  cursorBeforeHistory(name: string): Record<string, number> {
+    const { feed, history } = this.#topic(name);
+    const retained = new Set(history.items.map((item) => item.type === 'post' && sequenceSourceOf(item)));
+    const total = this.#options.replica.state().kv.get(kvKey(`${keyPrefix}${name}`));
+    const marks = Object.entries(feed.marks).filter(([source]) => !retained.has(source));
+    return { ...Object.fromEntries(marks), ...totalCountFields(0, total?.version ?? 0) };
   }
 
   /** Returns the post's number. Throws if publication cannot be confirmed. */
@@ -299,8 +309,17 @@ export class Topics {
     for (const change of changes) {
       this.#revision = Math.max(this.#revision, revisionOf(change));
       if (change.type !== 'put' || !change.entry.key.startsWith(keyPrefix)) continue;
-      const { key, by: sender, at, revision: number, value: body } = change.entry;
-      this.#append(key.slice(keyPrefix.length), { type: 'post', order: 'total', post: null, sender, at, number, body });
+      const { key, by: sender, at, revision: number, value: body, version: totalCount } = change.entry;
+      this.#append(key.slice(keyPrefix.length), {
+        type: 'post',
+        order: 'total',
+        post: null,
+        sender,
+        at,
+        number,
+        body,
+        totalCount,
+      });
     }
   }
 

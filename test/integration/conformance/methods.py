@@ -39,6 +39,8 @@ class Methods(unittest.TestCase):
             self.fails("precondition-failed", skein.lock("t", timeout=0).__enter__)
             threading.Timer(0.2, stop.set).start()
             self.fails("cancelled", skein.lock("t", stop=stop).__enter__)
+        stop.clear()
+        self.fails("cancelled", skein.latch, "t", lambda lock: (stop.set(), lock.lost.wait()), stop=stop)
         for _ in range(2):
             self.fails("timed-out", skein.barrier("t", 2, timeout=0.3).__enter__)
 

@@ -65,7 +65,7 @@ const holder = (operation: 'hold' | 'latch') =>
       expectToGoOn: () =>
         eventually(() => {
           expect(program.errors()).toMatch(/(is|was) lost/);
-          if (operation === 'hold') expect([1, 5]).toContain(program.exit());
+          if (operation === 'hold') expect(program.exit()).toBe(name.startsWith('cli') ? 5 : 1);
           else expect(Number(program.lines()[1])).toBeGreaterThan(Number(program.lines()[0]));
         }),
       expectNothingLeft: () => other.lock(name, () => null, { waitMs: 45_000 }),

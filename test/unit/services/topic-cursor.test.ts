@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nodeId, wallTime } from '../../../shared/domain/ids.ts';
-import { TopicCursor } from '../../../src-main/services/topics/topic-cursor.ts';
+import { TopicCursor, totalCountFields } from '../../../src-main/services/topics/topic-cursor.ts';
 import type { TopicHistoryItem } from '../../../src-main/services/topics/topic-history.ts';
 
 const sender = nodeId('ada');
@@ -30,4 +30,12 @@ it('skips what was read from each source, and takes a new run of a sender for a 
 
 it('reports how many posts were lost while the subscriber was away', () => {
   expect(seen(new TopicCursor({ 'ada#1': 2 }), post('ada#1', 7), post('ada#1', 8))).toEqual([4, 'ada#1 7', 'ada#1 8']);
+});
+
+it('counts the missed posts of a new publisher, and of the order total', () => {
+  expect(seen(new TopicCursor({}), post('ben#2', 4))).toEqual([3, 'ben#2 4']);
+  const total = { ...post('', 90), order: 'total', totalCount: 12 } as TopicHistoryItem;
+  expect(seen(new TopicCursor({ total: 40, ...totalCountFields(40, 5) }), total)[0]).toBe(6);
+  // An older client has not kept the count.
+  expect(seen(new TopicCursor({ total: 80, ...totalCountFields(40, 5) }), total)).toHaveLength(1);
 });

@@ -58,8 +58,8 @@ async function runBarrier(context: CliContext, flags: BarrierFlags, name: string
 
 function describe({ place, round, arrived, away }: BarrierState, parties: number): string {
   if (place === 'inside' && round === 0) return `${arrived} of ${parties} have arrived.`;
-  if (place !== 'finished' || away === 0) return '';
-  return `Waiting for ${formatCountOf(away, 'participant')} whose machine went away. Press Ctrl+C to stop waiting.`;
+  if (place !== 'finished' || away.length === 0) return '';
+  return `Waiting for ${formatCountOf(away.length, 'participant')} whose machine went away. Press Ctrl+C to stop waiting.`;
 }
 
 async function runCommand(context: CliContext, argv: readonly string[]): Promise<number> {

@@ -37,6 +37,10 @@ interface Consumer {
 export async function takeFromQueue(context: CliContext, flags: TakeFlags, queue: string): Promise<number> {
   const jobs = parseIntegerOption('--jobs', flags.jobs, 1, jobsMax) ?? 1;
   const timeoutMs = flags.timeout === undefined ? undefined : parseDuration(flags.timeout, '--timeout');
+  if (context.command === null && (jobs > 1 || (flags.timeout ?? flags.untilEmpty) !== undefined))
+    context.note(
+      'skein: --jobs, --timeout and --until-empty need a command. To print all messages: --until-empty -- cat',
+    );
   return withConfirmedOutput(context, (output) => {
     const consumer = { context, queue, output, signal: output.signal };
     return context.command === null ? printOne(consumer) : runAll(consumer, jobs, timeoutMs, flags.untilEmpty === true);

@@ -98,7 +98,7 @@ async function subscribe(context: CliContext, flags: SubscribeFlags, name: strin
       else if (event.type === 'missed') {
         if (!context.outJson('TopicNews', event)) context.note(formatMissed(event));
       } else {
-        const { source: _source, ...post } = event;
+        const { source: _source, cursor: _cursor, ...post } = event;
         if (!(await print('TopicNews', post, `${post.sender.name}\t${post.body.replaceAll('\n', '\\n')}`))) break;
       }
     }

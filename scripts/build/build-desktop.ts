@@ -2,6 +2,7 @@
  * Bundles the desktop app: the main process, the preload script, the node process with its spawn helper and worker
  * thread, and the CLI.
  */
+import { globSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -89,6 +90,9 @@ async function buildInto(into: string, chosen: readonly Bundle[]): Promise<reado
   for (const bundle of chosen) await build(viteConfigFor(bundle, into));
   // The example job files are the node's built-in recipes.
   if (folders.has('node')) await cp(join(root, 'examples', 'jobs'), join(into, 'node', 'jobs'), { recursive: true });
+  const services = join(root, 'src-main', 'services');
+  for (const script of folders.has('node') ? globSync('programs/*/scripts/*.*', { cwd: services }) : [])
+    await cp(join(services, script), join(into, 'node', script));
   if (folders.has('node')) await copyNodePty(join(into, 'node', 'node-pty'));
   return chosen.map((bundle) => join(into, bundle.file));
 }

@@ -1,20 +1,21 @@
 import { eventIterator } from '@orpc/contract';
-import * as z from 'zod/mini';
 import {
+  allowlistEntriesMax,
   consentsMax,
   filesPerSecondMin,
-  sharedMemoryMin,
-  allowlistEntriesMax,
   programCharsMax,
+  sharedMemoryMin,
 } from '../domain/accept-limits.ts';
 import { allowedNameCharsMax } from '../domain/allowed-commands.ts';
-import { noSharingConditions } from '../domain/sharing-conditions.ts';
 import { absences, coordinationPins, roles } from '../domain/member.ts';
+import { noSharingConditions } from '../domain/sharing-conditions.ts';
+import { taskStates } from '../domain/task.ts';
 import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
+import { knownProgramSchema } from './known-programs.ts';
 import { loads } from './machine-load.ts';
 import { machineStatusSchema } from './machine-status.ts';
-import { taskStates } from '../domain/task.ts';
 import { taskStatusSchema } from './task-status.ts';
+import * as z from 'zod/mini';
 
 export const acceptSchema = z.discriminatedUnion('from', [
   z.object({ from: z.literal('nobody') }),
@@ -132,6 +133,8 @@ export const peers = {
   connect: procedure.input(z.object({ address: z.string().check(z.maxLength(300)) })).output(nodeRefSchema),
   /** Returns the load history of machines, for the last day at most. */
   loads,
+  /** The programs that a job can name in `uses`, and how to install them. */
+  knownPrograms: procedure.output(z.array(knownProgramSchema)),
   /**
    * Asks a machine whether it has these executables, and their versions; null where it does not tell. A machine answers
    * only members whose tasks it accepts.

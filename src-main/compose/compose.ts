@@ -1,31 +1,33 @@
-import type { Invitation } from '../../shared/contract/swarm.ts';
-import { ok, unwrapResult } from '../../shared/domain/failure.ts';
 import { arch, hostname, platform } from 'node:os';
 import { join } from 'node:path';
+import type { Invitation } from '../../shared/contract/swarm.ts';
+import { ok, unwrapResult } from '../../shared/domain/failure.ts';
 import { english, type Text } from '../../shared/language/message.ts';
 import { openContentStore } from '../adapters/disk/file-content-store.ts';
 import { lockFile } from '../adapters/disk/process-lock.ts';
 import { openSpaceReserve } from '../adapters/disk/space-reserve.ts';
 import { rememberAddresses } from '../adapters/libp2p/address-book.ts';
 import { openIdentity } from '../adapters/libp2p/identity.ts';
-import { createInviter, type IssuedInvitation, type Inviter } from '../adapters/libp2p/inviter.ts';
+import { createInviter, type Inviter, type IssuedInvitation } from '../adapters/libp2p/inviter.ts';
 import { joinWithLink } from '../adapters/libp2p/join.ts';
 import { usableLinks } from '../adapters/libp2p/local-addresses.ts';
 import { probeMulticast } from '../adapters/libp2p/multicast-probe.ts';
-import { SimulatedCable } from '../adapters/libp2p/simulated-cable.ts';
 import { NearbyPairing } from '../adapters/libp2p/nearby-pairing.ts';
-import { bubblewrap } from '../adapters/process/bubblewrap.ts';
-import { cloneFile } from '../adapters/process/clone-file.ts';
-import { flushFileSystem } from '../adapters/process/flush-file-system.ts';
+import { SimulatedCable } from '../adapters/libp2p/simulated-cable.ts';
 import { createAutostartSwitch } from '../adapters/process/autostart-switch.ts';
+import { bubblewrap } from '../adapters/process/bubblewrap.ts';
+import { ChildProcessRunner } from '../adapters/process/child-process-runner.ts';
+import { cloneFile } from '../adapters/process/clone-file.ts';
+import { desktopFileManager } from '../adapters/process/file-manager.ts';
+import { flushFileSystem } from '../adapters/process/flush-file-system.ts';
 import { hasLogind } from '../adapters/process/logind-signals.ts';
 import { usedMemoryBytes } from '../adapters/process/machine-memory.ts';
 import { createOwnerActivityProbe } from '../adapters/process/owner-activity.ts';
-import { ChildProcessRunner } from '../adapters/process/child-process-runner.ts';
 import { inhibitIdleSleep } from '../adapters/process/sleep-inhibitor.ts';
 import { watchSleep } from '../adapters/process/sleep-watch.ts';
 import { localSockets } from '../adapters/system/local-sockets.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
+import { createProcedureTable } from '../api/procedure-table.ts';
 import type {
   BulkOutput,
   ResultDownload,
@@ -34,39 +36,38 @@ import type {
   UploadHandler,
 } from '../api/service-interfaces.ts';
 import type { Logger } from '../ports/logger.ts';
+import type { AttachToTask } from '../ports/task-attachment.ts';
 import { createServiceCalls } from '../services/calls/service-calls.ts';
-import { DiskMonitor } from '../services/disk/disk-monitor.ts';
 import { ChangeNotifier } from '../services/common/live-view.ts';
-import { chooseWorkspacesFolder } from '../services/files/workspaces/workspaces-folder.ts';
-import type { RunningPeer } from '../services/running-peer.ts';
-import { PairingRequests } from '../services/swarm/pairing-requests.ts';
-import { PeerLifecycle } from '../services/peer-lifecycle.ts';
-import { createHost } from '../services/swarm/host-service.ts';
-import { SharingMonitor } from '../services/swarm/sharing-monitor.ts';
-import { effectivePolicy, PolicyFile } from '../services/swarm/owner-policy.ts';
-import { RecentFolders } from '../services/files/inputs/recent-folders.ts';
+import { version } from '../services/common/version.ts';
 import { BlobQuota } from '../services/disk/blob-quota.ts';
+import { DiskMonitor } from '../services/disk/disk-monitor.ts';
 import { Retention } from '../services/disk/retention.ts';
+import { CopyStore } from '../services/files/copies/copy-store.ts';
+import { createTakeUpload } from '../services/files/inputs/browser-uploads.ts';
+import { RecentFolders } from '../services/files/inputs/recent-folders.ts';
+import { createResultDownload } from '../services/files/results-service.ts';
+import { chooseWorkspacesFolder } from '../services/files/workspaces/workspaces-folder.ts';
+import { Workspaces } from '../services/files/workspaces/workspaces.ts';
+import { createAttachToTask } from '../services/jobs/attach/attach-to-task.ts';
+import { createBulkOutput } from '../services/jobs/output/bulk-output.ts';
 import { SandboxPolicy } from '../services/jobs/run/sandbox-policy.ts';
 import { LoadHistory } from '../services/load/load-history.ts';
 import { StayAwake } from '../services/load/stay-awake.ts';
-import { createBulkOutput } from '../services/jobs/output/bulk-output.ts';
-import { createResultDownload } from '../services/files/results-service.ts';
-import { createTakeUpload } from '../services/files/inputs/browser-uploads.ts';
+import { PeerLifecycle } from '../services/peer-lifecycle.ts';
 import { MessageDeliveries } from '../services/queues/message-deliveries.ts';
+import type { RunningPeer } from '../services/running-peer.ts';
 import { createServices } from '../services/services.ts';
-import { findSwarmHome, restrictHomePermissions, reserveFolders } from '../services/swarm/swarm-home.ts';
+import { createHost } from '../services/swarm/host-service.ts';
+import { ManagedMachine } from '../services/swarm/managed-machine.ts';
+import { effectivePolicy, PolicyFile } from '../services/swarm/owner-policy.ts';
+import { PairingRequests } from '../services/swarm/pairing-requests.ts';
+import { SharingMonitor } from '../services/swarm/sharing-monitor.ts';
+import { findSwarmHome, reserveFolders, restrictHomePermissions } from '../services/swarm/swarm-home.ts';
 import { foundSwarm, openMembership, saveMembership } from '../swarm/membership-file.ts';
-import { version } from '../services/common/version.ts';
 import { omitUndefined, type MachineContext, type SkeinOptions } from './consensus.ts';
 import { openPeer } from './peer.ts';
-import { desktopFileManager } from '../adapters/process/file-manager.ts';
-import type { AttachToTask } from '../ports/task-attachment.ts';
-import { CopyStore } from '../services/files/copies/copy-store.ts';
-import { Workspaces } from '../services/files/workspaces/workspaces.ts';
-import { createAttachToTask } from '../services/jobs/attach/attach-to-task.ts';
-import { ManagedMachine } from '../services/swarm/managed-machine.ts';
-import { createProcedureTable } from '../api/procedure-table.ts';
+import { createProgramRegistry } from './programs.ts';
 
 export { openJsonLogger } from '../adapters/system/json-logger.ts';
 export type { SkeinOptions } from './consensus.ts';
@@ -200,6 +201,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
     });
     await managed.load();
     const machine: MachineContext = {
+      programs: createProgramRegistry(options.programs),
       managed,
       options,
       disk,

@@ -1,64 +1,66 @@
+import { unwrapResult, type Result } from '../../shared/domain/failure.ts';
+import type { NodeId } from '../../shared/domain/ids.ts';
+import type { Installation } from '../../shared/domain/installation.ts';
 import type { Role } from '../../shared/domain/member.ts';
+import { msg } from '../../shared/language/msg.ts';
 import type { Identity } from '../adapters/libp2p/identity.ts';
+import { createSkeinNetwork, type SkeinNetwork } from '../adapters/libp2p/network.ts';
 import type { SimulatedCable } from '../adapters/libp2p/simulated-cable.ts';
-import { createSkeinNetwork } from '../adapters/libp2p/network.ts';
 import type { ChildProcessRunner } from '../adapters/process/child-process-runner.ts';
 import { systemClock, systemSeed } from '../adapters/system/system-clock.ts';
-import { createNode } from '../core/node/node.ts';
 import type { NodeTiming } from '../core/machine/timing.ts';
+import type { RecoveredNodeData } from '../core/node/messages.ts';
+import { createNode } from '../core/node/node.ts';
+import type { ContentStore } from '../ports/content-store.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { WakeOnLan } from '../ports/wake-on-lan.ts';
 import { createBatcher } from '../runtime/batcher.ts';
-import { createDriver } from '../runtime/driver.ts';
+import { createDriver, type Driver } from '../runtime/driver.ts';
 import { writeFoundingSnapshot } from '../runtime/journal-bootstrap.ts';
 import { ReadIndex } from '../runtime/read-index.ts';
 import { RequestTracker } from '../runtime/request-tracker.ts';
+import type { ChangeNotifier } from '../services/common/live-view.ts';
+import { selfRemoved } from '../services/common/member-removal.ts';
+import { nodeRef } from '../services/common/name-resolution.ts';
+import type { NodeRecord } from '../services/common/node-record.ts';
 import { PeerRpc } from '../services/common/peer-rpc.ts';
-import { divergenceFailure } from '../services/consensus/divergence-format.ts';
-import { outdatedFailure } from '../services/swarm/version-messages.ts';
-import { ActivityFeed } from '../services/swarm/activity-feed.ts';
-import { NodeReplica } from '../services/replica/node-replica.ts';
 import { CoordinationHistory } from '../services/consensus/coordination-history.ts';
+import { divergenceFailure } from '../services/consensus/divergence-format.ts';
+import { openUptimeEvidence, type UptimeEvidenceFile } from '../services/consensus/uptime-evidence-file.ts';
+import type { DiskMonitor, DiskState } from '../services/disk/disk-monitor.ts';
+import type { Retention } from '../services/disk/retention.ts';
 import { DiskTiming, timedJournal } from '../services/disk/sync-latency.ts';
-import { postsTopic } from '../services/topics/topics.ts';
+import type { CopyStore } from '../services/files/copies/copy-store.ts';
 import { blobServices } from '../services/files/transfer/blob-exchange.ts';
 import { transferTopic } from '../services/files/transfer/transfer-progress.ts';
+import type { Workspaces } from '../services/files/workspaces/workspaces.ts';
 import type { SandboxPolicy } from '../services/jobs/run/sandbox-policy.ts';
-import { loadTopic } from '../services/swarm/peer-hints.ts';
-import type { Retention } from '../services/disk/retention.ts';
-import type { DiskMonitor, DiskState } from '../services/disk/disk-monitor.ts';
-import { type UptimeEvidenceFile, openUptimeEvidence } from '../services/consensus/uptime-evidence-file.ts';
-import type { ChangeNotifier } from '../services/common/live-view.ts';
-import { nodeRef } from '../services/common/name-resolution.ts';
-import { selfRemoved } from '../services/common/member-removal.ts';
-import type { PeerOpening } from '../services/peer-lifecycle.ts';
 import type { LoadHistory } from '../services/load/load-history.ts';
 import type { StayAwake } from '../services/load/stay-awake.ts';
+import type { PeerOpening } from '../services/peer-lifecycle.ts';
+import type { ProgramRegistry } from '../services/programs/program-registry.ts';
+import type { Program } from '../services/programs/program.ts';
+import { NodeReplica } from '../services/replica/node-replica.ts';
+import { ActivityFeed } from '../services/swarm/activity-feed.ts';
 import type { HostOptions } from '../services/swarm/host-service.ts';
-import type { SharingMonitor } from '../services/swarm/sharing-monitor.ts';
-import type { PolicyFile } from '../services/swarm/owner-policy.ts';
-import { autosaveMembership, saveMembership } from '../swarm/membership-file.ts';
-import { openNodeStorage } from './node-storage.ts';
-import { type Result, unwrapResult } from '../../shared/domain/failure.ts';
-import type { NodeId } from '../../shared/domain/ids.ts';
-import { msg } from '../../shared/language/msg.ts';
-import type { SkeinNetwork } from '../adapters/libp2p/network.ts';
-import type { RecoveredNodeData } from '../core/node/messages.ts';
-import type { ContentStore } from '../ports/content-store.ts';
-import type { Driver } from '../runtime/driver.ts';
-import type { MembershipSet } from '../swarm/membership-set.ts';
-import type { NodeRecord } from '../services/common/node-record.ts';
-import type { CopyStore } from '../services/files/copies/copy-store.ts';
-import type { Workspaces } from '../services/files/workspaces/workspaces.ts';
 import type { ManagedMachine } from '../services/swarm/managed-machine.ts';
-import type { Installation } from '../../shared/domain/installation.ts';
+import type { PolicyFile } from '../services/swarm/owner-policy.ts';
+import { loadTopic } from '../services/swarm/peer-hints.ts';
+import type { SharingMonitor } from '../services/swarm/sharing-monitor.ts';
+import { outdatedFailure } from '../services/swarm/version-messages.ts';
+import { postsTopic } from '../services/topics/topics.ts';
+import { autosaveMembership, saveMembership } from '../swarm/membership-file.ts';
+import type { MembershipSet } from '../swarm/membership-set.ts';
+import { openNodeStorage } from './node-storage.ts';
 
 export interface SkeinOptions {
   /** State directory; created when missing. One process at a time. */
   readonly home: string;
   /** The machine's name; defaults to its host name. */
   readonly name?: string;
+  /** In addition to the built-in ones. */
+  readonly programs?: readonly Program[];
   /** The address to listen on for other machines; defaults to all addresses. */
   readonly listenHost?: string;
   readonly port?: number;
@@ -92,6 +94,7 @@ const foundingRank = 100;
 
 /** The components of this machine that are independent of its swarm membership. */
 export interface MachineContext {
+  readonly programs: ProgramRegistry;
   readonly managed: ManagedMachine;
   readonly options: SkeinOptions;
   readonly retention: Retention;

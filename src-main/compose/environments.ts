@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { restrictsCommands } from '../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import { runTool } from '../adapters/process/local-tool.ts';
-import { programPath } from '../adapters/system/executable-search.ts';
 import { glibcVersion } from '../adapters/system/glibc-version.ts';
 import { systemClock as clock } from '../adapters/system/system-clock.ts';
 import type { EnvironmentParts } from '../services/environments/environment-parts.ts';
@@ -15,9 +14,10 @@ import type { BlobExchange } from '../services/files/transfer/blob-exchange.ts';
 import { policyRejectionReason } from '../services/jobs/run/task-executor.ts';
 import type { MachineContext } from './consensus.ts';
 import type { StackWithJobs } from './job-logs.ts';
+import { createExecutableLookup } from './programs.ts';
 
 export function createEnvironmentParts(
-  { options, store, logger, disk, policy, confinement, workspaces, changes }: MachineContext,
+  { options, store, logger, disk, policy, confinement, workspaces, changes, programs }: MachineContext,
   { self, rpc, network, membership }: StackWithJobs,
   home: string,
   exchange: BlobExchange,
@@ -29,7 +29,8 @@ export function createEnvironmentParts(
     cache,
     rpc,
     clock,
-    programPath,
+    programs,
+    programPath: createExecutableLookup({ programs, confinement }).programPath,
     runTool,
     takes: (bytes: number) => disk.canAccept(bytes),
   };
@@ -47,6 +48,7 @@ export function createEnvironmentParts(
     ) === null;
   return {
     rpc,
+    programs,
     checker: new ProgramChecker({ ...common, accepts }),
     environments: new Environments({ ...common, downloader, workspaces, glibc: glibcVersion }),
     packages: new PackageExchange({

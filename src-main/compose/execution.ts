@@ -1,26 +1,25 @@
 import { mayProbeVersion } from '../../shared/domain/accept-limits.ts';
-import { detectExecutableVersion } from '../adapters/process/executable-version.ts';
-import { hasProgram, programPath } from '../adapters/system/executable-search.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import type { MemoryReports } from '../services/jobs/assign/memory-reports.ts';
 import type { SchedulingView } from '../services/jobs/assign/scheduling-view.ts';
-import type { JobStores } from '../services/jobs/log/job-store.ts';
-import { TaskExecutor, policyRejectionReason } from '../services/jobs/run/task-executor.ts';
+import type { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
 import { ExecutableProbe } from '../services/jobs/executable-probe.ts';
+import type { JobStores } from '../services/jobs/log/job-store.ts';
 import type { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
+import type { GpuAllocator } from '../services/jobs/run/gpu-allocator.ts';
+import { policyRejectionReason, TaskExecutor } from '../services/jobs/run/task-executor.ts';
+import type { TaskServices } from '../services/jobs/run/task-services.ts';
 import { withLoadRecording } from '../services/load/load-recording-runner.ts';
 import type { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
-import { effectivePolicy } from '../services/swarm/owner-policy.ts';
 import type { SessionManager } from '../services/replica/session-manager.ts';
-import { type MachineContext } from './consensus.ts';
-import { type StackWithJobs } from './job-logs.ts';
-import { type FileParts } from './file-transfer.ts';
-import type { GpuAllocator } from '../services/jobs/run/gpu-allocator.ts';
-import type { TaskServices } from '../services/jobs/run/task-services.ts';
-import type { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
+import { effectivePolicy } from '../services/swarm/owner-policy.ts';
+import type { MachineContext } from './consensus.ts';
+import type { FileParts } from './file-transfer.ts';
+import type { StackWithJobs } from './job-logs.ts';
+import { createExecutableLookup } from './programs.ts';
 
 export function createExecutor(
-  { policy, sharing, runner, confinement, logger, store, load, stayAwake, workspaces, disk }: MachineContext,
+  { policy, sharing, runner, confinement, logger, store, load, stayAwake, workspaces, disk, programs }: MachineContext,
   { self, replica, network, membership }: StackWithJobs,
   parts: Pick<
     FileParts,
@@ -61,9 +60,8 @@ export function createExecutor(
     runner: stayAwake.watchRunner(withLoadRecording(runner, load)),
     meter: runner,
     confinement,
-    hasProgram,
-    programPath,
-    versionOf: confinement.guardVersionProbe(detectExecutableVersion),
+    programs,
+    ...createExecutableLookup({ programs, confinement }),
     clock: systemClock,
     logger,
     killGraceMs: parts.sessionManager.graceMs,
@@ -76,13 +74,12 @@ export function createExecutor(
 }
 
 export function createExecutableProbe(
-  { policy, confinement }: MachineContext,
+  { policy, confinement, programs }: MachineContext,
   { self, network, rpc, membership }: StackWithJobs,
 ): ExecutableProbe {
   return new ExecutableProbe({
     self,
-    hasProgram,
-    versionOf: confinement.guardVersionProbe(detectExecutableVersion),
+    ...createExecutableLookup({ programs, confinement }),
     rpc,
     connected: () => network.transport.connected(),
     accepts: (id) =>

@@ -122,7 +122,7 @@ export function createFileParts(
     changed: () => changes.changed(),
   };
   const transfers = new TransferProgressTracker({ ...gossip, self });
-  const progress = new TaskProgress({ ...gossip, outputFiles });
+  const progress = new TaskProgress({ ...gossip, outputFiles, programs: machine.programs });
   const tails = new TailStore(home.tails, logger);
   const isRemoved = (id: NodeId): boolean => membership.formerMember(id) !== undefined;
   const isAway = (id: JobId): boolean => {
@@ -132,7 +132,7 @@ export function createFileParts(
   const takes = (bytes: number): Promise<boolean> => disk.canAccept(bytes);
   const environmentParts = createEnvironmentParts(machine, stack, home.root, exchange);
   const tools = withDownloadedTools({ ...environmentParts, self, runTool, runner, env: baseEnvironment });
-  const pieces = new Pieces({ home: home.pieces, store, runTool: tools });
+  const pieces = new Pieces({ home: home.pieces, store, runTool: tools, formats: machine.programs.formats });
   const absentInputs = new AbsentInputs(common);
   const inputReader = new InputReader({ ...common, signer: identity, pieces, absent: absentInputs, takes });
   const parts = new ManifestParts({

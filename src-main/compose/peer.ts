@@ -1,69 +1,68 @@
-import { unwrapResult } from '../../shared/domain/failure.ts';
 import { join } from 'node:path';
+import { unwrapResult } from '../../shared/domain/failure.ts';
+import { gpuVariablesOf } from '../../shared/domain/gpu-variables.ts';
+import { findGpus, gpuNames, readGpuUsage } from '../adapters/process/gpus.ts';
 import { graphicsCards } from '../adapters/process/graphics-cards.ts';
-import { watchConnections } from '../services/common/watch-connections.ts';
-import { isOnWifi } from '../adapters/system/wireless.ts';
+import { runTool } from '../adapters/process/local-tool.ts';
+import { localSockets } from '../adapters/system/local-sockets.ts';
 import { createAttributeProbe } from '../adapters/system/machine-attributes.ts';
-import { createWakeOnLan } from '../adapters/system/wake-on-lan.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
+import { createWakeOnLan } from '../adapters/system/wake-on-lan.ts';
+import { isOnWifi } from '../adapters/system/wireless.ts';
 import type { Capacity } from '../core/state-machine/command.ts';
-import { removeStaleWorkFolders } from '../services/files/task-folders/attempt-folder-retention.ts';
-import { fetchDeferredResults } from '../services/files/results/fetch-deferred-results.ts';
-import { JobUploads } from '../services/files/inputs/job-uploads.ts';
-import { BrowserUploads } from '../services/files/inputs/browser-uploads.ts';
-import { MemoryReports } from '../services/jobs/assign/memory-reports.ts';
-import type { TaskExecutor } from '../services/jobs/run/task-executor.ts';
+import type { WakeOnLan } from '../ports/wake-on-lan.ts';
+import type { SwarmHome } from '../services/common/home-paths.ts';
+import { nodeRef } from '../services/common/name-resolution.ts';
+import { beginBoot } from '../services/common/node-record.ts';
+import { watchConnections } from '../services/common/watch-connections.ts';
+import { OwnDhtRecords } from '../services/dht/own-dht-records.ts';
 import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
+import { Drills } from '../services/drills/drills.ts';
+import { BrowserUploads } from '../services/files/inputs/browser-uploads.ts';
+import { JobUploads } from '../services/files/inputs/job-uploads.ts';
+import { fetchDeferredResults } from '../services/files/results/fetch-deferred-results.ts';
+import { removeStaleWorkFolders } from '../services/files/task-folders/attempt-folder-retention.ts';
+import { MemoryReports } from '../services/jobs/assign/memory-reports.ts';
+import { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
+import { cleanUpDeletedJobs } from '../services/jobs/delete-job.ts';
+import { JobHooks } from '../services/jobs/job-hooks.ts';
 import { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
-import { SceneReader } from '../services/jobs/submit/blender/scene-reader.ts';
+import { GpuAllocator } from '../services/jobs/run/gpu-allocator.ts';
+import type { TaskExecutor } from '../services/jobs/run/task-executor.ts';
+import { TaskServices } from '../services/jobs/run/task-services.ts';
 import { ledgerTasksOf } from '../services/jobs/submit/reuse/upstream-steps.ts';
+import { InputReadProgress } from '../services/jobs/submit/store/input-read-progress.ts';
+import { submitJob } from '../services/jobs/submit/submit-job.ts';
 import { cancelUnannounced } from '../services/jobs/submit/unannounced-jobs.ts';
+import { jobView } from '../services/jobs/views/jobs-view.ts';
 import { readTaskStatus } from '../services/jobs/views/status-facts.ts';
 import { LoadQueries } from '../services/load/load-queries.ts';
-import { nodeRef } from '../services/common/name-resolution.ts';
-import { recordDestinations } from '../services/plans/results-disk.ts';
-import type { HintExchange } from '../services/swarm/peer-hints.ts';
-import { beginBoot } from '../services/common/node-record.ts';
-import type { RunningPeer } from '../services/running-peer.ts';
-import type { OpenedPeer, PeerOpening } from '../services/peer-lifecycle.ts';
-import { Drills } from '../services/drills/drills.ts';
-import { PlanStore } from '../services/plans/plan-store.ts';
-import { PlanScheduler } from '../services/plans/plan-scheduler.ts';
-import { withoutRemovedMachines } from '../services/plans/removed-machines.ts';
-import { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
 import { ExclusiveLocks } from '../services/locks/exclusive-locks.ts';
+import { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
+import type { OpenedPeer, PeerOpening } from '../services/peer-lifecycle.ts';
+import { PlanScheduler } from '../services/plans/plan-scheduler.ts';
+import { PlanStore } from '../services/plans/plan-store.ts';
+import { withoutRemovedMachines } from '../services/plans/removed-machines.ts';
+import { recordDestinations } from '../services/plans/results-disk.ts';
 import { QuorumRecovery } from '../services/recovery/quorum-recovery.ts';
 import { RecoveryOrderStore } from '../services/recovery/recovery-order-store.ts';
 import { describeOrderChange } from '../services/recovery/recovery-view.ts';
+import { AttributePublisher } from '../services/replica/attribute-publisher.ts';
+import { SessionManager } from '../services/replica/session-manager.ts';
+import type { RunningPeer } from '../services/running-peer.ts';
 import { advertisedCapacity, advertisedWakeInfo, type CapacityContext } from '../services/swarm/advertised-capacity.ts';
 import { AutoWaker } from '../services/swarm/auto-waker.ts';
+import type { HintExchange } from '../services/swarm/peer-hints.ts';
+import { jobUploadsOf } from '../services/swarm/swarm-home.ts';
 import { Waker } from '../services/swarm/waker.ts';
-import { AttributePublisher } from '../services/replica/attribute-publisher.ts';
-import type { WakeOnLan } from '../ports/wake-on-lan.ts';
-import { SessionManager } from '../services/replica/session-manager.ts';
-import type { SwarmHome } from '../services/common/home-paths.ts';
-import { InputReadProgress } from '../services/jobs/submit/store/input-read-progress.ts';
-import { submitJob } from '../services/jobs/submit/submit-job.ts';
-import { OwnDhtRecords } from '../services/dht/own-dht-records.ts';
 import { openConsensusStack, type ConsensusStack, type MachineContext } from './consensus.ts';
+import { createExecutableProbe, createExecutor } from './execution.ts';
+import { createFileParts, type FileParts } from './file-transfer.ts';
 import { createHints, createMachineReports } from './hints.ts';
 import { createJobs, type StackWithJobs } from './job-logs.ts';
 import { createCallParts, createMailParts, createTopics } from './messaging.ts';
-import { createFileParts, type FileParts } from './file-transfer.ts';
 import { createMessageParts } from './queues.ts';
-import { gpuVariablesOf } from '../../shared/domain/gpu-variables.ts';
-import { findGpus, gpuNames, readGpuUsage } from '../adapters/process/gpus.ts';
-import { localSockets } from '../adapters/system/local-sockets.ts';
-import { GpuAllocator } from '../services/jobs/run/gpu-allocator.ts';
-import { TaskServices } from '../services/jobs/run/task-services.ts';
-import { runTool } from '../adapters/process/local-tool.ts';
-import { JobHooks } from '../services/jobs/job-hooks.ts';
-import { jobView } from '../services/jobs/views/jobs-view.ts';
-import { createExecutableProbe, createExecutor } from './execution.ts';
-import { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
-import { cleanUpDeletedJobs } from '../services/jobs/delete-job.ts';
 import { createSendingParts } from './sending.ts';
-import { jobUploadsOf } from '../services/swarm/swarm-home.ts';
 
 /** How long a session lives without renewals. */
 const sessionTtlMs = 20_000;
@@ -152,7 +151,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     gpus,
     services: new TaskServices(localSockets, (...wanted) => calls.offers.register(...wanted), machine.logger),
   });
-  const programs = createExecutableProbe(machine, base);
+  const executables = createExecutableProbe(machine, base);
   const reach = new ReachabilityProbe({
     rpc,
     connected: () => network.transport.connected(),
@@ -361,8 +360,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     delivery,
     logs,
     inputs,
-    programs,
-    scenes: new SceneReader(runTool, systemClock),
+    executables,
     reach,
     store: machine.store,
     exchange,

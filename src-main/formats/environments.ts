@@ -1,7 +1,7 @@
 /** Package pins as they are stored and sent, and the requests with which machines share packages. */
 import * as z from 'zod/mini';
 import { packageChannel, packageSpecCharsMax, platforms } from '../../shared/domain/environment.ts';
-import { programUsesMax } from '../../shared/domain/known-programs.ts';
+import { programUsesMax } from '../../shared/domain/program-use.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { count, failureField, hashField, KiB, MiB, text } from './fields.ts';
 import { defineRequest, explained, message, noObservers } from './request-type.ts';

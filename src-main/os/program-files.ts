@@ -38,7 +38,7 @@ class ProgramFiles {
     this.#folder = folder;
     const system = `${process.platform}-${process.arch}`;
     const terminal = ['package.json', 'lib', `prebuilds/${system}`].map((name) => `node-pty/${name}`);
-    for (const name of [...helperFiles, 'jobs', ...terminal, `../native/koffi-${system}.node`])
+    for (const name of [...helperFiles, 'jobs', 'programs', ...terminal, `../native/koffi-${system}.node`])
       this.#hold(join(folder, name), name);
     const koffi = `@koromix/koffi-${system}`;
     const searched = createRequire(join(folder, 'main.js')).resolve.paths(koffi) ?? [];

@@ -16,7 +16,7 @@ it.skipIf(!hasPrograms)(
     const script = `ln -s "$(tesseract --list-langs | cut -s -d '"' -f 2)"/*.traineddata .; touch pypdfium2.py
     convert -density 300 -pointsize 14 'label:Electricity bill' -alpha off -depth 8 scan.tif
     TESSDATA_PREFIX=. PYTHONPATH=. OMP_THREAD_LIMIT=1 python3 "$0" scan.tif out.pdf; pdftotext out.pdf -`;
-    const program = join(import.meta.dirname, '../../examples/jobs/searchable-pdf.py');
+    const program = join(import.meta.dirname, '../../src-main/services/programs/ocrmypdf/scripts/searchable-pdf.py');
     expect(execFileSync('sh', ['-ec', script, program], { cwd, encoding: 'utf8' })).toContain('Electricity bill');
   },
 );

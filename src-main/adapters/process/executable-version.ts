@@ -6,14 +6,6 @@ import { resolveSpawnArguments } from '../../windows/resolve-command.ts';
 
 /** The flags tried to get an executable's version. None of them can be mistaken for a file name. */
 const versionFlags = ['--version', '-version', '-V'];
-/** Tools for which only one argument is right. With another, Blender opens its window. */
-const versionSubcommands: Readonly<Record<string, string>> = {
-  blender: '--version',
-  go: 'version',
-  openssl: 'version',
-  hugo: 'version',
-  ffmpeg: '-version',
-};
 /** A program that does not know the argument may never exit. One that does may only be slow to start. */
 const timeoutMs = { guessed: 2_000, known: 30_000 };
 const outputBytesMax = 64 * 1_024;
@@ -23,20 +15,22 @@ const cacheEntriesMax = 100;
 
 const cache = new Map<string, { readonly at: number; readonly version: Promise<string | null> }>();
 
-export const detectExecutableVersion: ExecutableVersionProbe = (program) => {
-  const now = performance.now();
-  const cached = cache.get(program);
-  if (cached !== undefined && now - cached.at < cacheMs) return cached.version;
-  cache.delete(program);
-  const [oldest] = cache.keys();
-  if (cache.size >= cacheEntriesMax && oldest !== undefined) cache.delete(oldest);
-  const version = queryVersion(program);
-  cache.set(program, { at: now, version });
-  return version;
-};
+/** `argumentOf` returns the right argument for a program's name, if that is known. */
+export const createVersionProbe =
+  (argumentOf: (name: string) => string | undefined): ExecutableVersionProbe =>
+  (program) => {
+    const now = performance.now();
+    const cached = cache.get(program);
+    if (cached !== undefined && now - cached.at < cacheMs) return cached.version;
+    cache.delete(program);
+    const [oldest] = cache.keys();
+    if (cache.size >= cacheEntriesMax && oldest !== undefined) cache.delete(oldest);
+    const version = queryVersion(program, argumentOf(basename(program).replace(/\.(exe|cmd|bat)$/i, '')));
+    cache.set(program, { at: now, version });
+    return version;
+  };
 
-async function queryVersion(program: string): Promise<string | null> {
-  const subcommand = versionSubcommands[basename(program).replace(/\.(exe|cmd|bat)$/i, '')];
+async function queryVersion(program: string, subcommand: string | undefined): Promise<string | null> {
   for (const argument of subcommand === undefined ? versionFlags : [subcommand]) {
     const version = parseVersionOutput(
       await runWithArgument(program, argument, timeoutMs[subcommand ? 'known' : 'guessed']),

@@ -1,31 +1,39 @@
 import { constants } from 'node:fs';
 import { access, stat } from 'node:fs/promises';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
-import type { ExecutableResolver, ExecutableCheck } from '../../ports/executable-lookup.ts';
+import type { ExecutableCheck, ExecutableResolver } from '../../ports/executable-lookup.ts';
 import { findCommand, hasOtherNameOnWindows, programFileNames } from '../../windows/resolve-command.ts';
-import { usualFoldersOf } from './usual-folders.ts';
+import { usualFoldersOf, type UsualFolders } from './usual-folders.ts';
 
 const fileNamesOf = (program: string): readonly string[] =>
   process.platform === 'win32' ? programFileNames(program, process.env['PATHEXT']) : [program];
 
-export const hasProgram: ExecutableCheck = async (program, path) => {
+export const hasProgram = async (
+  program: string,
+  path: string | undefined,
+  usual?: UsualFolders,
+): ReturnType<ExecutableCheck> => {
   // See `resolveSpawnArguments`.
   if (process.platform === 'win32' && program === 'cat') return true;
-  const folders = isAbsolute(program) ? [''] : path === undefined ? path : await foldersFor(program, path);
+  const folders = isAbsolute(program) ? [''] : path === undefined ? path : await foldersFor(program, path, usual);
   // An empty or relative PATH entry is resolved against the task's folder, so assume that the executable exists.
   if (folders === undefined || !folders.every((folder) => isAbsolute(join(folder, program)))) return true;
   return (await find(program, folders, mayBeFile)) !== null;
 };
 
-export const programPath: ExecutableResolver = async (program, path) => {
-  const folders = (await foldersFor(program, path)).filter((folder) => isAbsolute(folder));
+export const programPath = async (
+  program: string,
+  path: string,
+  usual?: UsualFolders,
+): ReturnType<ExecutableResolver> => {
+  const folders = (await foldersFor(program, path, usual)).filter((folder) => isAbsolute(folder));
   return { folders: folders.join(delimiter), file: await find(program, folders, isExecutable) };
 };
 
 /** A program that is only in its usual folder is added to the end of the node's PATH, so that whatever starts it finds it. */
-async function foldersFor(program: string, path: string): Promise<readonly string[]> {
+async function foldersFor(program: string, path: string, patterns: UsualFolders): Promise<readonly string[]> {
   const folders = path.split(delimiter);
-  const usual = path === process.env['PATH'] ? await usualFoldersOf(program) : [];
+  const usual = path === process.env['PATH'] ? await usualFoldersOf(patterns) : [];
   if (usual.length === 0 || (await find(program, folders, isExecutable)) !== null) return folders;
   const file = await find(program, usual, isExecutable);
   if (file !== null) process.env['PATH'] = [...folders, dirname(file)].join(delimiter);

@@ -2,16 +2,18 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { knownPrograms } from '../../../shared/domain/known-programs.ts';
+
+/** Patterns by platform. */
+export type UsualFolders = Readonly<Record<string, readonly string[]>> | undefined;
 
 /** The existing folders among those in which a program is usually installed. Of similar names, the highest version is first. */
 export async function usualFoldersOf(
-  program: string,
+  patterns: UsualFolders,
   platform = process.platform,
   env = process.env,
 ): Promise<string[]> {
   const found: string[] = [];
-  for (const pattern of knownPrograms.get(program)?.folders?.[platform] ?? []) {
+  for (const pattern of patterns?.[platform] ?? []) {
     const [first = '', ...names] = pattern.split('/');
     let folders = [first.startsWith('$') ? (env[first.slice(1)] ?? []) : '/'].flat();
     for (const name of names) folders = (await Promise.all(folders.map((folder) => matching(folder, name)))).flat();

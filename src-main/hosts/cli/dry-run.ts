@@ -1,12 +1,12 @@
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { english } from '../../../shared/language/message.ts';
 import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import { formatArgv, formatCountOf } from './format.ts';
-import { withColourConfig } from './submit-job.ts';
+import { withCallerVariables } from './submit-job.ts';
 
 type DryRun = Awaited<ReturnType<SkeinClient['tasks']['dryRun']>>;
 
@@ -44,7 +44,7 @@ const predecessorsOf = ({ after, submission }: Step): readonly string[] => [
 async function previewStep(context: CliContext, step: Step): Promise<DryRun | null> {
   const { client } = await context.node();
   try {
-    return await client.tasks.dryRun(withColourConfig(context, step.submission));
+    return await client.tasks.dryRun(await withCallerVariables(context, step.submission));
   } catch (error) {
     const { code, message } = context.failureOf(error);
     if (code === 'already-exists' && step.submission.newOnly === true)

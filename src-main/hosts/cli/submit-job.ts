@@ -3,9 +3,9 @@ import { namingJob, submitJob, type Submitted } from '../../../shared/contract/s
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
-import { rendersProject } from '../../../shared/domain/known-programs.ts';
+import { projectProgramOf } from '../../../shared/domain/program-use.ts';
 import type { CliContext } from './cli-context.ts';
-import { ProgressLine, formatTransferProgress } from './progress-line.ts';
+import { formatTransferProgress, ProgressLine } from './progress-line.ts';
 import { WaitNotice, warnIfNoMajority } from './wait-notice.ts';
 
 /** How often to poll the node's progress in reading the input files. */
@@ -27,19 +27,31 @@ export function warnOnce(context: CliContext, warnings: readonly string[]): void
   printedWarnings.set(context, [...printed, ...warnings]);
 }
 
-/** Blender takes its colours from these variables. */
-export function withColourConfig({ world }: CliContext, submission: Submission): Submission {
-  if (!rendersProject(submission)) return submission;
-  const { OCIO, BLENDER_OCIO } = world.env;
-  return { ...submission, env: { ...(OCIO && { OCIO }), ...(BLENDER_OCIO && { BLENDER_OCIO }), ...submission.env } };
+/** A program that plans its own jobs may need some of the user's variables, which the node cannot see. */
+export async function withCallerVariables(context: CliContext, submission: Submission): Promise<Submission> {
+  const program = projectProgramOf(submission);
+  if (program === undefined) return submission;
+  const known = await (await context.node()).client.peers.knownPrograms().catch((error: unknown) => {
+    if (context.failureOf(error).code !== 'not-found') throw error;
+    warnOnce(context, [
+      `The node is older than this command, so ${program} gets none of this shell’s settings. Restart it.`,
+    ]);
+    return [];
+  });
+  const names = known.find(({ name }) => name === program)?.callerVariables ?? [];
+  const variables = names
+    .map((name) => [name, context.world.env[name] ?? ''] as const)
+    .filter(([, value]) => value !== '');
+  return { ...submission, env: { ...Object.fromEntries(variables), ...submission.env } };
 }
 
 /** Submits a job and meanwhile shows how much of its programs has been downloaded, and of its input read. */
 export async function submitWithProgress(context: CliContext, asked: Submission): Promise<Submitted> {
-  const submission = withColourConfig(context, asked);
+  const submission = await withCallerVariables(context, asked);
   const { client } = await context.node();
-  // The files that a scene pulls in are listed before they are sent.
-  if (rendersProject(submission)) warnOnce(context, (await client.tasks.preview(submission)).warnings ?? []);
+  // The files that a project pulls in are listed before they are sent.
+  if (projectProgramOf(submission) !== undefined)
+    warnOnce(context, (await client.tasks.preview(submission)).warnings ?? []);
   const line = new ProgressLine(context);
   const notice = new WaitNotice((text) => line.note(text));
   const { lock, atOnce, each } = submission;

@@ -8,6 +8,7 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { satisfiesVersion } from '../../../shared/domain/job-requirements.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { requests } from '../../formats/requests.ts';
+import { removeTree } from '../../os/own-folders.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
 import type { ExecutableResolver } from '../../ports/executable-lookup.ts';
@@ -16,11 +17,11 @@ import type { PeerRpc } from '../common/peer-rpc.ts';
 import { succeeds } from '../common/succeeds.ts';
 import type { Workspace } from '../files/workspaces/workspace.ts';
 import type { WorkspaceLease, Workspaces } from '../files/workspaces/workspaces.ts';
+import type { ProgramRegistry } from '../programs/program-registry.ts';
 import { EnvironmentSnapshot } from './environment-snapshot.ts';
 import { installEnvironment, type Installation } from './install-environment.ts';
 import type { PackageCache } from './package-cache.ts';
 import { totalBytes, unpackedFactor, type PackageDownloader } from './package-downloader.ts';
-import { removeTree } from '../../os/own-folders.ts';
 
 /** An environment stays open this long after a task, so that short tasks do not pay for opening it. */
 const lingerMs = 1_000;
@@ -70,6 +71,7 @@ export interface EnvironmentLease extends InstalledEnvironment, Disposable {
 export class InstallError extends FailureError {}
 
 export interface EnvironmentsOptions {
+  readonly programs: ProgramRegistry;
   readonly workspaces: Workspaces;
   readonly store: ContentStore;
   readonly cache: PackageCache;
@@ -269,6 +271,7 @@ export class Environments {
           runner,
           store,
           programPath,
+          programs: this.#options.programs,
           signal,
         });
       } catch (error) {

@@ -3,15 +3,14 @@ import { copyFile, glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { packageNameOf, type StoredBuild } from '../../../shared/domain/environment.ts';
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
-import { parseProgramUse } from '../../../shared/domain/known-programs.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { ExecutableResolver } from '../../ports/executable-lookup.ts';
 import type { ProcessExit, ProcessRunner } from '../../ports/process-runner.ts';
+import type { ProgramRegistry } from '../programs/program-registry.ts';
 import { explicitList, micromambaHome } from './channel.ts';
 import { asStagedFile } from './package-cache.ts';
-import { missingFeatures } from './program-features.ts';
 import { micromambaFor, repairEntryPoints } from './windows-micromamba.ts';
 
 type Variables = Readonly<Record<string, string>>;
@@ -20,6 +19,7 @@ const installTimeoutMs = 30 * 60_000;
 const checkTimeoutMs = 120_000;
 
 export interface Installation {
+  readonly programs: ProgramRegistry;
   readonly build: StoredBuild;
   /** The packages as they were requested, and the features that they must have. */
   readonly specs: readonly string[];
@@ -197,7 +197,7 @@ export function hasCrashed(exit: ProcessExit): boolean {
 
 /** Packages can be solved and installed and still not run, so each requested one is started or imported. */
 async function smokeTest(
-  { specs, checks, prefix, programPath }: Installation,
+  { specs, checks, prefix, programPath, programs }: Installation,
   folders: string,
   run: Run,
 ): Promise<void> {
@@ -213,8 +213,8 @@ async function smokeTest(
     if (python !== null && found.done !== true)
       outputOf(`import ${module}`, await run([python, '-c', `import ${module}`]));
   }
-  for (const use of checks.map(parseProgramUse)) {
-    const missing = await missingFeatures(use, async (argv) => {
+  for (const use of checks.map(programs.parseUse)) {
+    const missing = await programs.missingFeatures(use, async (argv) => {
       const finished = await run(argv);
       return hasSucceeded(finished) ? finished.stdout : null;
     });

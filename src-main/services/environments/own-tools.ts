@@ -1,9 +1,9 @@
 import { fail, FailureError, toResult } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { knownPrograms } from '../../../shared/domain/known-programs.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { RunTool } from '../../ports/local-tool.ts';
 import type { ProcessRunner } from '../../ports/process-runner.ts';
+import type { ProgramRegistry } from '../programs/program-registry.ts';
 import type { Environments } from './environments.ts';
 import { activated } from './install-environment.ts';
 import { installerFiles } from './micromamba-release.ts';
@@ -11,6 +11,7 @@ import { ownPlatform } from './package-downloader.ts';
 import type { PackageExchange } from './package-exchange.ts';
 
 export interface OwnToolsOptions {
+  readonly programs: ProgramRegistry;
   readonly self: NodeId;
   readonly runTool: RunTool;
   readonly packages: PackageExchange;
@@ -22,12 +23,12 @@ export interface OwnToolsOptions {
 
 /** Runs the tools that cut and join files. One that is not installed is taken from packages that were downloaded earlier. */
 export const withDownloadedTools =
-  ({ self, runTool, packages, environments, runner, env }: OwnToolsOptions): RunTool =>
+  ({ self, programs, runTool, packages, environments, runner, env }: OwnToolsOptions): RunTool =>
   async (command, options) => {
     const result = await runTool(command, options);
     if (result.ok || result.failure.code !== 'not-found' || ownPlatform === null) return result;
     const [program = ''] = [command].flat();
-    const specs = knownPrograms.get(program === 'ffprobe' ? 'ffmpeg' : program)?.download?.packages ?? [];
+    const specs = programs.packagesFor(program);
     const build = packages.lockedBuilds(specs, [ownPlatform])?.find(({ platform }) => platform === ownPlatform);
     if (build === undefined) return result;
     const used = await toResult(async () => {

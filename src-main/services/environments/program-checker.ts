@@ -1,17 +1,18 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { formatProgramUse, parseProgramUse, type ProgramUse } from '../../../shared/domain/known-programs.ts';
+import { formatProgramUse, type ProgramUse } from '../../../shared/domain/program-use.ts';
 import { requests } from '../../formats/requests.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ExecutableResolver } from '../../ports/executable-lookup.ts';
 import type { RunTool } from '../../ports/local-tool.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
-import { missingFeatures, type RunCheck } from './program-features.ts';
+import type { ProgramRegistry, RunCheck } from '../programs/program-registry.ts';
 
 /** Forms ask again with every change. */
 const cacheMs = 20_000;
 const checkTimeoutMs = 8_000;
 
 export interface ProgramCheckerOptions {
+  readonly programs: ProgramRegistry;
   readonly self: NodeId;
   readonly rpc: PeerRpc;
   readonly programPath: ExecutableResolver;
@@ -30,7 +31,7 @@ export class ProgramChecker {
   constructor(options: ProgramCheckerOptions) {
     this.#options = options;
     options.rpc.serve(requests.checkPrograms, async ({ uses }, { peer }) =>
-      options.accepts(peer) ? { missing: await this.missingHere(uses.map(parseProgramUse)) } : null,
+      options.accepts(peer) ? { missing: await this.missingHere(uses.map(options.programs.parseUse)) } : null,
     );
   }
 
@@ -50,15 +51,15 @@ export class ProgramChecker {
     const missing: string[] = [];
     for (const use of uses) {
       const isInstalled = (await this.#pathOf(use.program)) !== null;
-      const features = isInstalled ? await missingFeatures(use, this.#run) : [];
+      const features = isInstalled ? await this.#options.programs.missingFeatures(use, this.#run) : [];
       if (!isInstalled || features.length > 0) missing.push(formatProgramUse({ ...use, features }));
     }
     return missing;
   }
 
-  /** Windows has a `convert` of its own, and ImageMagick is called `magick` there. */
   async #pathOf(program: string): Promise<string | null> {
-    const name = program === 'convert' && process.platform === 'win32' ? 'magick' : program;
+    const name =
+      (process.platform === 'win32' && this.#options.programs.installationOf(program)?.nameOnWindows) || program;
     return (await this.#options.programPath(name, process.env['PATH'] ?? '')).file;
   }
 

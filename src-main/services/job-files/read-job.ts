@@ -5,7 +5,7 @@ import { workflowStepSchema } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type CheckedSubmission, type Submission } from '../../../shared/contract/tasks.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
-import { programNameIn } from '../../../shared/domain/known-programs.ts';
+import { programNameIn } from '../../../shared/domain/program-use.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
 import { phrase } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';

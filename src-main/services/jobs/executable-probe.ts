@@ -113,7 +113,7 @@ export interface OutlookDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly jobs: JobManager;
-  readonly programs: ExecutableProbe;
+  readonly executables: ExecutableProbe;
 }
 
 /**
@@ -144,12 +144,12 @@ export async function probePlacementOutlook(
   if (
     isUrgent &&
     lacking.size === 0 &&
-    (await probeRequiredExecutables(peer.programs, needed, [peer.self])).get(peer.self) === true
+    (await probeRequiredExecutables(peer.executables, needed, [peer.self])).get(peer.self) === true
   )
     return job;
   const able = workersOf(peer).filter((worker) => whyIneligible(job, worker) === null);
   const answers = await probeRequiredExecutables(
-    peer.programs,
+    peer.executables,
     needed,
     able.map(({ node }) => node),
   );
@@ -164,7 +164,7 @@ export async function missingExecutables(
 ): Promise<ReadonlyMap<NodeId, string[]>> {
   const required = requiredExecutables(spec);
   const answers = await Promise.all(
-    required.map((text) => probeRequiredExecutables(peer.programs, executableRequirements([text]), [...lacking])),
+    required.map((text) => probeRequiredExecutables(peer.executables, executableRequirements([text]), [...lacking])),
   );
   const missingOn = (node: NodeId): string[] => required.filter((_, at) => answers[at]?.get(node) !== true);
   return new Map([...lacking].map((node) => [node, missingOn(node)]));

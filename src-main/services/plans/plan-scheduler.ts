@@ -2,8 +2,8 @@ import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../shared/contract/workflow.ts';
 import {
-  FailureError,
   fail,
+  FailureError,
   toFailure,
   unwrapResult,
   usageError,
@@ -14,29 +14,29 @@ import { wallTime, type ContentHash, type JobId, type NodeId, type WallTime } fr
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import type { StoredPlan, Batch } from '../../formats/job-records.ts';
+import type { Batch, StoredPlan } from '../../formats/job-records.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause, withBackoff } from '../common/backoff.ts';
-import type { SubmitOptions } from '../jobs/submit/submit-job.ts';
+import type { TaskFiles } from '../files/copies/task-files.ts';
+import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
 import { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
+import type { SubmitOptions } from '../jobs/submit/steps/submit-request.ts';
 import { noTimeoutMs } from '../replica/replica.ts';
 import { isSameSchedule } from './duplicate-schedules.ts';
+import { Feeds, hasFeed, withBatchSeen } from './feeds.ts';
 import { findSubmittedJob } from './find-submitted-job.ts';
+import { FolderFeed, stampsOf, watchedFiles } from './folder-feed.ts';
+import { parseFutureSchedule } from './parse-schedule.ts';
 import { withNotices } from './plan-notices.ts';
 import { submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
 import { hasNoMachineLeft } from './removed-machines.ts';
-import { isRunUnfinished, runStateInLog, withRun, withWatchRun, blockerOf, planIsOver } from './run-state.ts';
-import { recordSources, withDroppedSources, withLastResolved, type SourceRecording } from './source-jobs.ts';
-import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
-import { parseFutureSchedule } from './parse-schedule.ts';
-import type { StepReadiness } from './step-readiness.ts';
-import type { TaskFiles } from '../files/copies/task-files.ts';
-import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
-import { Feeds, hasFeed, withBatchSeen } from './feeds.ts';
-import { FolderFeed, stampsOf, watchedFiles } from './folder-feed.ts';
 import { handedResults, resultFeed, succeededTasksOf } from './result-feed.ts';
 import { destinationOf, recordDestinations, restoreFolder, waitForFiles, whyFilesAway } from './results-disk.ts';
+import { blockerOf, isRunUnfinished, planIsOver, runStateInLog, withRun, withWatchRun } from './run-state.ts';
+import { recordSources, withDroppedSources, withLastResolved, type SourceRecording } from './source-jobs.ts';
+import type { StepReadiness } from './step-readiness.ts';
+import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
 
 /**
  * The longest interval between clock checks. Timers alone are unreliable, because the clock may stop or be set while

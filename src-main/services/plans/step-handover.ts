@@ -2,7 +2,7 @@ import { usageError } from '../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { placeholdersIn } from '../common/placeholders.ts';
-import { refuseTogether } from '../jobs/submit/parse/refuse-together.ts';
+import { refuseTogether } from '../common/refuse-together.ts';
 import type { NewStep } from './step-dependencies.ts';
 
 type Step = Pick<NewStep, 'name' | 'submission'>;

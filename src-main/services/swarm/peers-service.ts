@@ -1,6 +1,7 @@
 import { describeSettings } from '../../../shared/contract/describe-change.ts';
+import type { Policy, PolicyChange } from '../../../shared/contract/peers.ts';
 import { parseSavedJobEntry } from '../../../shared/domain/accept-limits.ts';
-import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { parseTag, tagsMax } from '../../../shared/domain/machine-attributes.ts';
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';
@@ -10,31 +11,32 @@ import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
 import { nextSwarm, type OwnerPolicy } from '../../formats/owner-policy.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
-import { resolveMember, nodeRef } from '../common/name-resolution.ts';
+import { nodeRef, resolveMember } from '../common/name-resolution.ts';
+import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { provenanceOf } from '../common/provenance.ts';
+import { formatUnavailability } from '../common/unavailability.ts';
+import { pinMachine } from '../consensus/coordinator-pins.ts';
 import type { ExecutableProbe } from '../jobs/executable-probe.ts';
 import type { TaskExecutor } from '../jobs/run/task-executor.ts';
 import type { LoadQueries } from '../load/load-queries.ts';
+import type { ProgramRegistry } from '../programs/program-registry.ts';
 import type { AttributePublisher } from '../replica/attribute-publisher.ts';
 import type { SessionManager } from '../replica/session-manager.ts';
+import { applyAcceptLimitsChange, normalizeAllowList, standingAnswers } from './accept-limits.ts';
 import type { ActivityFeed } from './activity-feed.ts';
+import { listAllowableSavedJobs, listAllowedSavedJobs, resolveAllowedCommands } from './allowed-saved-jobs.ts';
+import { applyOwnerDecision, pendingApprovals, type QuestionDependencies } from './owner-approval.ts';
+import { effectivePolicy, type PolicyFile, type PolicyUpdate } from './owner-policy.ts';
 import type { HintExchange } from './peer-hints.ts';
 import { peersView, type PeersViewDependencies } from './peers-view.ts';
-import { pinMachine } from '../consensus/coordinator-pins.ts';
-import type { SharingMonitor } from './sharing-monitor.ts';
-import { normalizeAllowList, applyAcceptLimitsChange, standingAnswers } from './accept-limits.ts';
-import { pendingApprovals, applyOwnerDecision, type QuestionDependencies } from './owner-approval.ts';
-import { effectivePolicy, type PolicyFile, type PolicyUpdate } from './owner-policy.ts';
-import { resolveAllowedCommands, listAllowedSavedJobs, listAllowableSavedJobs } from './allowed-saved-jobs.ts';
-import { provenanceOf } from '../common/provenance.ts';
-import { formatUnavailability } from '../common/unavailability.ts';
-import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
-import type { Policy, PolicyChange } from '../../../shared/contract/peers.ts';
 import { rebasePolicyChange } from './rebase-policy-change.ts';
+import type { SharingMonitor } from './sharing-monitor.ts';
 
 type PeersFrame = Awaited<ReturnType<SkeinServices['peers']['list']>>;
 
 export interface PeersDependencies extends PeersViewDependencies {
-  readonly programs: ExecutableProbe;
+  readonly programs: ProgramRegistry;
+  readonly executables: ExecutableProbe;
   readonly loads: LoadQueries;
 }
 
@@ -73,12 +75,13 @@ export function createPeersService(
         machines: answers.map((answer, at) => ({ ...nodeRef(membership, nodes[at] ?? holder.self), ...answer })),
       };
     },
+    knownPrograms: async () => requirePeer(holder).programs.describe(),
     programs: async ({ id, programs }) => {
       const peer = requirePeer(holder);
       const node = unwrapResult(resolveMember(peer.membership, id));
       const answers = programs.map(async (program) => ({
         program,
-        ...(await peer.programs.askVersion(program, node)),
+        ...(await peer.executables.askVersion(program, node)),
       }));
       return { programs: await Promise.all(answers) };
     },

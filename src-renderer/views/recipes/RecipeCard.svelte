@@ -3,7 +3,7 @@
   import Play from '@lucide/svelte/icons/play';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
-  import { rendersProject } from '../../../shared/domain/known-programs.ts';
+  import { projectProgramOf } from '../../../shared/domain/program-use.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import { formatBytes } from '../../format/bytes.ts';
@@ -57,7 +57,7 @@
   let watched = $derived(window.skein === undefined ? '' : folder);
 
   /** The other files are a project's parts, and what the node has found out about them matters before the start. */
-  const isProject = $derived(parsed?.steps.some(({ submission }) => rendersProject(submission)) === true);
+  const isProject = $derived(parsed?.steps.some(({ submission }) => projectProgramOf(submission)) === true);
   const withheld = $derived(preview?.withheld ?? []);
   const skipped = $derived(isProject || parsed === null ? '' : skippedFiles(dropped, files));
   const available = $derived(app.peers.view?.peers.map((peer) => peer.available).join());

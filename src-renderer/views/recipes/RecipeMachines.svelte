@@ -4,6 +4,7 @@
   import { t } from '../../../shared/language/i18n.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import { formatNameSummary, systemName } from '../../format/names.ts';
+  import { PolledValue } from '../../state/polled-value.svelte.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { installHint } from './install-hints.ts';
 
@@ -20,6 +21,7 @@
 
   /** Says which machines can run a recipe, and what the others lack. */
   const { machines, download, sleeping, oncheck }: Props = $props();
+  const known = new PolledValue((client) => client.peers.knownPrograms(), 60_000);
   const app = useApp();
   const rows = $derived(
     (app.peers.view?.peers ?? []).map((peer) => ({
@@ -50,7 +52,7 @@
       <ul>
         {#each unable as { peer, verdict } (peer.id)}
           {#each verdict?.missing ?? [] as program (program)}
-            {@const { name, command } = installHint(program, peer.os)}
+            {@const { name, command } = installHint(known.value ?? [], program, peer.os)}
             {@const features = /\[(.*)\]/.exec(program)?.[1]?.replaceAll(',', ', ')}
             <li>
               {#if features !== undefined}{t('recipes.lacksFeatures', { program: name, machine: peer.name, features })}

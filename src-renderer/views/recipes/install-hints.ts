@@ -1,5 +1,6 @@
-import { knownPrograms, programNameIn } from '../../../shared/domain/known-programs.ts';
+import { programNameIn } from '../../../shared/domain/program-use.ts';
 import { systemName } from '../../format/names.ts';
+import type { KnownProgram } from '../../../shared/contract/known-programs.ts';
 
 export interface InstallHint {
   /** The name under which people know the program. */
@@ -9,8 +10,8 @@ export interface InstallHint {
 }
 
 /** How to install a required program, such as `ffmpeg>=6`, on a machine with this operating system. */
-export function installHint(requirement: string, os: string): InstallHint {
-  const found = knownPrograms.get(programNameIn(requirement));
+export function installHint(known: readonly KnownProgram[], requirement: string, os: string): InstallHint {
+  const found = known.find((program) => program.name === programNameIn(requirement));
   if (found === undefined) return { name: requirement, command: null };
   const { title: name, apt, brew, winget, otherwise } = found;
   const commands: Readonly<Record<string, string | undefined>> = {

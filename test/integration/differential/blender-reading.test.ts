@@ -12,16 +12,16 @@ import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
 import type { RunTool } from '../../../src-main/ports/local-tool.ts';
 import { Exclusions } from '../../../src-main/services/files/inputs/exclusions.ts';
 import { toSelectedFile } from '../../../src-main/services/files/inputs/folder-walk.ts';
-import { readScenes } from '../../../src-main/services/jobs/submit/blender/read-scenes.ts';
-import { SceneFiles } from '../../../src-main/services/jobs/submit/blender/scene-files.ts';
-import { SceneReader } from '../../../src-main/services/jobs/submit/blender/scene-reader.ts';
+import { readScenes } from '../../../src-main/services/programs/blender/read-scenes.ts';
+import { SceneFiles } from '../../../src-main/services/programs/blender/scene-files.ts';
+import { SceneReader } from '../../../src-main/services/programs/blender/scene-reader.ts';
 import {
   filesOf,
   gapsIn,
   missingOf,
   whyInOrder,
   type Scene,
-} from '../../../src-main/services/jobs/submit/blender/scene.ts';
+} from '../../../src-main/services/programs/blender/scene.ts';
 import { ManualClock, testFileStats as stats } from '../../unit/services/fakes.ts';
 import { makeProject } from './blender-project.ts';
 

@@ -125,6 +125,13 @@ colorspaces:
 );
 
 it.skipIf(!isUsable('/usr/bin/python3'))('the scripts for Blender type-check', () => {
-  const args = ['-m', 'mypy', '--strict', '--ignore-missing-imports', '--cache-dir=/dev/null', 'examples/jobs/blender'];
+  const args = [
+    '-m',
+    'mypy',
+    '--strict',
+    '--ignore-missing-imports',
+    '--cache-dir=/dev/null',
+    'src-main/services/programs/blender/scripts',
+  ];
   expect(spawnSync('/usr/bin/python3', args, { encoding: 'utf8' }).stdout).toMatch(/^Success/);
 });

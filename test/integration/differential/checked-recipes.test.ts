@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
-import { iccProfile } from '../../../src-main/services/files/verify/icc-profile.ts';
+import { iccProfile } from '../../../src-main/services/programs/imagemagick/icc-profile.ts';
 import { household } from '../large-work/household.ts';
 
 const functions = `ff() { ffmpeg -nostdin -v error "$@"; }

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { english } from '../../../shared/language/message.ts';
-import { findContainerDamage } from '../../../src-main/services/files/verify/container-damage.ts';
-import { reject } from '../../../src-main/services/files/verify/conversion.ts';
-import { verifiers } from '../../../src-main/services/files/verify/verifiers.ts';
+import { findContainerDamage } from '../../../src-main/services/programs/checks/container-damage.ts';
+import { reject } from '../../../src-main/services/programs/conversion.ts';
+import { testPrograms } from '../../programs-registry.ts';
 
 let cwd: string;
 
@@ -25,7 +25,7 @@ async function remarksOf(source: string, result: string, codec = 'h264'): Promis
   const argv = (
     result.endsWith('webp') ? `convert ${source} ${result}` : `ffmpeg -y -i ${source} ${options} ${result}`
   ).split(' ');
-  await verifiers.get(argv[0] ?? '')?.({
+  await testPrograms.get(argv[0] ?? '')?.verify?.({
     ...{ source, result, isPiece: false, damaged: reject },
     locate: (path) => Promise.resolve(join(cwd, path)),
     addFile: () => expect.unreachable(),

@@ -224,6 +224,9 @@ export function demoHandlers(
     'outages.end': () => ({ wasOut: true }),
     'peers.loads': (input) => demoLoads(demoPeers(variant, now()), input, now()),
     'peers.pin': (input) => ({ pin: field(input, 'pin') }),
+    'peers.knownPrograms': () => [
+      { name: 'blender', title: 'Blender', homepage: 'https://www.blender.org/download/', callerVariables: [] },
+    ],
     'peers.programs': () => ({ programs: [{ program: 'blender', has: true, version: '4.2.1' }] }),
     'peers.connect': () => ({ id: 'render-box', name: 'render-box' }),
     'peers.ping': () => ({ rttMs: 1.9 }),

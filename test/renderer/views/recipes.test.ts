@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import type { SavedJob } from '../../../shared/contract/job-files.ts';
+import type { Timeline } from '../../../shared/contract/tasks.ts';
 import { nodeId, wallTime } from '../../../shared/domain/ids.ts';
-import { cardSettings, matchRecipes } from '../../../src-renderer/views/recipes/recipes.ts';
 import { describeJobFile } from '../../../src-main/services/job-files/read-job.ts';
 import { installHint } from '../../../src-renderer/views/recipes/install-hints.ts';
+import { cardSettings, matchRecipes } from '../../../src-renderer/views/recipes/recipes.ts';
 import { estimateAloneMs } from '../../../src-renderer/views/tasks/time-saved.ts';
-import type { Timeline } from '../../../shared/contract/tasks.ts';
+import { testPrograms } from '../../programs-registry.ts';
 
 const saved = (name: string, endings: readonly string[], isOwn = false): SavedJob => ({
   ...{ name, about: '', fields: [], text: '', takesFiles: name !== 'everywhere', endings: [...endings] },
@@ -47,12 +48,10 @@ each-file: '{files}'`;
 });
 
 test('the install command suits the system of the machine that lacks the program', () => {
-  expect(['linux', 'darwin', 'win32'].map((os) => installHint('ffmpeg>=6', os).command)).toEqual([
-    'sudo apt install ffmpeg',
-    'brew install ffmpeg',
-    'winget install Gyan.FFmpeg',
-  ]);
-  expect(installHint('my-tool', 'linux')).toEqual({ name: 'my-tool', command: null });
+  expect(
+    ['linux', 'darwin', 'win32'].map((os) => installHint(testPrograms.describe(), 'ffmpeg>=6', os).command),
+  ).toEqual(['sudo apt install ffmpeg', 'brew install ffmpeg', 'winget install Gyan.FFmpeg']);
+  expect(installHint(testPrograms.describe(), 'my-tool', 'linux')).toEqual({ name: 'my-tool', command: null });
 });
 
 test('the time alone is estimated at the pace of this machine, and only if others helped', () => {

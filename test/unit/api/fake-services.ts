@@ -318,6 +318,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       connect: async () => ({ id: 'node-b', name: 'ben' }),
       ping: async () => ({ rttMs: 0.8 }),
       loads: fakeLoads(anna, noon),
+      knownPrograms: async () => [],
       programs: async ({ programs }) => ({
         programs: programs.map((program) => ({ program, has: true, version: '6.1.1' })),
       }),

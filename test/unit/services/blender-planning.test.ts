@@ -6,19 +6,16 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { usualFoldersOf } from '../../../src-main/adapters/system/usual-folders.ts';
 import { Exclusions } from '../../../src-main/services/files/inputs/exclusions.ts';
-import { chooseVersion, savedVersionOf } from '../../../src-main/services/jobs/submit/blender/blender-version.ts';
-import { findColourConfig } from '../../../src-main/services/jobs/submit/blender/colour-config.ts';
-import { chunksOf, frameCount, framesPerChunk } from '../../../src-main/services/jobs/submit/blender/frame-chunks.ts';
-import {
-  fromPortable,
-  ProjectLayout,
-  toPortable,
-} from '../../../src-main/services/jobs/submit/blender/project-paths.ts';
-import { SceneFiles } from '../../../src-main/services/jobs/submit/blender/scene-files.ts';
-import { parseSceneReports } from '../../../src-main/services/jobs/submit/blender/scene-report.ts';
+import { chooseVersion, savedVersionOf } from '../../../src-main/services/programs/blender/blender-version.ts';
+import { findColourConfig } from '../../../src-main/services/programs/blender/colour-config.ts';
+import { chunksOf, frameCount, framesPerChunk } from '../../../src-main/services/programs/blender/frame-chunks.ts';
+import { fromPortable, ProjectLayout, toPortable } from '../../../src-main/services/programs/blender/project-paths.ts';
+import { SceneFiles } from '../../../src-main/services/programs/blender/scene-files.ts';
+import { parseSceneReports } from '../../../src-main/services/programs/blender/scene-report.ts';
 import { writeFiles } from '../../integration/docs/user-shell.ts';
-import fc from '../../seeded-check.ts';
+import { testPrograms } from '../../programs-registry.ts';
 import { testFileStats as stats } from './fakes.ts';
+import fc from '../../seeded-check.ts';
 
 let root: string;
 beforeAll(async () => {
@@ -82,8 +79,12 @@ it('finds Blender in its usual folders, the newest first', async () => {
   const windows = ['4.10', '4.2'].map((version) => join(root, `Blender Foundation/Blender ${version}`));
   const mac = join(root, 'Applications/Blender.app/Contents/MacOS');
   for (const folder of [...windows, mac]) await mkdir(folder, { recursive: true });
-  expect(await usualFoldersOf('blender', 'win32', { ProgramFiles: root })).toEqual(windows);
-  expect(await usualFoldersOf('blender', 'darwin', { HOME: root })).toContain(mac);
+  expect(
+    await usualFoldersOf(testPrograms.installationOf('blender')?.folders, 'win32', { ProgramFiles: root }),
+  ).toEqual(windows);
+  expect(await usualFoldersOf(testPrograms.installationOf('blender')?.folders, 'darwin', { HOME: root })).toContain(
+    mac,
+  );
 });
 
 it.each([

@@ -7,7 +7,8 @@ import type { Command, CommandResult } from '../../../src-main/core/state-machin
 import { createState } from '../../../src-main/core/state-machine/state.ts';
 import type { OutputPiece } from '../../../src-main/services/files/task-folders/output-files.ts';
 import { parseProgressFile, TaskProgress } from '../../../src-main/services/jobs/output/task-progress.ts';
-import { formatJobTimeLeft, EtaEstimator } from '../../../src-main/services/jobs/views/eta-estimator.ts';
+import { EtaEstimator, formatJobTimeLeft } from '../../../src-main/services/jobs/views/eta-estimator.ts';
+import { testPrograms } from '../../programs-registry.ts';
 import { ManualClock, plainJob } from './fakes.ts';
 
 describe('the progress of a task', () => {
@@ -30,6 +31,7 @@ describe('the progress of a task', () => {
     const texts = new Map([['progress', '30 page 3']]);
     const machine = (name: string): TaskProgress =>
       new TaskProgress({
+        programs: testPrograms,
         clock,
         broadcast: {
           publish: (_topic, said) => handlers.forEach((hear, other) => other !== name && hear(nodeId(name), said)),

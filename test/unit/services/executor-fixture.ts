@@ -1,28 +1,29 @@
-import { type AcceptLimits } from '../../../shared/domain/accept-limits.ts';
 import { join } from 'node:path';
+import type { AcceptLimits } from '../../../shared/domain/accept-limits.ts';
 import { nodeId, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts';
-import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
 import type { AcceptPolicy, Role } from '../../../shared/domain/member.ts';
+import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
+import { localSockets } from '../../../src-main/adapters/system/local-sockets.ts';
+import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { ManifestParts } from '../../../src-main/services/files/manifests/manifest-parts.ts';
-import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
-import { ResultUploader } from '../../../src-main/services/files/results/result-uploader.ts';
-import { TaskExecutor } from '../../../src-main/services/jobs/run/task-executor.ts';
-import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
-import { LocalFaultBreaker } from '../../../src-main/services/jobs/run/fault-breaker.ts';
-import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
-import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
+import { ResultUploader } from '../../../src-main/services/files/results/result-uploader.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
-import { jobsOver } from './fake-jobs.ts';
-import type { FakeProcessRunner } from './fake-process-runner.ts';
-import { pacing, emptyTable, type LocalReplica, type ManualClock, silentLogger, quietTransfers } from './fakes.ts';
-import { StreamSwitch } from './paired-streams.ts';
-import { localSockets } from '../../../src-main/adapters/system/local-sockets.ts';
-import { GpuAllocator } from '../../../src-main/services/jobs/run/gpu-allocator.ts';
-import { TaskServices } from '../../../src-main/services/jobs/run/task-services.ts';
+import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
 import { Workspaces } from '../../../src-main/services/files/workspaces/workspaces.ts';
 import { AttachedTasks } from '../../../src-main/services/jobs/attach/attached-tasks.ts';
+import { LocalFaultBreaker } from '../../../src-main/services/jobs/run/fault-breaker.ts';
+import { GpuAllocator } from '../../../src-main/services/jobs/run/gpu-allocator.ts';
+import { TaskExecutor } from '../../../src-main/services/jobs/run/task-executor.ts';
+import { TaskServices } from '../../../src-main/services/jobs/run/task-services.ts';
+import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
+import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
+import { testPrograms } from '../../programs-registry.ts';
+import { jobsOver } from './fake-jobs.ts';
+import type { FakeProcessRunner } from './fake-process-runner.ts';
+import { emptyTable, pacing, quietTransfers, silentLogger, type LocalReplica, type ManualClock } from './fakes.ts';
+import { StreamSwitch } from './paired-streams.ts';
 
 interface Fixture {
   readonly root: string;
@@ -74,6 +75,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     jobs: () => replica.state().tasks.jobs(),
   });
   const executor: TaskExecutor = new TaskExecutor({
+    programs: testPrograms,
     ...jobsOver(replica, { clock, sessionManager, connected: () => [nodeId('other')] }),
     faults: new LocalFaultBreaker(clock, () => undefined),
     ...common,

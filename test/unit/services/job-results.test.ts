@@ -13,23 +13,24 @@ import { openContentStore } from '../../../src-main/adapters/disk/file-content-s
 import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { SubmissionRecord } from '../../../src-main/formats/job-records.ts';
+import { serializeEntries, stagedFile } from '../../../src-main/formats/staged-entries.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
+import { openLedger } from '../../../src-main/services/files/ledger/ledger.ts';
+import { encodeManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
+import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
 import { Pieces } from '../../../src-main/services/files/pieces/pieces.ts';
-import { recordReceivedResults } from '../../../src-main/services/files/results/result-uploader.ts';
+import { JobResults } from '../../../src-main/services/files/results/job-results.ts';
+import { RemoteResults } from '../../../src-main/services/files/results/remote-results.ts';
 import {
   ResultDelivery,
   type ResultDeliveryOptions,
 } from '../../../src-main/services/files/results/result-delivery.ts';
-import { encodeManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
-import { openLedger } from '../../../src-main/services/files/ledger/ledger.ts';
-import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
-import { JobResults } from '../../../src-main/services/files/results/job-results.ts';
+import { recordReceivedResults } from '../../../src-main/services/files/results/result-uploader.ts';
 import { wholeFile } from '../../../src-main/services/files/results/results-reader.ts';
-import { RemoteResults } from '../../../src-main/services/files/results/remote-results.ts';
-import { serializeEntries, stagedFile } from '../../../src-main/formats/staged-entries.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
+import { testPrograms } from '../../programs-registry.ts';
+import { LocalReplica, ManualClock, nothingRetained, plainJob, settled, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
-import { LocalReplica, ManualClock, plainJob, settled, silentLogger, nothingRetained } from './fakes.ts';
 
 const session = sessionId('self#aa.1');
 const good: AttemptOutcome = { type: 'exited', exitCode: 0 };
@@ -173,7 +174,10 @@ describe('results', () => {
 
   it('of pieces wait and are joined at their destination if the home is short of space', async () => {
     await delivery.stop();
-    restart({ pieces: new Pieces({ home: join(root, 'pieces'), store, runTool }), takes: async () => false });
+    restart({
+      pieces: new Pieces({ home: join(root, 'pieces'), store, runTool, formats: testPrograms.formats }),
+      takes: async () => false,
+    });
     const texts = ['a', 'b', 'a'].map((letter) => letter.repeat(2e6));
     const splits = [{ first: 0, count: 3, source: { absolute: '', bytes: 0, modifiedMs: 0 } }];
     const job = await deliver(await Promise.all(texts.map(async (text) => [await file('all.txt', text)])), { splits });

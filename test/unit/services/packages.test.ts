@@ -1,17 +1,18 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { noLimits, whyLimited } from '../../../shared/domain/accept-limits.ts';
 import { specOn, versionIn, type Build, type Platform } from '../../../shared/domain/environment.ts';
 import { FailureError, usageError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { formatProgramUse, parseProgramUse } from '../../../shared/domain/known-programs.ts';
+import { formatProgramUse } from '../../../shared/domain/program-use.ts';
 import { hasCrashed } from '../../../src-main/services/environments/install-environment.ts';
 import { readPackageRequest } from '../../../src-main/services/environments/package-request.ts';
 import { parseMatchSpec } from '../../../src-main/services/environments/package-specs.ts';
 import { solvePlatforms } from '../../../src-main/services/environments/solve-platforms.ts';
+import { testPrograms } from '../../programs-registry.ts';
+import fc from 'fast-check';
 
 describe('the values of --with', () => {
   const readPackageSpecs = async (values: string[], cwd: string) => (await readPackageRequest(values, cwd))?.specs;
@@ -84,9 +85,9 @@ describe('the values of --with', () => {
 });
 
 it('a value of --uses names a known program, and features that are safe in a pattern', () => {
-  expect(formatProgramUse(parseProgramUse('tesseract [osd, eng+deu]'))).toBe('tesseract[osd,eng,deu]');
+  expect(formatProgramUse(testPrograms.parseUse('tesseract [osd, eng+deu]'))).toBe('tesseract[osd,eng,deu]');
   for (const text of ['rm', 'constructor', 'ffmpeg[.*]', 'ffmpeg[a', ''])
-    expect(() => parseProgramUse(text)).toThrow('is not a program that Skein can test');
+    expect(() => testPrograms.parseUse(text)).toThrow('is not a program that Skein can test');
 });
 
 describe('solving for several platforms', () => {

@@ -1,18 +1,19 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
 import type { SelectedFile } from '../../../src-main/services/files/inputs/folder-walk.ts';
 import type { CutRequest } from '../../../src-main/services/files/pieces/file-format.ts';
-import { isVideo } from '../../../src-main/services/files/pieces/media-probe.ts';
 import { Pieces } from '../../../src-main/services/files/pieces/pieces.ts';
+import { isVideo } from '../../../src-main/services/programs/ffmpeg/media-probe.ts';
+import { testPrograms } from '../../programs-registry.ts';
 import { temporaryStore } from './temporary-store.ts';
+import fc from 'fast-check';
 
 async function cutter() {
   const { root, store, select } = await temporaryStore();
-  const pieces = new Pieces({ home: join(root, 'pieces'), store, runTool });
+  const pieces = new Pieces({ home: join(root, 'pieces'), store, runTool, formats: testPrograms.formats });
   const operation = { hold: store.hold(), signal: new AbortController().signal, remark: () => undefined };
   const cut = async (file: SelectedFile, request: CutRequest): Promise<Buffer[]> => {
     const all: Buffer[] = [];

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { parseToolProgress } from '../../../src-main/services/jobs/output/progress-parsers.ts';
+import { testPrograms } from '../../programs-registry.ts';
 
-const percentOf = (end: string, command = '', begin = ''): number | null => parseToolProgress({ command, begin, end });
+const percentOf = (end: string, command = '', begin = ''): number | null =>
+  testPrograms.progressOf({ command, begin, end });
 
 describe('progress parsed from the output of a process', () => {
   const input = (duration: string): string =>

@@ -2,25 +2,26 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type FailureCode, unwrapResult } from '../../../shared/domain/failure.ts';
-import { swarmId } from '../../../shared/domain/ids.ts';
 import { submissionSchema } from '../../../shared/contract/tasks.ts';
+import { unwrapResult, type FailureCode } from '../../../shared/domain/failure.ts';
+import { swarmId } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
-import { supportedLevel, level32 } from '../../../src-main/core/levels/feature-levels.ts';
+import { level32, supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { ChangeNotifier } from '../../../src-main/services/common/live-view.ts';
-import { RecentFolders } from '../../../src-main/services/files/inputs/recent-folders.ts';
+import { BrowserUploads } from '../../../src-main/services/files/inputs/browser-uploads.ts';
 import { JobUploads } from '../../../src-main/services/files/inputs/job-uploads.ts';
+import { RecentFolders } from '../../../src-main/services/files/inputs/recent-folders.ts';
 import { openLedger } from '../../../src-main/services/files/ledger/ledger.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
-import { BrowserUploads } from '../../../src-main/services/files/inputs/browser-uploads.ts';
 import { signJob } from '../../../src-main/services/jobs/job-signature.ts';
 import { createTasksService, type TasksDependencies } from '../../../src-main/services/jobs/tasks-service.ts';
+import { testPrograms } from '../../programs-registry.ts';
 import { failingInEnglish } from '../failing-in-english.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { jobsOver } from './fake-jobs.ts';
-import { holderOf, LocalReplica, ManualClock, silentLogger, nothingRetained } from './fakes.ts';
+import { holderOf, LocalReplica, ManualClock, nothingRetained, silentLogger } from './fakes.ts';
 
 const signer = createSigner();
 const swarm = swarmId('5'.repeat(64));
@@ -67,7 +68,8 @@ describe('a submission', () => {
       manifests,
       submissions,
       jobUploads,
-      programs: { ask: async () => new Map() },
+      programs: testPrograms,
+      executables: { ask: async () => new Map() },
     };
     const peer = {
       ledger: openLedger({ home: root, store, logger: silentLogger }),

@@ -1,5 +1,6 @@
 import type { JobSpec, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
 import { ledgerInputsSchema, type LedgerTask, type Run } from '../../../formats/ledger.ts';
+import { readVerifyMark } from '../../../formats/verify-mark.ts';
 import type { KeyedLog } from '../../../store/keyed-log.ts';
 import type { LedgerTables, TableId } from './ledger-tables.ts';
 import { keys, newRunEntries, readRuns, readTasks } from './table-entries.ts';
@@ -31,7 +32,8 @@ interface Element {
 /** Returns a function that identifies a task's element, independently of its position unless the command uses that. */
 export function elementKeys({ argv, outputs }: JobSpec): (element: Element) => ElementKey {
   const isNumbered = [...argv, ...outputs].some((part) => part.includes('{index}'));
-  return ({ file, line, index, named: { _verify, ...named } = {} }) => {
+  return ({ file, line, index, named: marked }) => {
+    const { named } = readVerifyMark(marked);
     const isPlain = file === undefined && Object.keys(named).length === 0;
     if (isPlain && (line ?? null) === null) return index;
     if (isPlain && !isNumbered) return `=${line ?? ''}`;

@@ -37,9 +37,17 @@ export interface Cut<Piece> extends Pick<SplitFile, 'header' | 'lines' | 'starts
 export const uncut = (whyWhole: Text): Cut<never> => ({ pieces: [], whyWhole });
 
 export interface FileFormat {
+  matches(path: string): boolean;
+  /** Whether `--split auto` applies to such an input, and to such a result. */
+  isWorthSplitting?(path: string): boolean;
+  readonly pieceType: PlannedPiece['type'];
   readonly units: readonly CutRequest['size']['unit'][];
   /** Returns the paths or the plans of the pieces. */
   cut(source: string, request: CutRequest, context: FormatContext): Promise<Cut<string | PlannedPiece>>;
+  /** Damage that no piece would show. */
+  findDamage?(source: string): Promise<Text | null>;
+  /** Cuts a planned piece of this format's type, and returns its path. */
+  extract(source: string, piece: PlannedPiece, context: FormatContext): Promise<string>;
   /** Plans the pieces that `cut` is expected to make, reading little of the file. Null if only a scan can tell. */
   predict?(source: string, request: CutRequest, context: FormatContext): Promise<Cut<PlannedPiece> | null>;
   /** Verifies the result of piece number `at` ahead of the join, in which it has the same name. Throws what the join would. */

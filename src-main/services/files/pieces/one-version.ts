@@ -5,9 +5,7 @@ import type { PlannedPiece } from '../../../formats/job-inputs.ts';
 import type { ContentStore, StagingOptions, StoredFile } from '../../../ports/content-store.ts';
 import { hasSameStat } from '../../../ports/file-stats.ts';
 import type { SelectedFile } from '../inputs/folder-walk.ts';
-import { findContainerDamage } from '../verify/container-damage.ts';
-import { uncut, type Cut } from './file-format.ts';
-import { isAudio, isVideo } from './media-probe.ts';
+import type { Cut } from './file-format.ts';
 
 type AnyCut = Cut<StoredFile | PlannedPiece>;
 
@@ -29,9 +27,6 @@ export async function cutOneVersion(
   const hashOf = async (version: SelectedFile) => unwrapResult(await store.reference(version, options)).hash;
   let made = await cut();
   if (made.pieces.length === 0) return made;
-  // Each piece of a video that lacks a part would look complete.
-  const damage = isVideo(file.path) || isAudio(file.path) ? await findContainerDamage(file.absolute) : null;
-  if (damage !== null) return uncut(damage);
   const isCopied = made.pieces.every((piece) => 'hash' in piece);
   let fileHash = isCopied ? undefined : await hashOf(await current());
   const after = await current();

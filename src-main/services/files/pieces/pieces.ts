@@ -3,40 +3,36 @@ import { access, copyFile, mkdir } from 'node:fs/promises';
 import { extname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { assert } from '../../../../shared/assert.ts';
-import { FailureError, fail, unwrapResult, usageError } from '../../../../shared/domain/failure.ts';
+import { fail, FailureError, unwrapResult, usageError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { PlannedPiece, SplitFile } from '../../../formats/job-inputs.ts';
+import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { listOwn, makeTemporaryFolder, removeTree } from '../../../os/own-folders.ts';
+import { removeFile } from '../../../os/single-files.ts';
 import type { BlobPin, ContentStore, StoredFile } from '../../../ports/content-store.ts';
 import type { RunTool } from '../../../ports/local-tool.ts';
 import { readFailure } from '../../common/file-failure.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { toSelectedFile, type SelectedFile } from '../inputs/folder-walk.ts';
-import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
 import { uncut, type Cut, type CutRequest, type FileFormat, type FormatContext } from './file-format.ts';
-import { extractPackets, mediaFormat } from './media-format.ts';
-import { isAudio, isVideo } from './media-probe.ts';
-import { extractPages, pdfFormat } from './pdf-format.ts';
-import { canConcatenate, extractRange, textFormat } from './text-format.ts';
-import { removeFile } from '../../../os/single-files.ts';
-import { listOwn, makeTemporaryFolder, removeTree } from '../../../os/own-folders.ts';
+import { canConcatenate, textFormat } from './text-format.ts';
 
 export interface PiecesOptions {
   /** A folder for temporary files, on the same disk as the store. */
   readonly home: string;
   readonly store: ContentStore;
   readonly runTool: RunTool;
+  /** Any other file is text. */
+  readonly formats: readonly FileFormat[];
 }
 
 interface Operation extends Pick<FormatContext, 'remark' | 'signal'> {
   readonly hold: BlobPin;
 }
-
-const formatOf = (path: string): FileFormat =>
-  isVideo(path) || isAudio(path) ? mediaFormat : /\.pdf$/i.test(path) ? pdfFormat : textFormat;
 
 const unjoinable =
   /\.(gif|a?png|jpe?g|jxl|webp|avif|hei[cf]|tiff?|bmp|ico|psd|exr|svg|e?ps|djvu|zip|tar(\.\w+)?|t[gx]z|7z|rar|br|gpg|age|(doc|xls|ppt)[xm]?|od[tsp]|rtf|epub|parquet|arrow|feather|avro|orc|sqlite3?|(duck)?db|np[yz]|pkl|pickle|pt|h(df)?5|mat|rds|bam|m3u8|mpd|ogv|mxf|wma|caf)$/i;
@@ -64,9 +60,13 @@ export class Pieces {
     );
   }
 
+  isWorthSplitting(path: string): boolean {
+    return this.#formatOf(path).isWorthSplitting?.(path) === true;
+  }
+
   /** Returns no pieces if the file is to be used whole. */
   async cut(file: SelectedFile, request: CutRequest, operation: Operation): Promise<Cut<StoredFile | PlannedPiece>> {
-    const format = formatOf(file.path);
+    const format = this.#formatOf(file.path);
     if (!format.units.includes(request.size.unit))
       throw usageError(msg('split.wrongUnit', { name: readableName(file.path) }), msg('split.sizeExamples'));
     const name = unjoinableResult(format, request);
@@ -74,6 +74,8 @@ export class Pieces {
     return this.#inFolder(request.isInPlace ? 0 : file.bytes, operation, async (context) => {
       const { pieces, ...details } = await format.cut(file.absolute, request, context);
       if (pieces.length < 2) return { ...details, pieces: [] };
+      const damage = await format.findDamage?.(file.absolute);
+      if (damage) return uncut(damage);
       const stored = await this.#moveToStore(
         pieces.filter((piece) => typeof piece === 'string'),
         operation,
@@ -84,7 +86,7 @@ export class Pieces {
 
   /** Plans the pieces that `cut` is expected to make. Returns none if only a scan can tell. */
   async predict(file: SelectedFile, request: CutRequest, operation: Operation): Promise<Cut<PlannedPiece>> {
-    const format = formatOf(file.path);
+    const format = this.#formatOf(file.path);
     if (!format.units.includes(request.size.unit) || unjoinableResult(format, request) !== undefined)
       return { pieces: [] };
     const cut = await this.#inFolder(0, operation, async (context) =>
@@ -96,22 +98,16 @@ export class Pieces {
   /** Cuts a planned piece into the store. */
   extract({ absolute }: SelectedFile, piece: PlannedPiece, options: Omit<Operation, 'remark'>): Promise<StoredFile> {
     const operation = { ...options, remark: () => undefined };
+    const format = this.#options.formats.find(({ pieceType }) => pieceType === piece.type) ?? textFormat;
     return this.#inFolder(piece.bytes, operation, async (context) =>
-      this.#keep(
-        await (piece.type === 'pages'
-          ? extractPages(absolute, piece, context)
-          : piece.type === 'range'
-            ? extractRange(absolute, piece, context)
-            : extractPackets(absolute, piece, context)),
-        operation,
-      ),
+      this.#keep(await format.extract(absolute, piece, context), operation),
     );
   }
 
   /** Whether results like those of this piece can be joined, as far as their first bytes show. */
   async canJoin(results: readonly StagedEntry[]): Promise<boolean> {
     for (const { path, hash, at, bytes } of filesOf(results)) {
-      const blob = bytes > 0 && formatOf(path) === textFormat ? await this.#options.store.pathOf(hash) : null;
+      const blob = bytes > 0 && this.#formatOf(path) === textFormat ? await this.#options.store.pathOf(hash) : null;
       if (blob === null) continue;
       const start = await buffer(createReadStream(blob, { start: at, end: at + Math.min(bytes, 4_096) - 1 }));
       if (!canConcatenate(path, start)) return false;
@@ -122,7 +118,7 @@ export class Pieces {
   /** Verifies the results of one task, so that the join need not. */
   async check(results: readonly StagedEntry[], split: SplitFile, task: number, signal: AbortSignal): Promise<void> {
     for (const file of filesOf(results)) {
-      const [format, name] = [formatOf(file.path), partName(file)];
+      const [format, name] = [this.#formatOf(file.path), partName(file)];
       if (format.check === undefined) continue;
       await this.#inFolder(file.bytes, { signal, remark: () => undefined }, async (context) => {
         unwrapResult(await this.#options.store.unpack([{ ...file, path: name, mode: 0o600 }], context.folder));
@@ -167,7 +163,7 @@ export class Pieces {
         const target = join(context.folder, whole);
         await removeFile(target);
         if (second === undefined) await copyFile(join(context.folder, partName(first)), target);
-        else await formatOf(path).join(files.map(partName), whole, split, context);
+        else await this.#formatOf(path).join(files.map(partName), whole, split, context);
         joined.push({
           ...first,
           ...(await this.#keep(target, operation, outside !== undefined)),
@@ -183,6 +179,10 @@ export class Pieces {
         });
     }
     return joined;
+  }
+
+  #formatOf(path: string): FileFormat {
+    return this.#options.formats.find((format) => format.matches(path)) ?? textFormat;
   }
 
   async #keep(path: string, { hold, signal }: Operation, isOutside = false): Promise<StoredFile> {

@@ -27,6 +27,9 @@ export const canConcatenate = (path: string, start: Buffer): boolean => !start.i
 
 /** Lines of text, and the rows of CSV and TSV files. */
 export const textFormat: FileFormat = {
+  matches: () => true,
+  pieceType: 'range',
+  extract: extractRange,
   units: ['bytes', 'lines'],
 
   async cut(source, { size: { unit, amount }, ...request }, { folder, signal, remark }) {
@@ -112,7 +115,7 @@ async function lineEndFrom(path: PathLike, start: number, signal: AbortSignal): 
 }
 
 /** Copies one predicted piece, which has no header, and returns its path. */
-export async function extractRange(
+async function extractRange(
   source: string,
   { start, end }: PlannedPiece & { type: 'range' },
   { folder, signal }: FormatContext,

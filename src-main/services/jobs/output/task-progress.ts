@@ -1,14 +1,14 @@
-import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { escapeControls } from '../../../../shared/domain/escape-controls.ts';
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { decodeMessage } from '../../../formats/request-type.ts';
 import { messages, progressRowsMax } from '../../../formats/requests.ts';
 import type { Broadcast } from '../../../ports/broadcast.ts';
 import type { Clock } from '../../../ports/clock.ts';
+import { consoleCodePage, decodeOutput } from '../../../windows/code-page.ts';
 import type { AttemptFolder } from '../../files/task-folders/attempt-folder.ts';
 import type { OutputFiles } from '../../files/task-folders/output-files.ts';
-import { parseToolProgress } from './progress-parsers.ts';
-import { consoleCodePage, decodeOutput } from '../../../windows/code-page.ts';
+import type { ProgramRegistry } from '../../programs/program-registry.ts';
 
 export const progressTopic = 'skein/progress/1';
 const pollMs = 1_000;
@@ -45,6 +45,7 @@ interface PollState {
 }
 
 export interface TaskProgressOptions {
+  readonly programs: ProgramRegistry;
   readonly clock: Clock;
   readonly broadcast: Broadcast;
   readonly outputFiles: OutputFiles;
@@ -116,7 +117,7 @@ export class TaskProgress {
       if (end === '') continue;
       const begin = state.begins.get(path) ?? (await this.#readHead(path));
       if (end.length >= tailBytes) state.begins.set(path, begin);
-      const percent = parseToolProgress({ command: argv.join(' '), begin, end });
+      const percent = this.#options.programs.progressOf({ command: argv.join(' '), begin, end });
       if (percent !== null) state.printed = { percent, text: '' };
     }
     return state.printed;

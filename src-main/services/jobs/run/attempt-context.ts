@@ -1,27 +1,22 @@
-import { type Failure } from '../../../../shared/domain/failure.ts';
+import type { Failure } from '../../../../shared/domain/failure.ts';
 import type { FencingToken, LockName, NodeId } from '../../../../shared/domain/ids.ts';
 import type { TaskActivity } from '../../../../shared/domain/task-activity.ts';
-import {
-  type AttemptOutcome,
-  type JobManifest,
-  type JobSpec,
-  type StagedEntry,
-  type TaskItem,
-} from '../../../../shared/domain/task.ts';
+import type { AttemptOutcome, JobManifest, JobSpec, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import type { AttemptProgress, OutputSummary } from '../../../core/tasks/commands.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
-import type { Logger } from '../../../ports/logger.ts';
-import type { ProcessRunner, RunningProcess } from '../../../ports/process-runner.ts';
 import type { ExecutableCheck } from '../../../ports/executable-lookup.ts';
 import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
-import { type TaskInputs } from '../../files/task-folders/work-folders.ts';
-import { type AttemptFolder, type StoredOutputs } from '../../files/task-folders/attempt-folder.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import type { ProcessRunner, RunningProcess } from '../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
-import type { Clock } from '../../../ports/clock.ts';
-import type { TaskFiles } from '../../files/copies/task-files.ts';
-import type { Workspaces } from '../../files/workspaces/workspaces.ts';
 import type { EnvironmentLease, Environments } from '../../environments/environments.ts';
+import type { TaskFiles } from '../../files/copies/task-files.ts';
+import type { AttemptFolder, StoredOutputs } from '../../files/task-folders/attempt-folder.ts';
+import type { TaskInputs } from '../../files/task-folders/work-folders.ts';
+import type { Workspaces } from '../../files/workspaces/workspaces.ts';
+import type { ProgramRegistry } from '../../programs/program-registry.ts';
 import type { AttachedTasks } from '../attach/attached-tasks.ts';
 import type { TaskDiskSpace } from './task-disk-space.ts';
 
@@ -29,6 +24,7 @@ export type Variables = Readonly<Record<string, string>>;
 
 /** What an attempt needs from the machine it runs on. */
 export interface AttemptContext {
+  readonly programs: ProgramRegistry;
   readonly self: NodeId;
   readonly folder: AttemptFolder;
   readonly killGraceMs: number;

@@ -1,7 +1,6 @@
 import { dirname } from 'node:path';
 import { formatPackageNames, specOn, versionIn, type Build } from '../../../../shared/domain/environment.ts';
 import { fail } from '../../../../shared/domain/failure.ts';
-import { knownPrograms } from '../../../../shared/domain/known-programs.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { ProcessRequest } from '../../../ports/process-runner.ts';
@@ -51,7 +50,7 @@ export async function prepareEnvironment(
   }
   const { argv, setup } = work.spec;
   // The converters that recipes run install nothing.
-  const onlyReads = setup === undefined && knownPrograms.get(argv[0] ?? '')?.download !== undefined;
+  const onlyReads = setup === undefined && context.programs.installationOf(argv[0])?.download !== undefined;
   const writer = onlyReads ? undefined : writerOf(work);
   const request: EnvironmentRequest = {
     ...{ submitter: work.submitter, build, specs, checks, env: baseEnvironment },

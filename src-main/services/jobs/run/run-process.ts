@@ -3,27 +3,27 @@ import { saveStateMs, type JobManifest, type TaskItem } from '../../../../shared
 import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
+import { removeFile } from '../../../os/single-files.ts';
 import type { BlobPin } from '../../../ports/content-store.ts';
 import type { ProcessExit, ProcessRequest } from '../../../ports/process-runner.ts';
-import { succeeds } from '../../common/succeeds.ts';
-import { type TaskInputs } from '../../files/task-folders/work-folders.ts';
-import { recordDroppedOutput, claimStrayFiles } from '../../files/task-folders/attempt-folder.ts';
-import { ProcessHolders } from './process-holders.ts';
-import { taskEnvironment } from './task-environment.ts';
-import { forInstalledFfmpeg, taskCommand } from './task-command.ts';
-import { runVerified, type VerifiedExit } from './verified-run.ts';
-import { windowsScriptFailure } from './windows-script-check.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import { expandPlaceholders } from '../../common/placeholders.ts';
-import { StdinSource, resolveProcessStdin } from '../task-stdin.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import { claimStrayFiles, recordDroppedOutput } from '../../files/task-folders/attempt-folder.ts';
 import { moveStdoutTo } from '../../files/task-folders/paths-inside.ts';
-import { Checkpoints } from './checkpoints.ts';
-import { graceMsAfter, PlannedMove } from './planned-move.ts';
+import type { TaskInputs } from '../../files/task-folders/work-folders.ts';
 import type { Attachment } from '../attach/attached-tasks.ts';
+import { resolveProcessStdin, StdinSource } from '../task-stdin.ts';
 import type { AttemptContext, AttemptEnd, TaskLock, Variables } from './attempt-context.ts';
 import { broken, notStarted } from './attempt-outcomes.ts';
+import { Checkpoints } from './checkpoints.ts';
+import { graceMsAfter, PlannedMove } from './planned-move.ts';
+import { ProcessHolders } from './process-holders.ts';
+import { taskCommand } from './task-command.ts';
+import { taskEnvironment } from './task-environment.ts';
 import type { TaskWorkspace } from './task-workspace.ts';
-import { removeFile } from '../../../os/single-files.ts';
+import { runVerified, type VerifiedExit } from './verified-run.ts';
+import { windowsScriptFailure } from './windows-script-check.ts';
 
 /** How much of each output stream of an attempt is retained: its start and its end. */
 const outputBytesMax = 64 * 1_024 * 1_024;
@@ -54,7 +54,7 @@ export async function runProcess(
   if (refusal !== null) return { outcome: { type: 'rejected', reason: english(refusal) }, outputs: null };
   const rest = await context.rest();
   if (rest !== null) return broken(rest, true);
-  const argv = await forInstalledFfmpeg(taskCommand(spec.argv, item), context.versionOf);
+  const argv = await context.programs.adaptCommand(taskCommand(spec.argv, item), context.versionOf);
   const plain: ProcessRequest = {
     argv,
     cwd: context.folder.work,

@@ -1,15 +1,14 @@
-import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
+import { cmdCommandIndex } from '../../../windows/cmd-quoting.ts';
 import { fillCommand, type CmdJoining } from '../../common/fill-command.ts';
 import {
+  elementsOf,
   expandPlaceholders,
   isPathPlaceholder,
-  elementsOf,
   placeholderValuesIn,
   type PlaceholderValues,
 } from '../../common/placeholders.ts';
-import { wrapNonUtf8Arguments } from './non-utf8-arguments.ts';
 import { shellScriptsIn } from '../../common/shell-scripts.ts';
-import { cmdCommandIndex } from '../../../windows/cmd-quoting.ts';
+import { wrapNonUtf8Arguments } from './non-utf8-arguments.ts';
 
 /**
  * The command of one task as it is started: placeholders are replaced, and quoted where a shell will parse them. Throws `bad-input`
@@ -55,13 +54,3 @@ function expandBatch(argv: readonly string[], task: PlaceholderValues, expand: E
 }
 
 const shellWord = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s;|&<>()])+/gs;
-
-/** FFmpeg renamed `-vsync` in 5.1 and has since removed it, so no spelling works on all machines. */
-export async function forInstalledFfmpeg(
-  argv: readonly string[],
-  versionOf: ExecutableVersionProbe,
-): Promise<readonly string[]> {
-  if (argv[0] !== 'ffmpeg' || !argv.includes('-fps_mode')) return argv;
-  const isOld = /^(4\.|5\.0)/.test((await versionOf('ffmpeg')) ?? '');
-  return isOld ? argv.map((word) => (word === '-fps_mode' ? '-vsync' : word)) : argv;
-}

@@ -1,83 +1,85 @@
 import { join } from 'node:path';
-import { specOn } from '../../../../shared/domain/environment.ts';
-import { english, type Text } from '../../../../shared/language/message.ts';
-import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
-import { isPoolWorker } from '../../../core/tasks/fairness/shares.ts';
-import { traitsOf } from '../../../core/tasks/job-kinds.ts';
-import type { MemoryMeter } from '../../../ports/memory-meter.ts';
-import type { Environments } from '../../environments/environments.ts';
 import {
+  mayProbeVersion,
   restrictsCommands,
   setsNoEnv,
-  mayProbeVersion,
   whyLimited,
   type AcceptLimits,
   type TaskInputSummary,
 } from '../../../../shared/domain/accept-limits.ts';
+import { specOn } from '../../../../shared/domain/environment.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId, SwarmId } from '../../../../shared/domain/ids.ts';
 import type { AcceptPolicy, Role } from '../../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../../shared/domain/sharing-conditions.ts';
 import type { AttemptOutcome, JobSpec, StagedFile } from '../../../../shared/domain/task.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
+import { isPoolWorker } from '../../../core/tasks/fairness/shares.ts';
+import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { attemptOwner } from '../../../core/tasks/job.ts';
-import { sharedCapacity, machineCapacity, resourcesPerTask } from '../../../core/tasks/task-resources.ts';
+import { machineCapacity, resourcesPerTask, sharedCapacity } from '../../../core/tasks/task-resources.ts';
+import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import type { Logger } from '../../../ports/logger.ts';
-import type { ProcessRunner, SharedResourceLimits } from '../../../ports/process-runner.ts';
-import type { ExecutableResolver, ExecutableCheck } from '../../../ports/executable-lookup.ts';
+import type { ExecutableCheck, ExecutableResolver } from '../../../ports/executable-lookup.ts';
 import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import type { MemoryMeter } from '../../../ports/memory-meter.ts';
+import type { ProcessRunner, SharedResourceLimits } from '../../../ports/process-runner.ts';
+import type { AttemptWork } from '../../common/attempt-work.ts';
 import { asLocalDiskFailure, isDiskFailure } from '../../common/file-failure.ts';
+import { unavailableMessage } from '../../common/unavailability.ts';
+import type { Environments } from '../../environments/environments.ts';
+import type { TaskFiles } from '../../files/copies/task-files.ts';
 import type { ManifestParts } from '../../files/manifests/manifest-parts.ts';
+import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
+import { runsWindows } from '../../files/manifests/windows-modes.ts';
+import type { ResultUploader } from '../../files/results/result-uploader.ts';
+import type { TailSender } from '../../files/results/tail-sender.ts';
+import { attemptFolderOwner, AttemptFolderRetention } from '../../files/task-folders/attempt-folder-retention.ts';
 import { attemptFolder, attemptFolderName, type AttemptFolder } from '../../files/task-folders/attempt-folder.ts';
-import { AttemptFolderRetention, attemptFolderOwner } from '../../files/task-folders/attempt-folder-retention.ts';
+import { WorkFolders } from '../../files/task-folders/work-folders.ts';
+import type { BlobExchange, BlobFetchOptions } from '../../files/transfer/blob-exchange.ts';
+import type { TransferProgressTracker } from '../../files/transfer/transfer-progress.ts';
+import type { Workspaces } from '../../files/workspaces/workspaces.ts';
+import { acquireLock } from '../../locks/acquire-lock.ts';
+import type { LockDelayReleaser } from '../../locks/lock-delay-releaser.ts';
+import type { ProgramRegistry } from '../../programs/program-registry.ts';
+import type { Replica } from '../../replica/replica.ts';
 import type { MemoryReports } from '../assign/memory-reports.ts';
 import type { SchedulingView } from '../assign/scheduling-view.ts';
+import type { AttachedTasks } from '../attach/attached-tasks.ts';
 import { inputSources } from '../input-copies.ts';
+import { JobSignatures } from '../job-signature.ts';
 import type { JobStores } from '../log/job-store.ts';
 import type { TaskActivities } from '../output/task-activities.ts';
+import type { TaskProgress } from '../output/task-progress.ts';
+import type { StdinStreams } from '../stdin-streams.ts';
+import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
+import { AttemptSupervisor, type SupervisedAttempt } from './attempt-supervisor.ts';
 import { enforcePolicy } from './enforce-policy.ts';
 import type { LocalFaultBreaker } from './fault-breaker.ts';
+import type { GpuAllocator } from './gpu-allocator.ts';
 import { installedOnlyRunner } from './installed-only-runner.ts';
 import { MemoryGovernor, type AttemptMemory } from './memory-governor.ts';
-import { TaskDiskSpace } from './task-disk-space.ts';
-import { threadShare } from './thread-share.ts';
-import { UnstartedTasks } from './unstarted-tasks.ts';
-import { taskParameters } from './task-parameters.ts';
-import { TaskSuspender } from './task-suspender.ts';
-import type { AttemptWork } from '../../common/attempt-work.ts';
-import type { BlobExchange, BlobFetchOptions } from '../../files/transfer/blob-exchange.ts';
-import type { ResultUploader } from '../../files/results/result-uploader.ts';
-import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
-import { totalFileBytes, filesOf } from '../../../formats/staged-entries.ts';
-import type { TailSender } from '../../files/results/tail-sender.ts';
-import type { TransferProgressTracker } from '../../files/transfer/transfer-progress.ts';
-import { WorkFolders } from '../../files/task-folders/work-folders.ts';
-import type { Replica } from '../../replica/replica.ts';
-import type { StdinStreams } from '../stdin-streams.ts';
-import { JobSignatures } from '../job-signature.ts';
-import type { SandboxPolicy } from './sandbox-policy.ts';
 import { capacityElsewhere } from './other-workers-capacity.ts';
-import { ResourceLimiter } from './resource-limiter.ts';
-import type { LockDelayReleaser } from '../../locks/lock-delay-releaser.ts';
-import { AttemptSupervisor, type SupervisedAttempt } from './attempt-supervisor.ts';
-import { timeLimitOf } from './time-limit.ts';
-import type { TaskProgress } from '../output/task-progress.ts';
-import { acquireLock } from '../../locks/acquire-lock.ts';
-import { unavailableMessage } from '../../common/unavailability.ts';
-import { runsWindows } from '../../files/manifests/windows-modes.ts';
-import type { TaskFiles } from '../../files/copies/task-files.ts';
-import type { GpuAllocator } from './gpu-allocator.ts';
 import { PlannedMove } from './planned-move.ts';
-import type { TaskServices } from './task-services.ts';
-import type { Workspaces } from '../../files/workspaces/workspaces.ts';
-import type { AttachedTasks } from '../attach/attached-tasks.ts';
-import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
+import { ResourceLimiter } from './resource-limiter.ts';
 import { runAttempt } from './run-attempt.ts';
+import type { SandboxPolicy } from './sandbox-policy.ts';
+import { TaskDiskSpace } from './task-disk-space.ts';
+import { taskParameters } from './task-parameters.ts';
+import type { TaskServices } from './task-services.ts';
+import { TaskSuspender } from './task-suspender.ts';
+import { threadShare } from './thread-share.ts';
+import { timeLimitOf } from './time-limit.ts';
+import { UnstartedTasks } from './unstarted-tasks.ts';
 
 export interface TaskExecutorOptions {
+  readonly programs: ProgramRegistry;
   readonly self: NodeId;
   readonly swarm: SwarmId;
   readonly attemptsHome: string;
@@ -361,11 +363,15 @@ export class TaskExecutor {
     return {
       self,
       isLeased,
+      programs: this.#options.programs,
       folder,
       workspaces: this.#options.workspaces,
       attached: this.#options.attached,
       refusal: (manifest, item) =>
-        this.#rejectionReason(work, isOwn ? undefined : taskParameters(work.spec, manifest, item)),
+        this.#rejectionReason(
+          work,
+          isOwn ? undefined : taskParameters(work.spec, manifest, item, this.#options.programs.placeholders),
+        ),
       rest: async () =>
         work.submitter === self ? null : this.#unavailableReason(work, await this.#options.checkAvailability()),
       trackProcess: (program, argv) => {

@@ -7,6 +7,7 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { JobSpec, TaskItem } from '../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { readVerifyMark } from '../../../formats/verify-mark.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import type { ProcessExit, ProcessRequest } from '../../../ports/process-runner.ts';
@@ -14,11 +15,10 @@ import { expandPlaceholders, placeholdersIn } from '../../common/placeholders.ts
 import { succeeds } from '../../common/succeeds.ts';
 import { realPath } from '../../files/inputs/folder-walk.ts';
 import { pathWithin } from '../../files/inputs/path-matching.ts';
-import { reject, type Conversion, type ProbeOutput } from '../../files/verify/conversion.ts';
-import { verifiers } from '../../files/verify/verifiers.ts';
+import { reject, type Conversion, type ProbeOutput } from '../../programs/conversion.ts';
 import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
 import { wrapNonUtf8Arguments } from './non-utf8-arguments.ts';
-import { forInstalledFfmpeg, quotedCommand } from './task-command.ts';
+import { quotedCommand } from './task-command.ts';
 
 export type VerifiedExit = ProcessExit & {
   /** Why the task has failed although its command has not. */
@@ -54,7 +54,12 @@ export async function runVerified(
   runCommand: (argv: readonly string[]) => Promise<ProcessExit | AttemptEnd>,
 ): Promise<VerifiedExit | AttemptEnd> {
   const { spec, item, request } = task;
-  const [unit, verifier, output] = [item.named?.['_verify'], verifiers.get(spec.argv[0] ?? ''), spec.outputs[0]];
+  const { programs } = task.context;
+  const [unit, verifier, output] = [
+    readVerifyMark(item.named).unit,
+    programs.get(spec.argv[0])?.verify,
+    spec.outputs[0],
+  ];
   // The owner's rules have approved the file only if the command names it.
   if (!unit || !verifier || !output || !item.file || !placeholdersIn(spec.argv).includes('file'))
     return runCommand(request.argv);
@@ -86,7 +91,7 @@ export async function runVerified(
       const argv =
         request.argv[0] === spec.argv[0]
           ? request.argv
-          : await forInstalledFfmpeg(quotedCommand(spec.argv, item, 'never'), task.context.versionOf);
+          : await programs.adaptCommand(quotedCommand(spec.argv, item, 'never'), task.context.versionOf);
       const end = await runCommand(adapt ? wrapNonUtf8Arguments(await adapt(argv)) : request.argv);
       if ('outcome' in end || end.type !== 'exited' || end.exitCode !== 0) throw new ProcessEnded(end);
       exit = end;

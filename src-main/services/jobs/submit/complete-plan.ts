@@ -1,7 +1,6 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { FailureError, usageError } from '../../../../shared/domain/failure.ts';
 import { hasAlternatives } from '../../../../shared/domain/job-requirements.ts';
-import { assumedPeakBytes } from '../../../../shared/domain/known-programs.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { level32, level34, level35, level36 } from '../../../core/levels/feature-levels.ts';
@@ -9,11 +8,8 @@ import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import { checkFeatureLevel } from '../../../core/node/level-gate.ts';
 import { levelViewOf } from '../../common/feature-level-view.ts';
 import { resolveMember } from '../../common/name-resolution.ts';
-import { readPackageRequest } from '../../environments/package-request.ts';
-import type { JobUploads } from '../../files/inputs/job-uploads.ts';
+import { readPackageRequest, type PackageRequest } from '../../environments/package-request.ts';
 import { checkWebhook } from '../job-hooks.ts';
-import { withoutPermissions, withScenes, type ScenePlanDependencies } from './blender/plan-scenes.ts';
-import type { ReadingJobOptions } from './blender/reading-job.ts';
 import { blameMissingDisk } from './check/missing-disks.ts';
 import { checkOlderWorkers } from './check/old-worker-compatibility.ts';
 import { withSecretWarnings } from './check/secret-warnings.ts';
@@ -21,10 +17,16 @@ import { expandResultsPlaceholder } from './parse/results-placeholder.ts';
 import { inBatches } from './plan/batches.ts';
 import { withCreatedFiles } from './plan/created-files.ts';
 import { withDefaultPolicy } from './plan/default-placement-policy.ts';
-import { forEachMachine, expandOnAll, realignMachines, type EachMachineDependencies } from './plan/each-machine.ts';
+import { expandOnAll, forEachMachine, realignMachines, type EachMachineDependencies } from './plan/each-machine.ts';
 import { planFirstTaskOnly } from './plan/first-task-only.ts';
 import { withLongRunningOptions } from './plan/long-running.ts';
 import { withPackages } from './plan/package-plan.ts';
+import {
+  plannerOf,
+  withProgramPlan,
+  type HelperJobs,
+  type ProgramPlanningDependencies,
+} from './plan/program-planning.ts';
 import { withRaceIfPossible } from './plan/race-option.ts';
 import { checkSplit } from './plan/split-files.ts';
 import { planSubmission, type SubmissionPlan } from './plan/submission-plan.ts';
@@ -42,54 +44,114 @@ import { findEarlierResults } from './select/earlier-results.ts';
 import { handedFiles } from './select/handed-files.ts';
 
 export interface SubmissionPlanDependencies
-  extends UpToDateDependencies, EachMachineDependencies, WorkspacePlanDependencies, ScenePlanDependencies {
-  readonly jobUploads: JobUploads;
+  extends UpToDateDependencies, EachMachineDependencies, WorkspacePlanDependencies, ProgramPlanningDependencies {}
+
+/** A submission with all that it implies or refers to. */
+interface Resolved {
+  readonly submission: CheckedSubmission;
+  readonly upstream: Awaited<ReturnType<typeof findUpstreamSteps>>;
+  /** The results of earlier jobs that this one gets. */
+  readonly gathered: Awaited<ReturnType<typeof gatheredFiles>>;
+  readonly packages: PackageRequest | null;
 }
 
-/** Builds the complete plan of a submission, and checks that the swarm's feature level supports it. */
+/** Builds the complete plan of a submission. Nothing is stored. Throws a FailureError. */
 export async function planFor(
   peer: SubmissionPlanDependencies,
   asked: CheckedSubmission,
   messages: ClaimedMessages | null,
-  submitting?: ReadingJobOptions,
+  helperJobs?: HelperJobs,
 ): Promise<SubmissionPlan> {
-  const resolved = await peer.jobUploads.resolveSubmission(withImpliedOptions(withLongRunningOptions(asked)));
-  checkSplit(resolved);
-  checkWebhook(resolved);
-  const upstream = await findUpstreamSteps(peer, resolved);
-  const results = [...(await gatheredFiles(peer, upstream)), ...handedFiles(resolved.workflow?.gathered)];
-  const submission = withDefaultPolicy(
-    peer,
-    expandOnAll(
-      peer,
-      results.length === 0 ? resolved : { ...resolved, argv: expandResultsPlaceholder(resolved, results) },
-    ),
-  );
+  const resolved = await resolveSubmission(peer, asked);
+  const selected = await selectFiles(peer, resolved, messages);
+  const settled = await settleInputs(peer, resolved, selected);
+  const expanded = await expandTasks(peer, resolved, settled, helperJobs);
+  const wanted = await leaveOutTasks(peer, resolved, expanded);
+  const plan = await finishPlan(peer, resolved, wanted);
+  checkFeatureLevels(peer, resolved, plan);
+  return withPlacementHints(peer, resolved, plan);
+}
+
+async function resolveSubmission(peer: SubmissionPlanDependencies, asked: CheckedSubmission): Promise<Resolved> {
+  const local = await peer.jobUploads.resolveSubmission(withImpliedOptions(withLongRunningOptions(asked)));
+  checkSplit(local);
+  checkWebhook(local);
+  const upstream = await findUpstreamSteps(peer, local);
+  const gathered = [...(await gatheredFiles(peer, upstream)), ...handedFiles(local.workflow?.gathered)];
+  const argv = gathered.length === 0 ? local.argv : expandResultsPlaceholder(local, gathered);
+  const submission = withDefaultPolicy(peer, expandOnAll(peer, { ...local, argv }));
   const packages = await readPackageRequest(submission.with ?? [], asked.cwd);
   if (packages !== null || submission.download === true)
     requireLevel(peer, packages !== null ? '--with' : msg('feature.downloadingPrograms'), level35);
-  const planned = await planSubmission(
-    withoutPermissions(submission),
+  return { submission, upstream, gathered, packages };
+}
+
+/** One task for each element, with the files as they are on this disk. */
+async function selectFiles(
+  peer: SubmissionPlanDependencies,
+  { submission, gathered, packages }: Resolved,
+  claimedMessages: ClaimedMessages | null,
+): Promise<SubmissionPlan> {
+  const inputs = plannerOf(peer, submission)?.inputsOf?.(submission) ?? submission.inputs;
+  const listed = await planSubmission(
+    { ...submission, inputs },
     peer.store.statReader,
     (text) => resolveMember(peer.membership, text),
-    messages,
-    results,
-    (files) => findEarlierResults(peer, files, submission),
+    {
+      claimedMessages,
+      gathered,
+      findResults: (files) => findEarlierResults(peer, files, submission),
+      placeholders: peer.programs.placeholders,
+    },
   ).catch((error: unknown) => blameMissingDisk(peer.ledger, submission, error));
-  const whole = packages === null ? planned : await withPackages(peer.store, planned, submission, packages);
-  const { level } = peer.replica.state().levels;
-  const selected = await withWorkspace(peer, await withCreatedFiles(whole, submission, level), submission);
-  const current = await withCurrentInputs(peer, submission, selected, { upstream, gathered: results });
-  const originals = await withoutEarlierResults(peer, current);
-  const named = (submission.batch ?? 1) > 1 ? originals : await withStableNames(peer, originals);
-  const complete = await withScenes(peer, named, submission, submitting);
-  const all = forEachMachine(peer, submission, complete);
-  const wanted =
+  // Packages come first: pip adds a set-up and its files, which decide about the workspace.
+  const plan = packages === null ? listed : await withPackages(peer.store, listed, submission, packages);
+  return withWorkspace(peer, await withCreatedFiles(plan, submission, peer.replica.state().levels.level), submission);
+}
+
+/** Puts the results of earlier steps in place, and leaves out the job's own. Names are chosen among the files that remain. */
+async function settleInputs(
+  peer: SubmissionPlanDependencies,
+  resolved: Resolved,
+  plan: SubmissionPlan,
+): Promise<SubmissionPlan> {
+  const { submission } = resolved;
+  const originals = await withoutEarlierResults(peer, await withCurrentInputs(peer, submission, plan, resolved));
+  return (submission.batch ?? 1) > 1 ? originals : withStableNames(peer, originals);
+}
+
+/** Turns one task into several. A program reads the inputs for that, so they must be settled. */
+async function expandTasks(
+  peer: SubmissionPlanDependencies,
+  { submission }: Resolved,
+  plan: SubmissionPlan,
+  helperJobs: HelperJobs | undefined,
+): Promise<SubmissionPlan> {
+  return forEachMachine(peer, submission, await withProgramPlan(peer, plan, submission, helperJobs));
+}
+
+/** Needs all tasks with all their files, to tell which are up to date and to lay out the results as for the whole job. */
+async function leaveOutTasks(
+  peer: SubmissionPlanDependencies,
+  { submission }: Resolved,
+  all: SubmissionPlan,
+): Promise<SubmissionPlan> {
+  const outdated =
     submission.newOnly === true
       ? realignMachines(await skipUpToDateTasks(peer, { ...all, isPerTask: needsFolderPerTask(all) }))
       : all;
-  const few = submission.firstOnly === true ? planFirstTaskOnly(peer, wanted) : wanted;
-  const plan = await withSecretWarnings(withJobDependencies(peer, submission, inBatches(few, submission)), submission);
+  return submission.firstOnly === true ? planFirstTaskOnly(peer, outdated) : outdated;
+}
+
+/** Batches are formed of the tasks that are left, and only files that are really sent get a warning. */
+const finishPlan = (
+  peer: SubmissionPlanDependencies,
+  { submission }: Resolved,
+  plan: SubmissionPlan,
+): Promise<SubmissionPlan> =>
+  withSecretWarnings(withJobDependencies(peer, submission, inBatches(plan, submission)), submission);
+
+function checkFeatureLevels(peer: SubmissionPlanDependencies, { submission }: Resolved, plan: SubmissionPlan): void {
   if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', level34);
   if (plan.long !== undefined) requireLevel(peer, msg('feature.longJob', { max: tasksPerJobMax }), level32);
   if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, msg('feature.alternatives'), level32);
@@ -103,7 +165,16 @@ export async function planFor(
     );
   if (plan.spec.needs?.some((need) => /\bvram>/i.test(need)) === true) requireLevel(peer, 'vram', level34);
   checkOlderWorkers(plan, levelViewOf(peer));
-  const assumedBytes = assumedPeakBytes(submission.uses ?? []);
+}
+
+/** A swarm that is too old for these does without them, so they come after the check. */
+function withPlacementHints(
+  peer: SubmissionPlanDependencies,
+  { submission }: Resolved,
+  plan: SubmissionPlan,
+): SubmissionPlan {
+  const { level } = peer.replica.state().levels;
+  const assumedBytes = peer.programs.assumedPeakBytes(submission.uses ?? []);
   const hints = {
     ...(submission.repeatable === true && { repeatable: true }),
     ...(assumedBytes > 0 && { assumedBytes }),

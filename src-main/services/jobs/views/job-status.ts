@@ -97,9 +97,9 @@ function describeUnfinished(job: Job, facts: JobFacts, counts: JobStatus['counts
     files === null ? msg('task.doneCount', { done, taskCount }) : msg('task.percentDone', { percent: files.percent });
   const parts =
     first.step !== 'running'
-      ? [done === 0 ? '' : progress, describeAll(job, first, facts)]
+      ? [done === 0 ? '' : progress, describeAll(first, facts)]
       : taskCount === 1
-        ? [describePhase(job.spec, first, facts), facts.timeLeft]
+        ? [describePhase(first, facts), facts.timeLeft]
         : describeRunning(job, facts, { ...counts, done });
   const text = joined(
     parts.filter((part) => part !== ''),
@@ -128,17 +128,17 @@ function describeRunning(
       : phrase`${msg('task.percentDone', { percent: files.percent })}${left}`,
     suspended === 0 ? '' : msg('task.suspendedCount', { count: suspended }),
     unreachable === 0 ? '' : msg('task.unreachableCount', { count: unreachable }),
-    setup === undefined ? '' : describeAll(job, setup, { ...facts, transfer: null }),
+    setup === undefined ? '' : describeAll(setup, { ...facts, transfer: null }),
   ];
 }
 
 /** Describes a phase for all the machines that are in it. */
-function describeAll({ spec }: Job, phase: TaskPhase, facts: JobFacts): Text {
+function describeAll(phase: TaskPhase, facts: JobFacts): Text {
   const { step } = phase;
   if (kindOfPhase(phase) === 'queued' && facts.memoryWait !== '') return facts.memoryWait;
-  if (step === 'suspended' || step === 'unreachable') return describePhase(spec, phase, facts);
+  if (step === 'suspended' || step === 'unreachable') return describePhase(phase, facts);
   const names = [...new Set(facts.phases.flatMap((each) => (each.step === step ? each.machine : [])))].sort();
-  return describePhase(spec, { ...phase, machine: listMachines(names) }, facts);
+  return describePhase({ ...phase, machine: listMachines(names) }, facts);
 }
 
 const listMachines = (names: readonly string[]): string =>

@@ -322,7 +322,12 @@ function taskView(
       Object.fromEntries(
         Object.entries(item.named).filter(
           ([name]) =>
-            item.file === undefined || !(name in pathPlaceholders('') || name === 'tonemap' || name.startsWith('_')),
+            item.file === undefined ||
+            !(
+              name in pathPlaceholders('') ||
+              peer.programs.placeholders.some((each) => each.name === name) ||
+              name.startsWith('_')
+            ),
         ),
       ),
     reason: why || status.text,

@@ -88,7 +88,7 @@ export async function assignedTasks(
         submitter: nodeRef(peer.membership, submitter),
         status: {
           kind: kindOfPhase(phase),
-          text: job === null ? '' : describePhase(job.spec, phase, { progress, transfer: null }),
+          text: job === null ? '' : describePhase(phase, { progress, transfer: null }),
         },
         keepRunning: job?.spec.keepRunning,
         percent: progress?.percent,

@@ -7,12 +7,14 @@ import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import { formatUnavailability } from '../../common/unavailability.ts';
+import type { ProgramRegistry } from '../../programs/program-registry.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { JobManager } from '../job-manager.ts';
 import type { TaskActivities } from '../output/task-activities.ts';
 import { kindOfPhase, type TaskPhase } from './task-status.ts';
 
 export interface PhaseSources {
+  readonly programs: ProgramRegistry;
   readonly replica: Replica;
   readonly membership: MembershipSet;
   readonly jobs: JobManager;
@@ -32,9 +34,12 @@ function phasesOn(peer: PhaseSources, node: NodeId): (attempt: LoggedAttempt) =>
     if (step === 'unreachable') return { step, node, machine, absence: peer.hints.absenceOf(node) };
     return (step === 'running' || step === 'setting-up') && unavailability !== null && attempt.submitter !== node
       ? { step: 'suspended', node, machine, why: formatUnavailability(unavailability, Date.now()) }
-      : { step, node, machine };
+      : { step, node, machine, ...(step === 'installing' && { installs: installedBy(peer, attempt) }) };
   };
 }
+
+const installedBy = ({ replica, programs }: PhaseSources, { key }: Pick<LiveAttempt, 'key'>): string =>
+  programs.titleOfPackages(replica.state().tasks.job(key.job)?.spec.environment?.packages ?? []);
 
 const rankOf = (phase: TaskPhase): number =>
   2 * taskStatusKinds.indexOf(kindOfPhase(phase)) + Number(phase.step === 'queued');

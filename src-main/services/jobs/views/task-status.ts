@@ -1,12 +1,9 @@
 /** The one status of a task, which every view shows. */
 import { assertNever } from '../../../../shared/assert.ts';
 import { taskStatusOf, type TaskStatus, type TaskStatusKind } from '../../../../shared/contract/task-status.ts';
-import { formatPackageNames } from '../../../../shared/domain/environment.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
-import { knownPrograms } from '../../../../shared/domain/known-programs.ts';
 import type { Absence } from '../../../../shared/domain/member.ts';
 import type { PendingResults, TaskActivity } from '../../../../shared/domain/task-activity.ts';
-import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { phrase, type Text, type Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { currentWording } from '../../../../shared/language/stored-text.ts';
@@ -21,6 +18,8 @@ export interface TaskPhase {
   readonly step: TaskActivity | 'suspended' | 'unreachable';
   readonly node: NodeId;
   readonly machine: string;
+  /** What it is installing. */
+  readonly installs?: string;
   /** Why it is suspended. */
   readonly why?: Text;
   /** What its machine announced before it became unreachable. */
@@ -60,7 +59,7 @@ export const kindOfPhase = ({ step }: TaskPhase): (typeof kinds)[TaskPhase['step
 export function taskStatus(job: Pick<Job, 'spec' | 'arranged'>, task: Task, facts: TaskFacts): Unrendered<TaskStatus> {
   const { phase, waitReason, results, nameOf } = facts;
   if (phase !== null) {
-    const text = (phase.step === 'unreachable' && waitReason) || describePhase(job.spec, phase, facts);
+    const text = (phase.step === 'unreachable' && waitReason) || describePhase(phase, facts);
     return { kind: kindOfPhase(phase), text };
   }
   const latest = task.attempts.at(-1);
@@ -77,7 +76,7 @@ export function taskStatus(job: Pick<Job, 'spec' | 'arranged'>, task: Task, fact
   return { kind: job.arranged?.held === true ? 'held' : 'waiting', text: waitReason || own || msg('task.notStarted') };
 }
 
-export function describePhase(spec: JobSpec, phase: TaskPhase, { transfer, progress }: Measurements): Text {
+export function describePhase(phase: TaskPhase, { transfer, progress }: Measurements): Text {
   const { step, machine, why = '' } = phase;
   const withTransfer = (text: Text): Text => (transfer === null ? text : phrase`${text}: ${transferText(transfer)}`);
   switch (step) {
@@ -87,7 +86,7 @@ export function describePhase(spec: JobSpec, phase: TaskPhase, { transfer, progr
       return progress.text === '' ? far : phrase`${far}: ${progress.text}`;
     }
     case 'installing':
-      return withTransfer(msg('packages.installing', { names: installedNames(spec), machine }));
+      return withTransfer(msg('packages.installing', { names: phase.installs ?? '', machine }));
     case 'setting-up':
       return msg('task.settingUp', { machine });
     case 'starting':
@@ -118,13 +117,4 @@ export function describePhase(spec: JobSpec, phase: TaskPhase, { transfer, progr
 export function describeAbsentWorker(name: string, absence: Absence | null): Text {
   if (absence === null) return msg('status.workerUnreachable', { name });
   return absence === 'asleep' ? msg('status.workerAsleep', { name }) : phrase`${name} ${msg('machine.off')}`;
-}
-
-/** A known program goes by its usual name, rather than by those of its packages. */
-function installedNames({ environment }: JobSpec): string {
-  const names = formatPackageNames(environment?.packages.toSorted() ?? []);
-  const known = [...knownPrograms.values()].find(
-    ({ download }) => download !== undefined && formatPackageNames(download.packages.toSorted()) === names,
-  );
-  return known?.download?.substitute?.title ?? known?.title ?? formatPackageNames(environment?.packages ?? []);
 }

@@ -2,12 +2,9 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { createVersionProbe, parseVersionOutput } from '../../../../src-main/adapters/process/executable-version.ts';
 import { graphicsCards, parseGpuNames } from '../../../../src-main/adapters/process/graphics-cards.ts';
 import { createAttributeProbe } from '../../../../src-main/adapters/system/machine-attributes.ts';
-import {
-  parseVersionOutput,
-  detectExecutableVersion,
-} from '../../../../src-main/adapters/process/executable-version.ts';
 
 let root: string;
 beforeEach(async () => {
@@ -61,6 +58,6 @@ it('extracts the version from --version output, and queries a real executable', 
   };
   for (const [answer, version] of Object.entries(answers))
     expect([answer, parseVersionOutput(answer)]).toEqual([answer, version]);
-  expect(await detectExecutableVersion(process.execPath)).toBe(process.versions.node);
-  expect(await detectExecutableVersion(join(root, 'nothing'))).toBeNull();
+  expect(await createVersionProbe(() => undefined)(process.execPath)).toBe(process.versions.node);
+  expect(await createVersionProbe(() => undefined)(join(root, 'nothing'))).toBeNull();
 });

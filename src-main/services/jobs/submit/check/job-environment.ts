@@ -13,19 +13,19 @@ import {
 import { FailureError, fallbackOnFailure, usageError } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
-import { formatProgramUse } from '../../../../../shared/domain/known-programs.ts';
+import { formatProgramUse } from '../../../../../shared/domain/program-use.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { requests } from '../../../../formats/requests.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
-import { examplesFolder } from '../../../common/examples-folder.ts';
 import { nodeRef } from '../../../common/name-resolution.ts';
 import { idOfBuild } from '../../../environments/environments.ts';
 import { installerFiles } from '../../../environments/micromamba-release.ts';
 import { totalBytes } from '../../../environments/package-downloader.ts';
 import type { SolveOptions } from '../../../environments/package-exchange.ts';
 import { inexactPackages } from '../../../environments/package-specs.ts';
-import { type SubmissionPlan } from '../plan/submission-plan.ts';
+import { scriptsFolderOf } from '../../../programs/scripts-folder.ts';
+import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import {
   platformOfMember,
   unsolvedEnvironment,
@@ -126,7 +126,8 @@ export async function withEnvironment(
         : msg('packages.noBuild', { names: forTasks.title, system });
     return msg('packages.leftOut', { name: nodeRef(peer.membership, node).name, reason });
   });
-  const script = forTasks.script && (await readFile(join(examplesFolder(), forTasks.script), 'utf8'));
+  const script =
+    forTasks.script && (await readFile(join(scriptsFolderOf(plan.spec.argv[0] ?? ''), forTasks.script), 'utf8'));
   const environment = {
     packages: plan.spec.environment?.packages ?? forTasks.specs,
     platforms: builds.map(({ platform }) => platform),

@@ -9,12 +9,7 @@ import {
   type Platform,
 } from '../../../../../shared/domain/environment.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
-import {
-  knownPrograms,
-  parseProgramUse,
-  programUsesMax,
-  type ProgramUse,
-} from '../../../../../shared/domain/known-programs.ts';
+import { programUsesMax, type ProgramUse } from '../../../../../shared/domain/program-use.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { isSameText } from '../../../../../shared/language/message.ts';
 import { level35 } from '../../../../core/levels/feature-levels.ts';
@@ -24,8 +19,7 @@ import { whyIneligible, type Worker } from '../../../../core/tasks/placement.ts'
 import type { EnvironmentParts } from '../../../environments/environment-parts.ts';
 import { ownPlatform } from '../../../environments/package-downloader.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
-import { withEncoderNames, withInputFeatures } from '../../../environments/program-features.ts';
-import { isAudio, isVideo } from '../../../files/pieces/media-probe.ts';
+import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { OutlookDependencies } from '../../executable-probe.ts';
 import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 
@@ -85,13 +79,14 @@ export async function surveyPrograms(
 ): Promise<ProgramSurvey> {
   const { spec } = plan;
   const [program = ''] = spec.argv;
-  const implied =
-    download === true && knownPrograms.get(program)?.download?.substitute === undefined && knownPrograms.has(program);
+  const { programs } = peer;
+  const own = programs.installationOf(program);
+  const implied = download === true && own !== undefined && own.download?.substitute === undefined;
   const named = spec.environment === undefined ? (declared ?? (implied ? [program] : [])) : [];
   const files = named.length > 0 || split !== undefined ? plan.items.flatMap(filesOfItem) : [];
   const paths = files.map(({ path }) => path);
-  const parsed = named.slice(0, programUsesMax).map((text) => withEncoderNames(parseProgramUse(text)));
-  const uses = await Promise.all(parsed.map((use) => withInputFeatures(use, files)));
+  const parsed = named.slice(0, programUsesMax).map(programs.parseUse);
+  const uses = await Promise.all(parsed.map((use) => programs.completeUse(use, files)));
   const isSupported = peer.replica.state().levels.level >= level35;
   const forSplit = split === undefined || !isSupported ? [] : await splitTools(peer, paths, split);
   if (plan.packages !== undefined)
@@ -105,18 +100,18 @@ export async function surveyPrograms(
     workers.map(({ node }) => node),
     uses,
   );
-  const downloads = uses.map((use) => knownPrograms.get(use.program)?.download);
+  const downloads = uses.map((use) => programs.installationOf(use.program)?.download);
   const specs = [...new Set(downloads.flatMap((each) => each?.packages ?? []))];
   const installing = { ...spec, environment: unsolvedEnvironment(specs) };
   const nodes = workers.flatMap((worker) =>
     missing.get(worker.node)?.length && wouldRun(peer, installing, worker) ? worker.node : [],
   );
-  const script = knownPrograms.get(program)?.download?.substitute?.script;
+  const script = own?.download?.substitute?.script;
   // A substitute's results differ in detail, so it never works beside the real program.
   const isMixed = script !== undefined && [...missing.values()].some(({ length }) => length === 0);
   if (!isSupported || nodes.length === 0 || downloads.includes(undefined) || isMixed)
     return { missing, uses, forSplit, forTasks: null };
-  const needs = uses.map((use) => needOf(use.program, platformsOf(peer, nodes)));
+  const needs = uses.map((use) => needOf(programs, use.program, platformsOf(peer, nodes)));
   const forTasks = {
     ...{ specs, nodes, script, platforms: platformsOf(peer, nodes) },
     title: [...new Set(needs.map(({ title }) => title))].join(', '),
@@ -125,8 +120,8 @@ export async function surveyPrograms(
   return { missing, uses, forSplit, forTasks };
 }
 
-function needOf(program: string, platforms: readonly Platform[]): Need {
-  const { title = program, download } = knownPrograms.get(program) ?? {};
+function needOf(programs: ProgramRegistry, program: string, platforms: readonly Platform[]): Need {
+  const { title = program, download } = programs.installationOf(program) ?? {};
   return {
     title: download?.substitute?.title ?? title,
     specs: download?.packages ?? [],
@@ -159,10 +154,9 @@ function requestedPackages(
 }
 
 async function splitTools(peer: JobEnvironmentDependencies, paths: readonly string[], split: string): Promise<Need[]> {
-  const tools = [
-    ...(paths.some((path) => isVideo(path) || (split !== 'auto' && isAudio(path))) ? ['ffmpeg'] : []),
-    ...(split !== 'auto' && paths.some((path) => /\.pdf$/i.test(path)) ? ['qpdf'] : []),
-  ];
-  const missing = await peer.checker.missingHere(tools.map(parseProgramUse));
-  return missing.map((program) => needOf(program, ownPlatform === null ? [] : [ownPlatform]));
+  const tools = peer.programs.all.filter(({ format }) =>
+    paths.some((path) => (split === 'auto' ? format?.isWorthSplitting?.(path) : format?.matches(path))),
+  );
+  const missing = await peer.checker.missingHere(tools.map(({ name }) => ({ program: name, features: [] })));
+  return missing.map((program) => needOf(peer.programs, program, ownPlatform === null ? [] : [ownPlatform]));
 }

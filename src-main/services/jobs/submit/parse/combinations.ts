@@ -5,7 +5,7 @@ import type { TaskItem } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import { pathPlaceholders, placeholderNames } from '../../../common/placeholders.ts';
-import { refuseTogether } from './refuse-together.ts';
+import { refuseTogether } from '../../../common/refuse-together.ts';
 
 interface Dimension {
   readonly name: string;

@@ -2,7 +2,7 @@ import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts'
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
-import { refuseTogether } from '../parse/refuse-together.ts';
+import { refuseTogether } from '../../../common/refuse-together.ts';
 import { filesOfItem, valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 /** Merges every `batch` tasks into one. For files and lines, `{index}` then counts the batches. Throws `bad-input`. */

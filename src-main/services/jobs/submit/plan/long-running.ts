@@ -5,7 +5,7 @@ import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts'
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isPlainRelativePath } from '../../../files/manifests/portable-paths.ts';
-import { refuseTogether } from '../parse/refuse-together.ts';
+import { refuseTogether } from '../../../common/refuse-together.ts';
 
 /** Checks `--keep-running`, `--replicas`, `--port` and `--state`, and makes one task per replica. Throws `bad-input`. */
 export function withLongRunningOptions(submission: CheckedSubmission): CheckedSubmission {

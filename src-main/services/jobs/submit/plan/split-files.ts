@@ -6,18 +6,18 @@ import { parsePieceSize } from '../../../../../shared/domain/piece-size.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
-import type { SplitFile, PlannedPiece } from '../../../../formats/job-inputs.ts';
+import type { PlannedPiece, SplitFile } from '../../../../formats/job-inputs.ts';
 import { stillBeingWrittenWarning } from '../../../../os/wait-for-writers.ts';
 import type { BlobPin, ContentStore, StoredFile } from '../../../../ports/content-store.ts';
 import { expandPlaceholders, placeholdersIn } from '../../../common/placeholders.ts';
+import { refuseTogether } from '../../../common/refuse-together.ts';
 import { uncut } from '../../../files/pieces/file-format.ts';
-import { isVideo } from '../../../files/pieces/media-probe.ts';
 import { cutOneVersion } from '../../../files/pieces/one-version.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
-import { tokenizeCommand } from '../parse/command-tokenizer.ts';
-import { refuseTogether } from '../parse/refuse-together.ts';
-import { valuesOfItem, type PlannedItem, type SubmissionPlan } from './submission-plan.ts';
+import type { PlannedItem } from '../../../programs/planning.ts';
 import { asStdinFile } from '../../task-stdin.ts';
+import { tokenizeCommand } from '../parse/command-tokenizer.ts';
+import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 /** More pieces than slots let fast machines take more of them, and lose less when a machine goes. */
 const piecesPerSlot = 3;
@@ -62,8 +62,8 @@ export async function withPieces(
 ): Promise<SubmissionPlan> {
   const isAuto = split === 'auto';
   const slots = workers.reduce((sum, worker) => sum + worker.slots, 0);
-  const makesVideo = plan.spec.outputs.some((output) => isVideo(output) || output.endsWith('{ext}'));
-  if (isAuto && (workers.length < 2 || plan.taskCount >= slots || !makesVideo || plan.spec.handOn !== undefined))
+  const isWorthIt = plan.spec.outputs.some((output) => cutter.isWorthSplitting(output) || output.endsWith('{ext}'));
+  if (isAuto && (workers.length < 2 || plan.taskCount >= slots || !isWorthIt || plan.spec.handOn !== undefined))
     return plan;
   const size = isAuto
     ? ({ unit: 'parts', amount: (piecesPerSlot * slots) / plan.taskCount } as const)
@@ -75,7 +75,12 @@ export async function withPieces(
   const remark = (text: Text): void => void remarks.push(text);
   for (const item of plan.items) {
     const { file } = item;
-    if (file === null || file.stored !== undefined || item.more !== undefined || (isAuto && !isVideo(file.path))) {
+    if (
+      file === null ||
+      file.stored !== undefined ||
+      item.more !== undefined ||
+      (isAuto && !cutter.isWorthSplitting(file.path))
+    ) {
       items.push(item);
       continue;
     }

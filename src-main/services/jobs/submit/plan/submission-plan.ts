@@ -1,20 +1,13 @@
-import type { EnvironmentDetails } from '../../../../../shared/domain/environment.ts';
 import { isAbsolute, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
+import type { EnvironmentDetails } from '../../../../../shared/domain/environment.ts';
+import { fail, FailureError, type Result } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
-import { FailureError, fail, type Result } from '../../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { specFieldsOf } from '../../../../../shared/domain/job-fields.ts';
 import { parseStopAfter } from '../../../../../shared/domain/stop-after.ts';
-import type {
-  CompactElementList,
-  JobManifest,
-  JobSpec,
-  StagedFile,
-  TaskItem,
-  WorkspaceDetails,
-} from '../../../../../shared/domain/task.ts';
+import type { CompactElementList, JobManifest, JobSpec, WorkspaceDetails } from '../../../../../shared/domain/task.ts';
 import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../../core/machine/limits.ts';
@@ -24,11 +17,20 @@ import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { paddedIndex, placeholdersIn, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { pathWithin } from '../../../files/inputs/path-matching.ts';
 import { packLines } from '../../../files/manifests/long-list.ts';
 import { checkResultsFolder } from '../../../files/results/results-folder-errors.ts';
-import { pathWithin } from '../../../files/inputs/path-matching.ts';
 import { parseLockName } from '../../../locks/lock-names.ts';
+import type { FilePlaceholder, PlannedItem, TaskPlan } from '../../../programs/planning.ts';
+import { selectStdinFile } from '../../task-stdin.ts';
+import { parseDimensions, withCombinations } from '../parse/combinations.ts';
+import { buildCommandTemplate, type CommandTemplate } from '../parse/command-template.ts';
+import { parsePlacementConstraints } from '../parse/placement-constraints.ts';
+import { hasSpacesAround, spacesRemark } from '../parse/row-warnings.ts';
+import { readTable, type ParsedTable } from '../parse/table-parser.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
+import { findNamedFiles, noNamedFiles } from '../select/files-named-in-command.ts';
+import { handedFiles } from '../select/handed-files.ts';
 import {
   selectInputs,
   selectOriginals,
@@ -36,26 +38,16 @@ import {
   type InputOptions,
   type ResultFinder,
 } from '../select/input-files.ts';
-import { findNamedFiles, noNamedFiles } from '../select/files-named-in-command.ts';
-import { hasSpacesAround, spacesRemark } from '../parse/row-warnings.ts';
-import { readTable, type ParsedTable } from '../parse/table-parser.ts';
-import { parsePlacementConstraints } from '../parse/placement-constraints.ts';
-import { selectStdinFile } from '../../task-stdin.ts';
-import { withToneMapping } from './tone-mapping.ts';
+import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
-import { buildCommandTemplate, type CommandTemplate } from '../parse/command-template.ts';
-import { parseDimensions, withCombinations } from '../parse/combinations.ts';
-import { handedFiles } from '../select/handed-files.ts';
 
 /** The checked and expanded form of a submission, before anything is stored or proposed. */
-export interface SubmissionPlan {
-  readonly spec: JobSpec;
+export interface SubmissionPlan extends TaskPlan {
   readonly taskCount: number;
   readonly inputBytes: number;
   readonly folder: string;
   readonly overwrite: boolean;
   readonly resultsTo: string | undefined;
-  readonly shared: readonly SelectedEntry[];
   /** The paths of the files, shared or of single tasks, that are sent only because the command names them. */
   readonly namedPaths: ReadonlySet<string>;
   readonly stdin: JobManifest['stdin'];
@@ -65,18 +57,6 @@ export interface SubmissionPlan {
    * before and want low latency.
    */
   readonly awaitsWriters: boolean;
-  /** One item per task. `file` is the task's own input file, or null if it has none. */
-  readonly items: readonly {
-    readonly file: SelectedFile | null;
-    readonly line: string | null;
-    readonly index: number;
-    readonly named?: TaskItem['named'];
-    readonly more?: TaskItem['more'];
-    /** Files that the command names through the placeholders of this task. */
-    readonly namedFiles?: readonly SelectedFile[];
-    /** The task's standard input, already in the content store. */
-    readonly input?: StagedFile | null;
-  }[];
   /** A compact list that replaces `items` for jobs with very many tasks. */
   readonly long?: CompactElementList | undefined;
   /** What `--with` asks for, and the files whose change makes pip run again. */
@@ -85,17 +65,11 @@ export interface SubmissionPlan {
   readonly workspace?: WorkspaceDetails;
   /** The topmost paths of a project that its ignore rules leave out. */
   readonly unsent?: string[];
-  /** The files that the job needs, and that the user has yet to allow. */
-  readonly withheld?: string[];
   readonly splits?: readonly SplitFile[];
   /** The up-to-date tasks that `newOnly` left out. */
   readonly reused?: ReusedTasks;
-  /** Whether each task gets its own results folder, decided before any task was left out. */
-  readonly isPerTask?: boolean;
-  /** The names of those folders, if they depend on tasks that were left out. */
+  /** The names of the tasks' own results folders, if they depend on tasks that were left out. */
   readonly taskFolders?: readonly string[] | undefined;
-  /** Warnings for the user about what is left out or will not work. */
-  readonly remarks: readonly Text[];
 }
 
 /** Throws `bad-input` for an `--assign balanced` job that uses a feature which needs consensus. */
@@ -112,14 +86,19 @@ export function checkAssigner({ assign, lock, each, after = [] }: CheckedSubmiss
   refuse(fail('bad-input', msg('submit.balancedCannot', { what }), msg('submit.omitBalanced')));
 }
 
+interface PlanSources {
+  readonly claimedMessages?: ClaimedMessages | null;
+  readonly gathered?: readonly SelectedEntry[];
+  readonly findResults?: ResultFinder;
+  readonly placeholders?: readonly FilePlaceholder[];
+}
+
 /** Checks a submission and expands its globs. Throws a FailureError that names what is wrong. */
 export async function planSubmission(
   submission: CheckedSubmission,
   statCache: FileStatReader,
   memberNamed: (text: string) => Result<NodeId>,
-  claimedMessages: ClaimedMessages | null = null,
-  gathered: readonly SelectedEntry[] = [],
-  findResults?: ResultFinder,
+  { claimedMessages = null, gathered = [], ...forFiles }: PlanSources = {},
 ): Promise<SubmissionPlan> {
   if (!isAbsolute(submission.cwd))
     refuse(fail('bad-input', msg('jobFile.folderNotAbsolute', { folder: submission.cwd })));
@@ -137,7 +116,7 @@ export async function planSubmission(
   const long = longListOf(submission.each);
   const { items: listed, remarks } =
     claimedMessages === null && long === undefined
-      ? await planItems(submission, selecting, template, table, findResults)
+      ? await planItems(submission, selecting, template, table, forFiles)
       : { items: claimedMessages === null ? [] : itemsFrom(claimedMessages), remarks: lineWarnings(submission.each) };
   const elements = withCombinations(listed, submission);
   const used = placeholdersIn([...template.argv, ...Object.values(submission.env)]);
@@ -188,8 +167,6 @@ export async function planSubmission(
     remarks: [...template.remarks, ...named.remarks, ...shared.remarks, ...remarks, ...unused],
   };
 }
-
-export type PlannedItem = SubmissionPlan['items'][number];
 
 /** The input files of one task, with the task's own file first. */
 export const filesOfItem = ({ file, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
@@ -276,7 +253,7 @@ async function planItems(
   selecting: InputOptions,
   template: CommandTemplate,
   table: ParsedTable | null,
-  findResults: ResultFinder | undefined,
+  { findResults, placeholders = [] }: PlanSources,
 ): Promise<Pick<SubmissionPlan, 'items' | 'remarks'>> {
   if (each.type === 'messages') refuse(fail('internal', msg('submit.messagesNotTaken')));
   // `forEachMachine` fills in the items later, since the machines are not known here.
@@ -296,7 +273,7 @@ async function planItems(
   }));
   const skipped =
     listSkipped === true && workflow?.each === undefined ? await skippedFilesRemarks(each.globs, files, selecting) : [];
-  const mapped = await withToneMapping(withUniqueNames(items), template.argv);
+  const mapped = await withFilePlaceholders(withUniqueNames(items), template.argv, placeholders);
   return { items: mapped.items, remarks: [...selected.remarks, ...remarks, ...skipped, ...mapped.remarks] };
 }
 

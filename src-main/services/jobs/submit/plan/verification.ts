@@ -6,32 +6,35 @@ import { level32, level36 } from '../../../../core/levels/feature-levels.ts';
 import { membersBelow } from '../../../../core/node/level-gate.ts';
 import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
+import { withVerifyMark } from '../../../../formats/verify-mark.ts';
 import { levelViewOf } from '../../../common/feature-level-view.ts';
 import { nodeRef } from '../../../common/name-resolution.ts';
 import { placeholdersIn } from '../../../common/placeholders.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
-import { verifiers } from '../../../files/verify/verifiers.ts';
+import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import { probePlacementOutlook, type OutlookDependencies } from '../../executable-probe.ts';
 import { hasWildcard } from '../reuse/expected-outputs.ts';
 import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 /** Marks the tasks of a job with `--verify` for their workers. Throws `bad-input` if they could not be checked. */
-export function withVerification(plan: SubmissionPlan, allowsDamage: boolean): SubmissionPlan {
+export function withVerification(
+  programs: ProgramRegistry,
+  plan: SubmissionPlan,
+  allowsDamage: boolean,
+): SubmissionPlan {
   const { argv, outputs } = plan.spec;
   const isOneToOne = !hasWildcard(outputs[0] ?? '*') && plan.items.every(({ file, more }) => file !== null && !more);
-  if (!verifiers.has(argv[0] ?? '') || !placeholdersIn(argv).includes('file') || !isOneToOne)
-    throw usageError(
-      msg('verify.unsupported'),
-      msg('verify.supported', { programs: [...verifiers.keys()].join(', ') }),
-    );
+  const supported = programs.all.flatMap(({ name, verify }) => (verify ? name : [])).sort();
+  if (!supported.includes(argv[0] ?? '') || !placeholdersIn(argv).includes('file') || !isOneToOne)
+    throw usageError(msg('verify.unsupported'), msg('verify.supported', { programs: supported.join(', ') }));
   return {
     ...plan,
     items: plan.items.map((item, at) => ({
       ...item,
-      named: {
-        ...item.named,
-        _verify: splitFileOf(plan.splits, at) ? 'piece' : allowsDamage ? 'damaged-file' : 'file',
-      },
+      named: withVerifyMark(
+        item.named,
+        splitFileOf(plan.splits, at) ? 'piece' : allowsDamage ? 'damaged-file' : 'file',
+      ),
     })),
   };
 }

@@ -1,20 +1,21 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { pathPlaceholders } from '../../../common/placeholders.ts';
-import { toSelectedFile, realPath, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { realPath, toSelectedFile, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { pathWithin } from '../../../files/inputs/path-matching.ts';
 import { identityOf, isSameJob, pathKey, realFolder } from '../../../files/ledger/runs.ts';
+import type { PlannedItem } from '../../../programs/planning.ts';
+import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
+import type { SubmissionPlan } from '../plan/submission-plan.ts';
+import { withUniqueNames } from '../plan/unique-names.ts';
 import { withheldRemark } from './exclude-earlier-results.ts';
 import { literalOutputs } from './expected-outputs.ts';
 import { gatheredFiles } from './gather-results.ts';
-import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
-import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
 import type { ResultsPeer } from './recorded-results.ts';
 import { ResultIndex, withoutRenameSuffix } from './result-index.ts';
-import type { PlannedItem, SubmissionPlan } from '../plan/submission-plan.ts';
-import { withUniqueNames } from '../plan/unique-names.ts';
 import { UpstreamOverlay, type SelectedBy } from './upstream-overlay.ts';
 import { findUpstreamSteps, type UpstreamStep } from './upstream-steps.ts';
 

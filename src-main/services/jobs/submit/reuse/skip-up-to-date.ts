@@ -20,13 +20,14 @@ import {
   targetOf,
   type TaskResult,
 } from '../../../files/ledger/runs.ts';
-import { taskItemAt, selectFromLongList } from '../../../files/manifests/long-list.ts';
+import { selectFromLongList, taskItemAt } from '../../../files/manifests/long-list.ts';
 import { taskFolderNames } from '../../../files/results/per-task-folders.ts';
-import type { JobRecorder } from '../record/job-recorder.ts';
+import type { PlannedItem } from '../../../programs/planning.ts';
 import { differences, withFiles } from '../plan/planned-files.ts';
+import { filesOfItem, valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+import type { JobRecorder } from '../record/job-recorder.ts';
 import { locateResult, type ResultsPeer } from './recorded-results.ts';
 import { ResultIndex } from './result-index.ts';
-import { filesOfItem, valuesOfItem, type PlannedItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 
 /** How many tasks are checked concurrently. */
 const batchSize = 64;

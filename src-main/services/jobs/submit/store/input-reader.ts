@@ -6,6 +6,7 @@ import type { StagedFile } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SignedPart } from '../../../../formats/fields.ts';
 import type { JobSources, SourceFile, SplitFile } from '../../../../formats/job-inputs.ts';
+import { isSameList, stagedFile } from '../../../../formats/staged-entries.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import type { BlobPin, ContentStore, StagingOptions } from '../../../../ports/content-store.ts';
 import type { Signer } from '../../../../swarm/signature.ts';
@@ -22,11 +23,10 @@ import {
 import { waitForEntriesToSettle } from '../../../files/inputs/store-entries.ts';
 import { signPart, type PartedJob } from '../../../files/manifests/manifest-parts.ts';
 import { filesOfPart } from '../../../files/manifests/part-store.ts';
-import { isSameList, stagedFile } from '../../../../formats/staged-entries.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
 import type { SubmissionRecords } from '../../../files/results/submission-records.ts';
+import type { PlannedItem } from '../../../programs/planning.ts';
 import type { Replica } from '../../../replica/replica.ts';
-import type { PlannedItem } from '../plan/submission-plan.ts';
 import type { AbsentInputs } from './absent-inputs.ts';
 
 const pollMs = 500;

@@ -1,13 +1,14 @@
 import { jobId, type ContentHash, type NodeId } from '../../../../../shared/domain/ids.ts';
-import { type JobSpec } from '../../../../../shared/domain/task.ts';
-import { level35, level32 } from '../../../../core/levels/feature-levels.ts';
-import { summarizeSizes } from '../../../../core/tasks/task-sizes.ts';
-import { filesOfItem, type PlannedItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { level32, level35 } from '../../../../core/levels/feature-levels.ts';
 import { digestOf } from '../../../../core/machine/digest.ts';
+import { summarizeSizes } from '../../../../core/tasks/task-sizes.ts';
+import { filesOf, totalFileBytes } from '../../../../formats/staged-entries.ts';
 import { parseJobSelector } from '../../../common/name-resolution.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
-import { totalFileBytes, filesOf } from '../../../../formats/staged-entries.ts';
+import type { PlannedItem } from '../../../programs/planning.ts';
 import type { Replica } from '../../../replica/replica.ts';
+import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 
 /** The inputs of a smaller job transfer too quickly to affect placement. */
 const hintBytesMin = 512 * 1_024;

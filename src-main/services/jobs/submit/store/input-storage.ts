@@ -9,7 +9,7 @@ import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { stdinStagingPath } from '../../task-stdin.ts';
 import type { InputReader } from './input-reader.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
-import { refuseTogether } from '../parse/refuse-together.ts';
+import { refuseTogether } from '../../../common/refuse-together.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 
 /** Less input is copied in a moment. */

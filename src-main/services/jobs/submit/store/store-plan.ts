@@ -1,21 +1,21 @@
 import { randomUUID } from 'node:crypto';
-import { join } from 'node:path';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry, StagedFile, TaskItem } from '../../../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
+import { stagedFile } from '../../../../formats/staged-entries.ts';
 import { packedFileBytesMax, type ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { checkSources, referenceEntries } from '../../../files/inputs/source-files.ts';
 import { storeEntries, waitForEntriesToSettle, type StoreEntriesOptions } from '../../../files/inputs/store-entries.ts';
+import { pathKey, realFolder } from '../../../files/ledger/runs.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
-import { stagedFile } from '../../../../formats/staged-entries.ts';
+import type { PlannedItem } from '../../../programs/planning.ts';
 import { stdinStagingPath } from '../../task-stdin.ts';
+import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { outputsOfOthers } from '../reuse/current-inputs.ts';
 import { copyFirst, type InputStorage } from './input-storage.ts';
-import { pathKey, realFolder } from '../../../files/ledger/runs.ts';
-import { filesOfItem, type PlannedItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 
 interface StorePlanOptions extends Omit<StoreEntriesOptions, 'filesMax'> {
   readonly submitter: NodeId;

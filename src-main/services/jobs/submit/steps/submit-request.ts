@@ -1,0 +1,87 @@
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
+import { FailureError, storedFailure } from '../../../../../shared/domain/failure.ts';
+import type { ContentHash, JobId, NodeId } from '../../../../../shared/domain/ids.ts';
+import { level32 } from '../../../../core/levels/feature-levels.ts';
+import { commandTable } from '../../../../core/state-machine/command-table.ts';
+import { checkPermission } from '../../../../core/state-machine/permissions.ts';
+import type { BlobPin } from '../../../../ports/content-store.ts';
+import type { MembershipSet } from '../../../../swarm/membership-set.ts';
+import type { Signer } from '../../../../swarm/signature.ts';
+import type { EnvironmentParts } from '../../../environments/environment-parts.ts';
+import type { Pieces } from '../../../files/pieces/pieces.ts';
+import type { Destination } from '../../../files/results/destination.ts';
+import type { BlobExchange } from '../../../files/transfer/blob-exchange.ts';
+import type { ProposeOptions } from '../../../replica/replica.ts';
+import type { ExecutableProbe } from '../../executable-probe.ts';
+import type { JobHooks } from '../../job-hooks.ts';
+import type { LastErrorsDependencies } from '../../output/last-errors.ts';
+import type { ResultQueuePublisher } from '../../result-queue-publisher.ts';
+import { requireResultsDisk } from '../check/missing-disks.ts';
+import type { SubmissionPlanDependencies } from '../complete-plan.ts';
+import type { ClaimedMessagesDependencies } from '../select/claimed-messages.ts';
+import type { InputReadProgress } from '../store/input-read-progress.ts';
+import type { InputReader } from '../store/input-reader.ts';
+
+/** Options for cancelling a submission and following its progress. */
+export interface SubmitOptions extends ProposeOptions {
+  /** What a plan knows of its results folder. Its job waits for an unplugged disk, whereas any other is refused. */
+  readonly destination?: Destination | undefined;
+  readonly signal: AbortSignal;
+  readonly readings: InputReadProgress;
+  /** Called with the job's number before it is proposed, or afterwards if the log chooses the number. */
+  readonly numbered?: ((job: JobId) => Promise<void>) | undefined;
+  /**
+   * Called once the submission is stored. The job is not proposed until the returned promise resolves. Such a caller finds
+   * its job again after a restart, so `signal` does not cancel a job that has started. `tasks` finds the job's results after it has left the log.
+   */
+  readonly recorded?: (manifest: ContentHash, tasks: ReusedTasks) => Promise<void>;
+}
+
+export interface SubmitDependencies
+  extends SubmissionPlanDependencies, ClaimedMessagesDependencies, EnvironmentParts, LastErrorsDependencies {
+  readonly signer: Signer;
+  readonly pieces: Pieces;
+  readonly inputReader: InputReader;
+  readonly hooks: JobHooks;
+  readonly executables: ExecutableProbe;
+  readonly exchange: BlobExchange;
+  readonly resultMessages: ResultQueuePublisher;
+}
+
+/** What every step of one submission knows. */
+export interface SubmitRequest extends SubmitOptions {
+  readonly asked: CheckedSubmission;
+  /** What is kept for a later run: `asked` without the options of this one call. */
+  readonly stored: CheckedSubmission;
+  /** What is planned: `stored`, with standard input if the swarm supports that. */
+  readonly submission: CheckedSubmission;
+  /** Keeps the job's blobs until the job itself does. */
+  readonly hold: BlobPin;
+  /** Its pieces have been predicted wrongly before. */
+  readonly scansFirst?: boolean;
+}
+
+/** Throws a FailureError. */
+export async function openRequest(
+  peer: SubmitDependencies,
+  asked: CheckedSubmission,
+  options: SubmitOptions,
+  hold: BlobPin,
+): Promise<SubmitRequest> {
+  const { stdin, ticket: _ticket, mayReadInPlace: _mayReadInPlace, solveAgain: _solveAgain, ...stored } = asked;
+  requireSubmitter(peer);
+  if (options.destination === undefined) await requireResultsDisk(peer.ledger, stored);
+  const hasInput = stdin !== undefined && peer.replica.state().levels.level >= level32;
+  return { ...options, asked, stored, submission: hasInput ? { ...stored, stdin } : stored, hold };
+}
+
+/**
+ * Throws `not-authorised` if this machine's role may not submit jobs, as with observers. Called before any file is
+ * read.
+ */
+export function requireSubmitter(peer: { readonly self: NodeId; readonly membership: MembershipSet }): void {
+  const role = peer.membership.member(peer.self)?.role;
+  const failure = role === undefined ? null : checkPermission(role, commandTable['job-submitted'].right);
+  if (failure !== null) throw new FailureError(storedFailure(failure));
+}

@@ -1,0 +1,121 @@
+import * as z from 'zod/mini';
+import type { FormatContext } from '../../files/pieces/file-format.ts';
+
+export const isVideo = (path: string): boolean => /\.(mp4|m4v|mov|mkv|webm|avi|m2?ts|mpe?g|wmv|flv|3gp)$/i.test(path);
+export const isAudio = (path: string): boolean => /\.(mp3|m4a|aac|wav|flac|ogg|opus|aiff?|mka)$/i.test(path);
+export const isMp4 = (path: string): boolean => /\.(mp4|m4v|mov)$/i.test(path);
+export const mainStream = (path: string): string => (isVideo(path) ? 'V:0' : 'a:0');
+
+export const ffmpeg = ['ffmpeg', '-nostdin', '-v', 'error', '-y'];
+const ffprobe = ['ffprobe', '-v', 'error'];
+
+const text = z.optional(z.string());
+const number = z.optional(z.number());
+const tags = z.optional(z.record(z.string(), z.string()));
+const mediaSchema = z.object({
+  format: z.object({ start_time: text, duration: text, format_name: text, tags }),
+  chapters: z.array(z.unknown()),
+  streams: z.array(
+    z.object({
+      ...{ index: z.int(), codec_type: text, codec_name: text, disposition: z.record(z.string(), z.number()) },
+      ...{ width: number, height: number, pix_fmt: text, r_frame_rate: text, sample_rate: text, channels: number },
+      ...{ start_time: text, codec_tag_string: text, field_order: text, duration: text, tags },
+      side_data_list: z.optional(z.array(z.object({ rotation: number, side_data_type: text, type: text }))),
+    }),
+  ),
+});
+export type Media = z.infer<typeof mediaSchema>;
+export type Stream = Media['streams'][number];
+
+export const probeCommand = (path: string): readonly string[] => [
+  ...ffprobe,
+  ...['-of', 'json', '-show_format', '-show_streams', '-show_chapters', path],
+];
+export const parseMedia = (json: string): Media => mediaSchema.parse(JSON.parse(json));
+
+export const probeMedia = async (path: string, { run }: Pick<FormatContext, 'run'>): Promise<Media> =>
+  parseMedia(await run(probeCommand(path)));
+
+/** Cover art is a video stream too. */
+export const isPicture = (stream: Stream): boolean =>
+  stream.codec_type === 'video' && stream.disposition['attached_pic'] !== 1;
+
+export const isInterlaced = (stream: Stream): boolean => /^[tb]{2}$/.test(stream.field_order ?? '');
+
+export const flagsOf = ({ disposition }: Stream): string[] =>
+  Object.keys(disposition).filter((flag) => disposition[flag] === 1);
+
+export const tagOf = (owner: Pick<Stream, 'tags'>, name: string): string | undefined =>
+  Object.entries(owner.tags ?? {}).find(([tag]) => tag.toLowerCase() === name.toLowerCase())?.[1];
+
+/** FFmpeg reads the title of an MP4 track as `name`, if at all. */
+export const titleOf = (stream: Stream): string | undefined => tagOf(stream, 'title') ?? tagOf(stream, 'name');
+
+/** Tags that each muxer writes for itself. */
+export const isMuxerTag = (tag: string): boolean =>
+  /^(encoder|major_brand|minor_version|compatible_brands|duration)$/i.test(tag);
+
+/** The streams that can be copied. FFmpeg writes the data streams for chapters and time codes anew. */
+export const tracksOf = ({ streams }: Media): readonly Stream[] =>
+  streams.filter(({ codec_type: type }) => type !== undefined && type !== 'data');
+
+/** What streams must have in common to be parts or copies of one another. */
+export function describeStreams(streams: readonly Stream[]): string {
+  const describe = (stream: Stream): unknown[] => [
+    ...[stream.codec_name, stream.width && `${stream.width}x${stream.height}`, stream.pix_fmt],
+    ...[
+      stream.sample_rate,
+      stream.channels,
+      ...(stream.side_data_list ?? []).map(({ rotation }) => rotation && `${rotation}°`),
+    ],
+  ];
+  return streams.map((stream) => describe(stream).filter(Boolean).join(' ')).join(', ');
+}
+
+export interface Packet {
+  readonly seconds: number;
+  readonly duration: number;
+  readonly bytes: number;
+  readonly isKey: boolean;
+  /** Only there to decode others, as at the ends of a video that was trimmed without encoding it again. */
+  readonly isHidden: boolean;
+}
+
+export interface Scan {
+  readonly packets: readonly Packet[];
+  /** Includes the streams that start too late for a probe. */
+  readonly streamCount: number;
+  readonly errors: string;
+}
+
+/** Reads the packets of the main stream, in decoding order: all, or those in ffprobe's `intervals`. */
+export async function scanPackets(path: string, { run }: FormatContext, intervals?: readonly string[]): Promise<Scan> {
+  let errors = '';
+  const entries = ['-show_entries', 'packet=pts_time,duration_time,size,flags:format=nb_streams'];
+  if (intervals !== undefined) entries.push('-read_intervals', intervals.join());
+  const listing = await run(
+    [...ffprobe, '-of', 'csv=p=0', '-select_streams', mainStream(path), ...entries, path],
+    (log) => void (errors = log),
+  );
+  const packets = [...listing.matchAll(/^([^,\n]+),([^,\n]+),(\d+),(\w+)/gm)].map(
+    ([, seconds, duration, bytes, flags = '']) => ({
+      ...{ seconds: Number(seconds), duration: Number(duration) || 0, bytes: Number(bytes) },
+      ...{ isKey: flags.includes('K'), isHidden: isVideo(path) && flags.includes('D') },
+    }),
+  );
+  return { packets, errors, streamCount: Number(listing.slice(-20).trim().split('\n').at(-1)) };
+}
+
+/** When the first packet is shown, and when the last one ends. */
+export const spanOf = (
+  packets: readonly Pick<Packet, 'seconds' | 'duration'>[],
+): { readonly start: number; readonly end: number } => ({
+  start: packets.reduce((start, { seconds }) => Math.min(start, seconds), Infinity),
+  end: packets.reduce((end, { seconds, duration }) => Math.max(end, seconds + duration), -Infinity),
+});
+
+/** How far the length of a result may be off. Containers do not reliably store how long the last frame lasts. */
+export const lengthToleranceSeconds = 0.1;
+
+export const parseClock = (clock = 'unknown'): number =>
+  clock.split(':').reduce((sum, part) => 60 * sum + Number(part), 0);

@@ -1,0 +1,163 @@
+import { copyFile, writeFile } from 'node:fs/promises';
+import { extname, join } from 'node:path';
+import { assert } from '../../../../../shared/assert.ts';
+import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { SplitFile } from '../../../../formats/job-inputs.ts';
+import type { FormatContext } from '../../../files/pieces/file-format.ts';
+import { ffmpeg, isVideo, lengthToleranceSeconds, mainStream, probeMedia, spanOf, type Media } from '../media-probe.ts';
+import { withParameterSets } from './parameter-sets.ts';
+import { replacePicture } from './replace-picture.ts';
+import { addSourceTracks } from './source-tracks.ts';
+
+const inputsPerProcess = 32;
+const concat = ['-f', 'concat', '-i', 'list'];
+
+/** Joins videos or recordings, and verifies the result. Tags and other tracks are those that the command gave the first piece. */
+export async function joinMedia(
+  pieces: readonly string[],
+  target: string,
+  split: SplitFile,
+  context: FormatContext,
+): Promise<void> {
+  const starts = isVideo(target) && split.starts?.length === pieces.length ? split.starts : undefined;
+  const parts = await measureParts(pieces, split, context);
+  const [first = ''] = pieces;
+  let seconds = parts.map((part) => part.seconds);
+  if (starts === undefined) {
+    // A filter may have left nothing of a piece.
+    const filled = pieces.filter((_, at) => parts[at]?.frames !== 0);
+    if (filled.length === 0) return copyFile(join(context.folder, first), join(context.folder, target));
+    await writeList(filled, [], context);
+    // Copied FLAC frames would keep the numbers and the length of their pieces.
+    const codec = /\.flac$/i.test(target) ? [] : ['-c', 'copy'];
+    await context.run([...ffmpeg, ...concat, '-i', first, '-map', '0', '-map_metadata', '1', ...codec, target]);
+  } else {
+    seconds = parts.map((part, at) => pieceLength(part, at, split));
+    const picture = `picture${extname(target)}`;
+    await context.run([
+      ...ffmpeg,
+      '-i',
+      first,
+      '-map',
+      '0:V:0',
+      '-c',
+      'copy',
+      '-map_metadata',
+      '-1',
+      '-map_chapters',
+      '-1',
+      picture,
+    ]);
+    const pictures = [picture, ...pieces.slice(1)];
+    if (new Set(parts.map(({ hevcHeader }) => hevcHeader)).size > 1)
+      for (const [at, piece] of pictures.entries()) pictures[at] = await withParameterSets(piece, context);
+    await writeList(pictures, seconds, context);
+    const delayed = (offset = 0): string[] => ['-itsoffset', offset.toFixed(6), ...concat];
+    if (split.hasTracksInFirst === true)
+      await replacePicture(first, delayed(parts[0]?.offset), target, context, parts[0]?.media);
+    else await addSourceTracks(split, delayed(starts[0]), target, context);
+  }
+  const [whole] = await measure([target], context);
+  assert(whole !== undefined, 'every file is measured');
+  const frames = parts.reduce((sum, part) => sum + part.frames, 0);
+  if (isVideo(target) && whole.frames !== frames)
+    throw mismatch(msg('split.wrongFrames', { frames: whole.frames, expected: frames }));
+  if (starts !== undefined || !isVideo(target))
+    checkLength(
+      whole,
+      seconds.reduce((sum, each) => sum + each),
+    );
+}
+
+export async function checkMedia(name: string, at: number, split: SplitFile, context: FormatContext): Promise<void> {
+  const [part] = await measureParts([name], split, context);
+  if (part === undefined || !isVideo(name) || split.starts === undefined) return;
+  pieceLength(part, at, split);
+  if (at === 0) part.media ??= await probeMedia(name, context);
+}
+
+/** The main stream of a result. */
+interface Part {
+  readonly description: string;
+  readonly hevcHeader: string | undefined;
+  readonly frames: number;
+  /** When it starts, relative to the file's earliest stream. */
+  readonly offset: number;
+  readonly seconds: number;
+  /** All tracks of a first piece, if it was verified ahead of the join. */
+  media?: Media;
+}
+
+/** Starting FFmpeg takes longer than reading a piece, so one process lists the packets of several. */
+async function measure(paths: readonly string[], { run }: FormatContext): Promise<readonly Part[]> {
+  const inputs = paths.flatMap((path) => ['-i', path]);
+  const maps = paths.flatMap((path, at) => ['-map', `${at}:${mainStream(path)}`]);
+  const listing = await run([...ffmpeg, ...inputs, ...maps, '-c', 'copy', '-f', 'framecrc', '-']);
+  const header = new Map([...listing.matchAll(/^#(\w+ \d+): (.*)/gm)].map(([, key, value]) => [key, value]));
+  const lines = Map.groupBy(listing.matchAll(/^(\d+), *-?\d+, *(-?\d+), *(\d+),/gm), ([, stream]) => Number(stream));
+  return paths.map((_, at) => {
+    const field = (key: string): string | undefined => header.get(`${key} ${at}`);
+    const [numerator = NaN, denominator = NaN] = (field('tb') ?? '').split('/').map(Number);
+    const toSeconds = (ticks = ''): number => (Number(ticks) * numerator) / denominator;
+    const packets = (lines.get(at) ?? []).map(([, , pts, ticks]) => ({
+      seconds: toSeconds(pts),
+      duration: toSeconds(ticks),
+    }));
+    const { start, end } = packets.length === 0 ? { start: 0, end: 0 } : spanOf(packets);
+    const description = ['codec_id', 'dimensions', 'sample_rate', 'channel_layout_name']
+      .flatMap((key) => field(key) ?? [])
+      .join(' ');
+    const hevcHeader = field('codec_id') === 'hevc' ? field('extradata') : undefined;
+    return { description, hevcHeader, frames: packets.length, offset: start, seconds: end - start };
+  });
+}
+
+/** The results that have been measured, by their names, which contain their hashes. After a restart, they are measured again. */
+const measured = new WeakMap<SplitFile, Map<string, Part>>();
+
+async function measureParts(
+  pieces: readonly string[],
+  split: SplitFile,
+  context: FormatContext,
+): Promise<readonly Part[]> {
+  const known = measured.get(split) ?? new Map<string, Part>();
+  measured.set(split, known);
+  for (const left = pieces.filter((name) => !known.has(name)); left.length > 0;) {
+    const names = left.splice(0, inputsPerProcess);
+    for (const [at, part] of (await measure(names, context)).entries()) known.set(names[at] ?? '', part);
+  }
+  const parts = pieces.flatMap((name) => known.get(name) ?? []);
+  const [one = '', other] = new Set(parts.filter(({ frames }) => frames > 0).map(({ description }) => description));
+  if (other !== undefined) throw mismatch(msg('split.unlikePieces', { one, other }));
+  return parts;
+}
+
+/** The lengths are taken from the source, so that rounding errors do not add up. Throws if a result has another. */
+function pieceLength(part: Part, at: number, { starts = [], end }: SplitFile): number {
+  const [from = 0, to = end ?? from + part.seconds] = [starts[at], starts[at + 1]];
+  // If the picture starts after the sound, an encoder may fill the gap with copies of the first frame.
+  const frame = part.seconds / part.frames;
+  const copies =
+    at > 0 || part.frames === 0
+      ? 0
+      : Math.min(Math.round(from / frame), Math.round((part.seconds - to + from) / frame));
+  const seconds = to - from + Math.max(0, copies) * frame;
+  checkLength(part, seconds);
+  return seconds;
+}
+
+function checkLength({ seconds, frames }: Part, expected: number): void {
+  if (Math.abs(seconds - expected) <= Math.max(lengthToleranceSeconds, (2 * seconds) / (frames || 1))) return;
+  throw mismatch(msg('split.wrongLength', { seconds: seconds.toFixed(2), expected: expected.toFixed(2) }));
+}
+
+const mismatch = (message: Text): FailureError =>
+  new FailureError(fail('precondition-failed', message, msg('split.runWhole')).failure);
+
+function writeList(pieces: readonly string[], seconds: readonly number[], { folder }: FormatContext): Promise<void> {
+  const entry = (piece: string, at: number): string =>
+    `file ${piece}\n${seconds[at] === undefined ? '' : `duration ${seconds[at].toFixed(6)}\n`}`;
+  return writeFile(join(folder, 'list'), pieces.map(entry).join(''));
+}

@@ -1,0 +1,48 @@
+import { msg } from '../../../../shared/language/msg.ts';
+import { checkLog, checkSourceEnd, nameLosses, requireWholeResult } from '../checks/common-checks.ts';
+import { checkPixels } from '../checks/lost-pixels.ts';
+import { countPages, requireAllPages } from '../checks/page-count.ts';
+import type { Conversion } from '../conversion.ts';
+
+/** Comments and attachments, of which PDF/A allows only some. NaN without qpdf. */
+async function countNotes({ probe }: Conversion, path: string): Promise<number> {
+  const note =
+    /"\/EF":|"\/Subtype": "\/(Text|FreeText|Highlight|Underline|StrikeOut|Squiggly|Ink|Stamp|Line|Square|Circle|Poly\w+|Caret)"/g;
+  const objects = (await probe(['qpdf', '--json', path]))?.stdout;
+  return objects ? [...objects.matchAll(note)].length : NaN;
+}
+
+/** OCRmyPDF refuses a TIFF with transparency or 16 bits. Returns a copy without them if ImageMagick is there, or else the source. */
+async function plainScan(conversion: Conversion): Promise<string> {
+  const { source, probe, addFile } = conversion;
+  if (!/\.tiff?$/i.test(source)) return source;
+  const convert = ['convert', '-define', 'filename:literal=true'];
+  const pages = (await probe([...convert, '-ping', source, '-format', '%z %A ', 'info:']))?.stdout ?? '';
+  if (!/\d\d|True|Blend/.test(pages)) return source;
+  const copy = await addFile('tif', new Uint8Array());
+  const options = ['-background', 'white', '-alpha', 'remove', '-alpha', 'off', '-depth', '8', '-compress', 'lzw'];
+  const copied = await probe([...convert, source, ...options, copy]);
+  if (copied?.exitCode !== 0) return source;
+  await checkPixels(conversion, copied.stderr);
+  if (/\d\d/.test(pages)) nameLosses(conversion, [msg('verify.colourDepth')]);
+  return copy;
+}
+
+export async function verifySearchable(conversion: Conversion): Promise<void> {
+  await checkSourceEnd(conversion);
+  if (/\.pdf$/i.test(conversion.source)) {
+    // Many scanners write a wrong index, which qpdf also reports, and which loses nothing.
+    const checked = await conversion.probe(['qpdf', '--check', conversion.source]);
+    checkLog(conversion, checked?.stderr ?? '', /error decoding stream data.*/);
+    await checkPixels(conversion, checked?.stderr ?? '');
+  }
+  const scan = await plainScan(conversion);
+  const isSource = (word: string): boolean => [word, `./${word}`].includes(conversion.source);
+  const useCopy = (argv: readonly string[]) => argv.map((word) => (isSource(word) ? scan : word));
+  await checkPixels(conversion, await conversion.run(isSource(scan) ? undefined : useCopy));
+  await requireWholeResult(conversion);
+  const notes = /\.pdf$/i.test(conversion.source) ? await countNotes(conversion, conversion.source) : 0;
+  if (notes > 0 && (await countNotes(conversion, conversion.result)) < notes)
+    nameLosses(conversion, [msg('verify.pdfNotes')]);
+  await requireAllPages(conversion, await countPages(conversion, conversion.result));
+}

@@ -1,0 +1,3 @@
+import { createProgramRegistry } from '../src-main/compose/programs.ts';
+
+export const testPrograms = createProgramRegistry();

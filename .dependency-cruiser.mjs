@@ -182,14 +182,16 @@ const serviceFolders = {
   recovery: ['common', 'replica'],
   disk: ['common', 'replica', 'files'],
   sending: ['common', 'replica', 'files'],
-  environments: ['common', 'files'],
-  jobs: ['common', 'replica', 'locks', 'calls', 'files', 'queues', 'environments'],
+  programs: ['common', 'files'],
+  environments: ['common', 'files', 'programs'],
+  jobs: ['common', 'replica', 'locks', 'calls', 'files', 'queues', 'programs', 'environments'],
   'job-files': ['common', 'replica'],
   plans: ['common', 'replica', 'files', 'jobs'],
   consensus: ['common', 'replica', 'locks', 'recovery', 'disk'],
   doctor: ['common'],
   swarm: [
     'common',
+    'programs',
     'environments',
     'replica',
     'locks',
@@ -211,6 +213,56 @@ for (const [index, [folder, may]] of Object.entries(serviceFolders).entries()) {
   if (later !== undefined)
     throw new Error(`serviceFolders: ${folder} may not import ${later}, which is not listed before it`);
 }
+
+/** The subfolders of the large services, lowest first. Each imports only earlier ones, and none of the files beside them. */
+const subfolderOrders = {
+  files: [
+    'paths',
+    'inputs',
+    'transfer',
+    'manifests',
+    'pieces',
+    'ledger',
+    'task-folders',
+    'workspaces',
+    'results',
+    'copies',
+  ],
+  jobs: ['log', 'assign', 'inputs', 'attach', 'output', 'run', 'views', 'hooks', 'submit'],
+  'jobs/submit': ['parse', 'record', 'select', 'plan', 'reuse', 'check', 'store', 'steps'],
+  'jobs/run': ['attempt', 'supervise', 'admit', 'resources', 'prepare', 'execute', 'finish'],
+};
+
+function subfolderRules([service, order]) {
+  const inside = `^src-main/services/${service}/`;
+  const among = (folders) => `${inside}(${folders.join('|')})/`;
+  const rule = (name, comment, from, to) => ({
+    name: `${service.replace('/', '-')}-${name}`,
+    severity: 'error',
+    comment,
+    from,
+    to,
+  });
+  return [
+    ...order.map((folder, at) =>
+      rule(
+        folder,
+        'a subfolder may import only those before it in subfolderOrders',
+        { path: among([folder]) },
+        { path: inside, pathNot: among(order.slice(0, at + 1)) },
+      ),
+    ),
+    rule(
+      'has-an-order',
+      'a new subfolder needs a place in subfolderOrders',
+      { path: `${inside}[^/]+/`, pathNot: among(order) },
+      {},
+    ),
+  ];
+}
+
+/** A program's folder, or the list of all of them. */
+const particularProgram = '^src-main/services/programs/([^/]+/|built-in-programs\\.ts$)';
 
 /** Types that every module may name: ports hold nothing but types, and may name the types of core. */
 const typeModules = { ports: ['^src-main/ports/', [...domain, '^src-main/core/']] };
@@ -247,6 +299,17 @@ export default {
   forbidden: [
     ...Object.entries(modules).map(importRule),
     ...Object.entries(serviceFolders).map(serviceRule),
+    ...Object.entries(subfolderOrders).flatMap(subfolderRules),
+    {
+      name: 'engine-knows-no-program',
+      severity: 'error',
+      comment: 'ask the ProgramRegistry, or add a part to the interface Program',
+      from: {
+        path: '^(shared|src-main|src-renderer)/',
+        pathNot: [particularProgram, '^src-main/compose/programs\\.ts$'],
+      },
+      to: { path: particularProgram },
+    },
     {
       name: 'every-service-has-a-module',
       severity: 'error',

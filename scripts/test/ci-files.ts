@@ -42,7 +42,7 @@ const filesBySubject = {
   'memory, cores and graphics cards': ['integration/memory-and-cores', 'integration/large-work/gpus'],
   projects: ['integration/differential/project-parts'],
   packages: ['integration/differential/environment-isolation'],
-  recipes: ['integration/docs/recipes', 'integration/differential/blender-reading'],
+  recipes: ['integration/added-program', 'integration/docs/recipes', 'integration/differential/blender-reading'],
   'splitting large files': ['integration/large-work/split'],
   'workflows, schedules and watched folders': ['integration/workflow-steps', 'integration/large-work/watch'],
   'long-running programs': ['integration/large-work/long-running'],

@@ -51,7 +51,7 @@ import { chooseWorkspacesFolder } from '../services/files/workspaces/workspaces-
 import { Workspaces } from '../services/files/workspaces/workspaces.ts';
 import { createAttachToTask } from '../services/jobs/attach/attach-to-task.ts';
 import { createBulkOutput } from '../services/jobs/output/bulk-output.ts';
-import { SandboxPolicy } from '../services/jobs/run/sandbox-policy.ts';
+import { SandboxPolicy } from '../services/jobs/run/admit/sandbox-policy.ts';
 import { LoadHistory } from '../services/load/load-history.ts';
 import { StayAwake } from '../services/load/stay-awake.ts';
 import { PeerLifecycle } from '../services/peer-lifecycle.ts';

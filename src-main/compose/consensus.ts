@@ -35,7 +35,7 @@ import type { CopyStore } from '../services/files/copies/copy-store.ts';
 import { blobServices } from '../services/files/transfer/blob-exchange.ts';
 import { transferTopic } from '../services/files/transfer/transfer-progress.ts';
 import type { Workspaces } from '../services/files/workspaces/workspaces.ts';
-import type { SandboxPolicy } from '../services/jobs/run/sandbox-policy.ts';
+import type { SandboxPolicy } from '../services/jobs/run/admit/sandbox-policy.ts';
 import type { LoadHistory } from '../services/load/load-history.ts';
 import type { StayAwake } from '../services/load/stay-awake.ts';
 import type { PeerOpening } from '../services/peer-lifecycle.ts';

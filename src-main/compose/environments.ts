@@ -11,7 +11,7 @@ import { PackageDownloader } from '../services/environments/package-downloader.t
 import { PackageExchange } from '../services/environments/package-exchange.ts';
 import { ProgramChecker } from '../services/environments/program-checker.ts';
 import type { BlobExchange } from '../services/files/transfer/blob-exchange.ts';
-import { policyRejectionReason } from '../services/jobs/run/task-executor.ts';
+import { policyRejectionReason } from '../services/jobs/run/admit/admission.ts';
 import type { MachineContext } from './consensus.ts';
 import type { StackWithJobs } from './job-logs.ts';
 import { createExecutableLookup } from './programs.ts';

@@ -2,7 +2,7 @@ import { readMachineMemory } from '../adapters/process/machine-memory.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { loadMeter } from '../adapters/system/load-meter.ts';
 import { createSpeedProbe } from '../adapters/system/speed-probe.ts';
-import type { LocalFaultBreaker } from '../services/jobs/run/fault-breaker.ts';
+import type { LocalFaultBreaker } from '../services/jobs/run/supervise/fault-breaker.ts';
 import type { TaskExecutor } from '../services/jobs/run/task-executor.ts';
 import { ownReport } from '../services/swarm/advertised-capacity.ts';
 import { MachineReports } from '../services/swarm/machine-reports.ts';

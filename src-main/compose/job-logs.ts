@@ -8,7 +8,7 @@ import type { ConsensusStack, MachineContext } from './consensus.ts';
 import { quorumOf } from '../core/paxos/voters.ts';
 import type { SchedulerCommand } from '../core/tasks/commands.ts';
 import { nodeRef } from '../services/common/name-resolution.ts';
-import { JobManager, type JobManagerOptions } from '../services/jobs/job-manager.ts';
+import { JobManager, type JobManagerOptions } from '../services/jobs/assign/job-manager.ts';
 import { addConsensusStore } from '../services/jobs/log/consensus-store.ts';
 import { JobStores } from '../services/jobs/log/job-store.ts';
 import { JoinedReplica } from '../services/jobs/log/joined-replica.ts';

@@ -10,7 +10,7 @@ import { levelViewOf } from '../services/common/feature-level-view.ts';
 import { nodeRef } from '../services/common/name-resolution.ts';
 import type { RunningPeer } from '../services/running-peer.ts';
 import { LargeMessageBodies } from '../services/queues/large-bodies.ts';
-import { ResultQueuePublisher } from '../services/jobs/result-queue-publisher.ts';
+import { ResultQueuePublisher } from '../services/jobs/hooks/result-queue-publisher.ts';
 
 /** Builds the components that carry queue messages too large for the log, and that put task results into queues. */
 export function createMessageParts(

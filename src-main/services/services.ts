@@ -38,7 +38,7 @@ import { createDrillsService } from './drills/drills-service.ts';
 import { createDhtService } from './dht/dht-service.ts';
 import { createTopicsService } from './topics/topics-service.ts';
 import { createResultsService } from './files/results-service.ts';
-import { createSandboxService, type SandboxPolicy } from './jobs/run/sandbox-policy.ts';
+import { createSandboxService, type SandboxPolicy } from './jobs/run/admit/sandbox-policy.ts';
 import { createTasksService } from './jobs/tasks-service.ts';
 import type { FileManager } from '../ports/file-manager.ts';
 import type { Logger } from '../ports/logger.ts';

@@ -8,7 +8,7 @@ import { bubblewrap } from '../../src-main/adapters/process/bubblewrap.ts';
 import { ChildProcessRunner } from '../../src-main/adapters/process/child-process-runner.ts';
 import type { AttemptFolder } from '../../src-main/services/files/task-folders/attempt-folder.ts';
 import { lastErrorLine } from '../../src-main/services/jobs/output/last-errors.ts';
-import { SandboxPolicy } from '../../src-main/services/jobs/run/sandbox-policy.ts';
+import { SandboxPolicy } from '../../src-main/services/jobs/run/admit/sandbox-policy.ts';
 
 const works = (program: string, ...args: string[]): boolean => spawnSync(program, args).status === 0;
 const hasSandbox = works('bwrap', '--unshare-all', '--ro-bind', '/', '/', 'true');

@@ -1,23 +1,18 @@
-import { blobsOfEnvironment } from '../../../shared/domain/environment.ts';
 import { isDeferred, returnsFiles } from '../../../shared/domain/created-files.ts';
+import { blobsOfEnvironment } from '../../../shared/domain/environment.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 import { parseAttemptName } from '../../core/delivery/attempt-map.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
-import { decidingNumber, isOpen, type Job, isDeleted } from '../../core/tasks/job.ts';
+import { decidingNumber, isDeleted, isOpen, type Job } from '../../core/tasks/job.ts';
 import { isLongJob } from '../../core/tasks/long-jobs.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore, RetainedBlobs } from '../../ports/content-store.ts';
 import { failedMsMax } from '../common/retention-periods.ts';
-import { readManifest, readOutputList } from '../files/manifests/manifest-codec.ts';
+import { readManifest, readOutputList, type ResultList } from '../files/manifests/manifest-codec.ts';
 import { mayHaveResults } from '../files/results/attempt-names.ts';
-import type {
-  RecordedAttempt,
-  ResultList,
-  SubmissionHistory,
-  SubmissionRecords,
-} from '../files/results/submission-records.ts';
+import type { RecordedAttempt, SubmissionHistory, SubmissionRecords } from '../files/results/submission-records.ts';
 
 /** Blobs retained for the same reason, and the number of jobs they belong to. */
 export interface RetainedBlobGroup {

@@ -8,7 +8,7 @@ import { nodeRef } from '../common/name-resolution.ts';
 import type { Copy } from '../files/copies/copy-store.ts';
 import { taskOf } from '../../formats/kept-set.ts';
 import type { Replicator } from '../files/copies/replicator.ts';
-import type { ResultForwarder } from '../files/results/result-forwarder.ts';
+import type { ResultForwarder } from '../files/copies/result-forwarder.ts';
 import { handoverStatus, holderStatus, type HandoverDependencies } from './views/handover-status.ts';
 
 const pollMs = 100;

@@ -2,7 +2,7 @@ import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import { traitsOf } from '../../core/tasks/job-kinds.ts';
 import type { StoredPlan } from '../../formats/job-records.ts';
-import { isLegacyLog } from '../jobs/legacy-jobs.ts';
+import { isLegacyLog } from '../jobs/log/legacy-jobs.ts';
 import type { Replica } from '../replica/replica.ts';
 
 /** The job submitted before a restart, if it reached the log. Throws if that cannot be determined yet. */

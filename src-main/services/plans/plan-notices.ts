@@ -5,7 +5,7 @@ import { toFailure } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import { isSameText, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
+import type { ResultsPeer } from '../jobs/submit/record/recorded-results.ts';
 import { selectInputs, skippedFilesRemarks } from '../jobs/submit/select/input-files.ts';
 
 /** Adds the remarks on a run's results. Returns the same run if there is nothing new, as when its job has left the log. */

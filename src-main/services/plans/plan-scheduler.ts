@@ -19,7 +19,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause, withBackoff } from '../common/backoff.ts';
 import type { TaskFiles } from '../files/copies/task-files.ts';
-import type { ResultsPeer } from '../jobs/submit/reuse/recorded-results.ts';
+import type { ResultsPeer } from '../jobs/submit/record/recorded-results.ts';
 import { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
 import type { SubmitOptions } from '../jobs/submit/steps/submit-request.ts';
 import { noTimeoutMs } from '../replica/replica.ts';

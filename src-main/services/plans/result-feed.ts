@@ -4,7 +4,7 @@ import { jobId, type JobId } from '../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Task } from '../../core/tasks/job.ts';
-import { sortedNaturally } from '../files/inputs/natural-order.ts';
+import { sortedNaturally } from '../files/paths/natural-order.ts';
 import { filesOf } from '../../formats/staged-entries.ts';
 import type { TaskFiles } from '../files/copies/task-files.ts';
 import type { Feed } from './feeds.ts';

@@ -1,21 +1,15 @@
 /** What a plan remembers of its results folder, so that its jobs wait for a missing one and do not create it anew. */
 import { dirname } from 'node:path';
 import { toFailure } from '../../../shared/domain/failure.ts';
-import type { StoredPlan } from '../../formats/job-records.ts';
 import type { Text } from '../../../shared/language/message.ts';
+import type { StoredPlan } from '../../formats/job-records.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { pause } from '../common/backoff.ts';
 import { succeeds } from '../common/succeeds.ts';
-import {
-  createFolder,
-  existingPartOf,
-  hasEntries,
-  resultsFolderOf,
-  whyAbsent,
-  type Destination,
-} from '../files/results/destination.ts';
-import { isMountPoint, mountPointOf } from '../files/results/results-folder-errors.ts';
 import type { Ledger } from '../files/ledger/ledger.ts';
+import { existingPartOf, hasEntries } from '../files/paths/existence.ts';
+import { isMountPoint, mountPointOf } from '../files/paths/mount-points.ts';
+import { createFolder, resultsFolderOf, whyAbsent, type Destination } from '../files/results/destination.ts';
 import { missingDiskOf, whyInputsAway } from '../jobs/submit/check/missing-disks.ts';
 import type { PlanStore } from './plan-store.ts';
 

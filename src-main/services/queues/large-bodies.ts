@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import { open, readFile, stat } from 'node:fs/promises';
-import { FailureError, fail, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
+import { fail, FailureError, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import {
@@ -14,9 +14,9 @@ import type { NewMessage } from '../../core/queues/commands.ts';
 import type { LargeBody, QueueMessage } from '../../core/queues/records.ts';
 import type { BlobPin, ContentStore, StoredBlob } from '../../ports/content-store.ts';
 import { readFailure } from '../common/file-failure.ts';
-import type { BlobExchange } from '../files/transfer/blob-exchange.ts';
-import { realPath } from '../files/inputs/folder-walk.ts';
 import type { Replicator } from '../files/copies/replicator.ts';
+import { realPath } from '../files/paths/real-path.ts';
+import type { BlobExchange } from '../files/transfer/blob-exchange.ts';
 
 /** The longest body that a client receives as text; longer ones it reads from a file. */
 export const inlineBodyBytesMax = 1_024 * 1_024;

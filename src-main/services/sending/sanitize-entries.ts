@@ -3,7 +3,7 @@ import type { StagedEntry } from '../../../shared/domain/task.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { foldPath, sanitizePath } from '../files/manifests/portable-paths.ts';
-import { withNameSuffix } from '../files/results/name-suffix.ts';
+import { withNameSuffix } from '../files/paths/name-suffix.ts';
 import { linkStaysInside } from '../files/results/result-folder.ts';
 
 /**

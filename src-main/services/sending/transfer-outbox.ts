@@ -7,24 +7,25 @@ import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
 import { isSameText, joined, sentences, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { StoredTransfer } from '../../formats/job-records.ts';
-import type { ResponseOf, RequestOf } from '../../formats/request-type.ts';
+import type { RequestOf, ResponseOf } from '../../formats/request-type.ts';
 import { requests } from '../../formats/requests.ts';
-import type { Clock } from '../../ports/clock.ts';
+import { filesOf } from '../../formats/staged-entries.ts';
 import { stillBeingWrittenWarning } from '../../os/wait-for-writers.ts';
+import type { Clock } from '../../ports/clock.ts';
 import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause } from '../common/backoff.ts';
+import { memberRemoved } from '../common/member-removal.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
 import { expireSoon } from '../common/retention-periods.ts';
-import { memberRemoved } from '../common/member-removal.ts';
 import type { FileSelection } from '../files/inputs/file-selection.ts';
 import { referenceEntries } from '../files/inputs/source-files.ts';
-import { filesOf } from '../../formats/staged-entries.ts';
-import { storeEntries, supportsTrees, waitForEntriesToSettle } from '../files/inputs/store-entries.ts';
+import { storeEntries, waitForEntriesToSettle } from '../files/manifests/store-entries.ts';
+import { supportsTrees } from '../files/transfer/blob-protocol.ts';
 import {
-  sentFilesMax,
-  readSentFileList,
   measureSentFiles,
+  readSentFileList,
+  sentFilesMax,
   storeSentFileList,
   summarizeSentNames,
 } from './file-list.ts';

@@ -7,7 +7,7 @@ import { whyHeldBack, type Job } from '../../core/tasks/job.ts';
 import { hasCapacityFor, whyIneligible } from '../../core/tasks/placement.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
-import type { JobManager } from '../jobs/job-manager.ts';
+import type { JobManager } from '../jobs/assign/job-manager.ts';
 import { asFirstWaiting, workersFor } from '../jobs/views/jobs-view.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Waker } from './waker.ts';

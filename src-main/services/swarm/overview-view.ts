@@ -13,7 +13,7 @@ import { machineStatus } from '../common/machine-status.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
 import type { CoordinationHistory } from '../consensus/coordination-history.ts';
 import type { TaskExecutor } from '../jobs/run/task-executor.ts';
-import type { LocalFaultBreaker } from '../jobs/run/fault-breaker.ts';
+import type { LocalFaultBreaker } from '../jobs/run/supervise/fault-breaker.ts';
 import { faultNotice } from '../jobs/views/job-diagnostics.ts';
 import { jobView, whyWaiting, type JobViewDependencies } from '../jobs/views/jobs-view.ts';
 import { divergenceReason, divergenceText, isRecentDivergence } from '../consensus/divergence-format.ts';

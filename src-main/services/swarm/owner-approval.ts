@@ -21,7 +21,7 @@ import { whyIneligible } from '../../core/tasks/placement.ts';
 import type { OwnerPolicy } from '../../formats/owner-policy.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/name-resolution.ts';
-import type { JobManager } from '../jobs/job-manager.ts';
+import type { JobManager } from '../jobs/assign/job-manager.ts';
 import { workersFor } from '../jobs/views/jobs-view.ts';
 import type { Replica } from '../replica/replica.ts';
 

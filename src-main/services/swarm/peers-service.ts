@@ -16,7 +16,7 @@ import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { formatUnavailability } from '../common/unavailability.ts';
 import { pinMachine } from '../consensus/coordinator-pins.ts';
-import type { ExecutableProbe } from '../jobs/executable-probe.ts';
+import type { ExecutableProbe } from '../jobs/views/executable-probe.ts';
 import type { TaskExecutor } from '../jobs/run/task-executor.ts';
 import type { LoadQueries } from '../load/load-queries.ts';
 import type { ProgramRegistry } from '../programs/program-registry.ts';

@@ -6,7 +6,7 @@ import type { Random } from '../../../src-main/core/machine/random.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
 import { traitsOf } from '../../../src-main/core/tasks/job-kinds.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
-import { isLegacyLog } from '../../../src-main/services/jobs/legacy-jobs.ts';
+import { isLegacyLog } from '../../../src-main/services/jobs/log/legacy-jobs.ts';
 import { jobDigest } from '../../../src-main/services/jobs/log/job-digests.ts';
 import type { JobStore, StoreEvent } from '../../../src-main/services/jobs/log/job-store.ts';
 import { settled } from '../../unit/services/fakes.ts';

@@ -9,22 +9,25 @@ import type { Journal } from '../../../src-main/ports/journal.ts';
 import { pause } from '../../../src-main/services/common/backoff.ts';
 import { PeerRpc } from '../../../src-main/services/common/peer-rpc.ts';
 import { MemoryReports } from '../../../src-main/services/jobs/assign/memory-reports.ts';
-import { JobManager } from '../../../src-main/services/jobs/job-manager.ts';
-import { isLegacyLog } from '../../../src-main/services/jobs/legacy-jobs.ts';
+import { JobManager } from '../../../src-main/services/jobs/assign/job-manager.ts';
+import { isLegacyLog } from '../../../src-main/services/jobs/log/legacy-jobs.ts';
 import { JobStores, type JobStore } from '../../../src-main/services/jobs/log/job-store.ts';
 import type { JobLogFolder } from '../../../src-main/services/jobs/log/job-log-storage.ts';
-import { MemoryGovernor, type AttemptMemory } from '../../../src-main/services/jobs/run/memory-governor.ts';
-import { PlannedMove } from '../../../src-main/services/jobs/run/planned-move.ts';
-import { UnstartedTasks } from '../../../src-main/services/jobs/run/unstarted-tasks.ts';
-import { ResourceLimiter } from '../../../src-main/services/jobs/run/resource-limiter.ts';
-import { AttemptSupervisor, type SupervisedAttempt } from '../../../src-main/services/jobs/run/attempt-supervisor.ts';
+import { MemoryGovernor, type AttemptMemory } from '../../../src-main/services/jobs/run/resources/memory-governor.ts';
+import { PlannedMove } from '../../../src-main/services/jobs/run/attempt/planned-move.ts';
+import { UnstartedTasks } from '../../../src-main/services/jobs/run/supervise/unstarted-tasks.ts';
+import { ResourceLimiter } from '../../../src-main/services/jobs/run/resources/resource-limiter.ts';
+import {
+  AttemptSupervisor,
+  type SupervisedAttempt,
+} from '../../../src-main/services/jobs/run/supervise/attempt-supervisor.ts';
 import { capacity, spec } from '../../unit/core/state-machine/harness.ts';
 import { silentLogger } from '../../unit/services/fakes.ts';
 import { SimDisk } from '../sim-disk.ts';
 import { between, chance } from '../random-streams.ts';
 import { SimClock } from '../sim-clock.ts';
 import type { JobWorld, SimHardware, TaskExecution } from './job-world.ts';
-import type { AttemptEnd } from '../../../src-main/services/jobs/run/attempt-context.ts';
+import type { AttemptEnd } from '../../../src-main/services/jobs/run/attempt/attempt-context.ts';
 import { SimMemory } from './sim-memory.ts';
 
 const stopped: AttemptEnd = { outcome: { type: 'broken', reason: 'stopped', retryable: true }, outputs: null };

@@ -122,7 +122,7 @@ export const jobLogMutants: readonly Mutant[] = [
   {
     name: 'lost-attempt-not-reported',
     fault: 'an attempt that died with its process stays open',
-    file: 'src-main/services/jobs/run/attempt-supervisor.ts',
+    file: 'src-main/services/jobs/run/supervise/attempt-supervisor.ts',
     original: "return decline({ type: 'lost' });",
     mutated: 'return;',
     simulation: 'jobs',

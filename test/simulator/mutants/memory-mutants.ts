@@ -36,7 +36,7 @@ export const memoryMutants: readonly Mutant[] = [
     ...inBudget,
     name: 'memory-requeue-fails-task',
     fault: 'a task that is stopped for memory fails',
-    file: 'src-main/services/jobs/run/memory-governor.ts',
+    file: 'src-main/services/jobs/run/resources/memory-governor.ts',
     original: 'const fails = !traitsOf(work.spec).mayPreempt ||',
     mutated: 'const fails = true ||',
   },

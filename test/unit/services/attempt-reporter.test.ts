@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { ok } from '../../../shared/domain/failure.ts';
 import { fencingToken, jobId, sessionId } from '../../../shared/domain/ids.ts';
 import type { Command } from '../../../src-main/core/state-machine/command.ts';
-import { AttemptReporter } from '../../../src-main/services/jobs/run/attempt-reporter.ts';
+import { AttemptReporter } from '../../../src-main/services/jobs/run/supervise/attempt-reporter.ts';
 import { ManualClock, settled, silentLogger } from './fakes.ts';
 
 const keyOf = (index: number) => ({ job: jobId(1), index, attempt: 1, token: fencingToken(index + 1) });

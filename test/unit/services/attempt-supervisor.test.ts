@@ -2,12 +2,15 @@ import { expect, it } from 'vitest';
 import { contentHash, jobId, lockName, sessionId } from '../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
-import { AttemptSupervisor, type SupervisedAttempt } from '../../../src-main/services/jobs/run/attempt-supervisor.ts';
+import {
+  AttemptSupervisor,
+  type SupervisedAttempt,
+} from '../../../src-main/services/jobs/run/supervise/attempt-supervisor.ts';
 import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
 import { capacity } from '../core/state-machine/harness.ts';
 import { jobsOver } from './fake-jobs.ts';
 import { LocalReplica, ManualClock, plainJob, silentLogger } from './fakes.ts';
-import type { AttemptEnd } from '../../../src-main/services/jobs/run/attempt-context.ts';
+import type { AttemptEnd } from '../../../src-main/services/jobs/run/attempt/attempt-context.ts';
 
 const session = sessionId('self#aa.1');
 const job = jobId(1);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ConcurrencyLimiter } from '../../../src-main/services/common/concurrency.ts';
 import { noResources, type TaskResources } from '../../../src-main/core/tasks/task-resources.ts';
-import { ResourceLimiter } from '../../../src-main/services/jobs/run/resource-limiter.ts';
+import { ResourceLimiter } from '../../../src-main/services/jobs/run/resources/resource-limiter.ts';
 import { settled } from './fakes.ts';
 
 const never = new AbortController().signal;

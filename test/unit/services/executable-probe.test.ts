@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
-import { ExecutableProbe } from '../../../src-main/services/jobs/executable-probe.ts';
+import { ExecutableProbe } from '../../../src-main/services/jobs/views/executable-probe.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 const names = ['ada', 'ben', 'cleo', 'away', 'older', 'unwilling', 'silent'] as const;

@@ -13,10 +13,10 @@ import { SubmissionRecords } from '../../../src-main/services/files/results/subm
 import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
 import { Workspaces } from '../../../src-main/services/files/workspaces/workspaces.ts';
 import { AttachedTasks } from '../../../src-main/services/jobs/attach/attached-tasks.ts';
-import { LocalFaultBreaker } from '../../../src-main/services/jobs/run/fault-breaker.ts';
-import { GpuAllocator } from '../../../src-main/services/jobs/run/gpu-allocator.ts';
+import { LocalFaultBreaker } from '../../../src-main/services/jobs/run/supervise/fault-breaker.ts';
+import { GpuAllocator } from '../../../src-main/services/jobs/run/resources/gpu-allocator.ts';
 import { TaskExecutor } from '../../../src-main/services/jobs/run/task-executor.ts';
-import { TaskServices } from '../../../src-main/services/jobs/run/task-services.ts';
+import { TaskServices } from '../../../src-main/services/jobs/run/resources/task-services.ts';
 import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
 import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
 import { testPrograms } from '../../programs-registry.ts';

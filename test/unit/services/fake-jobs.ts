@@ -1,7 +1,7 @@
 import { sessionId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Clock } from '../../../src-main/ports/clock.ts';
 import { noMeasurements } from '../../../src-main/core/tasks/measurements.ts';
-import { JobManager } from '../../../src-main/services/jobs/job-manager.ts';
+import { JobManager } from '../../../src-main/services/jobs/assign/job-manager.ts';
 import { addConsensusStore } from '../../../src-main/services/jobs/log/consensus-store.ts';
 import { JobStores } from '../../../src-main/services/jobs/log/job-store.ts';
 import type { SessionManager } from '../../../src-main/services/replica/session-manager.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { GpuAllocator, GpusFilledError } from '../../../src-main/services/jobs/run/gpu-allocator.ts';
+import { GpuAllocator, GpusFilledError } from '../../../src-main/services/jobs/run/resources/gpu-allocator.ts';
 
 const gibibyte = 1_024 ** 3;
 const cards = ['GPU-a', 'GPU-b'].map((id) => ({ runtime: 'cuda' as const, id, memoryBytes: 12 * gibibyte }));

@@ -1,7 +1,7 @@
 import { matchesGlob, posix } from 'node:path';
 import fc from '../../seeded-check.ts';
 import { expect, it } from 'vitest';
-import { compileGlobMatcher } from '../../../src-main/services/files/results/glob-matcher.ts';
+import { compileGlobMatcher } from '../../../src-main/services/files/paths/glob-matcher.ts';
 
 const name = fc.string({ unit: fc.constantFrom('a', 'a', 'b', '.'), minLength: 1, maxLength: 3 });
 const path = fc

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { GpuVariables } from '../../../shared/domain/gpu-variables.ts';
 import type { Gpu } from '../../../src-main/ports/gpu.ts';
-import { GpuAllocator } from '../../../src-main/services/jobs/run/gpu-allocator.ts';
+import { GpuAllocator } from '../../../src-main/services/jobs/run/resources/gpu-allocator.ts';
 
 const uuids = ['GPU-a0', 'GPU-a1', 'GPU-b2'];
 const nvidia = uuids.map((id): Gpu => ({ runtime: 'cuda', id, memoryBytes: 1 }));

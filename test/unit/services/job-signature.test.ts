@@ -5,7 +5,7 @@ import { english } from '../../../shared/language/message.ts';
 import { apply } from '../../../src-main/core/state-machine/apply.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import { JobSignatures, signJob } from '../../../src-main/services/jobs/job-signature.ts';
+import { JobSignatures, signJob } from '../../../src-main/services/jobs/log/job-signature.ts';
 import { normaliseRequest } from '../../../src-main/wire/command-codecs.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { plainJob } from './fakes.ts';

@@ -13,7 +13,7 @@ import {
   readLeftoverFiles,
   recordLeftoverFiles,
 } from '../../../src-main/services/files/task-folders/leftover-files.ts';
-import { storeEntries } from '../../../src-main/services/files/inputs/store-entries.ts';
+import { storeEntries } from '../../../src-main/services/files/manifests/store-entries.ts';
 import { testFileStats, silentLogger } from './fakes.ts';
 
 let root: string;

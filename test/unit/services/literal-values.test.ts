@@ -9,7 +9,7 @@ import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
 import { taskItemAt } from '../../../src-main/services/files/manifests/long-list.ts';
 import { parseJobFile } from '../../../src-main/services/job-files/read-job.ts';
 import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
-import { taskCommand } from '../../../src-main/services/jobs/run/task-command.ts';
+import { taskCommand } from '../../../src-main/services/jobs/run/attempt/task-command.ts';
 import { checkOlderWorkers } from '../../../src-main/services/jobs/submit/check/old-worker-compatibility.ts';
 import { planSubmission } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { taskPlaceholderValues } from '../../../src-main/services/jobs/submit/plan/task-values.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
-import { wrapNonUtf8Arguments } from '../../../src-main/services/jobs/run/non-utf8-arguments.ts';
+import { wrapNonUtf8Arguments } from '../../../src-main/services/jobs/run/attempt/non-utf8-arguments.ts';
 
 it.skipIf(process.platform === 'win32')('passes non-UTF-8 arguments to a process, and all others unchanged', () => {
   const raw = Buffer.from([0x63, 0xe9, 0x27, 0x25, 0x5c, 0x0a, 0x0a]);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { fencingToken, jobId, nodeId } from '../../../shared/domain/ids.ts';
 import { workersIn } from '../../../src-main/core/state-machine/state.ts';
-import { capacityElsewhere } from '../../../src-main/services/jobs/run/other-workers-capacity.ts';
+import { capacityElsewhere } from '../../../src-main/services/jobs/run/resources/other-workers-capacity.ts';
 import { Log } from '../core/state-machine/harness.ts';
 
 const keyOf = (index: number, attempt = 1) => ({ job: jobId(1), index, attempt, token: fencingToken(1) });

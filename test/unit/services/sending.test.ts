@@ -15,7 +15,7 @@ import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../src-main/core/machine/limits.ts';
 import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
-import { downloadsFolder } from '../../../src-main/services/files/results/downloads-folder.ts';
+import { downloadsFolder } from '../../../src-main/services/files/paths/downloads-folder.ts';
 import { selectFiles } from '../../../src-main/services/files/inputs/file-selection.ts';
 import { stagedFile } from '../../../src-main/formats/staged-entries.ts';
 import { BrowserUploads } from '../../../src-main/services/files/inputs/browser-uploads.ts';

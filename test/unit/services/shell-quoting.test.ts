@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { FailureError } from '../../../shared/domain/failure.ts';
-import { taskCommand } from '../../../src-main/services/jobs/run/task-command.ts';
+import { taskCommand } from '../../../src-main/services/jobs/run/attempt/task-command.ts';
 import { expandResultsPlaceholder } from '../../../src-main/services/jobs/submit/parse/results-placeholder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'skein-quoting-'));

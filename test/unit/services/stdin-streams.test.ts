@@ -6,7 +6,7 @@ import { contentHash, nodeId, sessionId } from '../../../shared/domain/ids.ts';
 import { readOutput, readTail } from '../../../src-main/adapters/disk/output-reader.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
-import { StdinStreams } from '../../../src-main/services/jobs/stdin-streams.ts';
+import { StdinStreams } from '../../../src-main/services/jobs/inputs/stdin-streams.ts';
 import { failingInEnglish } from '../failing-in-english.ts';
 import { LocalReplica, ManualClock, plainJob, settled, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';

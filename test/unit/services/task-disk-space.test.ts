@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
-import { NoDiskSpaceError, TaskDiskSpace } from '../../../src-main/services/jobs/run/task-disk-space.ts';
+import { NoDiskSpaceError, TaskDiskSpace } from '../../../src-main/services/jobs/run/resources/task-disk-space.ts';
 import { ManualClock } from './fakes.ts';
 
 const mib = 1_024 ** 2;

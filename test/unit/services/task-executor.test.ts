@@ -20,7 +20,7 @@ import { openContentStore } from '../../../src-main/adapters/disk/file-content-s
 import type { Task } from '../../../src-main/core/tasks/job.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import type { TaskExecutor } from '../../../src-main/services/jobs/run/task-executor.ts';
-import { signJob, type SignedJobFields } from '../../../src-main/services/jobs/job-signature.ts';
+import { signJob, type SignedJobFields } from '../../../src-main/services/jobs/log/job-signature.ts';
 import { supportedLevel, level32 } from '../../../src-main/core/levels/feature-levels.ts';
 import type { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
 import { startExecutor } from './executor-fixture.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { attemptFolder } from '../../../src-main/services/files/task-folders/attempt-folder.ts';
-import { selectStdinFile, resolveProcessStdin } from '../../../src-main/services/jobs/task-stdin.ts';
+import { selectStdinFile, resolveProcessStdin } from '../../../src-main/services/jobs/inputs/task-stdin.ts';
 import { testFileStats } from './fakes.ts';
 
 it('the standard input file is transferred with the inputs and moved out of the work folder', async () => {

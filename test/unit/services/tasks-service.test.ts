@@ -15,7 +15,7 @@ import { RecentFolders } from '../../../src-main/services/files/inputs/recent-fo
 import { openLedger } from '../../../src-main/services/files/ledger/ledger.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
-import { signJob } from '../../../src-main/services/jobs/job-signature.ts';
+import { signJob } from '../../../src-main/services/jobs/log/job-signature.ts';
 import { createTasksService, type TasksDependencies } from '../../../src-main/services/jobs/tasks-service.ts';
 import { testPrograms } from '../../programs-registry.ts';
 import { failingInEnglish } from '../failing-in-english.ts';

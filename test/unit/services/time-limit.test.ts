@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { fencingToken, jobId, nodeId, sessionId, wallTime } from '../../../shared/domain/ids.ts';
 import { RunTimes } from '../../../src-main/core/tasks/run-times.ts';
-import { timeLimitOf } from '../../../src-main/services/jobs/run/time-limit.ts';
+import { timeLimitOf } from '../../../src-main/services/jobs/run/execute/time-limit.ts';
 import { spec } from '../core/state-machine/harness.ts';
 
 it('the time limit is a multiple of the typical run time once enough tasks have succeeded, capped by the fixed limit', () => {

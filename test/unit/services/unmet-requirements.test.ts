@@ -5,7 +5,7 @@ import { english } from '../../../shared/language/message.ts';
 import {
   findMissingExecutable,
   probeRequiredExecutables,
-} from '../../../src-main/services/jobs/run/required-executables.ts';
+} from '../../../src-main/services/jobs/run/prepare/required-executables.ts';
 import { unmetRequirementsAmong } from '../../../src-main/services/jobs/views/unmet-requirements.ts';
 import { plainJob } from './fakes.ts';
 

@@ -7,7 +7,7 @@ import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { waitForWriters, readWhenSettled } from '../../../src-main/os/wait-for-writers.ts';
 import { selectFiles } from '../../../src-main/services/files/inputs/file-selection.ts';
-import { waitForEntriesToSettle, storeEntries } from '../../../src-main/services/files/inputs/store-entries.ts';
+import { waitForEntriesToSettle, storeEntries } from '../../../src-main/services/files/manifests/store-entries.ts';
 import { testFileStats } from './fakes.ts';
 
 describe('a file that is still being written', () => {

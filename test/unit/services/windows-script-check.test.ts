@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { english } from '../../../shared/language/message.ts';
-import { windowsScriptFailure } from '../../../src-main/services/jobs/run/windows-script-check.ts';
+import { windowsScriptFailure } from '../../../src-main/services/jobs/run/execute/windows-script-check.ts';
 
 async function problem(argv: readonly string[], content: string | Buffer, platform: NodeJS.Platform = 'linux') {
   const folder = await mkdtemp(join(tmpdir(), 'skein-scripts-'));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { taskCommand } from '../../../src-main/services/jobs/run/task-command.ts';
+import { taskCommand } from '../../../src-main/services/jobs/run/attempt/task-command.ts';
 import { batchCommandLine } from '../../../src-main/windows/cmd-quoting.ts';
 import { programFileNames, shebangCommand } from '../../../src-main/windows/resolve-command.ts';
 import fc from '../../seeded-check.ts';

@@ -12,7 +12,7 @@ import { KeyedLimiter } from '../../common/concurrency.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { privateListOwner } from '../manifests/private-lists.ts';
+import { privateListOwner } from '../transfer/private-lists.ts';
 import type { BlobExchange, BlobFetchOptions } from '../transfer/blob-exchange.ts';
 import { DiskReservations } from '../transfer/disk-reservations.ts';
 import type { TransferPriority } from '../../../formats/transfer-priority.ts';

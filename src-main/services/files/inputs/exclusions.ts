@@ -2,7 +2,7 @@ import { lstatSync } from 'node:fs';
 import { basename, dirname, isAbsolute, sep } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { IgnoreRules, type RuleSource } from './ignore-rules.ts';
-import { pathWithin } from './path-matching.ts';
+import { pathWithin } from '../paths/path-matching.ts';
 
 export interface ExclusionOptions {
   /** Patterns in the syntax of `.gitignore`. */

@@ -1,27 +1,27 @@
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, posix, resolve, sep } from 'node:path';
-import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { fail, FailureError, ok, type Result } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
 import { joined, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import type { FileStatReader, FileStat } from '../../../ports/file-stats.ts';
-import { readFailure } from '../../common/file-failure.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import type { FileStat, FileStatReader } from '../../../ports/file-stats.ts';
+import { readFailure } from '../../common/file-failure.ts';
+import { sortedNaturally } from '../paths/natural-order.ts';
+import { expandPathPattern, nameOutsidePaths, pathWithin } from '../paths/path-matching.ts';
+import { realPath } from '../paths/real-path.ts';
 import {
+  isBelow,
+  selectLink,
   toSelectedFile,
   toStagedFolder,
-  isBelow,
-  realPath,
-  selectLink,
   walkTree,
   type IgnoreRulesProvider,
   type SelectedEntry,
   type WalkOptions,
 } from './folder-walk.ts';
 import type { InputPatterns } from './input-patterns.ts';
-import { sortedNaturally } from './natural-order.ts';
-import { expandPathPattern, nameOutsidePaths, pathWithin } from './path-matching.ts';
 
 export interface FileSelectionOptions {
   readonly statReader: FileStatReader;

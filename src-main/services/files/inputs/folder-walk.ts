@@ -1,14 +1,15 @@
-import { readlink, realpath } from 'node:fs/promises';
+import { readlink } from 'node:fs/promises';
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { nameFromBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedFolder, StagedLink } from '../../../../shared/domain/task.ts';
 import { phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { PlannedPiece } from '../../../formats/job-inputs.ts';
-import type { FileStatReader, FileStat, FileStamp } from '../../../ports/file-stats.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import type { IgnoreRules } from './ignore-rules.ts';
 import type { StoredFile } from '../../../ports/content-store.ts';
+import type { FileStamp, FileStat, FileStatReader } from '../../../ports/file-stats.ts';
+import { realPath } from '../paths/real-path.ts';
+import type { IgnoreRules } from './ignore-rules.ts';
 
 /** A local file and its `/`-separated path in a task's folder. */
 export interface SelectedFile extends FileStamp {
@@ -98,17 +99,6 @@ export const toStagedFolder = (path: string, { mode, modifiedMs }: FileStat): St
   mode,
   modifiedMs,
 });
-
-/** Returns the real path; null for a missing path or a dangling or looping symlink. */
-export async function realPath(path: string): Promise<string | null> {
-  try {
-    return nameFromBytes(await realpath(toFsPath(path), { encoding: 'buffer' }));
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ELOOP' || code === 'ENOTDIR') return null;
-    throw error;
-  }
-}
 
 /** How many subfolders are listed ahead of the walk. */
 const prefetchFoldersMax = 4;

@@ -1,7 +1,7 @@
 import { dirname, resolve, sep } from 'node:path';
 import { Exclusions, type ExclusionOptions } from './exclusions.ts';
 import type { IgnoreRules } from './ignore-rules.ts';
-import { globMatches, pathWithin, resolveLossyPath } from './path-matching.ts';
+import { globMatches, pathWithin, resolveLossyPath } from '../paths/path-matching.ts';
 
 /** A glob with this prefix is case-insensitive. */
 const ignoreCase = '(?i)';

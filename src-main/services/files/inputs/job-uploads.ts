@@ -7,8 +7,8 @@ import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { readFailure } from '../../common/file-failure.ts';
 import { uploadedMsMax } from '../../common/retention-periods.ts';
-import { downloadsFolder } from '../results/downloads-folder.ts';
-import { pathWithin } from './path-matching.ts';
+import { downloadsFolder } from '../paths/downloads-folder.ts';
+import { pathWithin } from '../paths/path-matching.ts';
 import type { BrowserUploads } from './browser-uploads.ts';
 import { listOwn, moveTree, removeTree } from '../../../os/own-folders.ts';
 

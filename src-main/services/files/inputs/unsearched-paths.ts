@@ -3,11 +3,11 @@ import { join, resolve } from 'node:path';
 import { nameFromBytes } from '../../../../shared/domain/file-name-encoding.ts';
 import { systemFolders } from '../../../../shared/domain/system-folders.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { compileGlobMatcher } from '../paths/glob-matcher.ts';
+import { pathWithin } from '../paths/path-matching.ts';
+import { realFolder } from '../paths/real-path.ts';
 import { Exclusions, type ExclusionOptions } from './exclusions.ts';
 import { parseGlob } from './input-patterns.ts';
-import { pathWithin } from './path-matching.ts';
-import { realFolder } from '../ledger/runs.ts';
-import { compileGlobMatcher } from '../results/glob-matcher.ts';
 
 /** What systems and tools leave among a user's files. */
 export const litter = [

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
-import { existingPartOf, hasEntries } from '../results/destination.ts';
-import { isMountPoint, mountPointOf } from '../results/results-folder-errors.ts';
+import { existingPartOf, hasEntries } from '../paths/existence.ts';
+import { isMountPoint, mountPointOf } from '../paths/mount-points.ts';
 import type { LedgerTables } from './ledger-tables.ts';
 import { keys } from './table-entries.ts';
 

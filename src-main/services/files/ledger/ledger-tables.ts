@@ -9,7 +9,7 @@ import { KeyedLog } from '../../../store/keyed-log.ts';
 import { LineLog } from '../../../store/line-log.ts';
 import { listKeys, pathIn } from '../../../store/record.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
-import { mountPointOf } from '../results/results-folder-errors.ts';
+import { mountPointOf } from '../paths/mount-points.ts';
 import { pathKey } from './runs.ts';
 import { keys, liveKeys, stateOfFolder } from './table-entries.ts';
 

@@ -3,7 +3,7 @@ import { filesOf } from '../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { KeyedLog } from '../../../store/keyed-log.ts';
 import { isSameFile } from '../manifests/compare-files.ts';
-import { conflictName } from '../results/result-folder.ts';
+import { conflictName } from '../paths/name-suffix.ts';
 import type { LedgerTables } from './ledger-tables.ts';
 import { formatProducer, isUnmodifiedResult, targetOf, type PlacedResult, type TaskResult } from './runs.ts';
 import { keys, newRunEntries, readFiles, readRuns } from './table-entries.ts';

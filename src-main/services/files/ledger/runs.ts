@@ -12,9 +12,9 @@ import type { Run } from '../../../formats/ledger.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import type { FileStat } from '../../../ports/file-stats.ts';
 import { expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
-import { realPath } from '../inputs/folder-walk.ts';
 import { inputPathsOf, taskItemAt } from '../manifests/long-list.ts';
 import { foldPath, sanitizePath } from '../manifests/portable-paths.ts';
+import { realFolder } from '../paths/real-path.ts';
 
 /** A file that a task returned. The entry's path is within the run's folder. */
 export interface TaskResult {
@@ -42,9 +42,6 @@ export const runIdOf = (manifest: ContentHash): string => manifest.slice(0, 12);
 
 /** A key that is equal for paths that the file system treats as the same. */
 export const pathKey = (path: string): string => foldPath(path, process.platform);
-
-export const realFolder = async (folder: string): Promise<string> =>
-  (await realPath(folder).catch(() => null)) ?? folder;
 
 /** The absolute path of a result, unless another file already had that name. */
 export const targetOf = ({ run, entry }: TaskResult): string => join(run.folder, entry.path);

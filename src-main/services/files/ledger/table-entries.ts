@@ -11,8 +11,8 @@ import {
 import type { FileStatReader } from '../../../ports/file-stats.ts';
 import type { KeyedLog } from '../../../store/keyed-log.ts';
 import { retainedResultMsMax } from '../../common/retention-periods.ts';
-import { realPath } from '../inputs/folder-walk.ts';
-import { isMountPoint } from '../results/results-folder-errors.ts';
+import { isMountPoint } from '../paths/mount-points.ts';
+import { realPath } from '../paths/real-path.ts';
 import { pathKey, shortHash } from './runs.ts';
 
 export const keys = {

@@ -1,19 +1,18 @@
-import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
-import { parseJson, isObject } from '../../../../shared/domain/json.ts';
+import { isObject, parseJson } from '../../../../shared/domain/json.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { manifestSchema } from '../../../formats/manifest.ts';
-import type { ContentStore } from '../../../ports/content-store.ts';
 import {
+  outputFilesMax,
+  outputListBytesMax,
   parseStagedEntries,
   serializeEntries,
-  outputListBytesMax,
-  outputFilesMax,
 } from '../../../formats/staged-entries.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import { encodePrivateList } from '../transfer/private-lists.ts';
 import { listBytesMax, SharedInputLists } from './shared-input-lists.ts';
-import { encodePrivateList } from './private-lists.ts';
-import type { ResultList } from '../results/submission-records.ts';
 
 /** Serialises a manifest. `owner` is set for private jobs. */
 export function encodeManifest(manifest: JobManifest, owner: NodeId | null): Uint8Array {
@@ -57,3 +56,6 @@ export async function readOutputList(store: ContentStore, listed: ResultList): P
   if (files === null) throw new FailureError(fail('corrupt', msg('files.outputListDamaged')).failure);
   return files;
 }
+
+/** An attempt's results: the hash of the blob that lists them, or the list itself. */
+export type ResultList = ContentHash | readonly StagedEntry[];

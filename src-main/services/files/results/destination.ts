@@ -1,11 +1,12 @@
 /** The folder that a job's results go to, which Skein creates at most once. */
-import { mkdir, readdir, stat, statfs } from 'node:fs/promises';
+import { mkdir, stat, statfs } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import { isMountPoint } from './results-folder-errors.ts';
+import { existingPartOf, isMissing } from '../paths/existence.ts';
+import { isMountPoint } from '../paths/mount-points.ts';
 import type { SubmissionHistory } from './submission-records.ts';
 
 const ownUmask = process.umask();
@@ -14,22 +15,6 @@ const ownUmask = process.umask();
 export type Destination = Pick<SubmissionHistory, 'mount' | 'existing'>;
 
 export const resultsFolderOf = ({ cwd, outputFolder }: CheckedSubmission): string => resolve(cwd, outputFolder ?? '.');
-
-export const hasEntries = async (folder: string): Promise<boolean> =>
-  (await readdir(toFsPath(folder)).catch(() => [])).length > 0;
-
-const isMissing = (path: string): Promise<boolean> =>
-  stat(toFsPath(path)).then(
-    () => false,
-    ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
-  );
-
-/** The folder itself if it exists, or else its nearest ancestor that does. `known` has existed, and counts too. */
-export async function existingPartOf(folder: string, known?: string): Promise<string> {
-  return folder !== known && folder !== dirname(folder) && (await isMissing(folder))
-    ? existingPartOf(dirname(folder), known)
-    : folder;
-}
 
 /** Records of older releases only show by a delivered result that the folder has existed. */
 export const knownPartOf = ({ existing, folder, delivered, splits }: SubmissionHistory): string | undefined =>

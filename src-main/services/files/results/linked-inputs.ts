@@ -2,9 +2,9 @@ import { lstat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
-import { realPath, type SelectedEntry } from '../inputs/folder-walk.ts';
-import { pathWithin } from '../inputs/path-matching.ts';
-import { realFolder } from '../ledger/runs.ts';
+import type { SelectedEntry } from '../inputs/folder-walk.ts';
+import { pathWithin } from '../paths/path-matching.ts';
+import { realFolder, realPath } from '../paths/real-path.ts';
 import { homeConfiguration, repository } from './result-folder.ts';
 
 const isLink = async (path: string): Promise<boolean> =>

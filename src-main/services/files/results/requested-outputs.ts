@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import type { StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
 import { expandPattern, expandPlaceholders, elementsOf } from '../../common/placeholders.ts';
 import { lossyName } from '../../../os/fs-path.ts';
-import { compileGlobMatcher, type GlobMatcher } from './glob-matcher.ts';
+import { compileGlobMatcher, type GlobMatcher } from '../paths/glob-matcher.ts';
 
 /**
  * Splits entries into those that the task's output patterns select, directly or through a parent folder (`asked`), and

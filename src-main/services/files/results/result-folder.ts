@@ -2,26 +2,27 @@ import { constants, type Stats } from 'node:fs';
 import { access, chmod, lstat, mkdir, symlink, utimes } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, posix } from 'node:path';
-import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry, StagedFile, StagedFolder, StagedLink } from '../../../../shared/domain/task.ts';
-import { english, storedText, type Text } from '../../../../shared/language/message.ts';
+import { storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
+import { filesOf } from '../../../formats/staged-entries.ts';
 import { readAttributes, writeAttributes } from '../../../os/extended-attributes.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import { removeFile, renameFile } from '../../../os/single-files.ts';
 import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
 import type { KeyedMutex } from '../../common/concurrency.ts';
-import { toFsPath } from '../../../os/fs-path.ts';
 import { succeeds } from '../../common/succeeds.ts';
-import { readLinkTarget, realPath } from '../inputs/folder-walk.ts';
-import { pathWithin } from '../inputs/path-matching.ts';
-import { foldPath, sanitizePath } from '../manifests/portable-paths.ts';
-import { withNameSuffix } from './name-suffix.ts';
-import { keepOwnership, resultMode } from './result-modes.ts';
+import { readLinkTarget } from '../inputs/folder-walk.ts';
 import { isSameContent, isSameFile } from '../manifests/compare-files.ts';
-import { filesOf } from '../../../formats/staged-entries.ts';
+import { foldPath, sanitizePath } from '../manifests/portable-paths.ts';
 import { withLinkFallback } from '../manifests/symlink-fallback.ts';
-import { removeFile, renameFile } from '../../../os/single-files.ts';
+import { conflictName } from '../paths/name-suffix.ts';
+import { pathWithin } from '../paths/path-matching.ts';
+import { realPath } from '../paths/real-path.ts';
+import { keepOwnership, resultMode } from './result-modes.ts';
 
 export interface ResultSource {
   readonly store: ContentStore;
@@ -439,7 +440,3 @@ async function findFreeName(
     if ((await isFree(name)) || (await isSameEntry(name))) return name;
   }
 }
-
-/** The name of a result written beside an existing file of the same name: `report (from job 81).pdf`. */
-export const conflictName = (path: string, from: Text, count = 1): string =>
-  withNameSuffix(path, ` (from ${english(from)}${count === 1 ? '' : `, ${count}`})`);

@@ -6,25 +6,25 @@ import type { ContentHash, JobId, WallTime } from '../../../../shared/domain/ids
 import type { JobManifest, JobSpec, StagedEntry } from '../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
 import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
-import { KeyedMutex } from '../../common/concurrency.ts';
-import type { PartStore } from '../manifests/part-store.ts';
-import { splitFileOf } from '../pieces/file-format.ts';
-import { isInGitFolder } from '../workspaces/scan-tree.ts';
-import { partitionRequestedOutputs } from './requested-outputs.ts';
 import type { Logger } from '../../../ports/logger.ts';
+import { KeyedMutex } from '../../common/concurrency.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { withOwnHashes } from '../ledger/own-hashes.ts';
 import { formatProducer, placedResults, runIdOf, runOf } from '../ledger/runs.ts';
-import { sanitizePath } from '../manifests/portable-paths.ts';
-import { readOutputList } from '../manifests/manifest-codec.ts';
-import type { ManifestStore } from '../manifests/manifest-store.ts';
-import { ResultFolder } from './result-folder.ts';
-import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
 import { taskItemAt } from '../manifests/long-list.ts';
-import type { ResultList, SubmissionHistory, SubmissionRecords } from './submission-records.ts';
-import { longJobFolderName, taskFolderNames } from './per-task-folders.ts';
+import { readOutputList, type ResultList } from '../manifests/manifest-codec.ts';
+import type { ManifestStore } from '../manifests/manifest-store.ts';
+import type { PartStore } from '../manifests/part-store.ts';
+import { sanitizePath } from '../manifests/portable-paths.ts';
 import { withPosixModes } from '../manifests/windows-modes.ts';
+import { splitFileOf } from '../pieces/file-format.ts';
+import { isInGitFolder } from '../workspaces/scan-tree.ts';
+import { longJobFolderName, taskFolderNames } from './per-task-folders.ts';
+import { partitionRequestedOutputs } from './requested-outputs.ts';
+import { ResultFolder } from './result-folder.ts';
+import type { SubmissionHistory, SubmissionRecords } from './submission-records.ts';
 
 const ownUmask = process.umask();
 

@@ -20,7 +20,7 @@ import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { expireSoon } from '../../common/retention-periods.ts';
 import type { RateLimit } from '../transfer/rate-limit.ts';
 import { readManifest } from '../manifests/manifest-codec.ts';
-import { encodePrivateList } from '../manifests/private-lists.ts';
+import { encodePrivateList } from '../transfer/private-lists.ts';
 import {
   totalFileBytes,
   serializeEntries,

@@ -37,16 +37,3 @@ export function formatPlacementError(error: unknown): Text {
   if (code === 'ENOSPC' || code === 'EDQUOT') return msg('files.diskFull', { path: what });
   return message;
 }
-
-export async function isMountPoint(path: string): Promise<boolean> {
-  const [own, above] = await Promise.all(
-    [path, dirname(path)].map((each) => stat(toFsPath(each)).catch(() => undefined)),
-  );
-  return own !== undefined && own.dev !== above?.dev;
-}
-
-/** Where the disk of a folder, which need not exist yet, is mounted; undefined for the root. */
-export async function mountPointOf(folder: string): Promise<string | undefined> {
-  for (let path = folder; path !== dirname(path); path = dirname(path)) if (await isMountPoint(path)) return path;
-  return undefined;
-}

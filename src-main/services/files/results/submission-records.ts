@@ -8,19 +8,17 @@ import { AttemptNumberMap } from '../../../core/delivery/attempt-map.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { JobSources } from '../../../formats/job-inputs.ts';
 import { submissionRecordSchema, type SubmissionRecord } from '../../../formats/job-records.ts';
-import { records, lineLogs } from '../../../formats/records.ts';
+import { lineLogs, records } from '../../../formats/records.ts';
+import { isHash, outputFilesMax, parseStagedEntries, serializeEntries } from '../../../formats/staged-entries.ts';
 import { LineLog } from '../../../store/line-log.ts';
 import { listKeys, StoredRecord, type RecordType } from '../../../store/record.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
 import { absentInputSchema, type AbsentInput } from '../inputs/source-files.ts';
+import type { ResultList } from '../manifests/manifest-codec.ts';
 import { PartStore } from '../manifests/part-store.ts';
-import { parseStagedEntries, serializeEntries, isHash, outputFilesMax } from '../../../formats/staged-entries.ts';
+import { downloadsFolder } from '../paths/downloads-folder.ts';
 import { splitFileOf } from '../pieces/file-format.ts';
-import { downloadsFolder } from './downloads-folder.ts';
 import { outputsCollide } from './per-task-folders.ts';
-
-/** An attempt's results: the hash of the blob that lists them, or the list itself. */
-export type ResultList = ContentHash | readonly StagedEntry[];
 
 /** A submission record with the events appended since. Updated live as further events are recorded. */
 export interface SubmissionHistory extends SubmissionRecord {

@@ -20,7 +20,7 @@ import { selectFiles } from '../inputs/file-selection.ts';
 import { isDiskFailure } from '../../common/file-failure.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import type { SelectedEntry } from '../inputs/folder-walk.ts';
-import { storeEntries } from '../inputs/store-entries.ts';
+import { storeEntries } from '../manifests/store-entries.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { restoreInputModes } from '../manifests/windows-modes.ts';
 import { removeEmptyFolder } from '../../../os/single-files.ts';

@@ -3,7 +3,7 @@ import { join, posix } from 'node:path';
 import { usageError, type FailureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import { pathWithin } from '../inputs/path-matching.ts';
+import { pathWithin } from '../paths/path-matching.ts';
 import type { AttemptFolder } from './attempt-folder.ts';
 import { renameFile } from '../../../os/single-files.ts';
 

@@ -3,25 +3,24 @@ import { fail, FailureError, ok, type Failure, type Result } from '../../../../s
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import { transferPriorities, type TransferPriority } from '../../../formats/transfer-priority.ts';
 import type { BulkConnection, BulkConnections } from '../../../ports/bulk-connections.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { withBackoff } from '../../common/backoff.ts';
 import { KeyedLimiter } from '../../common/concurrency.ts';
+import { malformed } from '../../common/exchange.ts';
 import { asLocalDiskFailure, isDiskFailure, readFailure, unwrapHomeWrite } from '../../common/file-failure.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
-import { blobNotFoundError, BlobClient, type BlobResponse } from './blob-protocol.ts';
-import { BlobServer } from './blob-server.ts';
-import { BlobProviders, type BlobProvidersOptions } from './blob-providers.ts';
-import { PieceDownload } from './piece-download.ts';
-import { LegacyBlobExchange } from './legacy-blob-exchange.ts';
 import { BlobClientPool } from './blob-client-pool.ts';
-import type { BlobAccessContext } from '../manifests/private-lists.ts';
-import { supportsTrees } from '../inputs/store-entries.ts';
-import { malformed } from '../../common/exchange.ts';
+import { BlobClient, blobNotFoundError, supportsTrees, type BlobResponse } from './blob-protocol.ts';
+import { BlobProviders, type BlobProvidersOptions } from './blob-providers.ts';
+import { BlobServer } from './blob-server.ts';
+import { LegacyBlobExchange } from './legacy-blob-exchange.ts';
 import type { LinkScheduler } from './link-scheduler.ts';
 import { pacedReceiver, pacedSender, type Download } from './paced-connection.ts';
-import { transferPriorities, type TransferPriority } from '../../../formats/transfer-priority.ts';
+import { PieceDownload } from './piece-download.ts';
+import type { BlobAccessContext } from './private-lists.ts';
 
 /** Versions below feature level 35 only know the service without pacing. */
 export const blobServices = { paced: 'blobs', plain: 'contents' };

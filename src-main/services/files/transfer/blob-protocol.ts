@@ -1,11 +1,12 @@
-import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
+import { level32 } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
-import { decodeMessage, type ValueOfMessage, type MessageType } from '../../../formats/request-type.ts';
+import { decodeMessage, type MessageType, type ValueOfMessage } from '../../../formats/request-type.ts';
 import { messages } from '../../../formats/requests.ts';
-import type { PiecedBlob } from '../../../ports/content-store.ts';
 import type { BulkConnection } from '../../../ports/bulk-connections.ts';
-import { malformed, frame } from '../../common/exchange.ts';
+import type { PiecedBlob } from '../../../ports/content-store.ts';
+import { frame, malformed } from '../../common/exchange.ts';
 import type { Download } from './paced-connection.ts';
 
 type BlobRequest = ValueOfMessage<typeof messages.blobRequest>;
@@ -100,3 +101,9 @@ export const blobNotFoundError = (hash: ContentHash): FailureError =>
 /** Returns the length in bytes of a blob's piece at `index`. */
 export const blobPieceLength = ({ bytes }: Pick<PiecedBlob, 'bytes'>, index: number): number =>
   Math.max(0, Math.min(pieceBytes, bytes - index * pieceBytes));
+
+/**
+ * Whether every machine at this feature level supports symlinks, folders and packed files in the entries from
+ * `storeEntries`.
+ */
+export const supportsTrees = (level: number): boolean => level >= level32;

@@ -7,7 +7,7 @@ import { borrowSharedBuffer } from '../../../os/shared-buffers.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { PiecedBlob } from '../../../ports/content-store.ts';
 import type { BulkConnection } from '../../../ports/bulk-connections.ts';
-import { isWithheld, isWithheldList, type BlobAccessContext } from '../manifests/private-lists.ts';
+import { isWithheld, isWithheldList, type BlobAccessContext } from './private-lists.ts';
 import { blobPieceLength, writeBlobFrame, readBlobFrame, type BlobResponse } from './blob-protocol.ts';
 
 /** Bytes read and sent at a time. */

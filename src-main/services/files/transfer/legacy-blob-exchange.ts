@@ -6,7 +6,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { blobsPerRequestMax } from '../../../formats/blob-requests.ts';
 import { requests } from '../../../formats/requests.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
-import { isWithheld, type BlobAccessContext } from '../manifests/private-lists.ts';
+import { isWithheld, type BlobAccessContext } from './private-lists.ts';
 import type { Exchange } from '../../common/exchange.ts';
 
 interface LegacyBlobExchangeOptions extends BlobAccessContext {

@@ -23,7 +23,7 @@ import { placeTasks, whyIneligible, type PlacementView } from '../../../core/tas
 import { awaitsLeaseEnd, restartDelayMs } from '../../../core/tasks/restart-delay.ts';
 import type { Reservation, Worker } from '../../../core/tasks/worker-choosers.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import { isLegacyLog, continuesLegacy } from '../legacy-jobs.ts';
+import { isLegacyLog, continuesLegacy } from '../log/legacy-jobs.ts';
 import type { JobStore, JobStores } from '../log/job-store.ts';
 import { JoinedTasks } from '../log/joined-tasks.ts';
 import type { Assigners } from './assignment-strategies.ts';

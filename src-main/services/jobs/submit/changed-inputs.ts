@@ -7,11 +7,11 @@ import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { identityOf, isSameJob } from '../../files/ledger/runs.ts';
-import { stdinStagingPath } from '../task-stdin.ts';
+import { stdinStagingPath } from '../inputs/task-stdin.ts';
 import { differences } from './plan/planned-files.ts';
-import { ResultIndex } from './reuse/result-index.ts';
+import { ResultIndex } from './record/result-index.ts';
 import { filesOfItem } from './plan/submission-plan.ts';
-import { planFor, type SubmissionPlanDependencies } from './complete-plan.ts';
+import { planFor, type SubmissionPlanDependencies } from './steps/plan-job.ts';
 import { usesHandedFiles } from './select/handed-files.ts';
 
 const pathsShown = 10;

@@ -1,7 +1,7 @@
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { labelOf } from '../../common/placeholders.ts';
-import { taskCommand } from '../run/task-command.ts';
+import { taskCommand } from '../run/attempt/task-command.ts';
 import type { SubmissionPlan } from './plan/submission-plan.ts';
 import { planWarnings } from './plan/plan-warnings.ts';
 import { taskPlaceholderValues } from './plan/task-values.ts';

@@ -12,7 +12,7 @@ import type { PeerHints } from '../../common/peer-hints.ts';
 import { namesInBraces } from '../../common/placeholders.ts';
 import { unreachableReason } from './unreachable-reason.ts';
 import { asFirstWaiting, decisiveObstacle, placementOf, workersOf } from './jobs-view.ts';
-import { probePlacementOutlook, type OutlookDependencies } from '../executable-probe.ts';
+import { probePlacementOutlook, type OutlookDependencies } from './executable-probe.ts';
 import { findUnmetRequirements, toSentence } from './unmet-requirements.ts';
 import { formatAttemptOutcome, stateName } from './attempt-outcome.ts';
 import { readJobStatus, readTaskStatus, type StatusSources } from './status-facts.ts';

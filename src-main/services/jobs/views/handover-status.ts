@@ -9,8 +9,8 @@ import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
-import { inputReplicaCandidates } from '../input-copies.ts';
-import type { JobManager } from '../job-manager.ts';
+import { inputReplicaCandidates } from '../inputs/input-copies.ts';
+import type { JobManager } from '../assign/job-manager.ts';
 import type { Replica } from '../../replica/replica.ts';
 
 export interface HandoverDependencies {

@@ -2,9 +2,9 @@ import type { Finding } from '../../../../shared/contract/diagnosis.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import type { Text, Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import type { ResultForwarder } from '../../files/results/result-forwarder.ts';
-import type { JobManager } from '../job-manager.ts';
-import type { LocalFaultBreaker } from '../run/fault-breaker.ts';
+import type { ResultForwarder } from '../../files/copies/result-forwarder.ts';
+import type { JobManager } from '../assign/job-manager.ts';
+import type { LocalFaultBreaker } from '../run/supervise/fault-breaker.ts';
 
 /** Describes this machine's problem as a worker or submitter in one sentence; empty if there is none. */
 export function faultNotice({ faults, jobs }: { readonly jobs: JobManager; readonly faults: LocalFaultBreaker }): Text {

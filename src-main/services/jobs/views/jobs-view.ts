@@ -1,6 +1,6 @@
 import type { AttemptView, Job as JobView, JobDetail, Task as TaskView } from '../../../../shared/contract/tasks.ts';
 import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
-import type { Attempt, AttemptOutcome, JobManifest, TaskState } from '../../../../shared/domain/task.ts';
+import type { Attempt, AttemptOutcome, JobManifest, JobSpec, TaskState } from '../../../../shared/domain/task.ts';
 import { storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { lockBlockerIn } from '../../../core/state-machine/state.ts';
@@ -10,9 +10,9 @@ import { describeReservation } from '../../../core/tasks/fairness/describe-reser
 import { describeUnmetDependencies } from '../../../core/tasks/job-dependencies.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import {
-  narrowJobToTask,
   liveCount,
   liveTaskStates,
+  narrowJobToTask,
   priorityOf,
   whyHeldBack,
   type Job,
@@ -24,27 +24,27 @@ import { describeExecutableAvailability } from '../../../core/tasks/missing-exec
 import { hasCapacityFor, whyIneligible, type PlacementView, type Worker } from '../../../core/tasks/placement.ts';
 import { shownStateOf } from '../../../core/tasks/shown-state.ts';
 import type { TaskResources } from '../../../core/tasks/task-resources.ts';
-import { nodeRef, listedJobs } from '../../common/name-resolution.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
+import { listedJobs, nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import { labelOf, pathPlaceholders } from '../../common/placeholders.ts';
+import { taskItemAt } from '../../files/manifests/long-list.ts';
 import { decidingAttemptName } from '../../files/results/attempt-names.ts';
-import type { JobManager } from '../job-manager.ts';
-import { placementConstraintsView } from '../submit/parse/placement-constraints.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { solvedPackages } from './solved-packages.ts';
-import { unreachableReason, type AbsenceDependencies } from './unreachable-reason.ts';
-import { bottleneckOf } from './job-bottleneck.ts';
+import type { JobManager } from '../assign/job-manager.ts';
+import { formatAttemptOutcome } from './attempt-outcome.ts';
 import { failedFirstPage } from './failed-first-page.ts';
 import { handoverStatus } from './handover-status.ts';
 import { formatAdvice } from './job-advice.ts';
+import { bottleneckOf } from './job-bottleneck.ts';
 import { adviceForSuspended, jobObstacle } from './job-obstacle.ts';
-import { boundTo, type UnschedulableReason } from './unschedulable-reason.ts';
-import { findUnmetRequirements } from './unmet-requirements.ts';
-import { formatAttemptOutcome } from './attempt-outcome.ts';
-import { readJobStatus, readTaskStatus, type StatusSources } from './status-facts.ts';
-import { releaseRefusal } from '../release-refusal.ts';
-import { taskItemAt } from '../../files/manifests/long-list.ts';
 import { unconfirmedAttempts } from './machine-work.ts';
+import { releaseRefusal } from './release-refusal.ts';
+import { solvedPackages } from './solved-packages.ts';
+import { readJobStatus, readTaskStatus, type StatusSources } from './status-facts.ts';
+import { findUnmetRequirements } from './unmet-requirements.ts';
+import { unreachableReason, type AbsenceDependencies } from './unreachable-reason.ts';
+import { boundTo, type UnschedulableReason } from './unschedulable-reason.ts';
 
 export interface TaskPage {
   readonly offset: number;
@@ -359,3 +359,13 @@ function attemptView(peer: JobViewDependencies, job: Job, attempt: Attempt): Unr
 
 export const exitCodeOf = (outcome: AttemptOutcome | null): number | null =>
   outcome?.type === 'exited' || outcome?.type === 'broken' ? (outcome.exitCode ?? null) : null;
+
+/** A job's placement constraints for display. */
+const placementConstraintsView = (
+  { membership }: { readonly membership: MembershipSet },
+  { needs, notOn, prefer }: JobSpec,
+): Pick<Unrendered<JobDetail>, 'needs' | 'notOn' | 'prefer'> => ({
+  needs: needs?.join(', '),
+  notOn: notOn?.map((node) => nodeRef(membership, node)),
+  prefer: prefer?.map((preference) => membership.members().find(({ id }) => id === preference)?.name ?? preference),
+});

@@ -4,7 +4,7 @@ import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import type { MachineFacts, MachineState } from '../../common/machine-status.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import type { Replica } from '../../replica/replica.ts';
-import type { JobManager } from '../job-manager.ts';
+import type { JobManager } from '../assign/job-manager.ts';
 import { attemptsOn, type PhaseSources } from './task-phases.ts';
 import type { TaskPhase } from './task-status.ts';
 

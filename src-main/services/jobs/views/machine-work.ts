@@ -9,7 +9,7 @@ import { labelOf } from '../../common/placeholders.ts';
 import { taskItemAt } from '../../files/manifests/long-list.ts';
 import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
 import type { Replica } from '../../replica/replica.ts';
-import type { JobManager } from '../job-manager.ts';
+import type { JobManager } from '../assign/job-manager.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
 import { machineFacts, swarmFacts, type MachineFactSources } from './machine-facts.ts';
 import { attemptsOn, type PhaseSources } from './task-phases.ts';

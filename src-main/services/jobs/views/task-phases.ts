@@ -9,7 +9,7 @@ import type { PeerHints } from '../../common/peer-hints.ts';
 import { formatUnavailability } from '../../common/unavailability.ts';
 import type { ProgramRegistry } from '../../programs/program-registry.ts';
 import type { Replica } from '../../replica/replica.ts';
-import type { JobManager } from '../job-manager.ts';
+import type { JobManager } from '../assign/job-manager.ts';
 import type { TaskActivities } from '../output/task-activities.ts';
 import { kindOfPhase, type TaskPhase } from './task-status.ts';
 

@@ -4,7 +4,7 @@ import { unmetJobRequirements, describeMissingExecutables } from '../../../core/
 import { isJobAllowedOn, type Job } from '../../../core/tasks/job.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
-import type { JobManager } from '../job-manager.ts';
+import type { JobManager } from '../assign/job-manager.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 

@@ -11,9 +11,9 @@ import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
 import type { ResultDelivery } from '../../files/results/result-delivery.ts';
-import type { JobManager } from '../job-manager.ts';
+import type { JobManager } from '../assign/job-manager.ts';
 import { currentWording } from '../../../../shared/language/stored-text.ts';
-import type { AbsentInputs } from '../submit/store/absent-inputs.ts';
+import type { AbsentInputs } from '../inputs/absent-inputs.ts';
 import { describeAbsentWorker } from './task-status.ts';
 
 /** Why a job or task waits, and a hint at what would end the wait. */

@@ -6,11 +6,12 @@ import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
 import { readFailure } from '../../common/file-failure.ts';
 import type { Exclusions } from '../../files/inputs/exclusions.ts';
-import { realPath, toSelectedFile, type SelectedFile } from '../../files/inputs/folder-walk.ts';
+import { toSelectedFile, type SelectedFile } from '../../files/inputs/folder-walk.ts';
 import { nodeStateIn } from '../../files/inputs/node-state.ts';
-import { pathWithin } from '../../files/inputs/path-matching.ts';
 import { containsPrivateKey, looksSecret } from '../../files/inputs/secret-files.ts';
 import { pathKey } from '../../files/ledger/runs.ts';
+import { pathWithin } from '../../files/paths/path-matching.ts';
+import { realPath } from '../../files/paths/real-path.ts';
 import { fromPortable } from './project-paths.ts';
 import type { Reference } from './scene-report.ts';
 

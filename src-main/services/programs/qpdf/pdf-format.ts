@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { usageError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { PlannedPiece } from '../../../formats/job-inputs.ts';
-import { sortedNaturally } from '../../files/inputs/natural-order.ts';
+import { sortedNaturally } from '../../files/paths/natural-order.ts';
 import { checkPieceCount, uncut, type FileFormat, type FormatContext } from '../../files/pieces/file-format.ts';
 
 /** Many scanners write slightly invalid files, which qpdf repairs with a warning. */

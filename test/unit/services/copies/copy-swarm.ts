@@ -13,7 +13,7 @@ import { CopyStore } from '../../../../src-main/services/files/copies/copy-store
 import { Replicator } from '../../../../src-main/services/files/copies/replicator.ts';
 import { TaskFiles } from '../../../../src-main/services/files/copies/task-files.ts';
 import { stagedFile } from '../../../../src-main/formats/staged-entries.ts';
-import { ResultForwarder } from '../../../../src-main/services/files/results/result-forwarder.ts';
+import { ResultForwarder } from '../../../../src-main/services/files/copies/result-forwarder.ts';
 import type { ResultUploader } from '../../../../src-main/services/files/results/result-uploader.ts';
 import { BlobExchange } from '../../../../src-main/services/files/transfer/blob-exchange.ts';
 import { pacing, emptyTable, LocalReplica, ManualClock, plainJob, silentLogger } from '../fakes.ts';

@@ -25,14 +25,9 @@ import { totalBytes } from '../../../environments/package-downloader.ts';
 import type { SolveOptions } from '../../../environments/package-exchange.ts';
 import { inexactPackages } from '../../../environments/package-specs.ts';
 import { scriptsFolderOf } from '../../../programs/scripts-folder.ts';
+import { unsolvedEnvironment } from '../plan/package-plan.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
-import {
-  platformOfMember,
-  unsolvedEnvironment,
-  type JobEnvironmentDependencies,
-  type Need,
-  type ProgramSurvey,
-} from './program-survey.ts';
+import { platformOfMember, type JobEnvironmentDependencies, type Need, type ProgramSurvey } from './program-survey.ts';
 import { solveNeed } from './solve-need.ts';
 
 /** The builds, if their packages are on this machine already. */

@@ -5,7 +5,7 @@ import { level34 } from '../../../../core/levels/feature-levels.ts';
 import { checkFeatureLevel, type LevelView } from '../../../../core/node/level-gate.ts';
 import { expandUnquoted, labelOf, type PlaceholderValues } from '../../../common/placeholders.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
-import { quotedCommand } from '../../run/task-command.ts';
+import { quotedCommand } from '../../run/attempt/task-command.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 
 type Plan = Pick<SubmissionPlan, 'items' | 'long'> & {

@@ -1,26 +1,19 @@
 /** Finds out which packages a job needs, and for which machines. */
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { awaitingConsentReason } from '../../../../../shared/domain/accept-limits.ts';
-import {
-  formatPackageNames,
-  platformOf,
-  platforms as allPlatforms,
-  type JobEnvironment,
-  type Platform,
-} from '../../../../../shared/domain/environment.ts';
+import { formatPackageNames, platformOf, type Platform } from '../../../../../shared/domain/environment.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { programUsesMax, type ProgramUse } from '../../../../../shared/domain/program-use.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
-import { isSameText } from '../../../../../shared/language/message.ts';
 import { level35 } from '../../../../core/levels/feature-levels.ts';
 import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts';
 import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
-import { whyIneligible, type Worker } from '../../../../core/tasks/placement.ts';
 import type { EnvironmentParts } from '../../../environments/environment-parts.ts';
 import { ownPlatform } from '../../../environments/package-downloader.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
-import type { OutlookDependencies } from '../../executable-probe.ts';
+import type { OutlookDependencies } from '../../views/executable-probe.ts';
+import { unsolvedEnvironment } from '../plan/package-plan.ts';
+import { membersOf, wouldRun } from '../plan/possible-workers.ts';
 import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 
 export type JobEnvironmentDependencies = OutlookDependencies & EnvironmentParts;
@@ -46,12 +39,6 @@ export interface ProgramSurvey {
   readonly forSplit: readonly Need[];
 }
 
-/** The environment of a job that is not solved yet, as if every platform had a build. */
-export const unsolvedEnvironment = (packages: readonly string[]): JobEnvironment => ({
-  ...{ packages, platforms: allPlatforms },
-  ...{ bytes: 0, readyOn: [] },
-});
-
 export const platformOfMember = ({ replica, self }: OutlookDependencies, node: NodeId): Platform | null => {
   const attributes = replica.state().inventory.attributesOf(node);
   return node === self ? ownPlatform : attributes && platformOf(attributes);
@@ -60,16 +47,6 @@ export const platformOfMember = ({ replica, self }: OutlookDependencies, node: N
 export const platformsOf = (peer: OutlookDependencies, nodes: readonly NodeId[]): readonly Platform[] => [
   ...new Set(nodes.flatMap((node) => platformOfMember(peer, node) ?? [])),
 ];
-
-/** The members that may run tasks, this machine first. */
-export const membersOf = ({ membership, self }: OutlookDependencies): readonly NodeId[] => [
-  ...new Set([self, ...membership.members().flatMap(({ id, role }) => (role === 'observer' ? [] : id))]),
-];
-
-export function wouldRun({ self }: OutlookDependencies, spec: JobSpec, worker: Worker): boolean {
-  const why = whyIneligible({ spec, submitter: self, rejectedBy: new Map(), lacking: new Set() }, worker);
-  return why === null || isSameText(why, awaitingConsentReason);
-}
 
 /** Asks the machines about the programs that a job uses. Downloads nothing. Throws `bad-input`. */
 export async function surveyPrograms(

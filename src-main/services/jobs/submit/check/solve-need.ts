@@ -2,7 +2,8 @@ import { platformNames, type Platform } from '../../../../../shared/domain/envir
 import { FailureError, toResult, usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { PackageLock, SolveOptions } from '../../../environments/package-exchange.ts';
-import { membersOf, platformsOf, type JobEnvironmentDependencies, type Need } from './program-survey.ts';
+import { membersOf } from '../plan/possible-workers.ts';
+import { platformsOf, type JobEnvironmentDependencies, type Need } from './program-survey.ts';
 
 /** Solves packages for the platforms that their environment file allows. Throws a FailureError. */
 export async function solveNeed(

@@ -1,12 +1,10 @@
-import type { CheckedSubmission, JobDetail } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { fail, FailureError, unwrapResult, type Result } from '../../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { parseRequirement, parseRequirementList } from '../../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
-import { sentences, type Unrendered } from '../../../../../shared/language/message.ts';
+import { sentences } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import type { MembershipSet } from '../../../../swarm/membership-set.ts';
-import { nodeRef } from '../../../common/name-resolution.ts';
 
 type PlacementConstraints = Pick<JobSpec, 'needs' | 'notOn' | 'prefer'>;
 type MemberNamed = (text: string) => Result<NodeId>;
@@ -41,13 +39,3 @@ function parsePreference(preference: string, memberNamed: MemberNamed): string {
   const hint = sentences(msg('submit.selectByAttribute'), member.failure.hint);
   throw new FailureError(fail('bad-input', message, hint).failure);
 }
-
-/** A job's placement constraints for display. */
-export const placementConstraintsView = (
-  { membership }: { readonly membership: MembershipSet },
-  { needs, notOn, prefer }: JobSpec,
-): Pick<Unrendered<JobDetail>, 'needs' | 'notOn' | 'prefer'> => ({
-  needs: needs?.join(', '),
-  notOn: notOn?.map((node) => nodeRef(membership, node)),
-  prefer: prefer?.map((preference) => membership.members().find(({ id }) => id === preference)?.name ?? preference),
-});

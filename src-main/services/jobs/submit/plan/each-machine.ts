@@ -11,7 +11,7 @@ import { resolveMember } from '../../../common/name-resolution.ts';
 import type { PeerHints } from '../../../common/peer-hints.ts';
 import { namesInBraces } from '../../../common/placeholders.ts';
 import { unavailableMessage } from '../../../common/unavailability.ts';
-import type { JobManager } from '../../job-manager.ts';
+import type { JobManager } from '../../assign/job-manager.ts';
 import { whyNotOn } from '../../views/job-obstacle.ts';
 import { workersOf } from '../../views/jobs-view.ts';
 import type { Replica } from '../../../replica/replica.ts';

@@ -2,7 +2,7 @@ import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts'
 import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
-import type { JobManager } from '../../job-manager.ts';
+import type { JobManager } from '../../assign/job-manager.ts';
 import { workersOf } from '../../views/jobs-view.ts';
 import { withFiles } from './planned-files.ts';
 import type { SubmissionPlan } from './submission-plan.ts';

@@ -1,15 +1,15 @@
 /** Applies `--with` to a plan: its packages, its variables, and a set-up for pip. Nothing is solved here. */
 import { createHash } from 'node:crypto';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { packageSpecsMax } from '../../../../../shared/domain/environment.ts';
+import { packageSpecsMax, type JobEnvironment } from '../../../../../shared/domain/environment.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
-import { unsolvedEnvironment } from '../check/program-survey.ts';
 import { PipFiles } from '../select/pip-files.ts';
 import { checkSpecSize, valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
+import { platforms as allPlatforms } from '../../../../../shared/domain/environment.ts';
 
 /** Throws a FailureError. */
 export async function withPackages(
@@ -61,3 +61,9 @@ function literal(value: string, { items: [first], long }: SubmissionPlan): strin
   const task = first === undefined ? (taskItemAt({ items: [], long }, 0) ?? { index: 0 }) : valuesOfItem(first);
   return value.replace(/(?<!\$)\{[^{}]*\}/g, (text) => (expandPlaceholders(text, task) === text ? text : `{${text}}`));
 }
+
+/** The environment of a job that is not solved yet, as if every platform had a build. */
+export const unsolvedEnvironment = (packages: readonly string[]): JobEnvironment => ({
+  ...{ packages, platforms: allPlatforms },
+  ...{ bytes: 0, readyOn: [] },
+});

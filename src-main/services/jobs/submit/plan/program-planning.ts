@@ -6,9 +6,9 @@ import { nodeRef } from '../../../common/name-resolution.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import type { HelperJob, Machines, Planner } from '../../../programs/planning.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
-import type { OutlookDependencies } from '../../executable-probe.ts';
-import { membersOf, wouldRun } from '../check/program-survey.ts';
+import type { OutlookDependencies } from '../../views/executable-probe.ts';
 import { withFiles } from './planned-files.ts';
+import { membersOf, wouldRun } from './possible-workers.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
 export interface ProgramPlanningDependencies extends OutlookDependencies {

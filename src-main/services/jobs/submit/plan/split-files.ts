@@ -15,7 +15,7 @@ import { uncut } from '../../../files/pieces/file-format.ts';
 import { cutOneVersion } from '../../../files/pieces/one-version.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { asStdinFile } from '../../task-stdin.ts';
+import { asStdinFile } from '../../inputs/task-stdin.ts';
 import { tokenizeCommand } from '../parse/command-tokenizer.ts';
 import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 

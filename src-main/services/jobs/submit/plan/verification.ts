@@ -12,8 +12,8 @@ import { nodeRef } from '../../../common/name-resolution.ts';
 import { placeholdersIn } from '../../../common/placeholders.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
-import { probePlacementOutlook, type OutlookDependencies } from '../../executable-probe.ts';
-import { hasWildcard } from '../reuse/expected-outputs.ts';
+import { probePlacementOutlook, type OutlookDependencies } from '../../views/executable-probe.ts';
+import { hasWildcard } from '../record/expected-outputs.ts';
 import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 /** Marks the tasks of a job with `--verify` for their workers. Throws `bad-input` if they could not be checked. */

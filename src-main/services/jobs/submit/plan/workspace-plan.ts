@@ -14,7 +14,7 @@ import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isSecretName } from '../../../files/inputs/secret-files.ts';
 import { isInGitFolder, parentsOf } from '../../../files/workspaces/scan-tree.ts';
-import type { OutlookDependencies, PlacementOutlook } from '../../executable-probe.ts';
+import type { OutlookDependencies, PlacementOutlook } from '../../views/executable-probe.ts';
 import { findNamedFiles } from '../select/files-named-in-command.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { selectGitFolders } from '../select/git-folders.ts';

@@ -6,7 +6,7 @@ import type { Logger } from '../../../../ports/logger.ts';
 import { forEachConcurrently, KeyedMutex } from '../../../common/concurrency.ts';
 import { identityOf } from '../../../files/ledger/runs.ts';
 import { recordJob } from './record-job.ts';
-import { RecordedResults, type ResultsPeer } from '../reuse/recorded-results.ts';
+import { RecordedResults, type ResultsPeer } from './recorded-results.ts';
 
 /** How long a stop waits for jobs to be recorded. The rest follows after the next start. */
 const stopGraceMs = 3_000;

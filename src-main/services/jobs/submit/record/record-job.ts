@@ -8,8 +8,8 @@ import { shortHash } from '../../../files/ledger/runs.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
 import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
-import { literalOutputs } from '../reuse/expected-outputs.ts';
-import type { RecordedResults, ResultsPeer } from '../reuse/recorded-results.ts';
+import { literalOutputs } from './expected-outputs.ts';
+import type { RecordedResults, ResultsPeer } from './recorded-results.ts';
 
 /** Writes what a job has done so far to the ledger, and syncs it. Repeating this is harmless. Throws on disk errors. */
 export async function recordJob(peer: ResultsPeer, recorded: RecordedResults, signal: AbortSignal): Promise<void> {

@@ -3,8 +3,8 @@ import { hashOfArgv, identityOf } from '../../../files/ledger/runs.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
-import type { ResultsPeer } from './recorded-results.ts';
-import { ResultIndex } from './result-index.ts';
+import type { ResultsPeer } from '../record/recorded-results.ts';
+import { ResultIndex } from '../record/result-index.ts';
 import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 

@@ -6,9 +6,9 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { sortedNaturally } from '../../../files/inputs/natural-order.ts';
+import { sortedNaturally } from '../../../files/paths/natural-order.ts';
 import type { TaskResult } from '../../../files/ledger/runs.ts';
-import type { ResultsPeer } from './recorded-results.ts';
+import type { ResultsPeer } from '../record/recorded-results.ts';
 import { requireFetched, type UpstreamStep } from './upstream-steps.ts';
 
 /**

@@ -14,7 +14,7 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { firstLocalJob } from '../../../../core/machine/limits.ts';
 import { findFailedDependency } from '../../../../core/tasks/job-dependencies.ts';
 import type { Replica } from '../../../replica/replica.ts';
-import { isLegacyLog } from '../../legacy-jobs.ts';
+import { isLegacyLog } from '../../log/legacy-jobs.ts';
 import { identityOf } from '../../../files/ledger/runs.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { selectWholeJob } from './upstream-steps.ts';

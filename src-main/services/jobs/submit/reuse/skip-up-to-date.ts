@@ -12,22 +12,16 @@ import type { Run } from '../../../../formats/ledger.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { elementKeys, type DoneTask, type ElementKey, type Work } from '../../../files/ledger/done-tasks.ts';
-import {
-  identityOf,
-  isUnmodifiedResult,
-  realFolder,
-  runIdOf,
-  targetOf,
-  type TaskResult,
-} from '../../../files/ledger/runs.ts';
+import { identityOf, isUnmodifiedResult, runIdOf, targetOf, type TaskResult } from '../../../files/ledger/runs.ts';
 import { selectFromLongList, taskItemAt } from '../../../files/manifests/long-list.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
 import { taskFolderNames } from '../../../files/results/per-task-folders.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { differences, withFiles } from '../plan/planned-files.ts';
 import { filesOfItem, valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import type { JobRecorder } from '../record/job-recorder.ts';
-import { locateResult, type ResultsPeer } from './recorded-results.ts';
-import { ResultIndex } from './result-index.ts';
+import { locateResult, type ResultsPeer } from '../record/recorded-results.ts';
+import { ResultIndex } from '../record/result-index.ts';
 
 /** How many tasks are checked concurrently. */
 const batchSize = 64;

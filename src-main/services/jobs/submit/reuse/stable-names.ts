@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { placeholdersIn } from '../../../common/placeholders.ts';
 import type { Work } from '../../../files/ledger/done-tasks.ts';
-import { hashOfArgv, identityOf, pathKey, realFolder } from '../../../files/ledger/runs.ts';
+import { hashOfArgv, identityOf, pathKey } from '../../../files/ledger/runs.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { uniqueNamesOf } from '../plan/unique-names.ts';
-import { literalOutputs } from './expected-outputs.ts';
-import type { ResultsPeer } from './recorded-results.ts';
+import { literalOutputs } from '../record/expected-outputs.ts';
+import type { ResultsPeer } from '../record/recorded-results.ts';
 import { workOf } from './skip-up-to-date.ts';
 
 /**

@@ -5,8 +5,8 @@ import { filesOf } from '../../../../formats/staged-entries.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import type { DoneTask } from '../../../files/ledger/done-tasks.ts';
 import { runIdOf, type TaskResult } from '../../../files/ledger/runs.ts';
-import { ExpectedOutputs } from './expected-outputs.ts';
-import { locateResult, RecordedResults, type ResultsPeer } from './recorded-results.ts';
+import { ExpectedOutputs } from '../record/expected-outputs.ts';
+import { locateResult, RecordedResults, type ResultsPeer } from '../record/recorded-results.ts';
 
 export interface Producer {
   readonly run: Run;

@@ -10,7 +10,7 @@ import type { BlobPin, StoredFile, ContentStore } from '../../../../ports/conten
 import { ConcurrencyLimiter } from '../../../common/concurrency.ts';
 import type { ExclusiveLocks } from '../../../locks/exclusive-locks.ts';
 import { readBarrier } from '../../../replica/read-barrier.ts';
-import { asStdinFile } from '../../task-stdin.ts';
+import { asStdinFile } from '../../inputs/task-stdin.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import type { SessionManager } from '../../../replica/session-manager.ts';
 import type { LargeMessageBodies } from '../../../queues/large-bodies.ts';

@@ -4,9 +4,10 @@ import { isAbsolute, join, posix, resolve, sep } from 'node:path';
 import { nameFromBytes } from '../../../../../shared/domain/file-name-encoding.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import { Exclusions } from '../../../files/inputs/exclusions.ts';
-import { toSelectedFile, realPath, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { containsPrivateKey, looksSecret } from '../../../files/inputs/secret-files.ts';
-import { globMatches, pathWithin } from '../../../files/inputs/path-matching.ts';
+import { globMatches, pathWithin } from '../../../files/paths/path-matching.ts';
+import { realPath } from '../../../files/paths/real-path.ts';
 import type { InputOptions } from './input-files.ts';
 
 /** The reason why a path mentioned in a command is not sent. */

@@ -1,8 +1,8 @@
 import { basename, dirname, extname, join } from 'node:path';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { compileGlobMatcher } from '../../../files/results/glob-matcher.ts';
-import type { ResultsPeer } from '../reuse/recorded-results.ts';
-import { ResultIndex, withoutRenameSuffix } from '../reuse/result-index.ts';
+import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
+import type { ResultsPeer } from '../record/recorded-results.ts';
+import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
 
 /**
  * The files that `--skip-results` leaves out. A matching name is not enough, since an original may be called `logo-small.png`:

@@ -5,7 +5,7 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { expandPattern, expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { compileGlobMatcher } from '../../../files/results/glob-matcher.ts';
+import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import { tokenizeCommand, candidatePaths, tokenizeScript, type CommandWord } from '../parse/command-tokenizer.ts';
 import type { InputOptions } from './input-files.ts';
 import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';

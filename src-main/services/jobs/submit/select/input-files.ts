@@ -8,7 +8,7 @@ import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { selectFiles, type FileSelection } from '../../../files/inputs/file-selection.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { InputPatterns } from '../../../files/inputs/input-patterns.ts';
-import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { inputWarnings } from './input-warnings.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { findUnsearchedPaths } from '../../../files/inputs/unsearched-paths.ts';

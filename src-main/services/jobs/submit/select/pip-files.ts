@@ -15,7 +15,7 @@ import { holdsSecret } from '../../../common/secret-text.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
 import { isPipArchive, parseRequirements, type PathUse } from '../../../environments/pip-requirements.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { handedFiles } from './handed-files.ts';
 import { selectInputs } from './input-files.ts';
 

@@ -12,9 +12,9 @@ import type { RunTool } from '../../../../ports/local-tool.ts';
 import { asIgnorePattern } from '../../../files/inputs/exclusions.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { gitFoldersOf } from '../../../files/inputs/ignore-rules.ts';
-import { pathWithin } from '../../../files/inputs/path-matching.ts';
+import { pathWithin } from '../../../files/paths/path-matching.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
 import { parentsOf, scanTree, toEntries, tooManyFiles } from '../../../files/workspaces/scan-tree.ts';
-import { realFolder } from '../../../files/ledger/runs.ts';
 
 /** The repository that contains `cwd`, or else that folder. Throws `bad-input` if that would send a whole home folder. */
 export async function findProjectRoot(cwd: string): Promise<string> {

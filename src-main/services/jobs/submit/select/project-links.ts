@@ -4,9 +4,9 @@ import type { IgnorePatterns } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { succeeds } from '../../../common/succeeds.ts';
-import { readLinkTarget, realPath, type SelectedEntry } from '../../../files/inputs/folder-walk.ts';
-import { pathWithin } from '../../../files/inputs/path-matching.ts';
-import { realFolder } from '../../../files/ledger/runs.ts';
+import { readLinkTarget, type SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { pathWithin } from '../../../files/paths/path-matching.ts';
+import { realFolder, realPath } from '../../../files/paths/real-path.ts';
 import { parentsOf } from '../../../files/workspaces/scan-tree.ts';
 
 /** Makes the links within a project work in its copy, and names those whose target is not sent. */

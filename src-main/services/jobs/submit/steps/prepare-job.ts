@@ -1,5 +1,5 @@
 import { levelViewOf } from '../../../common/feature-level-view.ts';
-import { probePlacementOutlook, type PlacementOutlook } from '../../executable-probe.ts';
+import { probePlacementOutlook, type PlacementOutlook } from '../../views/executable-probe.ts';
 import { withEnvironment } from '../check/job-environment.ts';
 import { surveyPrograms } from '../check/program-survey.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';

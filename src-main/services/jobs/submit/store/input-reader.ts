@@ -20,14 +20,14 @@ import {
   referenceSource,
   UnreadableInputError,
 } from '../../../files/inputs/source-files.ts';
-import { waitForEntriesToSettle } from '../../../files/inputs/store-entries.ts';
+import { waitForEntriesToSettle } from '../../../files/manifests/store-entries.ts';
 import { signPart, type PartedJob } from '../../../files/manifests/manifest-parts.ts';
 import { filesOfPart } from '../../../files/manifests/part-store.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
 import type { SubmissionRecords } from '../../../files/results/submission-records.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import type { Replica } from '../../../replica/replica.ts';
-import type { AbsentInputs } from './absent-inputs.ts';
+import type { AbsentInputs } from '../../inputs/absent-inputs.ts';
 
 const pollMs = 500;
 /** More reads at once make a hard disk seek, and delay the first task. */

@@ -6,7 +6,7 @@ import { level35 } from '../../../../core/levels/feature-levels.ts';
 import { checkFeatureLevel, type LevelView } from '../../../../core/node/level-gate.ts';
 import type { BlobPin, ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { stdinStagingPath } from '../../task-stdin.ts';
+import { stdinStagingPath } from '../../inputs/task-stdin.ts';
 import type { InputReader } from './input-reader.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';

@@ -8,11 +8,16 @@ import { stagedFile } from '../../../../formats/staged-entries.ts';
 import { packedFileBytesMax, type ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { checkSources, referenceEntries } from '../../../files/inputs/source-files.ts';
-import { storeEntries, waitForEntriesToSettle, type StoreEntriesOptions } from '../../../files/inputs/store-entries.ts';
-import { pathKey, realFolder } from '../../../files/ledger/runs.ts';
+import { pathKey } from '../../../files/ledger/runs.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
+import {
+  storeEntries,
+  waitForEntriesToSettle,
+  type StoreEntriesOptions,
+} from '../../../files/manifests/store-entries.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { stdinStagingPath } from '../../task-stdin.ts';
+import { stdinStagingPath } from '../../inputs/task-stdin.ts';
 import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { outputsOfOthers } from '../reuse/current-inputs.ts';
 import { copyFirst, type InputStorage } from './input-storage.ts';

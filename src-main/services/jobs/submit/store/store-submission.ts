@@ -4,13 +4,14 @@ import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import { level32 } from '../../../../core/levels/feature-levels.ts';
 import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
-import { existingPartOf, type Destination } from '../../../files/results/destination.ts';
+import { existingPartOf } from '../../../files/paths/existence.ts';
+import { mountPointOf } from '../../../files/paths/mount-points.ts';
+import type { Destination } from '../../../files/results/destination.ts';
 import { linkedInputs } from '../../../files/results/linked-inputs.ts';
-import { mountPointOf } from '../../../files/results/results-folder-errors.ts';
 import { missingDiskOf, recordDisks } from '../check/missing-disks.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { needsFolderPerTask } from '../plan/task-values.ts';
-import type { ResultsPeer } from '../reuse/recorded-results.ts';
+import type { ResultsPeer } from '../record/recorded-results.ts';
 import { jobSourceOf } from './job-source.ts';
 import { holdsInputs, storePlan } from './store-plan.ts';
 

@@ -1,0 +1,88 @@
+import { FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
+import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { stagedFile } from '../../../formats/staged-entries.ts';
+import { isRecentlyModified, waitForWriters } from '../../../os/wait-for-writers.ts';
+import type { ContentStore, StagingOptions } from '../../../ports/content-store.ts';
+import type { FileStatReader } from '../../../ports/file-stats.ts';
+import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../inputs/folder-walk.ts';
+import { supportsTrees } from '../transfer/blob-protocol.ts';
+import { toPlainFiles } from './symlink-fallback.ts';
+import { withPosixModes } from './windows-modes.ts';
+
+export interface StoreEntriesOptions extends StagingOptions {
+  /** The swarm's feature level. */
+  readonly level: number;
+  readonly filesMax: number;
+}
+
+/**
+ * Gives processes that are still writing some of the user's files a moment to finish. Returns the refreshed entries,
+ * and calls `unfinished` with the absolute path of each file that is still being written.
+ */
+export async function waitForEntriesToSettle(
+  entries: readonly SelectedEntry[],
+  statReader: FileStatReader,
+  unfinished: (path: string) => void,
+  isWatched: (file: SelectedFile) => boolean = () => true,
+): Promise<readonly SelectedEntry[]> {
+  const statAll: FileStatReader['stat'] = (paths) => statReader.stat(paths).catch(() => []);
+  const refreshed = async (some: readonly SelectedFile[]): Promise<readonly SelectedFile[]> => {
+    const found = await statAll(some.map(({ absolute }) => absolute));
+    return some.map((file, at) =>
+      found[at]?.type === 'file' ? toSelectedFile(file.path, file.absolute, found[at]) : file,
+    );
+  };
+  const files = entries.filter((entry) => entry.type === 'file');
+  const recent = await refreshed(files.filter((file) => isRecentlyModified(file) && isWatched(file)));
+  if (recent.length === 0) return entries;
+  for (const path of await waitForWriters(recent, statAll)) unfinished(path);
+  const current = new Map((await refreshed(recent)).map((file) => [file.path, file]));
+  return entries.map((entry) => current.get(entry.path) ?? entry);
+}
+
+/**
+ * Adds the files among `entries` to the store and holds them. Returns the entries in a form that machines at this
+ * feature level support. Throws a FailureError.
+ */
+export async function storeEntries(
+  entries: readonly SelectedEntry[],
+  store: ContentStore,
+  options: StoreEntriesOptions,
+): Promise<readonly StagedEntry[]> {
+  const staged = await stageEntries(entries, store, options);
+  return process.platform === 'win32' ? withPosixModes(staged, store) : staged;
+}
+
+async function stageEntries(
+  entries: readonly SelectedEntry[],
+  store: ContentStore,
+  { level, filesMax, ...options }: StoreEntriesOptions,
+): Promise<readonly StagedEntry[]> {
+  if (!supportsTrees(level)) return storePlain(toPlainFiles(entries, filesMax), store, options);
+  const files = entries.filter((entry) => entry.type === 'file');
+  const stored = unwrapResult(await store.stage(files, options));
+  let next = 0;
+  const staged: StagedEntry[] = [];
+  for (const entry of entries) {
+    const location = entry.type === 'file' ? stored[next++] : undefined;
+    if (entry.type !== 'file') staged.push(entry);
+    else if (location !== undefined) staged.push(stagedFile(entry, location));
+  }
+  return staged;
+}
+
+async function storePlain(
+  files: ReturnType<typeof toPlainFiles>,
+  store: ContentStore,
+  { hold, signal, onUnstableFile }: StagingOptions,
+): Promise<readonly StagedEntry[]> {
+  const staged: StagedEntry[] = [];
+  for (const file of files) {
+    if (signal?.aborted === true) throw new FailureError({ code: 'cancelled', message: msg('disk.readingCancelled') });
+    staged.push(stagedFile(file, unwrapResult(await store.putFile(file.absolute, hold))));
+    const [now] = await store.statReader.stat([file.absolute]);
+    if (now?.modifiedMs !== file.modifiedMs || now.bytes !== file.bytes) onUnstableFile?.(file.absolute);
+  }
+  return staged;
+}

@@ -1,0 +1,17 @@
+import { realpath } from 'node:fs/promises';
+import { nameFromBytes } from '../../../../shared/domain/file-name-encoding.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+
+/** Returns the real path; null for a missing path or a dangling or looping symlink. */
+export async function realPath(path: string): Promise<string | null> {
+  try {
+    return nameFromBytes(await realpath(toFsPath(path), { encoding: 'buffer' }));
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ELOOP' || code === 'ENOTDIR') return null;
+    throw error;
+  }
+}
+
+export const realFolder = async (folder: string): Promise<string> =>
+  (await realPath(folder).catch(() => null)) ?? folder;

@@ -1,0 +1,319 @@
+import { blobsOfEnvironment } from '../../../../shared/domain/environment.ts';
+import { fail, FailureError, toFailure } from '../../../../shared/domain/failure.ts';
+import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
+import { finalTaskStates, type JobManifest } from '../../../../shared/domain/task.ts';
+import { english } from '../../../../shared/language/message.ts';
+import { msg, msgToStore } from '../../../../shared/language/msg.ts';
+import { reasonCharsMax, tasksPerLongJobMax } from '../../../core/machine/limits.ts';
+import { toCanonicalJson } from '../../../core/state-machine/canonical-json.ts';
+import type { SwarmStateView } from '../../../core/state-machine/state.ts';
+import { mayReadJob, type Job } from '../../../core/tasks/job.ts';
+import { whyIneligible } from '../../../core/tasks/placement.ts';
+import type { StoredFile } from '../../../ports/content-store.ts';
+import { ConcurrencyLimiter } from '../../common/concurrency.ts';
+import { EarliestTimer } from '../../common/earliest-timer.ts';
+import { noSpaceForCopy, type Replicator, type ReplicatorOptions } from '../../files/copies/replicator.ts';
+import type { ManifestParts } from '../../files/manifests/manifest-parts.ts';
+import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
+import { filesOf } from '../../../formats/staged-entries.ts';
+import type { BlobExchange } from '../../files/transfer/blob-exchange.ts';
+import { noTimeoutMs } from '../../replica/replica.ts';
+import type { SchedulingView } from '../assign/scheduling-view.ts';
+import { byExpectedUptime } from '../assign/uptime-order.ts';
+import { batchBytes, planInputBatches, type InputBatch } from './input-batches.ts';
+import type { JobStores } from '../log/job-store.ts';
+
+/** The delay before copying starts. A job that ends sooner is not worth copying. */
+const startDelayMs = 50;
+const retryMs = { failed: 2_000, evicted: 60_000 };
+/** Progress is recorded in the job's log at most this often. */
+const reportMs = 1_000;
+/** At first, large copies leave a busy processor to the tasks: most jobs end before anyone closes a lid. */
+const yielding = { forMs: 45_000, load: 0.6, sampleMs: 100 };
+/** How many machines copy a job's inputs. Twice as many do if the inputs fit into one batch. */
+const copiesWanted = 2;
+
+/** The machines that may hold a copy of a job's inputs: those able to run the job, the most likely to stay on first. */
+export function inputReplicaCandidates(
+  job: Job,
+  view: SchedulingView,
+  state: Pick<SwarmStateView, 'ranks' | 'sessions'>,
+): readonly NodeId[] {
+  if (view.needsSubmitter(job) || !view.continuesAlone(job)) return [];
+  const able = view
+    .workers(job)
+    .filter(
+      (worker) => worker.node !== job.submitter && mayReadJob(job, worker.node) && whyIneligible(job, worker) === null,
+    );
+  const standing = (node: NodeId): number =>
+    job.copies.get(node)?.tasks === job.taskCount ? 0 : job.copies.get(node)?.error ? 2 : 1;
+  return able
+    .map(({ node }) => node)
+    .sort(byExpectedUptime(state))
+    .sort((left, right) => standing(left) - standing(right));
+}
+
+/** The connected machines in the order in which to ask them for a job's inputs. */
+export function inputSources(job: Job | null, connected: readonly NodeId[]): readonly NodeId[] {
+  const has = (node: NodeId): number =>
+    node === job?.submitter ? tasksPerLongJobMax + 1 : (job?.copies.get(node)?.tasks ?? 0);
+  return connected.toSorted((left, right) => has(right) - has(left));
+}
+
+export interface InputCopiesOptions extends Pick<
+  ReplicatorOptions,
+  'self' | 'replica' | 'copies' | 'clock' | 'connected'
+> {
+  readonly replicator: Replicator;
+  readonly stores: JobStores;
+  readonly view: SchedulingView;
+  readonly exchange: BlobExchange;
+  readonly manifests: ManifestStore;
+  readonly parts: Pick<ManifestParts, 'inputsOf' | 'prepareShared'>;
+  /** The processor's utilisation during the next `forMs`, from 0 to 1. */
+  readonly measureLoad: (forMs: number) => Promise<number>;
+}
+
+/** Chooses which inputs of other machines' jobs to copy, so that their tasks can start while the submitter is away. */
+export class InputCopies {
+  readonly #options: InputCopiesOptions;
+  readonly #jobs = new Map<JobId, JobCopy>();
+  readonly #timer: EarliestTimer;
+  #unsubscribe: (() => void) | null = null;
+
+  constructor(options: InputCopiesOptions) {
+    this.#options = options;
+    this.#timer = new EarliestTimer(options.clock, () => this.#reconcile());
+  }
+
+  start(): void {
+    this.#options.replicator.onHurry = () => this.#timer.within(0);
+    this.#unsubscribe = this.#options.stores.onEvent((event) => {
+      const type = event.type === 'applied' ? event.request?.command.type : null;
+      if (type !== null && type !== 'job-submitted' && type !== 'tasks-retried') return;
+      if (type !== 'job-submitted') for (const copy of this.#jobs.values()) copy.mayHaveReopened = true;
+      this.#timer.within(startDelayMs);
+    });
+    this.#timer.within(startDelayMs);
+  }
+
+  stop(): void {
+    this.#unsubscribe?.();
+    this.#timer.stop();
+    for (const copy of this.#jobs.values()) copy.drop();
+  }
+
+  #reconcile(): void {
+    const { self, replica, view, copies } = this.#options;
+    const state = replica.state();
+    for (const [id, copy] of this.#jobs)
+      if (state.tasks.job(id)?.endedAt !== null && this.#jobs.delete(id)) copy.drop();
+    copies.evictInputs(copies.excess('inputs'));
+    for (const job of state.tasks.unfinishedJobs()) {
+      if (job.submitter === self) continue;
+      this.#timer.within(reportMs);
+      const candidates = inputReplicaCandidates(job, view, state);
+      const isWanted = job.copies.has(self) || candidates.slice(0, 2 * copiesWanted).includes(self);
+      if (isWanted && !this.#jobs.has(job.id)) this.#jobs.set(job.id, new JobCopy(job, this.#options));
+      this.#jobs.get(job.id)?.update(job, candidates);
+    }
+  }
+}
+
+/** This machine's copy of one job's inputs. */
+class JobCopy {
+  mayHaveReopened = false;
+  readonly #options: InputCopiesOptions;
+  readonly #stop = new AbortController();
+  readonly #startedAt: number;
+  #job: Job;
+  #candidates: readonly NodeId[] = [];
+  #plan: { readonly manifest: JobManifest; readonly batches: readonly InputBatch[] } | null = null;
+  #current: { readonly batch: InputBatch; readonly stop: AbortController; bytes: number } | null = null;
+  /** After a restart, the tasks that the log attributes to this machine, until their inputs are pinned again. */
+  #unverified: number;
+  #error = '';
+  #retryAt = 0;
+  #isCopying = false;
+  #isReporting = false;
+
+  constructor(job: Job, options: InputCopiesOptions) {
+    this.#job = job;
+    this.#options = options;
+    this.#startedAt = options.clock.now();
+    this.#unverified = job.copies.get(options.self)?.tasks ?? 0;
+  }
+
+  update(job: Job, candidates: readonly NodeId[]): void {
+    [this.#job, this.#candidates] = [job, candidates];
+    this.#releaseFinished();
+    void this.#report();
+    if (!this.#isCopying && this.#options.clock.now() >= this.#retryAt) void this.#tryToCopy();
+  }
+
+  drop(): void {
+    this.#stop.abort();
+    for (const batch of this.#plan?.batches ?? []) this.#release(batch);
+  }
+
+  #releaseFinished(): void {
+    for (const batch of this.#plan?.batches ?? []) {
+      if (this.mayHaveReopened) batch.finished = 0;
+      const isIncomplete = this.mayHaveReopened && batch.copied?.skipped.some((task) => this.#isOpen(task)) === true;
+      while (batch.finished < batch.tasks.length && !this.#isOpen(firstOpenTask(batch))) batch.finished++;
+      if (isIncomplete || !isNeeded(batch)) this.#release(batch);
+    }
+    this.mayHaveReopened = false;
+  }
+
+  #release(batch: InputBatch): void {
+    if (this.#current?.batch === batch) this.#current.stop.abort();
+    batch.copied?.claim.release();
+    batch.copied = undefined;
+  }
+
+  #isOpen(task: number): boolean {
+    return !finalTaskStates.has(this.#options.replica.state().tasks.task(this.#job.id, task)?.state ?? 'waiting');
+  }
+
+  async #tryToCopy(): Promise<void> {
+    this.#isCopying = true;
+    await this.#copy().catch((error: unknown) => this.#fail(error, retryMs.failed));
+    [this.#isCopying, this.#unverified, this.#current] = [false, 0, null];
+    await this.#report();
+  }
+
+  #fail(error: unknown, pauseMs: number): void {
+    this.#error = english(toFailure(error).message).slice(0, reasonCharsMax);
+    this.#retryAt = Math.max(this.#retryAt, this.#options.clock.now() + pauseMs);
+  }
+
+  async #copy(): Promise<void> {
+    const { manifests, exchange, copies, replicator, clock } = this.#options;
+    if (this.#plan === null) {
+      const hash = this.#job.manifest;
+      const manifest = (await manifests.read(hash)) ?? (await manifests.fetch(hash, exchange, this.#fetching(0)));
+      this.#plan = { manifest, batches: planInputBatches(manifest) };
+      this.#releaseFinished();
+    }
+    const { manifest, batches } = this.#plan;
+    const bytes = totalBytes(batches.filter(isNeeded));
+    // Refilling a partial copy as tasks finish would send the whole library once more, so only a handover makes one.
+    let room =
+      bytes <= copies.inputBudget ? Infinity : replicator.isHurried(this.#owner()) ? -copies.excess('inputs') : 0;
+    const tooLarge =
+      room === Infinity ? null : new FailureError(fail('disk-full', msg('status.inputsOverBudget')).failure);
+    if (tooLarge !== null) this.#fail(tooLarge, 0);
+    else if (this.#error === msgToStore('status.inputsOverBudget')) this.#error = '';
+    for (const batch of batches) {
+      if (!isMissing(batch)) continue;
+      const isNew = firstOpenTask(batch) >= this.#unverified;
+      if (isNew) this.#unverified = 0;
+      if (isNew && ((room -= batch.bytes) < 0 || !(await this.#isDue(batch, bytes > batchBytes)))) return;
+      if (this.#stop.signal.aborted || clock.now() < this.#retryAt) return;
+      await this.#fetch(manifest, batch, tooLarge === null);
+    }
+  }
+
+  /** Only the first candidate copies large inputs over the submitter's link. The second follows it. */
+  async #isDue(batch: InputBatch, isLarge: boolean): Promise<boolean> {
+    const { self, clock, replicator, view, measureLoad } = this.#options;
+    const rank = this.#candidates.indexOf(self);
+    if (rank < 0 || !isLarge) return rank >= 0;
+    const isAway = !view.isSubmitterPresent(this.#job);
+    const follows = rank > 0 && !isAway && this.#error === '';
+    if (rank >= copiesWanted || (follows && this.#holdersOf(lastTask(batch)).length === 0)) return false;
+    const isPressing = isAway || replicator.isHurried(this.#owner());
+    if (isPressing || batch.bytes === 0 || clock.now() - this.#startedAt > yielding.forMs) return true;
+    // A block of `split --pipe` is of no use without the process that feeds the pipe.
+    const isPiped = this.#plan?.manifest.inPlace === true && this.#plan.manifest.stdin === 'file';
+    return !isPiped && (await measureLoad(yielding.sampleMs)) < yielding.load;
+  }
+
+  async #fetch(manifest: JobManifest, batch: InputBatch, clearsError: boolean): Promise<void> {
+    const current = (this.#current = { batch, stop: new AbortController(), bytes: 0 });
+    const { signal } = current.stop;
+    const { open = [], skipped = [] } = Object.groupBy(batch.tasks, (task) =>
+      this.#isOpen(task) ? 'open' : 'skipped',
+    );
+    const arrived = (bytes: number): void => {
+      current.bytes += bytes;
+      if (bytes > 0) this.#unverified = 0;
+      if (bytes >= 0 && clearsError && !signal.aborted) this.#error = '';
+    };
+    const onEvicted = (): void => {
+      this.#release(batch);
+      this.#fail(noSpaceForCopy(), retryMs.evicted);
+    };
+    try {
+      const files = await this.#filesOf(manifest, batch.tasks.length === 0 ? null : open, signal);
+      const options = { ...this.#fetching(lastTask(batch), signal), owner: this.#owner(), arrived, onEvicted };
+      batch.copied = { claim: await this.#options.replicator.fetch(files, { ...options, priority: 'copy' }), skipped };
+      this.mayHaveReopened ||= skipped.some((task) => this.#isOpen(task));
+      arrived(0);
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    }
+    if (signal.aborted) this.#release(batch);
+    this.#current = null;
+  }
+
+  /** The files of these tasks, or those that all tasks need. */
+  async #filesOf(manifest: JobManifest, tasks: number[] | null, signal: AbortSignal): Promise<readonly StoredFile[]> {
+    const { parts } = this.#options;
+    const options = { ...this.#fetching(0, signal), keeps: true };
+    if (tasks === null) {
+      await parts.prepareShared(this.#job, manifest, options);
+      const lists = [this.#job.manifest, manifest.sharedIn ?? []].flat().map((hash) => ({ hash, at: 0, bytes: 0 }));
+      const packages = blobsOfEnvironment(manifest.environment).map(({ hash, bytes }) => ({ hash, at: 0, bytes }));
+      return [...lists, ...filesOf(manifest.shared), ...packages];
+    }
+    const requests = new ConcurrencyLimiter(4);
+    const inputsOf = (task: number) => requests.run(() => parts.inputsOf(this.#job, manifest, task, options));
+    return filesOf((await Promise.all(tasks.map(inputsOf))).flat());
+  }
+
+  #fetching(task: number, signal = this.#stop.signal) {
+    const sources = () => [
+      ...new Set([...this.#holdersOf(task), ...inputSources(this.#job, this.#options.connected())]),
+    ];
+    return { sources, signal, isPublic: this.#job.spec.private !== true, givesUp: () => true };
+  }
+
+  #holdersOf(task: number): readonly NodeId[] {
+    const { view, connected } = this.#options;
+    if (!view.recordsCopies(this.#job)) return [this.#job.submitter];
+    return connected().filter((node) => (this.#job.copies.get(node)?.tasks ?? 0) > task);
+  }
+
+  /** The machine on which the job depends for its inputs. */
+  #owner(): NodeId {
+    return inputSources(this.#job, this.#options.connected())[0] ?? this.#job.submitter;
+  }
+
+  async #report(): Promise<void> {
+    const { self, stores, view } = this.#options;
+    const job = this.#job;
+    const store = stores.of(job.id);
+    const isKnown = (this.#plan !== null || this.#error !== '') && this.#unverified === 0 && !this.#stop.signal.aborted;
+    if (this.#isReporting || !isKnown || !store?.session || !view.recordsCopies(job)) return;
+    const missing = this.#plan?.batches.filter(isMissing) ?? [];
+    const tasks = this.#plan === null ? 0 : missing[0] === undefined ? job.taskCount : firstOpenTask(missing[0]);
+    const bytesLeft = Math.max(0, totalBytes(missing) - Math.max(0, this.#current?.bytes ?? 0));
+    const progress = { tasks, bytesLeft, error: tasks === job.taskCount ? '' : this.#error };
+    const isStandby = tasks === 0 && !job.copies.has(self) && this.#candidates.indexOf(self) >= copiesWanted;
+    if (isStandby || toCanonicalJson(progress) === toCanonicalJson(job.copies.get(self) ?? {})) return;
+    this.#isReporting = true;
+    await store.propose(
+      { type: 'inputs-copied', session: store.session, job: job.id, ...progress },
+      { timeoutMs: noTimeoutMs },
+    );
+    this.#isReporting = false;
+  }
+}
+
+const isNeeded = ({ tasks, finished }: InputBatch): boolean => tasks.length === 0 || finished < tasks.length;
+const isMissing = (batch: InputBatch): boolean => batch.copied === undefined && isNeeded(batch);
+const firstOpenTask = ({ tasks, finished }: InputBatch): number => tasks[finished] ?? 0;
+const lastTask = ({ tasks }: InputBatch): number => tasks.at(-1) ?? 0;
+const totalBytes = (batches: readonly InputBatch[]): number => batches.reduce((sum, { bytes }) => sum + bytes, 0);

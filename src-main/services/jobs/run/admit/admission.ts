@@ -1,0 +1,146 @@
+import {
+  mayProbeVersion,
+  restrictsCommands,
+  setsNoEnv,
+  whyLimited,
+  type AcceptLimits,
+  type TaskInputSummary,
+} from '../../../../../shared/domain/accept-limits.ts';
+import { specOn } from '../../../../../shared/domain/environment.ts';
+import type { NodeId, SwarmId } from '../../../../../shared/domain/ids.ts';
+import type { AcceptPolicy, Role } from '../../../../../shared/domain/member.ts';
+import type { Unavailability } from '../../../../../shared/domain/sharing-conditions.ts';
+import type { JobManifest, TaskItem } from '../../../../../shared/domain/task.ts';
+import { english, type Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { Clock } from '../../../../ports/clock.ts';
+import type { ExecutableResolver } from '../../../../ports/executable-lookup.ts';
+import type { ExecutableVersionProbe } from '../../../../ports/executable-version.ts';
+import type { ProcessRunner, SharedResourceLimits } from '../../../../ports/process-runner.ts';
+import type { AttemptWork } from '../../../common/attempt-work.ts';
+import { unavailableMessage } from '../../../common/unavailability.ts';
+import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
+import type { ProgramRegistry } from '../../../programs/program-registry.ts';
+import type { Replica } from '../../../replica/replica.ts';
+import { JobSignatures } from '../../log/job-signature.ts';
+import type { AttemptEnd } from '../attempt/attempt-context.ts';
+import { broken } from '../attempt/attempt-outcomes.ts';
+import { enforcePolicy } from './enforce-policy.ts';
+import { installedOnlyRunner } from './installed-only-runner.ts';
+import type { SandboxPolicy } from './sandbox-policy.ts';
+import { taskParameters } from './task-parameters.ts';
+
+export interface AdmissionOptions {
+  readonly self: NodeId;
+  readonly swarm: SwarmId;
+  readonly replica: Replica;
+  readonly clock: Clock;
+  readonly programs: ProgramRegistry;
+  readonly runner: ProcessRunner;
+  readonly confinement: Pick<SandboxPolicy, 'isOn' | 'strictness' | 'refusal' | 'wrapRunner'>;
+  readonly programPath: ExecutableResolver;
+  readonly versionOf: ExecutableVersionProbe;
+  /** The machine owner's current policy. */
+  readonly policy: () => { readonly accepts: AcceptPolicy; readonly limits: AcceptLimits; readonly slots: number };
+  /** Why this machine is unavailable for other members' tasks: the last known value. The next function checks afresh. */
+  readonly rest: () => Unavailability | null;
+  readonly checkAvailability: () => Promise<Unavailability | null>;
+  /** The submitter's current role; null if it is no longer a member. */
+  readonly roleOf: (node: NodeId) => Role | null;
+}
+
+/** Applies the owner's rules to an attempt: when it arrives, before its command starts, and while that runs. */
+export class Admission {
+  readonly #options: AdmissionOptions;
+  readonly #signatures: JobSignatures;
+
+  constructor(options: AdmissionOptions) {
+    this.#options = options;
+    this.#signatures = new JobSignatures(options.swarm, () => options.replica.state().tasks.jobs());
+  }
+
+  /** How the attempt ends if it is refused; otherwise null. */
+  refuseOnArrival(work: AttemptWork): AttemptEnd | null {
+    return rejected(this.#rejectionReason(work)) ?? this.#unavailable(work, this.#options.rest());
+  }
+
+  /** Waiting for files, a lock or a slot may have taken hours, and only now are the task's own values known. */
+  async refuseBeforeStart(work: AttemptWork, manifest: JobManifest, item: TaskItem): Promise<AttemptEnd | null> {
+    const { self, programs, checkAvailability } = this.#options;
+    if (work.submitter === self) return rejected(this.#rejectionReason(work));
+    const given = taskParameters(work.spec, manifest, item, programs.placeholders);
+    return rejected(this.#rejectionReason(work, given)) ?? this.#unavailable(work, await checkAvailability());
+  }
+
+  /** Calls `leave` if the rules change against a running task. Returns a function that stops watching. */
+  enforce(work: AttemptWork, leave: (why: Text) => void): () => void {
+    // A paused machine has no slots, but lets its tasks go on.
+    const refusal = () => this.#rejectionReason(work, undefined, { ...this.#options.policy(), slots: 1 });
+    return enforcePolicy(work.spec, this.#options, refusal, leave);
+  }
+
+  /** Reading a version starts the executable, so the owner's limits apply. */
+  async versionFor({ submitter }: AttemptWork, program: string): Promise<string | null> {
+    const { self, policy, versionOf } = this.#options;
+    return submitter === self || mayProbeVersion(policy().limits, submitter, program) ? versionOf(program) : null;
+  }
+
+  /** The runner for other members' processes, with the owner's limits and the sandbox applied. */
+  runnerForOthers(
+    { spec }: AttemptWork,
+    folder: Pick<AttemptFolder, 'root' | 'progress'>,
+  ): Pick<ProcessRunner, 'start'> {
+    const { policy, runner, confinement, programPath } = this.#options;
+    const { limits } = policy();
+    const shared = withSharingLimits(confinement.isOn ? confinement.wrapRunner(runner, folder) : runner, limits);
+    // A job that sets its own variables only gets here if the owner approved everything it does.
+    return restrictsCommands(limits) && setsNoEnv({ spec }) ? installedOnlyRunner(shared, programPath) : shared;
+  }
+
+  /** Why this machine rejects a task under the current policy and membership; null if it accepts it. */
+  #rejectionReason(work: AttemptWork, given?: TaskInputSummary, policy = this.#options.policy()): Text | null {
+    const { roleOf, self, confinement } = this.#options;
+    const submitter = { id: work.submitter, role: roleOf(work.submitter) };
+    // A port could lead to any program of the owner, which is more than a restricted machine allows.
+    const opensPort = work.spec.port !== undefined && work.submitter !== self;
+    return (
+      this.#signatures.refusalOf(work, work.key.job) ??
+      policyRejectionReason(policy, submitter, self) ??
+      (opensPort && (confinement.isOn || restrictsCommands(policy.limits)) ? msg('run.portNotAllowed') : null) ??
+      (work.submitter === self
+        ? null
+        : (whyLimited(policy.limits, { ...work, spec: specOn(work.spec, self), given }) ?? confinement.refusal()))
+    );
+  }
+
+  /** Owners can reserve their machine at times, but their own tasks always run. */
+  #unavailable({ submitter }: AttemptWork, rest: Unavailability | null): AttemptEnd | null {
+    const { self, clock } = this.#options;
+    return rest === null || submitter === self ? null : broken(unavailableMessage(rest, clock.wall()), true);
+  }
+}
+
+const rejected = (reason: Text | null): AttemptEnd | null =>
+  reason === null ? null : { outcome: { type: 'rejected', reason: english(reason) }, outputs: null };
+
+/** Limits other members' processes to the shared part of this machine, whatever their jobs declare. */
+const withSharingLimits = (
+  runner: Pick<ProcessRunner, 'start'>,
+  { cores, memoryBytes }: SharedResourceLimits,
+): Pick<ProcessRunner, 'start'> => ({
+  start: (request) => runner.start({ ...request, part: { cores, memoryBytes } }),
+});
+
+/** Why a machine's policy rejects a submitter's tasks; null if it accepts them. */
+export function policyRejectionReason(
+  policy: { readonly accepts: AcceptPolicy; readonly slots: number },
+  submitter: { readonly id: NodeId; readonly role: Role | null },
+  self: NodeId,
+): Text | null {
+  if (policy.slots === 0) return msg('run.ownerRunsNothing');
+  if (submitter.role === null) return msg('run.submitterNoMember');
+  if (submitter.role === 'observer') return msg('run.submitterIsObserver');
+  if (submitter.id === self || policy.accepts.from === 'everyone') return null;
+  if (policy.accepts.from === 'listed' && policy.accepts.members.includes(submitter.id)) return null;
+  return msg('run.submitterNotAccepted');
+}

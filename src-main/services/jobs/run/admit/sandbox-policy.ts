@@ -1,0 +1,132 @@
+import { appendFile, mkdir, stat, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { SandboxConfig, SandboxState } from '../../../../../shared/contract/sandbox.ts';
+import { fail, FailureError, ok } from '../../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { SkeinServices } from '../../../../api/service-interfaces.ts';
+import { records } from '../../../../formats/records.ts';
+import type { ProcessExit, ProcessRunner } from '../../../../ports/process-runner.ts';
+import type { ExecutableVersionProbe } from '../../../../ports/executable-version.ts';
+import type { Sandbox } from '../../../../ports/sandbox.ts';
+import { StoredRecord } from '../../../../store/record.ts';
+import { succeeds } from '../../../common/succeeds.ts';
+import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
+import { removeTree } from '../../../../os/own-folders.ts';
+import { KeyedMutex } from '../../../common/concurrency.ts';
+
+/** Longer error output may be split into several files, of which the first must not grow. */
+const annotatedBytesMax = 1_024 * 1_024;
+
+/** A partial update: omitted fields keep their value. */
+type SandboxUpdate = { readonly [Name in keyof SandboxConfig]?: boolean | undefined };
+
+/** The owner's setting for whether other members' tasks run in a sandbox, stored in `sandbox.json`. */
+export class SandboxPolicy {
+  readonly #file: StoredRecord<SandboxConfig>;
+  readonly #sandbox: Sandbox;
+  readonly #writes = new KeyedMutex();
+  #choice: SandboxConfig;
+  /** Why the sandbox failed its last test; null if it works or has not been tested. */
+  #problem: string | null = null;
+
+  private constructor(file: StoredRecord<SandboxConfig>, sandbox: Sandbox, choice: SandboxConfig) {
+    this.#file = file;
+    this.#sandbox = sandbox;
+    this.#choice = choice;
+  }
+
+  /** Loads the setting. Throws a FailureError if the file cannot be read. */
+  static async open(home: string, sandbox: Sandbox): Promise<SandboxPolicy> {
+    const file = new StoredRecord(records.sandbox, home);
+    const policy = new SandboxPolicy(file, sandbox, (await file.read()) ?? { on: false, network: false });
+    if (policy.isOn) await policy.state();
+    return policy;
+  }
+
+  get isOn(): boolean {
+    return this.#choice.on;
+  }
+
+  /** Grows as the setting gets stricter. */
+  get strictness(): number {
+    return this.#choice.on ? (this.#choice.network ? 1 : 2) : 0;
+  }
+
+  /** Why other members' tasks cannot run here now; null if they can. */
+  refusal(): Text | null {
+    return this.#choice.on && this.#problem !== null ? msg('run.sandboxBroken', { problem: this.#problem }) : null;
+  }
+
+  async state(): Promise<SandboxState> {
+    this.#problem = await this.#sandbox.flaw();
+    return { ...this.#choice, flaw: this.#problem };
+  }
+
+  /** Changes the setting for tasks that start from now on, and resolves when it is on disk. Throws a FailureError. */
+  set(update: SandboxUpdate): Promise<SandboxState> {
+    return this.#writes.run(this.#file.path, () => this.#set(update));
+  }
+
+  async #set({ on, network }: SandboxUpdate): Promise<SandboxState> {
+    const next = { on: on ?? this.#choice.on, network: network ?? this.#choice.network };
+    const { flaw } = await this.state();
+    if (next.on && flaw !== null) throw new FailureError(fail('precondition-failed', flaw).failure);
+    await this.#file.write(next);
+    this.#choice = next;
+    return { ...next, flaw };
+  }
+
+  /**
+   * Version probes run outside the sandbox, so only executables on the PATH are allowed, not a file that a job may have
+   * written.
+   */
+  guardVersionProbe(versionOf: ExecutableVersionProbe): ExecutableVersionProbe {
+    return (program) => (this.isOn && /[\\/]/.test(program) ? Promise.resolve(null) : versionOf(program));
+  }
+
+  /** Returns a runner that starts processes in the sandbox, with write access to `folder` only. */
+  wrapRunner(runner: ProcessRunner, folder: Pick<AttemptFolder, 'root' | 'progress'>): Pick<ProcessRunner, 'start'> {
+    return {
+      start: async (request) => {
+        const temporary = join(folder.root, 'tmp');
+        await mkdir(temporary, { recursive: true, mode: 0o700 });
+        await writeFile(folder.progress, '', { flag: 'a' });
+        const place = { temporary, files: [folder.progress], hidden: dirname(this.#file.path) };
+        const started = await runner.start(await this.#sandbox.confine(request, place, this.#choice.network));
+        // Anything that cannot be removed now is deleted with the task's folder, and must not cost the task its result.
+        const cleanUp = (): Promise<boolean> => succeeds(removeTree(temporary));
+        if (!started.ok) {
+          await cleanUp();
+          return started;
+        }
+        const exit = started.value.exit.then(async (how) => {
+          await Promise.all([cleanUp(), succeeds(mentionSandbox(how, request.stderrPath))]);
+          return how;
+        });
+        return ok({ ...started.value, exit });
+      },
+    };
+  }
+}
+
+/**
+ * Appends a note to a failed process's stderr, because it cannot know that the sandbox hides an interpreter, library or
+ * file.
+ */
+async function mentionSandbox(exit: ProcessExit, stderrPath: string): Promise<void> {
+  if (exit.type !== 'exited' || exit.exitCode === 0) return;
+  const { size } = await stat(stderrPath);
+  if (size === 0 || size > annotatedBytesMax) return;
+  // Job summaries quote the last unindented line, so the note is indented unless it explains the failure itself.
+  const note =
+    exit.exitCode === 126 || exit.exitCode === 127
+      ? 'skein: a program could not be found or started in the sandbox of this machine, which hides most files of its owner'
+      : '  skein: this task ran in the sandbox of this machine, which hides most files of its owner';
+  await appendFile(stderrPath, `${note}\n`);
+}
+
+export const createSandboxService = (policy: SandboxPolicy): SkeinServices['sandbox'] => ({
+  get: () => policy.state(),
+  set: (update) => policy.set(update),
+});

@@ -1,0 +1,88 @@
+import type { FencingToken, NodeId } from '../../../../../shared/domain/ids.ts';
+import type { TaskItem } from '../../../../../shared/domain/task.ts';
+import type { AttemptWork } from '../../../common/attempt-work.ts';
+import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
+import { expandPlaceholders } from '../../../common/placeholders.ts';
+
+const windowsVariables = [
+  ...['ProgramData', 'ALLUSERSPROFILE', 'PUBLIC', 'DriverData', 'PSModulePath'],
+  ...['ProgramFiles(x86)', 'ProgramFiles(Arm)', 'ProgramW6432'],
+  ...['CommonProgramFiles', 'CommonProgramFiles(x86)', 'CommonProgramFiles(Arm)', 'CommonProgramW6432'],
+  ...['HOMEDRIVE', 'HOMEPATH', 'USERNAME', 'USERDOMAIN', 'COMPUTERNAME', 'OS', 'NUMBER_OF_PROCESSORS'],
+  ...['PROCESSOR_ARCHITECTURE', 'PROCESSOR_IDENTIFIER', 'PROCESSOR_LEVEL', 'PROCESSOR_REVISION'],
+];
+
+/** The variables that a process needs in order to run at all. Nothing else is passed on, above all no secrets. */
+const inheritedVariables = [
+  'PATH',
+  'HOME',
+  'LANG',
+  'LC_ALL',
+  'TZ',
+  'TMPDIR',
+  'USER',
+  'LOGNAME',
+  'SHELL',
+  // Windows locates its own libraries, executables and folders through these variables.
+  'SystemRoot',
+  'SystemDrive',
+  'ComSpec',
+  'PATHEXT',
+  'TEMP',
+  'TMP',
+  'USERPROFILE',
+  'APPDATA',
+  'LOCALAPPDATA',
+  'ProgramFiles',
+  'windir',
+  ...(process.platform === 'win32' ? windowsVariables : []),
+];
+
+/** Read once, because each access to `process.env` searches the whole environment. */
+export const baseEnvironment: Readonly<Record<string, string>> = {
+  // On macOS only terminals set a locale. Without one, programs take each byte of UTF-8 for a character.
+  ...(process.platform === 'darwin' && { LANG: 'en_US.UTF-8' }),
+  ...Object.fromEntries(
+    inheritedVariables.flatMap((name) => (process.env[name] === undefined ? [] : [[name, process.env[name]]])),
+  ),
+};
+
+/** The variables that limit the thread count in OpenMP (most numerical libraries), Rust, Go and Julia. */
+const threadCountVariables = ['OMP_NUM_THREADS', 'RAYON_NUM_THREADS', 'GOMAXPROCS', 'JULIA_NUM_THREADS'];
+
+/** On Windows a job's `Path` replaces the machine's `PATH`: of two names that differ only in case, Node would pass on just one. */
+const existingSpelling = (env: object, name: string): string =>
+  process.platform === 'win32'
+    ? (Object.keys(env).find((other) => other.toUpperCase() === name.toUpperCase()) ?? name)
+    : name;
+
+/**
+ * The whole environment of an attempt: the variables inherited from the machine, the job's own, and the `SKEIN_*`
+ * variables.
+ */
+export function taskEnvironment(
+  work: AttemptWork,
+  item: TaskItem,
+  self: NodeId,
+  token: FencingToken,
+  folder: Pick<AttemptFolder, 'progress'>,
+): Readonly<Record<string, string>> {
+  const env: Record<string, string> = { ...baseEnvironment };
+  // It grows when a program is found in its usual folder.
+  if (env['PATH'] !== undefined) env['PATH'] = process.env['PATH'] ?? env['PATH'];
+  const { cores, memoryBytes, port } = work.spec;
+  if (cores !== undefined) for (const name of threadCountVariables) env[name] = String(cores);
+  for (const [name, value] of Object.entries(work.spec.env))
+    env[existingSpelling(env, name)] = expandPlaceholders(value, item);
+  return Object.assign(env, {
+    SKEIN_TASK_ID: `${work.key.job}.${work.key.index}`,
+    SKEIN_INDEX: String(item.index),
+    SKEIN_ATTEMPT: String(work.key.attempt),
+    SKEIN_FENCING_TOKEN: String(token),
+    SKEIN_PEER: self,
+    SKEIN_PROGRESS: folder.progress,
+    ...(port === undefined ? {} : { PORT: String(port) }),
+    ...(cores === undefined ? {} : { SKEIN_CORES: String(cores) }),
+    ...(memoryBytes === undefined ? {} : { SKEIN_MEMORY: String(memoryBytes) }),
+  });
+}

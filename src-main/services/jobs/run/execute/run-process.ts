@@ -1,0 +1,174 @@
+import { join } from 'node:path';
+import { saveStateMs } from '../../../../../shared/domain/task.ts';
+import { english } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import { removeFile } from '../../../../os/single-files.ts';
+import type { BlobPin } from '../../../../ports/content-store.ts';
+import type { ProcessExit, ProcessRequest } from '../../../../ports/process-runner.ts';
+import type { AttemptWork } from '../../../common/attempt-work.ts';
+import { expandPlaceholders } from '../../../common/placeholders.ts';
+import { succeeds } from '../../../common/succeeds.ts';
+import { claimStrayFiles, recordDroppedOutput } from '../../../files/task-folders/attempt-folder.ts';
+import { moveStdoutTo } from '../../../files/task-folders/paths-inside.ts';
+import type { ProgramRegistry } from '../../../programs/program-registry.ts';
+import type { AttachedTasks, Attachment } from '../../attach/attached-tasks.ts';
+import type { StdinStreams } from '../../inputs/stdin-streams.ts';
+import { resolveProcessStdin, StdinSource } from '../../inputs/task-stdin.ts';
+import type { Admission } from '../admit/admission.ts';
+import type { AttemptContext, AttemptEnd, Launcher, TaskLock, Variables } from '../attempt/attempt-context.ts';
+import { broken, notStarted } from '../attempt/attempt-outcomes.ts';
+import { graceMsAfter, PlannedMove } from '../attempt/planned-move.ts';
+import { taskCommand } from '../attempt/task-command.ts';
+import { taskEnvironment } from '../attempt/task-environment.ts';
+import type { PreparedTask } from '../prepare/prepare-task.ts';
+import { Checkpoints, type CheckpointOptions } from './checkpoints.ts';
+import { ProcessHolders } from './process-holders.ts';
+import { runVerified, type VerifiedExit } from './verified-run.ts';
+import { windowsScriptFailure } from './windows-script-check.ts';
+
+/** How much of each output stream of an attempt is retained: its start and its end. */
+const outputBytesMax = 64 * 1_024 * 1_024;
+
+/** What it takes to run a task's command. */
+export interface ExecuteContext extends AttemptContext {
+  readonly admission: Pick<Admission, 'refuseBeforeStart'>;
+  readonly programs: ProgramRegistry;
+  /** Whether the process helper kills the process when this machine's lease runs out. */
+  readonly isLeased: boolean;
+  /** In milliseconds; null for none. */
+  readonly timeLimit: () => number | null;
+  readonly stdin: Pick<StdinStreams, 'of'>;
+  readonly attached: Pick<AttachedTasks, 'add'>;
+  readonly held: CheckpointOptions['held'];
+}
+
+interface ReadyTask extends PreparedTask {
+  readonly launcher: Launcher;
+  readonly lock: TaskLock | null;
+  readonly variables: Variables;
+  readonly hold: BlobPin;
+}
+
+/** Starts a task's process and supervises it until it has ended. */
+export async function runProcess(
+  work: AttemptWork,
+  task: ReadyTask,
+  context: ExecuteContext,
+  signal: AbortSignal,
+): Promise<VerifiedExit | AttemptEnd> {
+  const { spec } = work;
+  const { manifest, item, lock, variables, hold, files, workspace, launcher } = task;
+  const stop = lock === null ? signal : AbortSignal.any([signal, lock.lost]);
+  stop.throwIfAborted();
+  const refusal = await context.admission.refuseBeforeStart(work, manifest, item);
+  if (refusal !== null) return refusal;
+  const argv = await context.programs.adaptCommand(taskCommand(spec.argv, item), launcher.versionOf);
+  const plain: ProcessRequest = {
+    argv,
+    cwd: context.folder.work,
+    env: { ...taskEnvironment(work, item, context.self, lock?.token ?? work.key.token, context.folder), ...variables },
+    stdoutPath: context.folder.stdout,
+    stderrPath: context.folder.stderr,
+    outputBytesMax: spec.stdoutTo === undefined ? outputBytesMax : Number.MAX_SAFE_INTEGER,
+    isFollowed: manifest.isFollowed === true,
+    timeoutMs: context.timeLimit(),
+    memoryBytes: spec.memoryBytes,
+    cores: spec.cores,
+    outlivesLease: !context.isLeased,
+    // A submitter's own tasks must not starve the node that sends the other machines their inputs.
+    yields: work.submitter !== context.self || (work.taskCount > 1 && (spec.files?.ownBytes ?? 0) > 0),
+  };
+  const request = (await workspace?.enter(files, plain, hold, stop)) ?? plain;
+  return runVerified({ spec, item, request, launcher, programs: context.programs, signal: stop }, (command) =>
+    supervise(work, task, { ...request, argv: command }, context, { signal, stop }),
+  );
+}
+
+/** `stop` aborts with `signal`, and also when the task's lock is lost. */
+async function supervise(
+  work: AttemptWork,
+  { manifest, item, lock, hold, workspace, launcher }: ReadyTask,
+  request: ProcessRequest,
+  context: ExecuteContext,
+  { signal, stop }: { readonly signal: AbortSignal; readonly stop: AbortSignal },
+): Promise<ProcessExit | AttemptEnd> {
+  const { spec } = work;
+  const { argv } = request;
+  const { state, stdoutTo, interactive } = spec;
+  const input = new StdinSource((reading) => context.stdin.of(work, reading));
+  const folder = workspace === undefined ? context.folder : { ...context.folder, work: workspace.folder };
+  const unusable = await windowsScriptFailure(argv, request.cwd);
+  if (unusable !== null) return notStarted(unusable, work, item, context);
+  const scratch = join(folder.root, 'checkpoint');
+  const checkpoints =
+    state === undefined ? null : new Checkpoints(work, { ...context, folder: request.cwd, state, scratch });
+  await checkpoints?.restore(hold, stop);
+
+  const stdin = await resolveProcessStdin(manifest, folder, () => input.parts());
+  const client = manifest.isFollowed === true || interactive !== undefined ? context.attached.add(work) : null;
+  const streams = client !== null && interactive !== undefined ? connectedTo(client, stop) : { input: stdin };
+  const started = await launcher.runner.start({
+    ...request,
+    ...streams,
+    ...(interactive === 'terminal' && { hasTerminal: true }),
+  });
+  if (!started.ok) {
+    client?.close();
+    return notStarted(started.failure, work, item, context);
+  }
+  context.progressed('running');
+  context.setActivity('running');
+  const holders = new ProcessHolders(started.value);
+  const [forOwner, forCheckpoints] = [holders.add(), holders.add()];
+  const maySave = (): boolean =>
+    state !== undefined && signal.reason instanceof PlannedMove && lock?.lost.aborted !== true;
+  const kill = (): void => {
+    forCheckpoints.hold(false);
+    if (maySave()) forOwner.hold(false);
+    started.value.kill(maySave() ? saveStateMs : graceMsAfter(signal, launcher.killGraceMs));
+  };
+  const causes = [signal, lock?.lost, client?.interrupt.signal].filter((cause) => cause !== undefined);
+  for (const cause of causes) cause.addEventListener('abort', kill, { once: true });
+  if (causes.some(({ aborted }) => aborted)) kill();
+  const saving = checkpoints?.follow(forCheckpoints, stop);
+  const stopTracking = launcher.trackProcess(forOwner, argv);
+  const exit = await started.value.exit;
+  context.setActivity('returning');
+  stopTracking();
+  input.stop();
+  // The attempt's folder stays for its output, and would keep every piece of a large file.
+  if (typeof stdin === 'string') await succeeds(removeFile(stdin));
+  const wasInterrupted = client?.interrupt.signal.aborted === true && !stop.aborted;
+  if (interactive !== undefined) await client?.stream.closeWrite();
+  client?.close();
+  await workspace?.unlink();
+  claimStrayFiles(context.folder);
+  await recordDroppedOutput(context.folder, exit.dropped, context.logger);
+  for (const cause of causes) cause.removeEventListener('abort', kill);
+  await saving;
+  const isDone = !traitsOf(spec).isService && exit.type === 'exited' && exit.exitCode === 0;
+  const mayContinue = stop.aborted ? maySave() : !isDone;
+  if (mayContinue && (await checkpoints?.finish(exit, AbortSignal.timeout(saveStateMs))) === true)
+    return { outcome: { type: 'returned', reason: english(msg('run.tryingPreviousCheckpoint')) }, outputs: null };
+  if (stdoutTo !== undefined && exit.dropped.stdout === 0)
+    await moveStdoutTo(folder, expandPlaceholders(stdoutTo, item));
+  if (lock?.lost.aborted === true) return broken(msg('run.lockRevoked', { lock: spec.lock ?? '' }), true);
+  if (exit.type === 'killed' && !signal.aborted && input.failure !== null) return broken(input.failure.message, false);
+  // Unlike a cancelled task, an interrupted one returns its files.
+  return wasInterrupted && exit.type === 'killed' ? { ...exit, type: 'signalled', signal: 'SIGINT' } : exit;
+}
+
+/** The standard streams of an interactive task. When its client has gone, the process is interrupted. */
+function connectedTo(
+  { stream, interrupt, close }: Attachment,
+  stop: AbortSignal,
+): Pick<ProcessRequest, 'input' | 'output'> {
+  stop.addEventListener('abort', close, { once: true });
+  if (stop.aborted) close();
+  async function* input(): AsyncGenerator<Uint8Array> {
+    yield* stream.chunks;
+    interrupt.abort();
+  }
+  return { input: input(), output: (bytes) => stream.write(bytes) };
+}

@@ -1,0 +1,95 @@
+/**
+ * Recognises scripts that were saved on Windows and would go wrong here. Shells keep a carriage return as part of the last word of
+ * each line and often still exit with 0, and a byte order mark hides the `#!` line.
+ */
+import { constants } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { isAbsolute, join } from 'node:path';
+import { fail, type Failure } from '../../../../../shared/domain/failure.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { isPosixShell, shellOperand, shellScriptsIn } from '../../../common/shell-scripts.ts';
+
+interface Script {
+  readonly path: string;
+  /** Read by a shell, rather than started by its `#!` line. */
+  readonly isForShell: boolean;
+}
+
+const headBytes = 4_096;
+const scriptsMax = 8;
+const wrapper = /^(?:env|exec|nice|nohup|time|timeout|stdbuf|setsid)$/;
+
+/**
+ * Returns why a script that the command runs from the task's inputs cannot work on this system; null if no problem is
+ * found.
+ */
+export async function windowsScriptFailure(
+  argv: readonly string[],
+  folder: string,
+  platform: NodeJS.Platform = process.platform,
+): Promise<Failure | null> {
+  if (platform === 'win32') return null;
+  const inline = shellScriptsIn(argv).flatMap(({ language, from }) =>
+    language === 'posix' ? simpleCommands(argv[from] ?? '') : [],
+  );
+  const scripts = [argv, ...inline].flatMap((command) => scriptOf(command) ?? []).filter(isOwn);
+  for (const script of scripts.slice(0, scriptsMax)) {
+    // A task may convert its script first, as in `dos2unix a.sh && ./a.sh`.
+    if (inline.some((command) => command.includes(script.path.replace(/^\.\//, '')) && scriptOf(command) === null))
+      continue;
+    const message = problemOf(script, await readHead(join(folder, script.path)));
+    if (message !== null) return fail('bad-input', message).failure;
+  }
+  return null;
+}
+
+/**
+ * Splits a script into simple commands, approximately. Quoted text is left out; a script that is missed only loses the
+ * clear error message.
+ */
+const simpleCommands = (script: string): readonly (readonly string[])[] =>
+  script
+    .replace(/'[^']*'|"[^"]*"/g, '_')
+    .split(/[;&|\n]/)
+    .map((command) => command.trim().split(/\s+/));
+
+function scriptOf(argv: readonly string[]): Script | null {
+  const at = argv.findIndex((word, index) => !wrapper.test(word) && (index === 0 || !/^[-\d]|^\w+=/.test(word)));
+  const program = argv[at] ?? '';
+  if (program === '.' || program === 'source') return { path: argv[at + 1] ?? '', isForShell: true };
+  if (!isPosixShell(program)) return program.includes('/') ? { path: program, isForShell: false } : null;
+  const operand = shellOperand(argv, at);
+  return operand.isInline ? null : { path: argv[operand.at] ?? '', isForShell: true };
+}
+
+const isOwn = ({ path }: Script): boolean => path !== '' && !isAbsolute(path) && !path.split('/').includes('..');
+
+function problemOf({ path, isForShell }: Script, head: string): Text | null {
+  if (/^(?:\xff\xfe|\xfe\xff|#\0!\0)/.test(head)) return msg('run.utf16Script', { path });
+  if (head.startsWith('\xef\xbb\xbf')) return msg('run.scriptWithBom', { path });
+  if (head.includes('\0') || !/^[^\n]*\r\n/.test(head)) return null;
+  // Other interpreters cope with CRLF, as long as it does not end up in their name.
+  const words =
+    /^#!(.*)\r/
+      .exec(head)?.[1]
+      ?.trimStart()
+      .split(/[ \t]+/) ?? [];
+  const [interpreter = 'sh', option] = words[0]?.endsWith('/env') === true ? words.slice(1) : words;
+  const isBroken = isForShell || isPosixShell(interpreter) || (option === undefined && interpreter !== '-S');
+  return isBroken ? msg('run.windowsLineEndings', { program: path }) : null;
+}
+
+/** The start of a file, one character per byte; empty if the file cannot be read. */
+async function readHead(path: string): Promise<string> {
+  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK).catch(() => null);
+  if (file === null) return '';
+  try {
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(headBytes), 0, headBytes, 0);
+    return buffer.toString('latin1', 0, bytesRead);
+  } catch {
+    return '';
+  } finally {
+    await file.close();
+  }
+}

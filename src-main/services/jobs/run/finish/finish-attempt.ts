@@ -1,0 +1,92 @@
+import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
+import { formatPackageNames } from '../../../../../shared/domain/environment.ts';
+import { FailureError } from '../../../../../shared/domain/failure.ts';
+import { english } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { reasonCharsMax } from '../../../../core/machine/limits.ts';
+import type { BlobPin } from '../../../../ports/content-store.ts';
+import type { AttemptWork } from '../../../common/attempt-work.ts';
+import { InstallError } from '../../../environments/environments.ts';
+import { UnreadableInputError } from '../../../files/inputs/source-files.ts';
+import { isInLeftoverSample, recordLeftoverFiles } from '../../../files/task-folders/leftover-files.ts';
+import type { AttemptEnd } from '../attempt/attempt-context.ts';
+import { broken, lostOutputOf, mayWorkElsewhere, missingRequirement } from '../attempt/attempt-outcomes.ts';
+import type { VerifiedExit } from '../execute/verified-run.ts';
+import type { PreparedTask } from '../prepare/prepare-task.ts';
+import { SetupError } from '../prepare/task-workspace.ts';
+import { GpusFilledError } from '../resources/gpu-allocator.ts';
+import { NoDiskSpaceError } from '../resources/task-disk-space.ts';
+import type { FinishContext } from './finish-context.ts';
+import { diskFilledUp, ranOutOfSpace } from './full-disk.ts';
+import { returnOutputs } from './return-outputs.ts';
+
+interface EndedTask extends PreparedTask {
+  readonly exit: VerifiedExit | AttemptEnd;
+  readonly hold: BlobPin;
+  /** When its command started, by the wall clock and by the monotonic one. */
+  readonly startedAt: number;
+  readonly since: number;
+}
+
+/** Decides the outcome of a task whose command has ended, and delivers its files. */
+export async function finishAttempt(
+  work: AttemptWork,
+  task: EndedTask,
+  context: FinishContext,
+  signal: AbortSignal,
+): Promise<AttemptEnd> {
+  const { manifest, item, files, workspace, exit, hold, startedAt, since } = task;
+  const inputs = [...files.shared, ...files.own];
+  if ('outcome' in exit) {
+    if (await context.disk.wasFullSince(since)) await context.disk.reportNoSpace();
+    return exit;
+  }
+  // The edits in a project are returned in any case.
+  const wasDiskFull = work.spec.workdir === undefined && (await ranOutOfSpace(exit, since, context));
+  const mayHaveLeft =
+    exit.type === 'exited' && exit.exitCode === 0 && !returnsFiles(work.spec) && work.spec.handOn === undefined;
+  const isAsked =
+    mayHaveLeft && workspace?.runsInPlace !== true && isInLeftoverSample(work.key.index, context.succeeded());
+  const hasLeft = isAsked && (await recordLeftoverFiles(context.folder, { ...context, inputs }));
+  const lostOutput = lostOutputOf(exit, manifest.isFollowed === true);
+  const hasFailed = exit.type === 'signalled' || (exit.type === 'exited' && exit.exitCode !== 0) || lostOutput !== null;
+  // Output that has been shown cannot be taken back.
+  if (wasDiskFull && hasFailed && manifest.isFollowed !== true) return diskFilledUp(context);
+  const end = await returnOutputs(
+    work,
+    { item, inputs, exit, lostOutput, wasDiskFull, hold, startedAt, workspace },
+    context,
+    signal,
+  );
+  return { ...end, isQuiet: exit.isSilent === true && !hasLeft && work.spec.setup === undefined };
+}
+
+/** The outcome of an attempt in which any phase has thrown. Rethrows an unexpected error. */
+export async function endAfterError(
+  work: AttemptWork,
+  error: unknown,
+  since: number,
+  context: FinishContext,
+): Promise<AttemptEnd> {
+  if (error instanceof UnreadableInputError) return unreadableInput(work, error);
+  if (error instanceof GpusFilledError) return { outcome: { type: 'returned', reason: error.message }, outputs: null };
+  if (error instanceof NoDiskSpaceError) {
+    await context.disk.reportNoSpace();
+    return broken(error.failure.message, true);
+  }
+  if ((error instanceof InstallError || error instanceof SetupError) && (await context.disk.wasFullSince(since)))
+    return diskFilledUp(context);
+  if (error instanceof InstallError) {
+    const names = formatPackageNames(work.spec.environment?.packages ?? []);
+    return missingRequirement(msg('packages.installFailed', { names, reason: error.failure.message }));
+  }
+  if (error instanceof SetupError) return error.end;
+  if (error instanceof FailureError)
+    return { ...broken(error.failure.message, mayWorkElsewhere(error.failure)), failure: error.failure };
+  throw error;
+}
+
+const unreadableInput = ({ key }: AttemptWork, { isTemporary, failure }: UnreadableInputError): AttemptEnd =>
+  isTemporary
+    ? { outcome: { type: 'returned', reason: english(failure.message).slice(0, reasonCharsMax) }, outputs: null }
+    : broken(msg('run.inputUnreadable', { reason: failure.message, job: key.job }), false);

@@ -1,0 +1,19 @@
+import type { Text } from '../../../../../shared/language/message.ts';
+import type { TaskFiles } from '../../../files/copies/task-files.ts';
+import type { ResultUploader } from '../../../files/results/result-uploader.ts';
+import type { AttemptContext, HomeDisk } from '../attempt/attempt-context.ts';
+import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
+
+/** What it takes to decide an attempt's outcome and to return its files. */
+export interface FinishContext extends AttemptContext {
+  readonly disk: HomeDisk;
+  readonly diskSpace: Pick<TaskDiskSpace, 'produced'>;
+  /** Whether the process ran in the sandbox. */
+  readonly isConfined: boolean;
+  readonly uploader: Pick<ResultUploader, 'deliver'>;
+  readonly held: Pick<TaskFiles, 'put'>;
+  /** How many tasks of the same job are known to have succeeded. */
+  readonly succeeded: () => number;
+  /** How many earlier attempts of the task broke for this reason. */
+  readonly timesBrokenBy: (reason: Text) => number;
+}

@@ -1,0 +1,133 @@
+import { isDeferred, returnsFiles } from '../../../../../shared/domain/created-files.ts';
+import { FailureError, ok, type Failure } from '../../../../../shared/domain/failure.ts';
+import type { StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
+import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
+import { summarizeEntries, totalFileBytes } from '../../../../formats/staged-entries.ts';
+import type { BlobPin } from '../../../../ports/content-store.ts';
+import type { AttemptWork } from '../../../common/attempt-work.ts';
+import { isDiskFailure } from '../../../common/file-failure.ts';
+import { elementsOf, expandPattern } from '../../../common/placeholders.ts';
+import { storeCreatedFiles, storeOutputs } from '../../../files/task-folders/attempt-folder.ts';
+import type { AttemptEnd } from '../attempt/attempt-context.ts';
+import { broken, mayWorkElsewhere, outcomeOf } from '../attempt/attempt-outcomes.ts';
+import type { VerifiedExit } from '../execute/verified-run.ts';
+import type { TaskWorkspace } from '../prepare/task-workspace.ts';
+import type { FinishContext } from './finish-context.ts';
+import { diskFilledUp } from './full-disk.ts';
+
+/** How long a failed attempt waits for the submitter to take its partial outputs. */
+const partialUploadTimeoutMs = 60_000;
+
+interface EndedProcess {
+  readonly item: TaskItem;
+  readonly inputs: readonly StagedEntry[];
+  readonly exit: VerifiedExit;
+  /** Set if the disk did not take all that the process printed. */
+  readonly lostOutput: Failure | null;
+  readonly wasDiskFull: boolean;
+  readonly hold: BlobPin;
+  readonly startedAt: number;
+  readonly workspace: TaskWorkspace | undefined;
+}
+
+export async function returnOutputs(
+  work: AttemptWork,
+  ended: EndedProcess,
+  context: FinishContext,
+  signal: AbortSignal,
+): Promise<AttemptEnd> {
+  if (ended.lostOutput !== null) {
+    if (work.spec.workdir !== undefined) await returnPartialOutputs(work, ended, context, signal);
+    // A result file can be made again elsewhere, but output that has been shown cannot be taken back.
+    return { ...broken(ended.lostOutput.message, work.spec.stdoutTo !== undefined), failure: ended.lostOutput };
+  }
+  const { flaw, remarks: notices = [] } = ended.exit;
+  if (flaw !== undefined) return ended.wasDiskFull ? diskFilledUp(context) : broken(flaw, false);
+  const outcome = outcomeOf(ended.exit, work.spec, signal, context.level());
+  const good = outcome.type === 'exited' && outcome.exitCode === 0;
+  const { handOn } = work.spec;
+  const isLastEdit = work.spec.workdir !== undefined && outcome.type === 'broken' && !outcome.retryable;
+  if ((outcome.type === 'broken' && !isLastEdit) || !(returnsFiles(work.spec) || (handOn !== undefined && good)))
+    return { outcome, outputs: null };
+  const isNamed = work.spec.outputs.length > 0;
+  if (isNamed) context.progressed('uploading');
+  if (!good) {
+    await returnPartialOutputs(work, ended, context, signal);
+    return { outcome, outputs: null };
+  }
+  const outputs = await collectOutputs(work, ended, context, true);
+  // Some programs, FFmpeg among them, exit with 0 although they could not write their file.
+  if (ended.wasDiskFull && (!outputs.ok || outputs.value.entries.length > 0)) return diskFilledUp(context);
+  if (!outputs.ok) {
+    const { code, message } = outputs.failure;
+    if (isDiskFailure(outputs.failure)) throw new FailureError(outputs.failure);
+    // A process that succeeds without producing its outputs would do the same on any machine.
+    const isItsOwn = code === 'not-found' || code === 'limit-reached' || code === 'not-authorised';
+    if (isItsOwn && handOn !== 'only') await returnPartialOutputs(work, ended, context, signal);
+    return broken(message, !isItsOwn && mayWorkElsewhere(outputs.failure));
+  }
+  context.diskSpace.produced(work, totalFileBytes(outputs.value.entries));
+  if (handOn !== undefined) {
+    const { entries } = outputs.value;
+    const list = await context.held.put(work, entries, {
+      kind: 'intermediate',
+      workMs: 0,
+      priority: 'result',
+      hold: ended.hold,
+      signal,
+    });
+    if (handOn === 'only') return { outcome, outputs: { manifest: list, ...summarizeEntries(entries) } };
+  }
+  if (!isNamed) {
+    // The log does not say which tasks of a long job have results, so its submitter expects a list from each.
+    const { entries, remarks } = outputs.value;
+    if (entries.length + remarks.length === 0 && !isLongJob(work)) {
+      await ended.workspace?.markReturned();
+      return { outcome, outputs: null };
+    }
+    context.progressed('uploading');
+  }
+  const remarked = { ...outputs.value, remarks: [...notices, ...outputs.value.remarks] };
+  const summary = await context.uploader.deliver(work, remarked, ended.hold, signal);
+  await ended.workspace?.markReturned();
+  return { outcome, outputs: summary };
+}
+
+/**
+ * Uploads whatever outputs a failed process left, best effort and with a timeout. Errors here do not change the
+ * outcome.
+ */
+async function returnPartialOutputs(
+  work: AttemptWork,
+  ended: EndedProcess,
+  context: FinishContext,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    const outputs = await collectOutputs(work, ended, context, false);
+    // Edits in a project may be hours of someone's work.
+    const within =
+      work.spec.workdir !== undefined ? signal : AbortSignal.any([signal, AbortSignal.timeout(partialUploadTimeoutMs)]);
+    if (!outputs.ok || isDeferred(work.spec, summarizeEntries(outputs.value.entries))) return;
+    if (outputs.value.entries.length > 0) await context.uploader.deliver(work, outputs.value, ended.hold, within);
+    await ended.workspace?.markReturned();
+  } catch (error) {
+    context.logger.info('could not return the files of a failed task', { job: work.key.job, reason: String(error) });
+  }
+}
+
+const collectOutputs = (
+  { spec }: AttemptWork,
+  { item, inputs, exit, hold, startedAt, workspace }: EndedProcess,
+  { folder, store, level, isConfined }: FinishContext,
+  complete: boolean,
+): ReturnType<typeof storeOutputs> => {
+  if (exit.hasNoResult === true) return Promise.resolve(ok({ entries: [], remarks: [] }));
+  const options = { store, hold, level: level(), inputs, startedAt };
+  const patterns = elementsOf(item).flatMap((element) =>
+    spec.outputs.map((pattern) => expandPattern(pattern, element)),
+  );
+  if (workspace !== undefined && spec.workdir !== undefined) return workspace.storeChanges(patterns, hold);
+  if (spec.createdFiles === true) return storeCreatedFiles(folder, options);
+  return storeOutputs(folder, patterns, { ...options, complete, isConfined });
+};

@@ -1,0 +1,45 @@
+import { fail, type Failure } from '../../../../../shared/domain/failure.ts';
+import type { JobSpec, StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { executableNameOf } from '../../../../core/tasks/job.ts';
+import type { AttemptWork } from '../../../common/attempt-work.ts';
+import type { AttemptEnd } from '../attempt/attempt-context.ts';
+import { missingRequirement, notStarted } from '../attempt/attempt-outcomes.ts';
+import { namesInstalledExecutable } from '../attempt/executable-name.ts';
+import { taskEnvironment } from '../attempt/task-environment.ts';
+import type { PrepareContext } from './prepare-context.ts';
+import { findMissingExecutable } from './required-executables.ts';
+
+/** How the attempt ends if an executable is missing; otherwise null. */
+export async function checkExecutables(
+  work: AttemptWork,
+  item: TaskItem,
+  sent: readonly StagedEntry[],
+  context: PrepareContext,
+): Promise<AttemptEnd | null> {
+  const missing = await findMissingExecutable(work.spec, context.launcher);
+  if (missing !== null) return missingRequirement(missing);
+  const mustBeInstalled = sent.length > 0 && work.spec.setup === undefined && !inputsIncludeExecutable(work.spec, sent);
+  return mustBeInstalled && (await isExecutableMissing(work, item, context))
+    ? notStarted(executableNotFound(work), work, item, context)
+    : null;
+}
+
+/** Windows searches the task's folder for an executable first, with or without its extension. */
+function inputsIncludeExecutable(spec: JobSpec, inputs: readonly StagedEntry[]): boolean {
+  const name = `${executableNameOf(spec).toLowerCase()}.`;
+  return process.platform === 'win32' && inputs.some(({ path }) => `${path.toLowerCase()}.`.startsWith(name));
+}
+
+/** Checked before the inputs are fetched, which may take long. */
+async function isExecutableMissing(work: AttemptWork, item: TaskItem, context: PrepareContext): Promise<boolean> {
+  const { argv } = work.spec;
+  const found = context.jobsWithProgram;
+  if (found.has(work.spec) || !namesInstalledExecutable(argv, item)) return false;
+  const { PATH } = taskEnvironment(work, item, context.self, work.key.token, context.folder);
+  if (await context.launcher.hasProgram(argv[0] ?? '', PATH)) found.add(work.spec);
+  return !found.has(work.spec);
+}
+
+const executableNotFound = ({ spec }: AttemptWork): Failure =>
+  fail('not-found', msg('run.programMissing', { program: executableNameOf(spec) })).failure;

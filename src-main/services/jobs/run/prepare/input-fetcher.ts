@@ -1,0 +1,102 @@
+import { FailureError } from '../../../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import type { JobManifest, StagedEntry } from '../../../../../shared/domain/task.ts';
+import { filesOf, totalFileBytes } from '../../../../formats/staged-entries.ts';
+import type { ContentStore } from '../../../../ports/content-store.ts';
+import { isDiskFailure } from '../../../common/file-failure.ts';
+import type { ManifestParts } from '../../../files/manifests/manifest-parts.ts';
+import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
+import type { BlobExchange, BlobFetchOptions } from '../../../files/transfer/blob-exchange.ts';
+import type { TransferProgressTracker } from '../../../files/transfer/transfer-progress.ts';
+import type { Replica } from '../../../replica/replica.ts';
+import { inputSources } from '../../inputs/input-copies.ts';
+import type { SupervisedAttempt } from '../supervise/attempt-supervisor.ts';
+
+export interface InputFetcherOptions {
+  readonly replica: Replica;
+  readonly store: ContentStore;
+  readonly exchange: BlobExchange;
+  readonly manifests: ManifestStore;
+  readonly parts: ManifestParts;
+  readonly transfers: TransferProgressTracker;
+  /** The connected members, which can supply files when the submitter cannot. */
+  readonly connected: () => readonly NodeId[];
+}
+
+/** How long a download may fail without progress before its task is returned for another machine. */
+const fetchStallTimeoutMs = 4_000;
+
+/** Gets what one attempt needs from other machines. */
+export class InputFetcher {
+  readonly #options: InputFetcherOptions;
+  readonly #attempt: SupervisedAttempt;
+  /** Whether a slot is waiting for these files. */
+  readonly #isAwaited: () => boolean;
+
+  constructor(options: InputFetcherOptions, attempt: SupervisedAttempt, isAwaited: () => boolean) {
+    this.#options = options;
+    this.#attempt = attempt;
+    this.#isAwaited = isAwaited;
+  }
+
+  get #job() {
+    const { work } = this.#attempt;
+    return { ...work, id: work.key.job };
+  }
+
+  async manifest(signal: AbortSignal): Promise<JobManifest> {
+    const { manifests, exchange } = this.#options;
+    const { work, progressed } = this.#attempt;
+    const here = await manifests.read(work.manifest);
+    if (here !== null) return here;
+    progressed('fetching');
+    return manifests.fetch(work.manifest, exchange, this.#fetchOptions(signal));
+  }
+
+  /** The task's own inputs, which the submitter may have to read first. */
+  inputList(manifest: JobManifest, signal: AbortSignal): Promise<readonly StagedEntry[]> {
+    this.#attempt.progressed('fetching');
+    return this.#options.parts.inputsOf(this.#job, manifest, this.#attempt.work.key.index, this.#fetchOptions(signal));
+  }
+
+  prepareShared(manifest: JobManifest, signal: AbortSignal): Promise<void> {
+    return this.#options.parts.prepareShared(this.#job, manifest, this.#fetchOptions(signal));
+  }
+
+  /** Throws an UnreadableInputError if the submitter can no longer read an input that it has not copied. */
+  checkSources(manifest: JobManifest, signal: AbortSignal): Promise<void> {
+    return this.#options.parts.checkSources(
+      this.#job,
+      manifest,
+      this.#attempt.work.key.index,
+      this.#fetchOptions(signal),
+    );
+  }
+
+  async files(entries: readonly StagedEntry[], signal: AbortSignal): Promise<void> {
+    const { store, exchange, transfers } = this.#options;
+    const { work, progressed } = this.#attempt;
+    const files = filesOf(entries);
+    const missing = await store.missing(files.map((file) => file.hash));
+    if (missing.size === 0) return;
+    progressed('fetching');
+    const transfer = transfers.track(work.key, totalFileBytes(files.filter((file) => missing.has(file.hash))));
+    const { arrived } = transfer;
+    const isPublic = work.spec.private !== true;
+    const priority = () => (this.#isAwaited() ? 'awaited' : 'prefetch');
+    const fetched = await exchange
+      .fetch([...missing], { ...this.#fetchOptions(signal), arrived, isPublic, priority })
+      .finally(() => transfer.end());
+    if (!fetched.ok) throw new FailureError(fetched.failure);
+  }
+
+  #fetchOptions(signal: AbortSignal): BlobFetchOptions {
+    const { replica, connected } = this.#options;
+    const { work, isLegacy } = this.#attempt;
+    return {
+      signal,
+      sources: () => inputSources(replica.state().tasks.job(work.key.job), connected()),
+      givesUp: (failure, stalledMs) => isDiskFailure(failure) || (!isLegacy && stalledMs >= fetchStallTimeoutMs),
+    };
+  }
+}

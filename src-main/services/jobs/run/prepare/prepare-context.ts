@@ -1,0 +1,26 @@
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { EnvironmentRequest, Environments } from '../../../environments/environments.ts';
+import type { WorkFolders } from '../../../files/task-folders/work-folders.ts';
+import type { Workspaces } from '../../../files/workspaces/workspaces.ts';
+import type { ProgramRegistry } from '../../../programs/program-registry.ts';
+import type { AttemptContext, Launcher } from '../attempt/attempt-context.ts';
+import type { TaskDiskSpace } from '../resources/task-disk-space.ts';
+import type { InputFetcher } from './input-fetcher.ts';
+
+/** What it takes to get a task's files and programs ready. */
+export interface PrepareContext extends AttemptContext {
+  readonly fetcher: InputFetcher;
+  readonly folders: Pick<WorkFolders, 'prepare'>;
+  readonly diskSpace: TaskDiskSpace;
+  readonly workspaces: Pick<Workspaces, 'lease'>;
+  /** Whether the submitter runs on Windows. */
+  readonly isFromWindows: boolean;
+  readonly programs: ProgramRegistry;
+  /** The launcher of the installed programs. */
+  readonly launcher: Launcher;
+  /** The jobs whose executable was found on this machine. If it disappears later, the next task's start fails. */
+  readonly jobsWithProgram: WeakSet<JobSpec>;
+  readonly environments: Pick<Environments, 'preinstall' | 'use'>;
+  /** How packages are installed: by processes that outlive the attempt and have a folder of their own. */
+  readonly installer: Pick<EnvironmentRequest, 'isConfined' | 'runnerIn'>;
+}

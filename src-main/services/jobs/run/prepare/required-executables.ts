@@ -1,0 +1,71 @@
+import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import {
+  satisfiesVersion,
+  executableRequirements,
+  type ExecutableRequirement,
+} from '../../../../../shared/domain/job-requirements.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { ExecutableCheck } from '../../../../ports/executable-lookup.ts';
+import type { ExecutableVersionProbe } from '../../../../ports/executable-version.ts';
+
+export interface ProgramAnswer {
+  readonly has: boolean | null;
+  readonly version: string | null;
+}
+
+/** Asks machines whether they have a program. Machines that do not answer are missing from the result. */
+interface ProgramLookup {
+  ask(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, boolean>>;
+  askVersions(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, ProgramAnswer>>;
+}
+
+export interface ExecutableLookup {
+  readonly hasProgram: ExecutableCheck;
+  readonly versionOf: ExecutableVersionProbe;
+}
+
+/** A sentence about the first required executable that this machine lacks; null if it has them all. */
+export async function findMissingExecutable(
+  { needs = [] }: JobSpec,
+  { hasProgram, versionOf }: ExecutableLookup,
+): Promise<Text | null> {
+  for (const { program, wanted } of executableRequirements(needs)) {
+    if (!(await hasProgram(program, process.env['PATH']))) return msg('run.programMissing', { program });
+    const version = wanted === null ? null : await versionOf(program);
+    if (wanted !== null && (version === null || !satisfiesVersion(version, wanted)))
+      return msg('run.wrongVersion', {
+        program,
+        version: version ?? msg('run.unknownVersion'),
+        sign: wanted.sign,
+        needed: wanted.version,
+      });
+  }
+  return null;
+}
+
+/** Whether each machine has all the required executables. Machines that did not answer are left out. */
+export async function probeRequiredExecutables(
+  probe: ProgramLookup,
+  needed: readonly ExecutableRequirement[],
+  nodes: readonly NodeId[],
+): Promise<ReadonlyMap<NodeId, boolean>> {
+  const answers = await Promise.all(
+    needed.map(async ({ program, wanted }) => {
+      if (wanted === null) return probe.ask(program, nodes);
+      const versions = await probe.askVersions(program, nodes);
+      return new Map([...versions].map(([node, answer]) => [node, isThere(answer, wanted)]));
+    }),
+  );
+  const all = new Map<NodeId, boolean>();
+  for (const node of nodes) {
+    const ofNode = answers.map((each) => each.get(node));
+    if (ofNode.includes(false)) all.set(node, false);
+    else if (!ofNode.includes(undefined)) all.set(node, true);
+  }
+  return all;
+}
+
+const isThere = ({ has, version }: ProgramAnswer, wanted: NonNullable<ExecutableRequirement['wanted']>): boolean =>
+  has === true && version !== null && satisfiesVersion(version, wanted);

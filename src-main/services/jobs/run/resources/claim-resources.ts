@@ -1,0 +1,101 @@
+import { FailureError } from '../../../../../shared/domain/failure.ts';
+import type { LockName } from '../../../../../shared/domain/ids.ts';
+import { english } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { taskRulesOf } from '../../../../core/state-machine/legacy-task-rules.ts';
+import { attemptOwner } from '../../../../core/tasks/job.ts';
+import { resourcesPerTask } from '../../../../core/tasks/task-resources.ts';
+import { acquireLock } from '../../../locks/acquire-lock.ts';
+import type { LockDelayReleaser } from '../../../locks/lock-delay-releaser.ts';
+import type { Replica } from '../../../replica/replica.ts';
+import type { AttemptContext, AttemptEnd, HomeDisk, TaskLock, Variables } from '../attempt/attempt-context.ts';
+import { PlannedMove } from '../attempt/planned-move.ts';
+import type { SupervisedAttempt } from '../supervise/attempt-supervisor.ts';
+import type { UnstartedTasks } from '../supervise/unstarted-tasks.ts';
+import type { GpuAllocator } from './gpu-allocator.ts';
+import type { AttemptMemory } from './memory-governor.ts';
+import type { ResourceLimiter } from './resource-limiter.ts';
+import type { TaskDiskSpace } from './task-disk-space.ts';
+import type { TaskServices } from './task-services.ts';
+
+/** What it takes to give a task its share of this machine. */
+export interface ResourceContext extends AttemptContext {
+  readonly attempt: SupervisedAttempt;
+  readonly replica: Replica;
+  readonly capacity: ResourceLimiter;
+  readonly memory: AttemptMemory;
+  readonly unstarted: Pick<UnstartedTasks, 'beforeStart'>;
+  readonly gpus: GpuAllocator;
+  readonly services: TaskServices;
+  readonly threadShare: () => Variables;
+  readonly diskSpace: TaskDiskSpace;
+  readonly disk: HomeDisk;
+  readonly lostLocks: LockDelayReleaser;
+}
+
+const waitsForSpace: AttemptEnd = {
+  outcome: { type: 'returned', reason: english(msg('run.workerDiskFull')) },
+  outputs: null,
+};
+
+/** Calls `run` once there is a slot and memory for the task, with the variables that select its cores and graphics cards. */
+export function withSlot<Value>(
+  context: ResourceContext,
+  run: (variables: Variables) => Promise<Value>,
+): Promise<Value> {
+  const { attempt, replica, capacity, memory, gpus, services, setActivity } = context;
+  const { work } = attempt;
+  const { signal } = attempt.stop;
+  const begin = (): Promise<Value> => {
+    context.unstarted.beforeStart(attempt);
+    signal.throwIfAborted();
+    const isOffered = replica.state().tasks.job(work.key.job)?.attended !== true;
+    return gpus.use(work.spec, signal, (variables) =>
+      services.use(work, isOffered, () => run({ ...context.threadShare(), ...variables })),
+    );
+  };
+  const enter = (): boolean => {
+    const fits = memory.enter();
+    setActivity(fits ? 'starting' : 'awaiting-memory');
+    return fits;
+  };
+  setActivity('queued');
+  return capacity.use(resourcesPerTask(work.spec), work.submitter !== context.self, signal, begin, {
+    ...memory,
+    enter,
+  });
+}
+
+/** Calls `run` once there is space for the task's results, and it holds its job's lock, if any. */
+export async function withSpaceAndLock<Value>(
+  context: ResourceContext,
+  run: (lock: TaskLock | null) => Promise<Value>,
+): Promise<Value | AttemptEnd> {
+  const { work, stop } = context.attempt;
+  context.setActivity('awaiting-disk');
+  await context.diskSpace.start(work, stop.signal);
+  context.setActivity('starting');
+  // The released reserve is for the logs, not for the tasks that were queued here.
+  if (context.disk.state === 'low') return waitsForSpace;
+  return work.spec.lock === null ? run(null) : underLock(context, work.spec.lock, run);
+}
+
+async function underLock<Value>(
+  { attempt, replica, lostLocks }: ResourceContext,
+  name: LockName,
+  run: (lock: TaskLock) => Promise<Value>,
+): Promise<Value> {
+  const { key, session, spec } = attempt.work;
+  const { signal } = attempt.stop;
+  const owner = attemptOwner(key.job, key.index, key.attempt);
+  // A task that has missed its job's turn must not wait in a slot, which the lock's holder may need.
+  const wait = !taskRulesOf(replica.state()).queuesForLocks;
+  const request = { name, session, owner, label: spec.name, wait };
+  const held = await acquireLock(replica, request, signal, () => undefined).catch((error: unknown) => {
+    if (!wait && error instanceof FailureError && error.failure.code === 'precondition-failed')
+      attempt.stop.abort(new PlannedMove(msg('run.missedLockTurn', { lock: name })));
+    throw error;
+  });
+  const endUse = lostLocks.use([name], session);
+  return run(held).finally(endUse);
+}

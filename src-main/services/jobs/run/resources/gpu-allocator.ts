@@ -1,0 +1,125 @@
+import { EventEmitter, once } from 'node:events';
+import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { hasRequiredVram } from '../../../../../shared/domain/job-requirements.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { english } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { isGpuFree, type GpuMemory } from '../../../../core/tasks/memory/gpu-memory.ts';
+import type { Gpu } from '../../../../ports/gpu.ts';
+import { gpuVariableNames, gpuVariablesOf, type GpuVariables } from '../../../../../shared/domain/gpu-variables.ts';
+import type { ProcessRunner } from '../../../../ports/process-runner.ts';
+import { graphicsMax } from '../../../../../shared/domain/machine-attributes.ts';
+import { isEmptyList, variablesFor, visibleGpus } from './visible-gpus.ts';
+
+type Variables = Readonly<Record<string, string>>;
+
+type UsageReader = (runtime: Gpu['runtime']) => Promise<ReadonlyMap<string, number>>;
+
+/** Other programs leave too few cards for a task, which had better wait for any machine than for this one. */
+export class GpusFilledError extends Error {}
+
+/** Gives each task that asks for graphics cards its own, and keeps all tasks off those that the owner has hidden. */
+export class GpuAllocator {
+  /** The cards that tasks can get. */
+  readonly offered: Promise<readonly Gpu[]>;
+  readonly #installed: Promise<readonly Gpu[]>;
+  readonly #owner: GpuVariables;
+  readonly #readUsage: UsageReader;
+  #memory: ReadonlyMap<Gpu, GpuMemory> | undefined;
+  #reading: Promise<void> | null = null;
+  readonly #taken = new Set<Gpu>();
+  readonly #events = new EventEmitter().setMaxListeners(0);
+
+  /** `owner` holds the variables with which the node was started. */
+  constructor(
+    installed: Promise<readonly Gpu[]>,
+    owner: GpuVariables = {},
+    readUsage: UsageReader = async () => new Map(),
+  ) {
+    this.#readUsage = readUsage;
+    this.#installed = installed;
+    this.#owner = owner;
+    this.offered = installed.then((gpus) => visibleGpus(gpus, owner).slice(0, graphicsMax));
+  }
+
+  /** What other programs used of each offered card at the last `refresh`. */
+  get memory(): readonly GpuMemory[] | undefined {
+    return this.#memory && [...this.#memory.values()];
+  }
+
+  /** What is used on a card that a task has counts as that task's. */
+  refresh(): Promise<void> {
+    const read = async (): Promise<void> => {
+      const [offered, taken] = [await this.offered, new Set(this.#taken)];
+      const usage = offered.length === taken.size ? null : await this.#readUsage(offered[0]?.runtime ?? 'other');
+      const usedOn = (gpu: Gpu): number => (taken.has(gpu) || this.#taken.has(gpu) ? 0 : (usage?.get(gpu.id) ?? 0));
+      this.#memory = new Map(offered.map((gpu) => [gpu, { totalBytes: gpu.memoryBytes, usedBytes: usedOn(gpu) }]));
+    };
+    return (this.#reading ??= read().finally(() => (this.#reading = null)));
+  }
+
+  /** Returns a runner whose processes see no hidden card, whatever variables their job sets. */
+  wrapRunner(runner: Pick<ProcessRunner, 'start'>): Pick<ProcessRunner, 'start'> {
+    if (Object.keys(this.#owner).every((name) => name === 'CUDA_DEVICE_ORDER')) return runner;
+    return { start: async (request) => runner.start({ ...request, env: await this.restrict(request.env) }) };
+  }
+
+  /** A process may choose among the visible cards, or none. If it names only hidden ones, it gets the visible ones. */
+  async restrict(env: Variables): Promise<Variables> {
+    const [installed, owner, asked] = [await this.#installed, this.#owner, gpuVariablesOf(env)];
+    const allowed = visibleGpus(installed, owner);
+    const isAllowed = ({ id }: Gpu): boolean => allowed.some((gpu) => gpu.id === id);
+    if (installed.length > 0 && installed.every((gpu) => gpu.runtime !== 'other' && isAllowed(gpu)))
+      return { ...owner, ...env };
+    const chosen = visibleGpus(installed, { ...asked, CUDA_DEVICE_ORDER: owner.CUDA_DEVICE_ORDER ?? '' }).filter(
+      isAllowed,
+    );
+    // Windows ignores the case of names.
+    const others = Object.entries(env).filter(
+      ([name]) => !gpuVariableNames.some((each) => each === name.toUpperCase()),
+    );
+    const none = [asked.CUDA_VISIBLE_DEVICES, asked.HIP_VISIBLE_DEVICES, asked.ROCR_VISIBLE_DEVICES].find(isEmptyList);
+    return {
+      ...Object.fromEntries(others),
+      ...(installed.length > 0 && allowed.length === 0 && { CUDA_VISIBLE_DEVICES: '-1' }),
+      ...owner,
+      ...variablesFor(chosen.length > 0 ? chosen : allowed),
+      ...(none !== undefined && { CUDA_VISIBLE_DEVICES: none, HIP_VISIBLE_DEVICES: '-1' }),
+    };
+  }
+
+  /** Waits for enough suitable cards, and runs `task` with the variables that select them. */
+  async use<Value>(
+    { gpus: count = 0, needs = [] }: Pick<JobSpec, 'gpus' | 'needs'>,
+    signal: AbortSignal,
+    task: (variables: Variables) => Promise<Value>,
+  ): Promise<Value> {
+    if (count === 0) return task({});
+    // The smallest cards that suffice are used first, which leaves the large ones for the tasks that need them.
+    const suitable = (await this.offered)
+      .filter(({ memoryBytes }) => hasRequiredVram(needs, memoryBytes))
+      .sort((a, b) => a.memoryBytes - b.memoryBytes);
+    if (suitable.length < count)
+      throw new FailureError(
+        fail('precondition-failed', msg('placement.tooFewGpus', { count: suitable.length, needed: count })).failure,
+      );
+    let own: readonly Gpu[];
+    for (;;) {
+      await this.refresh();
+      const usable = suitable.filter((gpu) =>
+        isGpuFree(this.#memory?.get(gpu) ?? { totalBytes: 0, usedBytes: 0 }, needs),
+      );
+      if (usable.length < count) throw new GpusFilledError(english(msg('placement.gpusFilled')));
+      own = usable.filter((gpu) => !this.#taken.has(gpu)).slice(0, count);
+      if (own.length === count) break;
+      await once(this.#events, 'freed', { signal });
+    }
+    for (const gpu of own) this.#taken.add(gpu);
+    try {
+      return await task(variablesFor(own));
+    } finally {
+      for (const gpu of own) this.#taken.delete(gpu);
+      this.#events.emit('freed');
+    }
+  }
+}

@@ -1,0 +1,144 @@
+import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
+import { FailureError } from '../../../../../shared/domain/failure.ts';
+import type { JobSpec } from '../../../../../shared/domain/task.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import type { Clock } from '../../../../ports/clock.ts';
+import type { AttemptWork } from '../../../common/attempt-work.ts';
+import { pause } from '../../../common/backoff.ts';
+import { ConcurrencyLimiter } from '../../../common/concurrency.ts';
+
+/** Less than this fits into the space that the machine keeps free anyway. */
+const uncheckedBytes = 1_024 ** 2;
+const pollMs = 500;
+/** How often a task that seems not to fit looks again: results may be about to leave the disk. */
+const lastLooks = 4;
+
+/** The task does not fit on this machine's disk. That is no fault of the machine. */
+export class NoDiskSpaceError extends FailureError {
+  constructor(bytes: number) {
+    super({ code: 'limit-reached', message: msg('run.noRoom', { size: byteAmount(bytes) }) });
+  }
+}
+
+interface Reservation {
+  readonly spec: JobSpec;
+  readonly ownBytes: number;
+  /** The inputs that have not been written yet. */
+  inputBytes: number;
+  readonly isLarge?: boolean;
+  stage: 'preparing' | 'running' | 'ended';
+}
+
+export interface InputSizes {
+  /** What the inputs take at least, and if none can be moved or is in a reused folder. */
+  readonly least: number;
+  readonly most: number;
+  /** The size of the task's own inputs, from which that of its results is estimated. */
+  readonly own: number;
+}
+
+interface Options {
+  readonly clock: Clock;
+  /** Whether the disk has space for `bytes`, after evicting cached blobs. */
+  readonly takes: (bytes: number) => Promise<boolean>;
+}
+
+/** Lets an attempt wait until this machine's other attempts have left disk space for its inputs and expected results. */
+export class TaskDiskSpace {
+  readonly #options: Options;
+  readonly #reservations = new Map<AttemptWork, Reservation>();
+  /** The largest results of each job so far. */
+  readonly #resultBytes = new WeakMap<JobSpec, number>();
+  /** Serialises the checks, so that two attempts are not given the same space. */
+  readonly #checks = new ConcurrencyLimiter(1);
+  readonly #waiting = new Set<AbortController>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** Call before fetching. Throws a NoDiskSpaceError if the inputs do not fit even when no other attempt is left. */
+  async reserve(work: AttemptWork, { least, most, own }: InputSizes, signal: AbortSignal): Promise<void> {
+    const { takes } = this.#options;
+    const reservation: Reservation = { spec: work.spec, ownBytes: own, inputBytes: most, stage: 'preparing' };
+    if (this.#unwritten([reservation]) < uncheckedBytes) return void this.#reservations.set(work, reservation);
+    let looks = 0;
+    await this.#until(signal, async () => {
+      const others = this.#worthAwaiting();
+      const fits =
+        (await takes(this.#unwritten([...others, reservation]))) || (others.length === 0 && (await takes(least)));
+      if (fits) this.#reservations.set(work, { ...reservation, isLarge: true });
+      else if (others.length === 0 && ++looks > lastLooks) throw new NoDiskSpaceError(least);
+      return fits;
+    });
+  }
+
+  /** Call when the inputs are in the task's folder. */
+  prepared(work: AttemptWork): void {
+    this.#update(work, { inputBytes: 0 });
+  }
+
+  /** Call before the process starts. By now the size of results may be known, and earlier ones may still be here. */
+  async start(work: AttemptWork, signal: AbortSignal): Promise<void> {
+    const reservation = this.#reservations.get(work);
+    if (reservation === undefined || this.#unwritten([reservation]) < uncheckedBytes)
+      return this.#update(work, { stage: 'running' });
+    await this.#until(signal, async () => {
+      // Attempts that have not started may be waiting for this one's slot.
+      const others = this.#worthAwaiting().filter(({ stage }) => stage !== 'preparing');
+      const fits = (await this.#options.takes(this.#unwritten([...others, reservation]))) || others.length === 0;
+      if (fits) reservation.stage = 'running';
+      return fits;
+    });
+  }
+
+  produced(work: AttemptWork, bytes: number): void {
+    this.#resultBytes.set(work.spec, Math.max(bytes, this.#resultBytes.get(work.spec) ?? 0));
+    this.#update(work, { stage: 'ended' });
+  }
+
+  /** Call when the attempt's folder is gone. */
+  release(work: AttemptWork): void {
+    if (this.#reservations.delete(work)) this.#wake();
+  }
+
+  #update(work: AttemptWork, change: Partial<Reservation>): void {
+    Object.assign(this.#reservations.get(work) ?? {}, change);
+    this.#wake();
+  }
+
+  /** The attempts that will free a noticeable amount of space. */
+  #worthAwaiting(): readonly Reservation[] {
+    return [...this.#reservations.values()].filter(
+      ({ spec, isLarge }) =>
+        !traitsOf(spec).isService && (isLarge === true || (this.#resultBytes.get(spec) ?? 0) >= uncheckedBytes),
+    );
+  }
+
+  #unwritten(reservations: readonly Reservation[]): number {
+    return reservations.reduce(
+      (sum, { spec, ownBytes, inputBytes, stage }) =>
+        stage === 'ended' ? sum : sum + inputBytes + Math.max(ownBytes, this.#resultBytes.get(spec) ?? 0),
+      0,
+    );
+  }
+
+  async #until(signal: AbortSignal, check: () => Promise<boolean>): Promise<void> {
+    for (;;) {
+      signal.throwIfAborted();
+      const woken = new AbortController();
+      this.#waiting.add(woken);
+      try {
+        if (await this.#checks.run(check)) return;
+        await pause(this.#options.clock, pollMs, AbortSignal.any([signal, woken.signal]));
+      } finally {
+        this.#waiting.delete(woken);
+      }
+    }
+  }
+
+  #wake(): void {
+    for (const woken of this.#waiting) woken.abort();
+  }
+}

@@ -1,0 +1,272 @@
+import type { JobId, NodeId, SessionId } from '../../../../../shared/domain/ids.ts';
+import type { Attempt, AttemptOutcome } from '../../../../../shared/domain/task.ts';
+import { english, type Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { stageOf } from '../../../../core/tasks/attempts.ts';
+import type { AttemptKey, AttemptProgress } from '../../../../core/tasks/commands.ts';
+import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import { findAttemptByKey, isOpen } from '../../../../core/tasks/job.ts';
+import type { Clock } from '../../../../ports/clock.ts';
+import type { Logger } from '../../../../ports/logger.ts';
+import type { AttemptWork } from '../../../common/attempt-work.ts';
+import { noTimeoutMs } from '../../../replica/replica.ts';
+import { isLegacyLog, legacyOutcome } from '../../log/legacy-jobs.ts';
+import type { JobStore, JobStores, StoreEvent } from '../../log/job-store.ts';
+import { AttemptReporter } from './attempt-reporter.ts';
+import { level35 } from '../../../../core/levels/feature-levels.ts';
+import { PlannedMove } from '../attempt/planned-move.ts';
+import type { AttemptEnd } from '../attempt/attempt-context.ts';
+
+/** An attempt that this machine has accepted. */
+export interface SupervisedAttempt {
+  readonly work: AttemptWork;
+  readonly stop: AbortController;
+  /** Whether handing the task back counts against it, so that it had better wait for an absent submitter. */
+  readonly isLegacy: boolean;
+  /** Whether the attempt may only run while this machine holds its session in the consensus log. */
+  readonly isLeased: boolean;
+  readonly progressed: (state: AttemptProgress['state']) => void;
+}
+
+interface AttemptSupervisorOptions {
+  readonly self: NodeId;
+  readonly stores: JobStores;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Runs the attempt. Never rejects. */
+  readonly run: (attempt: SupervisedAttempt) => Promise<AttemptEnd>;
+  readonly cleanUp: (work: AttemptWork, end: AttemptEnd) => Promise<void>;
+  /** How many attempts wait here for a slot. */
+  readonly queued: () => number;
+}
+
+interface RunningAttempt {
+  readonly work: AttemptWork;
+  readonly store: JobStore;
+  readonly stop: AbortController;
+  state: AttemptProgress['state'];
+}
+
+const callerAway = msg('run.attachedCommandUnreachable');
+const leaseLost = msg('run.disconnectedTooLong');
+
+/**
+ * Reconciles this machine with the logs: starts attempts assigned here, stops those that have ended in a log, and
+ * reports again on any that a log has lost track of.
+ */
+export class AttemptSupervisor {
+  readonly #options: AttemptSupervisorOptions;
+  readonly #running = new Map<string, RunningAttempt>();
+  /** Attempts that have ended here but not yet in their log. They must not start again. */
+  readonly #ended = new Map<string, { readonly key: AttemptKey; readonly store: JobStore }>();
+  readonly #reports = new Map<JobStore, AttemptReporter>();
+  /** The sessions of this process. Attempts of any other session died with an earlier process. */
+  readonly #sessions = new Set<SessionId>();
+  readonly #keptRunning = new Set<RunningAttempt>();
+  readonly #unfinished = new Set<Promise<void>>();
+  #unsubscribe: (() => void) | null = null;
+
+  constructor(options: AttemptSupervisorOptions) {
+    this.#options = options;
+  }
+
+  get count(): number {
+    return this.#running.size;
+  }
+
+  get running(): readonly Pick<RunningAttempt, 'work' | 'state'>[] {
+    return [...this.#running.values()];
+  }
+
+  /** Counts, up to `most`, the job's attempts that run here or are about to. */
+  countOf(job: JobId, most: number): number {
+    let count = 0;
+    for (const { work, state } of this.#running.values())
+      if (work.key.job === job && state !== 'uploading' && ++count >= most) break;
+    return count;
+  }
+
+  start(): void {
+    const { stores } = this.#options;
+    this.#unsubscribe = stores.onEvent((event, store) => this.#onEvent(event, store));
+    for (const store of stores.all) this.#reconcile(store);
+  }
+
+  /** Resolves when all processes have ended. The logs learn of it when the sessions are closed. */
+  async stop(): Promise<void> {
+    this.#unsubscribe?.();
+    for (const reports of this.#reports.values()) {
+      reports.flush();
+      reports.stop();
+    }
+    this.moveTasks(msg('run.shuttingDown'));
+    for (const { stop } of this.#running.values()) stop.abort('this machine is stopping');
+    await Promise.all(this.#unfinished);
+  }
+
+  /** Stops the attempts that can continue elsewhere, giving them time to save. */
+  moveTasks(why: Text): readonly AttemptWork[] {
+    const movable = [...this.#running.values()].filter(
+      ({ work, state }) => traitsOf(work.spec).mayMove && state !== 'uploading',
+    );
+    for (const { stop } of movable) stop.abort(new PlannedMove(why));
+    return movable.map(({ work }) => work);
+  }
+
+  #onEvent(event: StoreEvent, store: JobStore): void {
+    if (event.type !== 'applied') return this.#reconcile(store);
+    for (const { work, stop } of this.#keptRunning)
+      if (isSurplusReplica(store, work)) stop.abort(msg('run.attemptReplaced'));
+    for (const change of event.events) {
+      if (!('node' in change) || change.node !== this.#options.self) continue;
+      if (change.type === 'session-opened') this.#reconcile(store);
+      if (change.type === 'attempt-assigned') this.#adopt(store, change.key);
+      if (change.type !== 'attempt-ended') continue;
+      this.#ended.delete(attemptId(change.key));
+      this.#running.get(attemptId(change.key))?.stop.abort(`it is ${change.state} in the log`);
+    }
+  }
+
+  #reconcile(store: JobStore): void {
+    const { self } = this.#options;
+    for (const { work, stop, ...running } of this.#running.values()) {
+      if (running.store !== store) continue;
+      if (!isAttemptOpen(store, work.key)) stop.abort('it is no longer assigned to this machine');
+      else if (running.state !== 'uploading' && lacksLease(store, work)) stop.abort(leaseLost);
+      else if (isSurplusReplica(store, work)) stop.abort(msg('run.attemptReplaced'));
+      else if (running.state === 'fetching' && mayBeInterrupted(store, work)) stop.abort(callerAway);
+    }
+    for (const [name, ended] of this.#ended)
+      if (ended.store === store && !isAttemptOpen(store, ended.key)) this.#ended.delete(name);
+    if (store.session === null) return;
+    this.#sessions.add(store.session);
+    if (store.writer === null || store.state.sessions.get(store.session) === null) return;
+    for (const attempt of store.state.tasks.openOn(self)) {
+      const running = this.#running.get(attemptId(attempt.key));
+      if (running === undefined) this.#adopt(store, attempt.key);
+      else if (attempt.state === 'unknown' || (running.state !== 'fetching' && stageOf(running) > stageOf(attempt)))
+        this.#reporterFor(store).progressed(attempt.key, running.state);
+    }
+  }
+
+  /** Starts an attempt that is not running here, or reports to its log why it cannot start. */
+  #adopt(store: JobStore, key: AttemptKey): void {
+    const { stores, self } = this.#options;
+    const [job, task] = [store.state.tasks.job(key.job), store.state.tasks.task(key.job, key.index)];
+    const attempt = findAttemptByKey(task, key);
+    if (job === null || task === null || attempt?.endedAt !== null || store.session === null) return;
+    if (this.#running.has(attemptId(key)) || this.#ended.has(attemptId(key))) return;
+    const decline = (outcome: AttemptOutcome): void => this.#report(store, key, { outcome, outputs: null });
+    if (!this.#sessions.has(attempt.session)) return decline({ type: 'lost' });
+    const { submitter, spec, taskCount, manifest, signature } = job;
+    const work = { key, session: attempt.session, submitter, spec, taskCount, manifest, signature, round: task.round };
+    if (stores.of(job.id) !== store) return decline({ type: 'rejected', reason: english(msg('run.jobNumberReused')) });
+    // An attempt that was unreachable no longer counts towards `atOnce`, so another may have taken its place.
+    if (lacksLease(store, work) || (traitsOf(spec).isExclusive && attempt.state === 'unknown'))
+      return decline({ type: 'returned', reason: english(leaseLost) });
+    if (mayBeInterrupted(store, work)) return decline({ type: 'returned', reason: english(callerAway) });
+    const isRival = (other: Attempt): boolean =>
+      other !== attempt &&
+      isOpen(other) &&
+      (other.node === self || (attempt.state === 'unknown' && other.state !== 'unknown'));
+    if (attempt.startedAt !== null || task.attempts.some(isRival))
+      return decline({ type: 'returned', reason: english(msg('run.attemptReplaced')) });
+    if (attempt.state === 'unknown') this.#reporterFor(store).progressed(key, 'fetching');
+    const done = this.#run({ work, store, stop: new AbortController(), state: 'fetching' });
+    this.#unfinished.add(done);
+    void done.then(() => this.#unfinished.delete(done));
+  }
+
+  async #run(running: RunningAttempt): Promise<void> {
+    const { work, store, stop } = running;
+    const { key, spec } = work;
+    const reports = this.#reporterFor(store);
+    this.#running.set(attemptId(key), running);
+    if (traitsOf(spec).isService) this.#keptRunning.add(running);
+    const { clock } = this.#options;
+    const since: Partial<Record<AttemptProgress['state'], number>> = {};
+    const end = await this.#options.run({
+      work,
+      stop,
+      isLegacy: isLegacyLog(store.state),
+      isLeased: traitsOf(spec).isLeased,
+      progressed: (state) => {
+        running.state = state;
+        since[state] ??= clock.now();
+        if (isAttemptOpen(store, key)) reports.progressed(key, state);
+      },
+    });
+    this.#running.delete(attemptId(key));
+    this.#keptRunning.delete(running);
+    const ranMs =
+      since.running === undefined || store.state.levels.level < level35
+        ? undefined
+        : Math.max(0, Math.round((since.uploading ?? clock.now()) - since.running));
+    this.#report(store, key, { ...end, outcome: refineOutcome(end.outcome, running) }, ranMs);
+    await this.#options.cleanUp(work, end);
+  }
+
+  #report(store: JobStore, key: AttemptKey, { outputs, ...end }: AttemptEnd, ranMs?: number): void {
+    const outcome = isLegacyLog(store.state) ? legacyOutcome(end.outcome) : end.outcome;
+    if (outcome === null || !isAttemptOpen(store, key)) return;
+    this.#ended.set(attemptId(key), { key, store });
+    this.#reporterFor(store).finished(
+      { ...key, outcome, outputs, ranMs },
+      outcome.type === 'exited' && this.#running.size === 0,
+    );
+  }
+
+  #reporterFor(store: JobStore): AttemptReporter {
+    const { clock, logger, queued } = this.#options;
+    const reports =
+      this.#reports.get(store) ??
+      new AttemptReporter({
+        clock,
+        logger,
+        session: () => store.session,
+        propose: (command) => store.propose(command, { timeoutMs: noTimeoutMs }),
+        live: (key) => isAttemptOpen(store, key),
+        next: queued,
+        hasWaiting: (job) => (store.state.tasks.job(job)?.counts.waiting ?? 0) > 0,
+      });
+    this.#reports.set(store, reports);
+    return reports;
+  }
+}
+
+const attemptId = ({ job, index, token }: AttemptKey): string => `${job}.${index}#${token}`;
+
+const lacksLease = (store: JobStore, { spec, session }: AttemptWork): boolean =>
+  traitsOf(spec).isExclusive && !store.holdsLease(session);
+
+/** Two attempts of a kept-running task meet when a lost machine returns. Neither would ever finish, so the older stops. */
+function isSurplusReplica({ state }: JobStore, { key, spec }: AttemptWork): boolean {
+  const task = traitsOf(spec).isService ? state.tasks.task(key.job, key.index) : null;
+  const own = findAttemptByKey(task, key)?.number ?? Infinity;
+  return task?.attempts.some((other) => other.state === 'running' && other.number > own) === true;
+}
+
+/** Whether a `skein run` could have been interrupted without this machine being notified. */
+const mayBeInterrupted = ({ state, owner, writer }: JobStore, { key }: AttemptWork): boolean =>
+  state.tasks.job(key.job)?.attended === true && (writer === null || (owner !== null && writer !== owner));
+
+/**
+ * Adds what only the supervisor knows: whether the process ever started, and whether the task is to blame for being
+ * stopped.
+ */
+function refineOutcome(outcome: AttemptOutcome, { state, stop, work }: RunningAttempt): AttemptOutcome {
+  // A rejection would exclude this machine from the job even after its pause.
+  if (outcome.type === 'rejected' && outcome.reason === english(msg('run.ownerRunsNothing')))
+    return { type: 'returned', reason: english(msg('machine.handedBack')) };
+  const isOnce = !traitsOf(work.spec).mayRepeat;
+  if (outcome.type !== 'broken' || (isOnce && state !== 'fetching')) return outcome;
+  if (
+    (stop.signal.reason instanceof PlannedMove && outcome.retryable) ||
+    english([leaseLost, callerAway, msg('run.attemptReplaced')]).includes(String(stop.signal.reason))
+  )
+    return { type: 'returned', reason: outcome.reason };
+  return isOnce ? { ...outcome, unstarted: true } : outcome;
+}
+
+export const isAttemptOpen = ({ state }: Pick<JobStore, 'state'>, key: AttemptKey): boolean =>
+  findAttemptByKey(state.tasks.task(key.job, key.index), key)?.endedAt === null;

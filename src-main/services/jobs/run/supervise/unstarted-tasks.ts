@@ -1,0 +1,100 @@
+import type { JobId, NodeId } from '../../../../../shared/domain/ids.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { Instant } from '../../../../core/machine/time.ts';
+import type { AttemptKey } from '../../../../core/tasks/commands.ts';
+import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import { hasLostTurn, planMoves } from '../../../../core/tasks/task-moves.ts';
+import type { Clock } from '../../../../ports/clock.ts';
+import { EarliestTimer } from '../../../common/earliest-timer.ts';
+import type { SchedulingView } from '../../assign/scheduling-view.ts';
+import { mayHandBackLegacy } from '../../log/legacy-jobs.ts';
+import type { SupervisedAttempt } from './attempt-supervisor.ts';
+import { PlannedMove } from '../attempt/planned-move.ts';
+
+/** Until a task has been here this long, little more is known than when it was assigned. */
+const settleMs = 1_000;
+const pollMs = 200;
+
+interface UnstartedTasksOptions {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly view: Pick<SchedulingView, 'placement' | 'startableTasks'>;
+  /** The slots of this machine in which no process runs. */
+  readonly freeSlots: () => number;
+}
+
+type Attempt = Pick<SupervisedAttempt, 'work' | 'stop' | 'isLegacy'>;
+
+/** The attempts on this machine that wait for their inputs or for a slot. Hands back those that are better off elsewhere. */
+export class UnstartedTasks {
+  readonly #options: UnstartedTasksOptions;
+  /** In the order of their arrival. */
+  readonly #since = new Map<Attempt, Instant>();
+  readonly #timer: EarliestTimer;
+
+  constructor(options: UnstartedTasksOptions) {
+    this.#options = options;
+    this.#timer = new EarliestTimer(options.clock, () => this.#poll());
+  }
+
+  add(attempt: Attempt): void {
+    this.#since.set(attempt, this.#options.clock.now());
+    this.#timer.within(pollMs);
+  }
+
+  delete(attempt: Attempt): void {
+    this.#since.delete(attempt);
+  }
+
+  /** Whether a slot stands idle until this attempt's inputs have arrived. */
+  isAwaited(attempt: Attempt): boolean {
+    let free = this.#options.freeSlots();
+    for (const other of this.#since.keys()) {
+      free -= other.work.spec.slots;
+      if (free < 0 || other === attempt) break;
+    }
+    return free >= 0;
+  }
+
+  /** Called when the attempt has its inputs and a slot. Aborts it if it should move after all; afterwards it never does. */
+  beforeStart(attempt: Attempt): void {
+    if (traitsOf(attempt.work.spec).mayPrefetch && this.#mayMove(attempt))
+      this.#review(attempt.work.key.job, [attempt], attempt);
+    this.delete(attempt);
+  }
+
+  stop(): void {
+    this.#timer.stop();
+  }
+
+  #mayMove(attempt: Attempt): boolean {
+    if (attempt.isLegacy && !mayHandBackLegacy(attempt.work)) return false;
+    return this.#options.clock.now() - (this.#since.get(attempt) ?? Infinity) >= settleMs;
+  }
+
+  #poll(): void {
+    if (this.#since.size > 0) this.#timer.within(pollMs);
+    const movable = [...this.#since.keys()].filter((attempt) => this.#mayMove(attempt));
+    for (const [job, attempts] of Map.groupBy(movable, ({ work }) => work.key.job)) this.#review(job, attempts);
+  }
+
+  #review(id: JobId, attempts: readonly Attempt[], starting?: Attempt): void {
+    const { self, view } = this.#options;
+    const placement = view.placement();
+    const job = placement.tasks.record(id);
+    if (job === undefined) return;
+    const logged = new Map(placement.tasks.runningOn(self).map((live) => [nameOf(live.key), live]));
+    const moves = planMoves(placement, job, starting && logged.get(nameOf(starting.work.key)));
+    const mustYield = starting === undefined && hasLostTurn(placement, job, self);
+    // Above this index, no other machine could get the task's inputs.
+    const startable = view.startableTasks(job);
+    for (const attempt of attempts) {
+      const live = logged.get(nameOf(attempt.work.key));
+      if (live === undefined || live.key.index >= startable) continue;
+      if (moves.has(live)) attempt.stop.abort(new PlannedMove(msg('run.soonerElsewhere')));
+      else if (mustYield && !this.isAwaited(attempt)) attempt.stop.abort(new PlannedMove(msg('run.lostTurn')));
+    }
+  }
+}
+
+const nameOf = ({ job, index, token }: AttemptKey): string => `${job}.${index}#${token}`;

@@ -1,0 +1,201 @@
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
+import { hasAlternatives } from '../../../../../shared/domain/job-requirements.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { level32, level34, level35, level36 } from '../../../../core/levels/feature-levels.ts';
+import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
+import { checkFeatureLevel } from '../../../../core/node/level-gate.ts';
+import { levelViewOf } from '../../../common/feature-level-view.ts';
+import { resolveMember } from '../../../common/name-resolution.ts';
+import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
+import { checkWebhook } from '../../hooks/job-hooks.ts';
+import { blameMissingDisk } from '../check/missing-disks.ts';
+import { checkOlderWorkers } from '../check/old-worker-compatibility.ts';
+import { withSecretWarnings } from '../check/secret-warnings.ts';
+import { expandResultsPlaceholder } from '../parse/results-placeholder.ts';
+import { inBatches } from '../plan/batches.ts';
+import { withCreatedFiles } from '../plan/created-files.ts';
+import { withDefaultPolicy } from '../plan/default-placement-policy.ts';
+import { expandOnAll, forEachMachine, realignMachines, type EachMachineDependencies } from '../plan/each-machine.ts';
+import { planFirstTaskOnly } from '../plan/first-task-only.ts';
+import { withLongRunningOptions } from '../plan/long-running.ts';
+import { withPackages } from '../plan/package-plan.ts';
+import {
+  plannerOf,
+  withProgramPlan,
+  type HelperJobs,
+  type ProgramPlanningDependencies,
+} from '../plan/program-planning.ts';
+import { withRaceIfPossible } from '../plan/race-option.ts';
+import { checkSplit } from '../plan/split-files.ts';
+import { planSubmission, type SubmissionPlan } from '../plan/submission-plan.ts';
+import { needsFolderPerTask } from '../plan/task-values.ts';
+import { withWorkspace, type WorkspacePlanDependencies } from '../plan/workspace-plan.ts';
+import { withCurrentInputs } from '../reuse/current-inputs.ts';
+import { withoutEarlierResults } from '../reuse/exclude-earlier-results.ts';
+import { gatheredFiles } from '../reuse/gather-results.ts';
+import { withJobDependencies } from '../reuse/job-dependencies.ts';
+import { skipUpToDateTasks, type UpToDateDependencies } from '../reuse/skip-up-to-date.ts';
+import { withStableNames } from '../reuse/stable-names.ts';
+import { findUpstreamSteps } from '../reuse/upstream-steps.ts';
+import type { ClaimedMessages } from '../select/claimed-messages.ts';
+import { findEarlierResults } from '../select/earlier-results.ts';
+import { handedFiles } from '../select/handed-files.ts';
+
+export interface SubmissionPlanDependencies
+  extends UpToDateDependencies, EachMachineDependencies, WorkspacePlanDependencies, ProgramPlanningDependencies {}
+
+/** A submission with all that it implies or refers to. */
+interface Resolved {
+  readonly submission: CheckedSubmission;
+  readonly upstream: Awaited<ReturnType<typeof findUpstreamSteps>>;
+  /** The results of earlier jobs that this one gets. */
+  readonly gathered: Awaited<ReturnType<typeof gatheredFiles>>;
+  readonly packages: PackageRequest | null;
+}
+
+/** Builds the complete plan of a submission. Nothing is stored. Throws a FailureError. */
+export async function planFor(
+  peer: SubmissionPlanDependencies,
+  asked: CheckedSubmission,
+  messages: ClaimedMessages | null,
+  helperJobs?: HelperJobs,
+): Promise<SubmissionPlan> {
+  const resolved = await resolveSubmission(peer, asked);
+  const selected = await selectFiles(peer, resolved, messages);
+  const settled = await settleInputs(peer, resolved, selected);
+  const expanded = await expandTasks(peer, resolved, settled, helperJobs);
+  const wanted = await leaveOutTasks(peer, resolved, expanded);
+  const plan = await finishPlan(peer, resolved, wanted);
+  checkFeatureLevels(peer, resolved, plan);
+  return withPlacementHints(peer, resolved, plan);
+}
+
+async function resolveSubmission(peer: SubmissionPlanDependencies, asked: CheckedSubmission): Promise<Resolved> {
+  const local = await peer.jobUploads.resolveSubmission(withImpliedOptions(withLongRunningOptions(asked)));
+  checkSplit(local);
+  checkWebhook(local);
+  const upstream = await findUpstreamSteps(peer, local);
+  const gathered = [...(await gatheredFiles(peer, upstream)), ...handedFiles(local.workflow?.gathered)];
+  const argv = gathered.length === 0 ? local.argv : expandResultsPlaceholder(local, gathered);
+  const submission = withDefaultPolicy(peer, expandOnAll(peer, { ...local, argv }));
+  const packages = await readPackageRequest(submission.with ?? [], asked.cwd);
+  if (packages !== null || submission.download === true)
+    requireLevel(peer, packages !== null ? '--with' : msg('feature.downloadingPrograms'), level35);
+  return { submission, upstream, gathered, packages };
+}
+
+/** One task for each element, with the files as they are on this disk. */
+async function selectFiles(
+  peer: SubmissionPlanDependencies,
+  { submission, gathered, packages }: Resolved,
+  claimedMessages: ClaimedMessages | null,
+): Promise<SubmissionPlan> {
+  const inputs = plannerOf(peer, submission)?.inputsOf?.(submission) ?? submission.inputs;
+  const listed = await planSubmission(
+    { ...submission, inputs },
+    peer.store.statReader,
+    (text) => resolveMember(peer.membership, text),
+    {
+      claimedMessages,
+      gathered,
+      findResults: (files) => findEarlierResults(peer, files, submission),
+      placeholders: peer.programs.placeholders,
+    },
+  ).catch((error: unknown) => blameMissingDisk(peer.ledger, submission, error));
+  // Packages come first: pip adds a set-up and its files, which decide about the workspace.
+  const plan = packages === null ? listed : await withPackages(peer.store, listed, submission, packages);
+  return withWorkspace(peer, await withCreatedFiles(plan, submission, peer.replica.state().levels.level), submission);
+}
+
+/** Puts the results of earlier steps in place, and leaves out the job's own. Names are chosen among the files that remain. */
+async function settleInputs(
+  peer: SubmissionPlanDependencies,
+  resolved: Resolved,
+  plan: SubmissionPlan,
+): Promise<SubmissionPlan> {
+  const { submission } = resolved;
+  const originals = await withoutEarlierResults(peer, await withCurrentInputs(peer, submission, plan, resolved));
+  return (submission.batch ?? 1) > 1 ? originals : withStableNames(peer, originals);
+}
+
+/** Turns one task into several. A program reads the inputs for that, so they must be settled. */
+async function expandTasks(
+  peer: SubmissionPlanDependencies,
+  { submission }: Resolved,
+  plan: SubmissionPlan,
+  helperJobs: HelperJobs | undefined,
+): Promise<SubmissionPlan> {
+  return forEachMachine(peer, submission, await withProgramPlan(peer, plan, submission, helperJobs));
+}
+
+/** Needs all tasks with all their files, to tell which are up to date and to lay out the results as for the whole job. */
+async function leaveOutTasks(
+  peer: SubmissionPlanDependencies,
+  { submission }: Resolved,
+  all: SubmissionPlan,
+): Promise<SubmissionPlan> {
+  const outdated =
+    submission.newOnly === true
+      ? realignMachines(await skipUpToDateTasks(peer, { ...all, isPerTask: needsFolderPerTask(all) }))
+      : all;
+  return submission.firstOnly === true ? planFirstTaskOnly(peer, outdated) : outdated;
+}
+
+/** Batches are formed of the tasks that are left, and only files that are really sent get a warning. */
+const finishPlan = (
+  peer: SubmissionPlanDependencies,
+  { submission }: Resolved,
+  plan: SubmissionPlan,
+): Promise<SubmissionPlan> =>
+  withSecretWarnings(withJobDependencies(peer, submission, inBatches(plan, submission)), submission);
+
+function checkFeatureLevels(peer: SubmissionPlanDependencies, { submission }: Resolved, plan: SubmissionPlan): void {
+  if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', level34);
+  if (plan.long !== undefined) requireLevel(peer, msg('feature.longJob', { max: tasksPerJobMax }), level32);
+  if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, msg('feature.alternatives'), level32);
+  if (plan.items.some((item) => item.named !== undefined))
+    requireLevel(
+      peer,
+      submission.each.type === 'rows'
+        ? msg('feature.rows')
+        : msg('feature.namedPlaceholders', { examples: '{dir}, {noext}' }),
+      level32,
+    );
+  if (plan.spec.needs?.some((need) => /\bvram>/i.test(need)) === true) requireLevel(peer, 'vram', level34);
+  checkOlderWorkers(plan, levelViewOf(peer));
+}
+
+/** A swarm that is too old for these does without them, so they come after the check. */
+function withPlacementHints(
+  peer: SubmissionPlanDependencies,
+  { submission }: Resolved,
+  plan: SubmissionPlan,
+): SubmissionPlan {
+  const { level } = peer.replica.state().levels;
+  const assumedBytes = peer.programs.assumedPeakBytes(submission.uses ?? []);
+  const hints = {
+    ...(submission.repeatable === true && { repeatable: true }),
+    ...(assumedBytes > 0 && { assumedBytes }),
+  };
+  return withRaceIfPossible(level < level36 ? plan : { ...plan, spec: { ...plan.spec, ...hints } }, level);
+}
+
+/** The file of `--stdout` is the last output, and `each-result` runs over files. */
+function withImpliedOptions(submission: CheckedSubmission): CheckedSubmission {
+  const { stdoutTo, outputs, eachResult, workflow, each } = submission;
+  if (eachResult !== undefined && workflow?.each === undefined)
+    throw usageError(msg('submit.eachResultNeedsSteps'), msg('jobFile.seeSubmitHelp'));
+  return {
+    ...submission,
+    outputs: stdoutTo === undefined ? outputs : [...outputs, stdoutTo],
+    each: eachResult === undefined ? each : { type: 'files', globs: ['*'] },
+  };
+}
+
+/** Throws a FailureError that names the machines that still need an update. */
+function requireLevel(peer: SubmissionPlanDependencies, what: Text, level: number): void {
+  const failure = checkFeatureLevel(what, level, levelViewOf(peer));
+  if (failure !== null) throw new FailureError(failure);
+}

@@ -1,0 +1,84 @@
+/** The example of CONTRIBUTING.md: a program that the engine gets to know through the registry alone. */
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { submissionSchema } from '../../shared/contract/tasks.ts';
+import { english } from '../../shared/language/message.ts';
+import { createSkein } from '../../src-main/compose/compose.ts';
+import { reject } from '../../src-main/services/programs/conversion.ts';
+import type { Program } from '../../src-main/services/programs/program.ts';
+
+/** `chapters FILE` counts the lines of a book, and `chapters FILE N RESULT` writes one of them. */
+const executable = `#!/bin/sh
+[ $# = 1 ] && exec wc -l < "$1"
+echo 'step 1 of 4'; until [ -e "$GO" ]; do sleep 0.1; done
+sed -n "$2p" "$1" > "$3"`;
+
+const chapters: Program = {
+  name: 'chapters',
+  installation: { title: 'Chapters' },
+  planner: {
+    async plan(plan, { submitting }) {
+      const [book] = plan.items;
+      const helper = { name: 'Counting', argv: ['chapters', book!.file!.path], uses: ['chapters'], needs: '' };
+      const length = Number((await submitting?.runHelperJob({ ...helper, shared: [], items: plan.items })) ?? 1);
+      const items = Array.from({ length }, (_, index) => ({ ...book!, index, named: { chapter: String(index + 1) } }));
+      return { ...plan, items };
+    },
+  },
+  progress({ end }) {
+    const [, step, steps] = /step (\d+) of (\d+)/.exec(end) ?? [];
+    return step === undefined ? null : (100 * Number(step)) / Number(steps);
+  },
+  async verify({ run, locate, result }) {
+    await run();
+    if ((await readFile(await locate(result), 'utf8')).trim() === '') reject('the chapter is empty');
+  },
+};
+
+it('an added program plans its tasks with a helper job, shows their progress and verifies their results', async () => {
+  const root = await mkdtemp(join(tmpdir(), 'skein-program-'));
+  const [cwd, go, bin] = [join(root, 'work'), join(root, 'go'), join(root, 'bin')];
+  vi.stubEnv('PATH', `${bin}${delimiter}${process.env['PATH']}`);
+  await Promise.all([mkdir(cwd), mkdir(bin)]);
+  await writeFile(join(bin, 'chapters'), executable, { mode: 0o755 });
+  await writeFile(join(cwd, 'book.txt'), 'one\ntwo\n\n');
+  const node = await createSkein({
+    home: join(root, 'home'),
+    listenHost: '127.0.0.1',
+    mdns: false,
+    programs: [chapters],
+  });
+  onTestFinished(async () => {
+    await node.stop();
+    vi.unstubAllEnvs();
+    await rm(root, { recursive: true, force: true });
+  });
+  const call = { signal: new AbortController().signal };
+  const { swarm, tasks } = node.services;
+  await node.start();
+  await swarm.create({ name: 'library' }, call);
+  const submission = submissionSchema.parse({
+    argv: ['chapters', '{file}', '{chapter}', '{chapter}.out'],
+    each: { type: 'files', globs: ['book.txt'] },
+    ...{ cwd, env: { GO: go }, outputs: ['{chapter}.out'], uses: ['chapters[project]'], verify: true },
+  });
+  const { job, taskCount } = await tasks.submit(submission, call);
+  expect(taskCount).toBe(3);
+
+  const shown = async () =>
+    english((await tasks.show({ selector: String(job), offset: 0, limit: 3 }, call)).view.tasks);
+  const soon = { timeout: 60_000 };
+  await expect.poll(async () => (await shown()).map(({ progress }) => progress?.percent), soon).toContain(25);
+  await writeFile(go, '');
+  await expect
+    .poll(shown, soon)
+    .toMatchObject([
+      { state: 'succeeded' },
+      { state: 'succeeded' },
+      { state: 'failed', reason: expect.stringContaining('is empty') },
+    ]);
+  await expect.poll(() => readdir(cwd), soon).toEqual(['1.out', '2.out', 'book.txt']);
+  expect(await readFile(join(cwd, '2.out'), 'utf8')).toBe('two\n');
+});

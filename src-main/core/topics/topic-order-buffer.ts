@@ -121,17 +121,13 @@ export class TopicOrderBuffer {
     });
   }
 
-  /**
-   * Returns the buffer index of a sender's earliest post among those that timed out, or among all if the buffer is
-   * full; -1 for none.
-   */
+  /** Returns the buffer index of the earliest post of a source that has timed out, or of any if the buffer is full; -1 for none. */
   #overdue(now: Instant): number {
     const isFull = this.#waiting.length > bufferedPostsMax;
-    let found = -1;
-    this.#waiting.forEach(({ post, since }, at) => {
-      if (!isFull && now - since < reorderTimeoutMs) return;
+    let found = this.#waiting.findIndex(({ since }) => isFull || now - since >= reorderTimeoutMs);
+    this.#waiting.forEach(({ post }, at) => {
       const best = this.#waiting[found]?.post;
-      if (best === undefined || (best.source === post.source && post.number < best.number)) found = at;
+      if (best?.source === post.source && post.number < best.number) found = at;
     });
     return found;
   }

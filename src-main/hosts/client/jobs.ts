@@ -5,13 +5,14 @@ import { assert } from '../../../shared/assert.ts';
 import { submitJob } from '../../../shared/contract/submit-job.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
+import { decodeOutput } from '../../windows/code-page.ts';
 import { isDelivering, isOver, selectedState } from '../cli/job-outcome.ts';
+import { Cancellation } from '../operations/cancellation.ts';
+import { createResumingLink } from '../operations/resuming-link.ts';
 import type { Cancellable, Contract, Failure, Job, Task } from './contract.ts';
 import { failureOfError, framesOf, retryIdempotent, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { Skein, SubmittedJob, TaskResult } from './skein.ts';
-import { decodeOutput } from '../../windows/code-page.ts';
-import { createResumingLink } from '../operations/resuming-link.ts';
 
 /** The number of tasks watched in one subscription. */
 const tasksPerPage = 100;
@@ -63,10 +64,19 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
     id,
     warnings: warnings ?? [],
     follow,
-    async done(options) {
+    async done({ signal, waitMs } = {}) {
+      const waiting = new Cancellation(link.withCloseSignal(signal));
+      waiting.abortAfter(
+        waitMs,
+        () => new SkeinError({ code: 'timed-out', message: `job ${id} has not finished in time` }),
+      );
       let latest: Job | null = null;
-      for await (const job of follow(options)) latest = job;
-      link.withCloseSignal(options?.signal).throwIfAborted();
+      try {
+        for await (const job of follow(waiting)) latest = job;
+      } finally {
+        waiting.detach();
+      }
+      waiting.signal.throwIfAborted();
       assert(latest !== null, 'a job is shown at least once');
       if (latest.state === 'succeeded') checkDelivery(latest);
       return latest;

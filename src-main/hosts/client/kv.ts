@@ -32,7 +32,11 @@ export function createKvMethods(
       return answer?.type === 'deleted' && answer.previous > 0;
     },
     watch: (key, { signal } = {}) => watch(link, key, link.withCloseSignal(signal)),
-    changes: ({ signal, ...range } = {}) => changes(api, range, link.withCloseSignal(signal)),
+    changes(options = {}) {
+      if (typeof options !== 'object') throw new TypeError('changes() takes options, such as { prefix }');
+      const { signal, ...range } = options;
+      return changes(api, range, link.withCloseSignal(signal));
+    },
   };
 }
 

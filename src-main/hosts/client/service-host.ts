@@ -38,9 +38,20 @@ export async function offerService(
     await socket.close();
     throw error;
   }
-  const ended = drain(registration).catch(onError);
+  const registered = drain(registration);
+  let isAwaited = false;
+  const ended = registered.catch((error: unknown) => {
+    if (isAwaited) return;
+    onError(error);
+    // A server that has nothing else to do would now exit as if all were well.
+    if (onError === writeError) process.exitCode ??= 1;
+  });
   void ended.then(() => socket.close());
   return {
+    wait() {
+      isAwaited = true;
+      return registered;
+    },
     async close() {
       closing.abort();
       await ended;

@@ -54,8 +54,8 @@ export interface HeldLock {
  */
 export type LockOptions = Cancellable & Omit<Parameters<Contract['locks']['hold']>[0], 'name'>;
 
-export interface BarrierOptions extends Cancellable {
-  /** Fails with `timed-out` unless all participants have finished within this many milliseconds. */
+export interface WaitOptions extends Cancellable {
+  /** Fails with `timed-out` after this many milliseconds. */
   readonly waitMs?: number | undefined;
 }
 
@@ -97,7 +97,7 @@ export interface SubmittedJob {
    * Waits until the job has finished and its result files are delivered. A failed task does not throw; it sets the
    * job's `state` to `failed`. Throws if the results of a successful job cannot be written.
    */
-  done(options?: Cancellable): Promise<Job>;
+  done(options?: WaitOptions): Promise<Job>;
   /** Yields the task results in task order, each as soon as that task has finished and its files are delivered. */
   results(options?: Cancellable): AsyncIterable<TaskResult>;
   cancel(reason?: string): Promise<void>;
@@ -183,6 +183,11 @@ export interface OfferOptions extends OfferFields {
 }
 
 export interface Offer {
+  /**
+   * Resolves when the offer is closed, and rejects if it fails, as when this machine leaves the swarm. Without this or
+   * `onError`, such a failure sets the process's exit code.
+   */
+  wait(): Promise<void>;
   /** Unregisters the service. Calls in progress are aborted. */
   close(): Promise<void>;
 }
@@ -236,7 +241,7 @@ export interface Skein {
     name: string,
     parties: number,
     work: () => Result | PromiseLike<Result>,
-    options?: BarrierOptions,
+    options?: WaitOptions,
   ): Promise<Result>;
 
   /** Submits a job that runs a command in the swarm: once, or once per file or line. Resolves when the job is accepted. */

@@ -51,7 +51,7 @@ export function nextWrite(self: Participant, state: BarrierState, isLeaving: boo
   const { place, arrived, openedAt } = state;
   const keys = barrierKeys(self, state.round);
   const key = `${place === 'away' || place === 'back' ? keys.back : keys.inside}${self.participant}`;
-  const enter = { type: 'put', key, value: '', withSession: true } as const;
+  const enter = { type: 'put', key, value: String(self.parties), withSession: true } as const;
   // Whoever finds the barrier open and empty closes it, so the last participant need not survive.
   if (openedAt !== 0 && arrived === 0) return write({ type: 'delete', key: keys.open }, has(keys.open, openedAt));
   if (place === 'away') return write(enter, has(key, 0));

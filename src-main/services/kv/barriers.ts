@@ -1,6 +1,7 @@
 import type { BarrierState } from '../../../shared/contract/barrier.ts';
-import { isOutage, toFailure } from '../../../shared/domain/failure.ts';
+import { fail, FailureError, isOutage, toFailure } from '../../../shared/domain/failure.ts';
 import { kvKey, nodeId, slot, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { revisionOf } from '../../core/kv/records.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
@@ -68,6 +69,11 @@ async function currentState({ holder }: BarrierOptions, self: Participant, signa
   const keys = barrierKeys(self);
   const arrived = kv.count(prefixRange(keys.inside));
   const openedAt = kv.get(kvKey(keys.open))?.revision ?? 0;
+  const [first] = openedAt === 0 ? kv.list(prefixRange(keys.inside), 1) : [];
+  if (first?.value && first.value !== String(self.parties))
+    throw new FailureError(
+      fail('precondition-failed', msg('coordination.otherParties', { name: self.name, parties: first.value })).failure,
+    );
   const state = { through: peer.replica.status().applied, arrived, openedAt, away: [] };
   return kv.get(kvKey(`${keys.inside}${self.participant}`)) === null
     ? { ...state, place: 'outside', round: 0, unfinished: 0 }

@@ -264,6 +264,8 @@ export class Topics {
     if (this.#bufferedPosts !== null) return void this.#bufferedPosts.push({ topic: name, post });
     if (post.source === source) return;
     const { feed } = this.#topic(name);
+    // The source may have begun while this machine was away, so its earlier posts are fetched first.
+    feed.trackSource(post.source);
     this.#deliver(name, feed.accept(post, this.#options.clock.now()));
     if (feed.isWaiting && !this.#isPollingFast) this.#schedulePoll(reviewMs);
   }

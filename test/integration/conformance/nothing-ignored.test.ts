@@ -120,3 +120,9 @@ it('skein run goes on after a restart, and prints nothing twice', async () => {
   await sh('touch go');
   expect(await output).toBe('1\n2');
 });
+
+it('logs --follow goes on with the next attempt', async () => {
+  const { cwd, sh } = await folder();
+  const task = `echo $SKEIN_ATTEMPT; until [ -s "${cwd}/out" ]; do sleep 0.1; done; [ $SKEIN_ATTEMPT = 2 ]`;
+  expect(await sh(`skein logs -f $(skein submit --retries 1 -- sh -c '${task}') > out; cat out`)).toBe('1\n2');
+});

@@ -42,6 +42,7 @@ describe('skein lock barrier', () => {
     const replica = await start();
     const first = meet(2, 'process.exit(3)', '--timeout', '30d');
     await expect.poll(() => first.err(), { timeout: 10_000 }).toContain('1 of 2 have arrived');
+    expect((await meet(3, '').result).code).toBe(6);
     const second = meet(2, 'process.exit(0)');
     expect([(await first.result).code, (await second.result).code]).toEqual([3, 0]);
     expect(replica.state().kv.size).toBe(0);

@@ -15,6 +15,7 @@ import {
   readTaskStatus,
   type StatusSources,
 } from '../../../src-main/services/jobs/views/status-facts.ts';
+import { testPrograms } from '../../programs-registry.ts';
 import { Log } from '../core/state-machine/harness.ts';
 import { ManualClock } from './fakes.ts';
 
@@ -63,6 +64,7 @@ function createScene() {
   const viewer = member('chloe' as NodeId);
   const peer = {
     taskActivities: viewer,
+    programs: testPrograms,
     replica: { state: () => log.state, status: () => ({ coordinator: null }) },
     membership: { member: () => ({ name: 'boris' }), isMember: () => true },
     hints: {

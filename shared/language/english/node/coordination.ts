@@ -56,4 +56,6 @@ export const coordination = {
   'lock.noCoordinator': 'no coordinator is reachable, so the holder may have changed',
   'lock.lastFree': 'nobody held it when last seen',
   'lock.lastHeld': 'it was last held by {who}',
+  'coordination.otherParties':
+    'The barrier {name} is waiting for {parties} participants. All must give the same number.',
 } as const;

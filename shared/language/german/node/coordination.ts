@@ -61,4 +61,6 @@ export const coordination: Record<keyof typeof english, string> = {
   'lock.noCoordinator': 'kein Koordinator ist erreichbar, darum kann der Inhaber gewechselt haben',
   'lock.lastFree': 'zuletzt hielt sie niemand',
   'lock.lastHeld': 'zuletzt gehalten von <t>{who}</t>',
+  'coordination.otherParties':
+    'Die Barriere {name} wartet auf {parties} Teilnehmer. Alle müssen dieselbe Zahl angeben.',
 };

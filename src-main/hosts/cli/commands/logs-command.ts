@@ -1,16 +1,17 @@
 import type { Command } from 'commander';
-import type { Task } from '../../../../shared/contract/tasks.ts';
-import type { TaskState } from '../../../../shared/domain/task.ts';
+import type { JobDetail, Task } from '../../../../shared/contract/tasks.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { finalTaskStates, type TaskState } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { writeAndFlush, usage, type CliContext } from '../cli-context.ts';
+import { OutputTranscoder } from '../../../windows/code-page.ts';
+import { usage, writeAndFlush, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodeOf, exitCodes } from '../exit-codes.ts';
-import { selectsOneTask } from '../job-outcome.ts';
-import { outputRetentionHelp, describeMissingOutput, followLog, readLog } from '../task-output-reader.ts';
-import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
-import { withWaitNotice } from '../wait-notice.ts';
-import { OutputTranscoder } from '../../../windows/code-page.ts';
+import { isOver, selectsOneTask } from '../job-outcome.ts';
 import { listTasks } from '../job-tasks.ts';
+import { describeMissingOutput, followLog, outputRetentionHelp, readLog } from '../task-output-reader.ts';
+import { waitForJob } from '../wait-for-job.ts';
+import { withWaitNotice } from '../wait-notice.ts';
 
 const failedStates: ReadonlySet<TaskState> = new Set(['failed', 'timed-out', 'lost']);
 const newline = 0x0a;
@@ -46,7 +47,7 @@ async function logs(context: CliContext, flags: LogFlags, selector: string): Pro
     if (flags.failed === true && !failedStates.has(task.state)) continue;
     const number = attempt ?? task.attempts.at(-1)?.number;
     // With several tasks, one unreachable machine must not hide the output of the others.
-    if (isOnlyOne) await printLog(context, flags, { task, attempt: number, mark: '' });
+    if (isOnlyOne) await printAttempts(context, flags, { task, attempt: number, mark: '' });
     else code = (await printOneOfMany(context, flags, task, number)) ?? code;
   }
   return code;
@@ -62,7 +63,11 @@ async function printOneOfMany(
   // Skip tasks that have no such attempt, for example because they never ran.
   if (!task.attempts.some(({ number }) => number === attempt) && flags.follow !== true) return null;
   try {
-    await printLog(context, flags, { task, attempt, mark: flags.raw === true ? '' : `${task.job}.${task.index}: ` });
+    await printAttempts(context, flags, {
+      task,
+      attempt,
+      mark: flags.raw === true ? '' : `${task.job}.${task.index}: `,
+    });
     return null;
   } catch (error) {
     const failure = context.failureOf(error);
@@ -76,6 +81,27 @@ interface LogSource {
   readonly attempt: number | undefined;
   /** The prefix of each output line. */
   readonly mark: string;
+}
+
+/** A task that is followed may be tried again, as after a restart of its machine. */
+async function printAttempts(context: CliContext, flags: LogFlags, source: LogSource): Promise<void> {
+  const selector = `${source.task.job}.${source.task.index}`;
+  await printLog(context, flags, source);
+  if (flags.follow !== true || flags.attempt !== undefined || finalTaskStates.has(source.task.state)) return;
+  const nextOf = ({ tasks: [task] }: JobDetail) =>
+    task?.attempts.find(
+      ({ number, startedAt, exitCode }) => number > (source.attempt ?? 1) && (startedAt ?? exitCode) !== null,
+    );
+  const detail = await waitForJob(
+    context,
+    selector,
+    null,
+    (latest) => isOver(latest, true) || nextOf(latest) !== undefined,
+  );
+  const next = nextOf(detail);
+  if (next === undefined) return;
+  context.note(`${source.mark}Attempt ${next.number}, on ${next.node.name}.`);
+  return printAttempts(context, flags, { ...source, attempt: next.number });
 }
 
 async function printLog(context: CliContext, flags: LogFlags, { task, attempt, mark }: LogSource): Promise<void> {

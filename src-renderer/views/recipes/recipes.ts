@@ -1,7 +1,7 @@
-import { formatNameList } from '../../../shared/domain/format-name-list.ts';
+import { countByExtension } from '../../../shared/domain/count-by-extension.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { SavedJob, TemplateField } from '../../../shared/contract/job-files.ts';
-import { recipeTranslation, translated } from '../../../shared/language/i18n.ts';
+import { recipeTranslation } from '../../../shared/language/i18n.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
 
@@ -59,9 +59,7 @@ export function matchRecipes(jobs: readonly SavedJob[], files: readonly string[]
 /** A short list of the dropped files that a recipe does not take. */
 export function skippedFiles(dropped: readonly string[], taken: readonly string[]): string {
   const known = new Set(taken);
-  return translated(
-    formatNameList(dropped.filter((file) => !known.has(file)).map((file) => file.replace(/.*[\\/]/, ''))),
-  );
+  return countByExtension(dropped.filter((file) => !known.has(file)).map((file) => file.replace(/.*[\\/]/, '')));
 }
 
 /** The fields that a recipe's card shows: required ones first. The others are in its full form. */

@@ -21,14 +21,20 @@ const sh = (script: string) => run(['bash', '-ec', `ff() { ffmpeg -nostdin -v er
 
 async function remarksOf(source: string, result: string, codec = 'h264'): Promise<string> {
   const remarks: string[] = [];
-  const options = result.endsWith('mp4') ? `-metadata skein_fit= -c:v ${codec} -c:s mov_text` : '-vn';
+  const options = result.endsWith('mp4')
+    ? `-metadata skein_fit= -vsync passthrough -c:v ${codec} -c:s mov_text`
+    : '-vn';
   const argv = (
-    result.endsWith('webp') ? `convert ${source} ${result}` : `ffmpeg -y -i ${source} ${options} ${result}`
+    result.endsWith('webp')
+      ? `convert ${source} ${result}`
+      : result.endsWith('pdf')
+        ? `ocrmypdf -l eng --skip-text ${source} ${result}`
+        : `ffmpeg -y -i ${source} ${options} ${result}`
   ).split(' ');
   await testPrograms.get(argv[0] ?? '')?.verify?.({
     ...{ source, result, isPiece: false, damaged: reject },
     locate: (path) => Promise.resolve(join(cwd, path)),
-    addFile: () => expect.unreachable(),
+    addFile: (extension, bytes) => writeFile(join(cwd, `added.${extension}`), bytes).then(() => `added.${extension}`),
     probe: (command) => Promise.resolve(run(command)),
     versionOf: () => Promise.resolve('5.1'),
     run: async (adapt) => run((await adapt?.(argv)) ?? argv).stderr,
@@ -56,6 +62,48 @@ describe.skipIf(process.platform !== 'linux' || !isUsable('ffmpeg') || !isUsable
       -c:a pcm_s16le a.avi a.mkv a.m2v -g 9 -movflags frag_keyframe+empty_moov a.mp4 -t 0.1 -f apng a.png -frames 1 a.jpg`);
       return () => rm(cwd, { recursive: true });
     }, 60_000);
+
+    it('converts the moving track of a motion photo', async () => {
+      sh(`ff -i a.mkv -f lavfi -i testsrc2=s=256x192:r=2:d=1 -map 0:v -map 1 -disposition default motion.mp4`);
+      expect(await remarksOf('motion.mp4', 'out.mp4')).toMatch(/^[^\n]*further video track[^\n]*$/);
+      expect(sh('ffprobe -v error -show_entries stream=nb_frames -of csv=p=0 out.mp4').stdout).toBe('100\n');
+    });
+
+    it.each([
+      [
+        'missing references',
+        `-c:v libx265 -an h.mov; ff -i h.mov -c copy -bsf:v 'noise=drop=eq(n\\,1)'`,
+        /grey or smeared/,
+      ],
+      ['holes in the sound', `-c:v copy -c:a aac -bsf:a 'noise=drop=between(n\\,40\\,130)'`, /2\.1 seconds of sound/],
+      [
+        'a last frame that is held',
+        `-an -bf 0 w.mov; ff -i w.mov -c copy -bsf:v 'setts=duration=if(eq(N\\,99)\\,150*DURATION\\,DURATION)'`,
+        /for 4 seconds, .* for 10/,
+      ],
+      ['nothing about a trimmed file', `whole.mov; ff -y -ss 1.5 -i whole.mov -c copy`, /^$/],
+    ])('names %s', async (_, options, notice) => {
+      sh(`rm -f odd.mov; ff -i a.mkv ${options} odd.mov`);
+      expect(await remarksOf('odd.mov', 'out.mp4')).toMatch(notice);
+    });
+
+    it('keeps XMP in a WebP file, where readers find it', async () => {
+      sh(
+        `echo '<x:xmpmeta><rdf:RDF><a xmp:Rating="5"/></rdf:RDF></x:xmpmeta>' > a.xmp; convert a.jpg -profile a.xmp stars.jpg`,
+      );
+      expect(await remarksOf('stars.jpg', 'out.webp')).toBe('');
+      const webp = await readFile(join(cwd, 'out.webp'));
+      expect([webp.includes('XMP '), webp[20]! & 4]).toEqual([true, 4]);
+    });
+
+    it.skipIf(!isUsable('ocrmypdf'))('recognises a page that has a stamp', async () => {
+      sh(`convert -density 200 -pointsize 14 'label:Electricity bill' -gravity north -extent 900x400 -alpha off -depth 8 page.png
+      /usr/bin/python3 -m img2pdf page.png -o page.pdf
+      gs -q -sDEVICE=pdfwrite -o stamp.pdf -c '/Helvetica 30 selectfont 9 9 moveto (Received) show showpage'
+      qpdf page.pdf --overlay stamp.pdf -- stamped.pdf`);
+      expect(await remarksOf('stamped.pdf', 'out.pdf')).toBe('');
+      expect(sh('pdftotext out.pdf -').stdout).toContain('Electricity bill');
+    });
 
     it.each(['a.mts', 'a.m2ts', 'a.mpg', 'a.vob', 'a.avi', 'a.mp4'])(
       'tells lost parts of %s from silence and padding',

@@ -37,7 +37,7 @@ function textsIn(source: ts.SourceFile): readonly string[] {
   const texts: string[] = [];
   const visit = (node: ts.Node): void => {
     if (ts.isImportDeclaration(node) || (ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node))) return;
-    if (ts.isPropertyAssignment(node) && /^(help|flag)$/.test(node.name.getText(source))) return;
+    if (ts.isPropertyAssignment(node) && /^(help|flag|installation)$/.test(node.name.getText(source))) return;
     if (ts.isCallExpression(node) || ts.isNewExpression(node)) {
       const name = `${ts.isNewExpression(node) ? 'new ' : ''}${node.expression.getText(source)}`;
       if (nonUiCalls.test(name)) return;

@@ -1,8 +1,8 @@
-import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { getEventListeners } from 'node:events';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId, nodeId, sessionId, type ContentHash, type NodeId } from '../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../shared/domain/task.ts';
 import { english } from '../../../shared/language/message.ts';
@@ -12,41 +12,42 @@ import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { AttemptKey } from '../../../src-main/core/tasks/commands.ts';
 import { concurrentResultUploadsMax } from '../../../src-main/formats/job-requests.ts';
+import { serializeEntries, stagedFile } from '../../../src-main/formats/staged-entries.ts';
 import { makeTemporaryFolder } from '../../../src-main/os/own-folders.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import type { ByteStream } from '../../../src-main/ports/streams.ts';
-import { pruneAttemptFolders } from '../../../src-main/services/files/task-folders/attempt-folder-retention.ts';
-import { attemptFolder } from '../../../src-main/services/files/task-folders/attempt-folder.ts';
 import type { AttemptWork } from '../../../src-main/services/common/attempt-work.ts';
+import { openLedger } from '../../../src-main/services/files/ledger/ledger.ts';
+import { encodeManifest, readOutputList } from '../../../src-main/services/files/manifests/manifest-codec.ts';
+import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
+import { ResultDelivery } from '../../../src-main/services/files/results/result-delivery.ts';
 import {
   ResultDownloader,
   type ResultDownloaderOptions,
 } from '../../../src-main/services/files/results/result-downloader.ts';
-import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
-import { ResultUploader, recordReceivedResults } from '../../../src-main/services/files/results/result-uploader.ts';
-import { ResultDelivery } from '../../../src-main/services/files/results/result-delivery.ts';
-import { TailStore } from '../../../src-main/services/files/results/tail-store.ts';
+import { remarksMax } from '../../../src-main/services/files/results/result-notices.ts';
+import { recordReceivedResults, ResultUploader } from '../../../src-main/services/files/results/result-uploader.ts';
+import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 import { TailSender } from '../../../src-main/services/files/results/tail-sender.ts';
+import { TailStore } from '../../../src-main/services/files/results/tail-store.ts';
+import { pruneAttemptFolders } from '../../../src-main/services/files/task-folders/attempt-folder-retention.ts';
+import { attemptFolder } from '../../../src-main/services/files/task-folders/attempt-folder.ts';
+import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
 import { OutputReader } from '../../../src-main/services/jobs/output/output-reader.ts';
-import { encodeManifest, readOutputList } from '../../../src-main/services/files/manifests/manifest-codec.ts';
-import { openLedger } from '../../../src-main/services/files/ledger/ledger.ts';
-import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
-import { serializeEntries, stagedFile } from '../../../src-main/formats/staged-entries.ts';
-import { remarksMax, SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 import { failingInEnglish } from '../failing-in-english.ts';
 import {
-  pacing,
   emptyTable,
   LocalReplica,
+  nothingRetained,
+  pacing,
   plainJob,
-  unlimitedDiskSpace,
+  quietTransfers,
   settled,
   silentLogger,
-  quietTransfers,
-  nothingRetained,
+  unlimitedDiskSpace,
 } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
-import { writeMessage, StreamReader } from './raw-messages.ts';
+import { StreamReader, writeMessage } from './raw-messages.ts';
 
 const worker = nodeId('worker');
 const never = new AbortController().signal;
@@ -286,7 +287,7 @@ describe('files between submitter and worker', () => {
     const { manifest } = work;
     await records.write(manifest, { folder: root, perTask: false });
     for (let task = 0; task < 30; task++) await records.recordRemarks(manifest, ['the same', `of ${task}`]);
-    const { remarks = [] } = (await records.read(manifest)) ?? {};
+    const remarks = (await records.read(manifest))?.notices.shown ?? [];
     expect(english(remarks.slice(0, 3))).toEqual(['the same', 'of 0', 'of 1']);
     expect(remarks).toHaveLength(remarksMax);
   });
@@ -321,7 +322,7 @@ describe('files between submitter and worker', () => {
     const outputs = await uploader().deliver(asked, { entries, remarks: ['all is well'] }, theirs.hold(), never);
     expect(outputs).toMatchObject({ fileCount: 1, bytes: 1 });
     expect(await own.has(entries[1]?.hash ?? asked.manifest)).toBe(false);
-    expect(english((await records.read(asked.manifest))?.remarks)).toEqual([
+    expect(english((await records.read(asked.manifest))?.notices.shown)).toEqual([
       `Task ${asked.key.job}.0 returned files that the job did not ask for, which were left out: .profile, .ssh/rc.`,
       'all is well',
     ]);

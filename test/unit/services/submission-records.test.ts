@@ -35,7 +35,7 @@ it('a record lists the outputs of each attempt, despite concurrent writes and af
     expect(history).toMatchObject({ folder: '/out', listsResults: true });
     expect([...(history?.received.names() ?? [])]).toEqual(names);
     expect([...(history?.delivered.names(90) ?? [])]).toEqual(names.slice(90, 100));
-    expect(history?.remarks).toHaveLength(20);
+    expect(history?.notices.shown).toHaveLength(20);
     expect(await each.listOf(manifest, '4#2')).toEqual([entry('4#2 ä\n\u2028.txt')]);
     expect(await each.listOf(manifest, '5#3')).toBe(listed);
     expect(await each.listOf(manifest, '5#1')).toBeNull();

@@ -69,4 +69,6 @@ export const results = {
   'results.gitChangesStay': 'The command made a commit or changed a branch. Changes in .git do not come back.',
   'results.rescued': 'Files that an interrupted run had written are in the folder “{folder}”.',
   'results.unfinishedFolder': 'job {job} (unfinished)',
+  'results.sameNotice': '{count} files ({names}): {notice}',
+  'results.similarNotices': '{count} files ({names}) have a notice like this: {notice}',
 } as const;

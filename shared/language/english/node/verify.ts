@@ -36,4 +36,15 @@ export const verify = {
   'verify.supported': 'Each task must turn one file into one named result, with one of: {programs}.',
   'verify.earlierResults': 'Left out as results of an earlier run: {names}.',
   'verify.nameOneFile': 'To convert one of them again, select only that file.',
+  'verify.missingReferences':
+    'Some frames depend on others that are missing, and may look grey or smeared. Play the result before you delete the original.',
+  'verify.otherLength':
+    'The result plays for {seconds} seconds, and the original for {expected}. Compare them before you delete it.',
+  'verify.lessSound':
+    'The result has {seconds} seconds of sound, although the original states {expected}. Compare them before you delete it.',
+  'verify.fewerFrames':
+    'The result has {frames} of the original’s {expected} frames. Compare them before you delete it.',
+  'verify.sensorData': 'The phone’s sensor data, which players do not show, is not copied.',
+  'verify.xmp': 'stars, people and captions (XMP)',
+  'verify.pagesSkipped': 'These pages already have some text, so no more was recognised on them: {pages}.',
 } as const;

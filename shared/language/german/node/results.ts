@@ -75,4 +75,6 @@ export const results: Record<keyof typeof english, string> = {
     'Der Befehl hat einen Commit erstellt oder einen Branch geändert. Änderungen in .git kommen nicht zurück.',
   'results.rescued': 'Dateien eines unterbrochenen Laufs liegen im Ordner „{folder}“.',
   'results.unfinishedFolder': 'job {job} (unfinished)',
+  'results.sameNotice': '{count} Dateien ({names}): {notice}',
+  'results.similarNotices': '{count} Dateien ({names}) haben einen Hinweis wie diesen: {notice}',
 };

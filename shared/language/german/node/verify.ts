@@ -40,4 +40,15 @@ export const verify: Record<keyof typeof english, string> = {
     'Jede Aufgabe muss aus einer Datei ein benanntes Ergebnis machen, mit einem dieser Programme: {programs}.',
   'verify.earlierResults': 'Als Ergebnisse eines früheren Laufs ausgelassen: {names}.',
   'verify.nameOneFile': 'Um eines davon erneut umzuwandeln, wähle nur diese Datei.',
+  'verify.missingReferences':
+    'Manche Bilder hängen von anderen ab, die fehlen, und können grau oder verschmiert aussehen. Spiele das Ergebnis ab, bevor du das Original löschst.',
+  'verify.otherLength':
+    'Das Ergebnis dauert {seconds} Sekunden, das Original {expected}. Vergleiche beide, bevor du es löschst.',
+  'verify.lessSound':
+    'Das Ergebnis hat {seconds} Sekunden Ton, obwohl das Original {expected} angibt. Vergleiche beide, bevor du es löschst.',
+  'verify.fewerFrames':
+    'Das Ergebnis hat {frames} der {expected} Einzelbilder des Originals. Vergleiche beide, bevor du es löschst.',
+  'verify.sensorData': 'Die Sensordaten des Telefons, die kein Player anzeigt, werden nicht kopiert.',
+  'verify.xmp': 'Sterne, Personen und Bildunterschriften (XMP)',
+  'verify.pagesSkipped': 'Diese Seiten haben schon etwas Text, deshalb wurde auf ihnen kein weiterer erkannt: {pages}.',
 };

@@ -8,7 +8,7 @@ import type { Job, Task } from '../../../core/tasks/job.ts';
 import type { TaskTableView } from '../../../core/tasks/task-table.ts';
 import { mayHaveResults } from './attempt-names.ts';
 import type { DeliveryProblem, OwnJob } from './own-job.ts';
-import { remarksMax } from './submission-records.ts';
+import { remarksMax } from './result-notices.ts';
 
 export interface ResultDeliveryState {
   readonly delivered: number;
@@ -62,7 +62,7 @@ export function describeDelivery(
     pending,
     folder: record?.folder ?? '',
     error,
-    remarks: firstRemarks([...joinFailures(tasks, { id, record }), ...(record?.remarks ?? [])]),
+    remarks: firstRemarks([...joinFailures(tasks, { id, record }), ...(record?.notices.shown ?? [])]),
     ...(deferred.length === 0 ? {} : { deferred: summarizeDeferred(deferred) }),
   };
 }

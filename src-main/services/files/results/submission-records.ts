@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
 import { parseJson } from '../../../../shared/domain/json.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
-import { english, isSameText, storedText, type Text } from '../../../../shared/language/message.ts';
+import { english, storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { AttemptNumberMap } from '../../../core/delivery/attempt-map.ts';
 import type { Job } from '../../../core/tasks/job.ts';
@@ -19,6 +19,7 @@ import { PartStore } from '../manifests/part-store.ts';
 import { downloadsFolder } from '../paths/downloads-folder.ts';
 import { splitFileOf } from '../pieces/file-format.ts';
 import { outputsCollide } from './per-task-folders.ts';
+import { ResultNotices } from './result-notices.ts';
 
 /** A submission record with the events appended since. Updated live as further events are recorded. */
 export interface SubmissionHistory extends SubmissionRecord {
@@ -41,7 +42,7 @@ export interface SubmissionHistory extends SubmissionRecord {
   /** The missing input for which Skein holds the job. */
   readonly absent?: AbsentInput | undefined;
   /** Sentences for the user about where outputs were placed. */
-  readonly remarks: readonly Text[];
+  readonly notices: Pick<ResultNotices, 'shown'>;
   /** Whether the job had ended when the log was last checked. Failed tasks may still be rerun. */
   readonly ended: boolean;
   /** The job's progress when it was last copied into the ledger. */
@@ -72,7 +73,7 @@ interface LiveHistory extends SubmissionRecord {
   readonly joined: Set<string>;
   readonly spilled: Set<string>;
   absent?: AbsentInput | undefined;
-  readonly remarks: Text[];
+  readonly notices: ResultNotices;
   existing?: string | undefined;
   readonly existingAtFirst: string | undefined;
   ownsHold?: boolean;
@@ -85,8 +86,6 @@ const remarkPrefix = 'remark ';
 const publishedPrefix = 'told ';
 const spilledPrefix = 'spilled ';
 const absentPrefix = 'absent ';
-/** The most remarks shown about one job's results. */
-export const remarksMax = 20;
 
 /** One file per submission of this machine, named by its manifest hash: the record, followed by one line per event. */
 export class SubmissionRecords {
@@ -241,15 +240,11 @@ export class SubmissionRecords {
     for (const name of names) published?.add(name);
   }
 
-  /** Records each remark once, up to `remarksMax`: a hundred thousand tasks may all make the same remark. */
   async recordRemarks(manifest: ContentHash, remarks: readonly Text[]): Promise<void> {
     if (remarks.length === 0) return;
-    const recorded = (await this.#historyOf(manifest))?.remarks ?? [];
-    for (const remark of remarks) {
-      if (recorded.some((other) => isSameText(other, remark)) || recorded.length >= remarksMax) continue;
-      recorded.push(remark);
-      await this.#append(manifest, remarkPrefix + JSON.stringify(remark), false);
-    }
+    const notices = (await this.#historyOf(manifest))?.notices ?? new ResultNotices();
+    for (const remark of remarks)
+      if (notices.add(remark)) await this.#append(manifest, remarkPrefix + JSON.stringify(remark), false);
   }
 
   async recordEnded(manifest: ContentHash, ended: boolean): Promise<void> {
@@ -325,7 +320,7 @@ const newHistory = (record: SubmissionRecord): LiveHistory => ({
     published: new Set(),
     joined: new Set(),
     spilled: new Set(),
-    remarks: [],
+    notices: new ResultNotices(),
     existingAtFirst: record.existing,
     ended: false,
   },
@@ -353,7 +348,7 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
     history.waiting.delete(delivered);
   }
   const remark = event.startsWith(remarkPrefix) ? parseJson(event.slice(remarkPrefix.length)) : null;
-  if (typeof remark === 'string') history.remarks.push(storedText(remark));
+  if (typeof remark === 'string') history.notices.add(storedText(remark));
   if (event.startsWith(publishedPrefix))
     for (const name of event.slice(publishedPrefix.length).split(' ')) history.published.add(name);
   if (event.startsWith(spilledPrefix)) history.spilled.add(event.slice(spilledPrefix.length));

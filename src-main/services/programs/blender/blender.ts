@@ -7,12 +7,6 @@ import { planScenes } from './plan-scenes.ts';
 import { isAtOrBelow } from './scene-files.ts';
 import { SceneReader } from './scene-reader.ts';
 
-const macFolders = [
-  '/Applications',
-  '$HOME/Applications',
-  '$HOME/Library/Application Support/Steam/steamapps/common/Blender',
-];
-
 export function createBlenderProgram(runTool: RunTool, clock: Clock): Program {
   const reader = new SceneReader(runTool, clock);
   return {
@@ -24,7 +18,11 @@ export function createBlenderProgram(runTool: RunTool, clock: Clock): Program {
       brew: '--cask blender',
       winget: 'BlenderFoundation.Blender',
       folders: {
-        darwin: macFolders.map((folder) => `${folder}/Blender*.app/Contents/MacOS`),
+        darwin: [
+          '/Applications',
+          '$HOME/Applications',
+          '$HOME/Library/Application Support/Steam/steamapps/common/Blender',
+        ].map((folder) => `${folder}/Blender*.app/Contents/MacOS`),
         win32: ['$ProgramFiles/Blender Foundation/Blender*', '$ProgramFiles(x86)/Steam/steamapps/common/Blender'],
       },
     },

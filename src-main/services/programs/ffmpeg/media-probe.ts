@@ -19,7 +19,7 @@ const mediaSchema = z.object({
     z.object({
       ...{ index: z.int(), codec_type: text, codec_name: text, disposition: z.record(z.string(), z.number()) },
       ...{ width: number, height: number, pix_fmt: text, r_frame_rate: text, sample_rate: text, channels: number },
-      ...{ start_time: text, codec_tag_string: text, field_order: text, duration: text, tags },
+      ...{ start_time: text, codec_tag_string: text, field_order: text, duration: text, nb_frames: text, tags },
       side_data_list: z.optional(z.array(z.object({ rotation: number, side_data_type: text, type: text }))),
     }),
   ),

@@ -17,11 +17,18 @@ const playerTag =
 /** MP4 files get these flags from FFmpeg 5 on. */
 const roleFlag = /^(forced|comment|dub|hearing_impaired|visual_impaired|captions|descriptions)$/;
 
-/** The picture that a player shows: a default track, and of those the largest. */
+/** A motion photo has its stills in a second, larger track, which may also be marked as the default. */
+const stillFramesMax = 10;
+
+/** The picture that a player shows: a track that moves, then a default one, and of those the largest. */
 export function mainPicture({ streams }: Media): Stream | undefined {
+  const frames = (stream: Stream): number => Number(stream.nb_frames ?? tagOf(stream, 'number_of_frames')) || Infinity;
   const rank = ({ disposition, width = 0, height = 0 }: Stream): number =>
     (disposition['default'] ?? 0) * 1e9 + width * height;
-  return streams.filter(isPicture).sort((one, other) => rank(other) - rank(one))[0];
+  const pictures = streams.filter(isPicture);
+  const most = Math.max(...pictures.map(frames));
+  const isStill = (stream: Stream): boolean => frames(stream) < most && frames(stream) <= stillFramesMax;
+  return pictures.filter((stream) => !isStill(stream)).sort((one, other) => rank(other) - rank(one))[0];
 }
 
 /** Returns the output options for everything but the picture's encoding, and what is left out. */
@@ -101,6 +108,9 @@ function lostDetails(stream: Stream, writesRoles: boolean): readonly Text[] {
   ];
 }
 
+/** Every clip of an iPhone or a Pixel has such tracks. */
+const sensorData = msg('verify.sensorData');
+
 /** Names a track that is left out, unless FFmpeg writes its content anew or it has none. */
 export function lostTrack(stream: Stream, { chapters }: Media): readonly Text[] {
   const [type, track] = [stream.codec_type, describe(stream)];
@@ -109,6 +119,7 @@ export function lostTrack(stream: Stream, { chapters }: Media): readonly Text[] 
   if (type === 'subtitle') return [msg('split.lostSubtitles', { track })];
   if (type === 'video' || type === 'attachment') return [msg('split.lostAttachment', { track })];
   const tag = stream.codec_tag_string;
+  if (tag === 'mebx' || tag === 'mett') return [sensorData];
   const isRedundant =
     tag === 'tmcd' || (tag === 'text' && chapters.length > 0) || stream.codec_name === 'dvd_nav_packet';
   return isRedundant ? [] : [msg('split.lostData', { track })];
@@ -118,6 +129,9 @@ export const lossRemarks = (path: string, lost: readonly Text[]): readonly Text[
   describeLosses(lost).map((text) => phrase`${readableName(path)}: ${text}`);
 
 export function describeLosses(lost: readonly Text[]): readonly Text[] {
-  const groups = Map.groupBy(distinctTexts(lost), (_, at) => Math.floor(at / partsPerRemark));
-  return [...groups.values()].map((parts) => msg('split.notInMp4', { parts: joined(parts, ', ') }));
+  const groups = Map.groupBy(distinctTexts(lost.filter((part) => part !== sensorData)), (_, at) =>
+    Math.floor(at / partsPerRemark),
+  );
+  const losses = [...groups.values()].map((parts) => msg('split.notInMp4', { parts: joined(parts, ', ') }));
+  return lost.includes(sensorData) ? [...losses, sensorData] : losses;
 }

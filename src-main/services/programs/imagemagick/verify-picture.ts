@@ -5,6 +5,7 @@ import { checkPixels } from '../checks/lost-pixels.ts';
 import { reject, type Conversion } from '../conversion.ts';
 import { colourOptions } from './picture-colours.ts';
 import { pictureLosses } from './picture-losses.ts';
+import { repairWebpXmp, xmpLosses } from './xmp.ts';
 
 /** The last bytes of a JPEG and a PNG as ImageMagick writes them, by their first. */
 const endings: Readonly<Record<string, string>> = { ffd8: 'ffd9', '8950': '6082' };
@@ -15,9 +16,11 @@ export async function verifyPicture(conversion: Conversion): Promise<void> {
   const options = await colourOptions(conversion, source);
   const log = await conversion.run((argv) => argv.toSpliced(-1, 0, ...options));
   await checkPixels(conversion, log);
-  nameLosses(conversion, await pictureLosses(source, conversion.result));
   await requireWholeResult(conversion);
-  await using result = await openBytes(await conversion.locate(conversion.result));
+  const path = await conversion.locate(conversion.result);
+  await using result = await openBytes(path);
+  await repairWebpXmp(path, result);
+  nameLosses(conversion, [...(await pictureLosses(source, conversion.result)), ...(await xmpLosses(source, result))]);
   const ending = endings[(await result.read(0, 2)).toString('hex')];
   if (ending !== undefined && (await result.tail(2)).toString('hex') !== ending) reject(msg('verify.resultIncomplete'));
 }

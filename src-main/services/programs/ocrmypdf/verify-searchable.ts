@@ -3,6 +3,7 @@ import { checkLog, checkSourceEnd, nameLosses, requireWholeResult } from '../che
 import { checkPixels } from '../checks/lost-pixels.ts';
 import { countPages, requireAllPages } from '../checks/page-count.ts';
 import type { Conversion } from '../conversion.ts';
+import { readStampedPages } from './stamped-pages.ts';
 
 /** Comments and attachments, of which PDF/A allows only some. NaN without qpdf. */
 async function countNotes({ probe }: Conversion, path: string): Promise<number> {
@@ -38,8 +39,12 @@ export async function verifySearchable(conversion: Conversion): Promise<void> {
   }
   const scan = await plainScan(conversion);
   const isSource = (word: string): boolean => [word, `./${word}`].includes(conversion.source);
-  const useCopy = (argv: readonly string[]) => argv.map((word) => (isSource(word) ? scan : word));
-  await checkPixels(conversion, await conversion.run(isSource(scan) ? undefined : useCopy));
+  let command: readonly string[] = [];
+  const log = await conversion.run(
+    (argv) => (command = argv.map((word) => (isSource(word) && !isSource(scan) ? scan : word))),
+  );
+  await checkPixels(conversion, log);
+  await readStampedPages(conversion, command, log);
   await requireWholeResult(conversion);
   const notes = /\.pdf$/i.test(conversion.source) ? await countNotes(conversion, conversion.source) : 0;
   if (notes > 0 && (await countNotes(conversion, conversion.result)) < notes)

@@ -115,7 +115,7 @@ export async function runVerified(
 
 /** The node reads these files outside the sandbox, so no link may lead it out of the folder. */
 async function locate(folder: string, path: string): Promise<string> {
-  const real = await realPath(join(folder, path)).catch(() => null);
+  const real = await realPath(join(folder, path));
   if (
     real !== null &&
     pathWithin((await realPath(folder)) ?? folder, real) !== null &&

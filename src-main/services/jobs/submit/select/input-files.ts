@@ -1,6 +1,8 @@
-import { basename, extname } from 'node:path';
+import { basename } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { countByExtension } from '../../../../../shared/domain/count-by-extension.ts';
 import { toFailure, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
@@ -8,10 +10,9 @@ import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { selectFiles, type FileSelection } from '../../../files/inputs/file-selection.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { InputPatterns } from '../../../files/inputs/input-patterns.ts';
+import { findUnsearchedPaths } from '../../../files/inputs/unsearched-paths.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { inputWarnings } from './input-warnings.ts';
-import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
-import { findUnsearchedPaths } from '../../../files/inputs/unsearched-paths.ts';
 
 export interface InputOptions extends Pick<CheckedSubmission, 'exclude' | 'gitignore'> {
   readonly statReader: FileStatReader;
@@ -88,9 +89,5 @@ async function otherKindsRemarks(
   const skipped = all.entries.flatMap((entry) =>
     entry.type === 'file' && !taken.has(entry.absolute) ? entry.path : [],
   );
-  // One of each kind comes first, so that a hundred sidecar files do not hide a photo.
-  const examples = new Map(skipped.toReversed().map((path) => [extname(path).toLowerCase(), path])).values();
-  return skipped.length === 0
-    ? []
-    : [msg('submit.skippedKinds', { names: formatNameList([...new Set([...examples, ...skipped])]) })];
+  return skipped.length === 0 ? [] : [msg('submit.skippedKinds', { names: countByExtension(skipped) })];
 }

@@ -5,11 +5,15 @@ import type { Conversion } from '../../conversion.ts';
 import { isAudio, isVideo } from '../media-probe.ts';
 import { isFitted } from '../mp4-tracks.ts';
 import { fitVideoCommand } from './fit-video-command.ts';
+import { lengthDifferences } from './length-differences.ts';
 import { countedLengths, findShortTrack, lengthsOf, statedLengths, type MediaLengths } from './media-lengths.ts';
 import { lossesInLog, unusedSound } from './media-losses.ts';
 
 const lostPicture =
   /corrupt decoded frame|concealing \d+ DC|error while decoding MB|Invalid NAL unit size|cu_qp_delta \S+ is outside the valid range|invalid as first byte of an EBML number/;
+/** A recording that was cut without encoding it again may begin like this, so it is only named. */
+const missingReference =
+  /Could not find ref with POC|Error constructing the frame RPS|Missing reference picture|reference picture missing during reorder|Requested reference \d+ not available|Not all references available/;
 const undecodedPacket =
   /(?:Error while decoding stream|Error submitting packet to decoder|Decoding error).*(?:\s+Last message repeated (\d+))?/g;
 /** A recording may start and stop within a packet, and a tag after the last one looks like another. */
@@ -22,6 +26,7 @@ export function checkDecoding(conversion: Conversion, stderr: string): void {
   checkLog(conversion, log, lostPicture);
   const hasPicture = isVideo(conversion.result);
   if (hasPicture && /New video stream/.test(log)) conversion.damaged(msg('verify.appended'));
+  if (hasPicture && missingReference.test(log)) conversion.remark(msg('verify.missingReferences'));
   nameLosses(conversion, lossesInLog(log, hasPicture));
   const count = [
     ...log.replace(/Invalid UTF-8 in decoded subtitles.*\s+Error.*/g, '').matchAll(undecodedPacket),
@@ -45,16 +50,22 @@ export async function verifyMedia(conversion: Conversion): Promise<void> {
   const types = isAudio(conversion.result) ? ['audio'] : ['video', 'audio'];
   const source = conversion.isPiece ? null : await inspectSource(conversion);
   if (!types.includes('video') && isSilent(source)) return conversion.remark(msg('verify.noSound'));
-  const log = await conversion.run((argv) => (isFitted(argv) ? fitVideoCommand(argv, conversion) : argv));
+  let keepsFrames = false;
+  const log = await conversion.run((argv) => {
+    keepsFrames = isFitted(argv) && argv.includes('passthrough');
+    return isFitted(argv) ? fitVideoCommand(argv, conversion) : argv;
+  });
   checkDecoding(conversion, log);
   if (!types.includes('video')) nameLosses(conversion, await unusedSound(conversion, log));
   await requireWholeResult(conversion);
   const result = source && (await statedLengths(conversion, conversion.result));
-  if (source === null || result === null || findShortTrack(source, result, types) === null) return;
-  const short = findShortTrack(
-    await countedLengths(conversion, source),
-    await countedLengths(conversion, result),
-    types,
-  );
-  if (short !== null) conversion.damaged(msg('verify.resultShort', short));
+  if (source === null || result === null) return;
+  let counted: Promise<MediaLengths> | undefined;
+  const countSource = () => (counted ??= countedLengths(conversion, source));
+  const short =
+    findShortTrack(source, result, types) &&
+    findShortTrack(await countSource(), await countedLengths(conversion, result), types);
+  if (short !== null) return conversion.damaged(msg('verify.resultShort', short));
+  for (const text of await lengthDifferences(log, { source, result, countSource, keepsFrames }))
+    conversion.remark(text);
 }

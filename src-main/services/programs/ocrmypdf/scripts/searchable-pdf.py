@@ -11,6 +11,7 @@ import pypdfium2
 
 DPI = 300
 PIXELS_MAX = 100_000_000
+STAMP_CHARS_MAX = 200
 # As in OCRmyPDF. Below it, Tesseract often mistakes the orientation.
 CONFIDENCE_MIN = 14
 # conda-forge's build for Windows does not find the config file "pdf", and then succeeds without a PDF.
@@ -42,6 +43,15 @@ def upright_turn(picture, dpi):
     return int(found[1]) if found and float(found[2]) >= CONFIDENCE_MIN else 0
 
 
+def is_searchable(page):
+    """A scan with only a stamp or a footer as text is not. Invisible text is that of an earlier recognition."""
+    chars, raw = page.get_textpage().count_chars(), pypdfium2.raw
+    if chars == 0 or chars > STAMP_CHARS_MAX:
+        return chars > 0
+    modes = (raw.FPDFTextObj_GetTextRenderMode(text) for text in page.get_objects([raw.FPDF_PAGEOBJ_TEXT]))
+    return raw.FPDF_TEXTRENDERMODE_INVISIBLE in modes or not any(True for _ in page.get_objects([raw.FPDF_PAGEOBJ_IMAGE]))
+
+
 def add_text(source, target, options, folder):
     try:
         document = pypdfium2.PdfDocument(source)
@@ -51,7 +61,7 @@ def add_text(source, target, options, folder):
         sys.exit(f"{source} is signed, and adding text would invalidate the signature")
     picture, layers, numbers, turns = folder / "page.pgm", pypdfium2.PdfDocument.new(), [], []
     for number, page in enumerate(document, 1):
-        if options.skip_text and page.get_textpage().count_chars() > 0:
+        if options.skip_text and is_searchable(page):
             continue
         dpi = render(page, picture)
         turn = upright_turn(picture, dpi) if options.rotate_pages else 0

@@ -1,0 +1,67 @@
+import { readFileNotice, severities, type FileNotice } from '../../../../shared/language/file-notice.ts';
+import { english, isSameText, storedText, type Text } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+
+/** The most notices shown about one job's results. */
+export const remarksMax = 20;
+
+/** The notices of more files than this are shown as one. */
+const separateFilesMax = 3;
+/** Bounds the memory of a job with a million tasks. Later files are not counted. */
+const filesMax = 100_000;
+
+interface Group extends FileNotice {
+  readonly files: Set<string>;
+  /** Those of the first files. */
+  readonly texts: Text[];
+  isUniform: boolean;
+}
+
+/** The notices about one job's results, by kind, so that many harmless ones cannot hide a loss. */
+export class ResultNotices {
+  readonly #groups = new Map<string, Group>();
+  #shown: readonly Text[] | null = null;
+
+  /** Returns false if it changes nothing, and need not be stored. */
+  add(text: Text): boolean {
+    const notice = readFileNotice(english(text));
+    const group = this.#groups.get(notice.kind) ?? this.#open(notice);
+    if (group === null || group.files.size >= filesMax) return false;
+    const { files, texts } = group;
+    const isNewFile = !files.has(notice.file);
+    files.add(notice.file);
+    const isListed =
+      files.size <= separateFilesMax && texts.length < remarksMax && !texts.some((each) => isSameText(each, text));
+    if (isListed) texts.push(text);
+    group.isUniform &&= notice.detail === group.detail;
+    this.#shown = null;
+    return isNewFile || isListed;
+  }
+
+  /** The worst first. */
+  get shown(): readonly Text[] {
+    return (this.#shown ??= severities.flatMap((severity) => this.#groupsOf(severity).flatMap(describe)));
+  }
+
+  #groupsOf(wanted: FileNotice['severity']): Group[] {
+    return [...this.#groups.values()].filter(({ severity }) => severity === wanted);
+  }
+
+  #open(notice: FileNotice): Group | null {
+    if (this.#groupsOf(notice.severity).length >= remarksMax) return null;
+    const group: Group = { ...notice, files: new Set(), texts: [], isUniform: true };
+    this.#groups.set(notice.kind, group);
+    return group;
+  }
+}
+
+function describe({ files, texts, detail, isUniform }: Group): readonly Text[] {
+  if (files.size <= separateFilesMax) return texts;
+  const [first, second, third] = files;
+  const about = { count: files.size, names: [first, second, third, '…'].join(', ') };
+  return [
+    isUniform && detail !== undefined
+      ? msg('results.sameNotice', { ...about, notice: storedText(detail) })
+      : msg('results.similarNotices', { ...about, notice: texts[0] ?? '' }),
+  ];
+}

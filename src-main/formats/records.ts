@@ -1,8 +1,8 @@
 /** Every small file in a home: its format, and what happens if it is damaged. The reference of files is made from this. */
 import * as z from 'zod/mini';
+import type { FileStamp } from '../../shared/domain/file-stamp.ts';
 import { isObject, parseJson } from '../../shared/domain/json.ts';
 import type { StagedEntry } from '../../shared/domain/task.ts';
-import type { FileStamp } from '../ports/file-stats.ts';
 import { bytes, defineRecord, json, type Format, type HomeEntry } from '../store/record.ts';
 import {
   count,

@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { readStamp } from './read-stamp.ts';
 
 export const helperFiles = ['spawn-helper.js', 'file-worker.js', 'terminal-host.js'];
 
@@ -17,19 +18,10 @@ interface HeldFile {
   readonly mode: number;
 }
 
-function stampOf(path: string): string {
-  try {
-    const { ino, size, ctimeMs } = statSync(path);
-    return `${ino} ${size} ${ctimeMs}`;
-  } catch {
-    return '';
-  }
-}
-
 class ProgramFiles {
   /** The temporary folders that were written. A process may still run from an earlier one. */
   readonly copies: string[] = [];
-  readonly executableStamp = stampOf(process.execPath);
+  readonly executableStamp = readStamp(process.execPath, 'exact');
   readonly #files: HeldFile[] = [{ name: 'package.json', bytes: Buffer.from('{"type":"module"}'), mode: 0o600 }];
   #folder: string;
   #stamps = new Map<string, string>();
@@ -50,7 +42,7 @@ class ProgramFiles {
     try {
       const stats = statSync(path);
       if (stats.isFile()) {
-        this.#stamps.set(path, stampOf(path));
+        this.#stamps.set(path, readStamp(path, 'exact'));
         this.#files.push({ name, bytes: readFileSync(path), mode: stats.mode });
       } else for (const entry of readdirSync(path).filter(isNeeded)) this.#hold(join(path, entry), join(name, entry));
     } catch {
@@ -61,7 +53,7 @@ class ProgramFiles {
   /** A copy is checked like the installation, because the system may clean up temporary files. */
   folder(): string {
     try {
-      if ([...this.#stamps].some(([path, stamp]) => stampOf(path) !== stamp)) this.#writeCopy();
+      if ([...this.#stamps].some(([path, stamp]) => readStamp(path, 'exact') !== stamp)) this.#writeCopy();
     } catch {
       // The disk may be full. The changed files may still work, and the next use tries again.
     }
@@ -78,7 +70,7 @@ class ProgramFiles {
       const path = join(folder, name);
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, bytes, { mode });
-      stamps.set(path, stampOf(path));
+      stamps.set(path, readStamp(path, 'exact'));
     }
     this.#folder = folder;
     this.#stamps = stamps;
@@ -104,6 +96,6 @@ export const programCopies = (): readonly string[] => held?.copies ?? [];
 
 /** The Node.js that runs this process. Linux can still start it after its file was replaced or deleted. */
 export const nodeExecutable = (): string =>
-  process.platform === 'linux' && held !== undefined && held.executableStamp !== stampOf(process.execPath)
+  process.platform === 'linux' && held !== undefined && held.executableStamp !== readStamp(process.execPath, 'exact')
     ? `/proc/${process.pid}/exe`
     : process.execPath;

@@ -3,6 +3,7 @@ import { fstatSync, statSync } from 'node:fs';
 import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readableName } from '../../shared/domain/file-name-encoding.ts';
+import { hasSameSizeAndTime, stampOfStats, type SizeAndTime } from '../../shared/domain/file-stamp.ts';
 import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 
@@ -15,13 +16,8 @@ const recentMs = 60_000;
 
 export const detectsOpenFiles = process.platform === 'linux';
 
-interface FileState {
-  readonly bytes: number;
-  readonly modifiedMs: number;
-}
-
 /** The real path of a file, and its state a moment ago. */
-interface SeenFile extends FileState {
+interface SeenFile extends SizeAndTime {
   readonly absolute: string;
 }
 
@@ -29,12 +25,9 @@ export const stillBeingWrittenWarning = (name: string): Text =>
   msg('files.stillBeingWritten', { path: readableName(name) });
 
 /** Also true for a time slightly ahead, as the clock of a file server may be. */
-const isWithin = ({ modifiedMs }: FileState, ms: number): boolean => Math.abs(Date.now() - modifiedMs) < ms;
+const isWithin = ({ modifiedMs }: SizeAndTime, ms: number): boolean => Math.abs(Date.now() - modifiedMs) < ms;
 
-export const isRecentlyModified = (file: FileState): boolean => isWithin(file, recentMs);
-
-const isSame = (one: FileState | null, other: FileState | null): boolean =>
-  one?.bytes === other?.bytes && one?.modifiedMs === other?.modifiedMs;
+export const isRecentlyModified = (file: SizeAndTime): boolean => isWithin(file, recentMs);
 
 /**
  * Waits briefly for files that were just written to stop changing. Returns the paths of those that go on changing, or that a
@@ -42,7 +35,7 @@ const isSame = (one: FileState | null, other: FileState | null): boolean =>
  */
 export async function waitForWriters(
   files: readonly SeenFile[],
-  statesOf: (paths: readonly string[]) => Promise<readonly (FileState | null)[]>,
+  statesOf: (paths: readonly string[]) => Promise<readonly (SizeAndTime | null)[]>,
 ): Promise<ReadonlySet<string>> {
   let changing = files.filter((file) => isWithin(file, quietMs));
   for (let round = 0; round < roundsMax && changing.length > 0; round++) {
@@ -51,7 +44,7 @@ export async function waitForWriters(
     const states = await statesOf(changing.map(({ absolute }) => absolute));
     changing = changing.flatMap((file, at) => {
       const now = states[at] ?? null;
-      return now === null || isSame(file, now) ? [] : [{ ...file, ...now }];
+      return now === null || hasSameSizeAndTime(file, now) ? [] : [{ ...file, ...now }];
     });
   }
   // An empty file that is open is usually where the shell redirects Skein's own output.
@@ -73,15 +66,16 @@ export async function readWhenSettled<Value>(
   if (written.size > 0) unfinished();
   const before = statFile(source);
   const value = await read();
-  if (written.size === 0 && !isSame(before, statFile(source) ?? before)) unfinished();
+  const after = statFile(source);
+  if (written.size === 0 && after !== null && (before === null || !hasSameSizeAndTime(before, after))) unfinished();
   return value;
 }
 
 /** Returns null for anything but a regular file: a pipe signals its own end, and a missing file is reported by the read. */
-function statFile(source: string | number): FileState | null {
+function statFile(source: string | number): SizeAndTime | null {
   try {
     const stats = typeof source === 'number' ? fstatSync(source) : statSync(source);
-    return stats.isFile() ? { bytes: stats.size, modifiedMs: stats.mtimeMs } : null;
+    return stats.isFile() ? stampOfStats(stats) : null;
   } catch {
     return null;
   }

@@ -1,7 +1,8 @@
 import type { Result } from '../../shared/domain/failure.ts';
+import type { FileStamp } from '../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../shared/domain/task.ts';
-import type { FileStatReader, FileStamp } from './file-stats.ts';
+import type { FileStatReader } from './file-stats.ts';
 
 /** Files up to this size are packed into one blob with others. */
 export const packedFileBytesMax = 64 * 1_024;

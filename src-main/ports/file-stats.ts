@@ -1,12 +1,4 @@
-/** The stat fields used to detect changes. If all are equal, the file is assumed unchanged. */
-export interface FileStamp {
-  readonly device: number;
-  readonly inode: number;
-  readonly bytes: number;
-  readonly modifiedMs: number;
-  /** The ctime: when the content or metadata last changed. Programs cannot set it. */
-  readonly changedMs: number;
-}
+import type { FileStamp } from '../../shared/domain/file-stamp.ts';
 
 export interface FileStat extends FileStamp {
   readonly type: 'file' | 'folder' | 'link' | 'other';
@@ -31,10 +23,3 @@ export interface FileStatReader {
   /** Lists the first `limit` entries of a folder. */
   list(folder: string, limit: number): Promise<FolderListing>;
 }
-
-export const hasSameStat = (one: FileStamp, other: FileStamp): boolean =>
-  one.changedMs === other.changedMs &&
-  one.modifiedMs === other.modifiedMs &&
-  one.bytes === other.bytes &&
-  one.inode === other.inode &&
-  one.device === other.device;

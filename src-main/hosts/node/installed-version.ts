@@ -9,7 +9,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { runToEnd, startOnTrial, thisRelease } from '../../compose/trial-start.ts';
 import { makeTemporaryFolder, removeTree } from '../../os/own-folders.ts';
 import { helperFiles } from '../../os/program-files.ts';
-import { fileStamp } from '../file-stamp.ts';
+import { readStamp } from '../../os/read-stamp.ts';
 import { startNodeHost } from './node-host.ts';
 import type { NodeLog } from './node-log.ts';
 
@@ -61,7 +61,8 @@ export class InstalledVersion {
   get stamp(): string {
     const { entry } = this.#paths;
     // In a clone, most updates leave the entry point as it is.
-    return fileStamp(entry) + (entry.endsWith('.ts') ? fileStamp(join(entry, '../../../../package.json')) : '');
+    const files = entry.endsWith('.ts') ? [entry, join(entry, '../../../../package.json')] : [entry];
+    return files.map((file) => readStamp(file, 'installed')).join('');
   }
 
   get isReplaced(): boolean {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { FailureError, fallbackOnFailure } from '../../../shared/domain/failure.ts';
+import { formatStamp } from '../../../shared/domain/file-stamp.ts';
 import { records } from '../../formats/records.ts';
 import { removeTree } from '../../os/own-folders.ts';
 import type { FileStat, FileStatReader } from '../../ports/file-stats.ts';
@@ -10,10 +11,6 @@ import type { Workspace } from '../files/workspaces/workspace.ts';
 
 /** Python, Fontconfig and JavaScript's build tools write these in normal use, and check them against their sources. */
 const cache = /\/(__pycache__|var\/cache\/fontconfig|node_modules\/\.(cache|tmp|vite[^/]*))$/;
-
-/** Any write changes the ctime, also one by root or through a hard link. The device is left out because a reboot may change it. */
-const stampOf = ({ type, mode, inode, bytes, modifiedMs, changedMs }: FileStat): string =>
-  type === 'folder' ? `${mode}/${changedMs}` : `${inode} ${bytes} ${modifiedMs} ${changedMs}`;
 
 /** How the files of an environment looked after its installation, and after a job's set-up. */
 export class EnvironmentSnapshot {
@@ -72,9 +69,10 @@ export class EnvironmentSnapshot {
 
   /** uv and pnpm install hard links to their cache, so each installation elsewhere changes the ctime. */
   #stampOf(stat: FileStat): string {
-    return this.#only === undefined || stat.type === 'folder'
-      ? stampOf(stat)
-      : `${stat.mode} ${stampOf({ ...stat, changedMs: 0 })}`;
+    if (stat.type === 'folder') return `${stat.mode}/${stat.changedMs}`;
+    return this.#only === undefined
+      ? formatStamp(stat, 'exact')
+      : `${stat.mode} ${formatStamp({ ...stat, changedMs: 0 }, 'exact')}`;
   }
 
   #covers(path: string): boolean {

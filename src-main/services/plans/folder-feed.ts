@@ -4,6 +4,7 @@ import { watch, type FSWatcher } from 'chokidar';
 import type { Plan, WatchFailure } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
+import { formatStamp, hasSameStat } from '../../../shared/domain/file-stamp.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
@@ -15,7 +16,6 @@ import type { Run } from '../../formats/ledger.ts';
 import { toFsPath } from '../../os/fs-path.ts';
 import { openForWriting } from '../../os/wait-for-writers.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { hasSameStat } from '../../ports/file-stats.ts';
 import { elementsOf } from '../common/placeholders.ts';
 import { succeeds } from '../common/succeeds.ts';
 import { selectFiles } from '../files/inputs/file-selection.ts';
@@ -50,9 +50,7 @@ export interface FolderFeedOptions {
 }
 
 export const stampsOf = (files: readonly SelectedFile[]): Seen =>
-  Object.fromEntries(files.map((file) => [file.absolute, { stamp: stampOf(file) }]));
-
-const stampOf = ({ bytes, modifiedMs }: SelectedFile): string => `${bytes}/${Math.floor(modifiedMs)}`;
+  Object.fromEntries(files.map((file) => [file.absolute, { stamp: formatStamp(file, 'portable') }]));
 
 /** The files that a watch covers now, without those in a separate folder for its results. Throws a FailureError. */
 export async function watchedFiles(
@@ -121,7 +119,7 @@ export class FolderFeed implements Feed {
       return [];
     });
     const listingMs = clock.now() - startedAt;
-    const changed = files.filter((file) => seen[file.absolute]?.stamp !== stampOf(file));
+    const changed = files.filter((file) => seen[file.absolute]?.stamp !== formatStamp(file, 'portable'));
     const complete = await this.#complete(changed);
     const own = await this.#ownResults(plan, complete);
     const ready = complete.filter((file) => !own.has(file));
@@ -151,7 +149,7 @@ export class FolderFeed implements Feed {
     const now = this.#options.clock.now();
     this.#settling = new Map(
       changed.map((file) => {
-        const [known, look] = [this.#settling.get(file.absolute), `${stampOf(file)}/${file.changedMs}`];
+        const [known, look] = [this.#settling.get(file.absolute), formatStamp(file, 'contents')];
         return [file.absolute, known?.look === look ? known : { look, since: now }];
       }),
     );

@@ -1,6 +1,6 @@
+import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { BlobPin, ContentStore, FileToStore, StoredFile } from '../../../ports/content-store.ts';
-import { hasSameStat, type FileStamp } from '../../../ports/file-stats.ts';
 import { timestampResolutionMs } from './change-marks.ts';
 
 interface CacheEntry {

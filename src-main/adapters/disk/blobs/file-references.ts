@@ -1,11 +1,11 @@
 import { chmod } from 'node:fs/promises';
 import { fail, FailureError, ok, type Result } from '../../../../shared/domain/failure.ts';
+import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { FileToReference, StagingOptions, StoredFile } from '../../../ports/content-store.ts';
-import { hasSameStat } from '../../../ports/file-stats.ts';
 import { diskFailure, unreadableFailure } from '../disk-failure.ts';
 import type { BlobHolds } from './blob-holds.ts';
 import { untilChangesShow } from './change-marks.ts';

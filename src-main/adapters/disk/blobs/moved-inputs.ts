@@ -1,6 +1,7 @@
 import { chmodSync, statSync, utimesSync } from 'node:fs';
 import { lstat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
+import { stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -9,7 +10,7 @@ import type { BlobHolds } from './blob-holds.ts';
 import { hasReliableCtime } from './change-marks.ts';
 import { toFileTime } from './file-time.ts';
 import { openPieced } from './piece-hashing.ts';
-import { ReferencedFile, stampOfStats } from './referenced-file.ts';
+import { ReferencedFile } from './referenced-file.ts';
 import type { StagingStore } from './staging.ts';
 import { fileMatchesHash } from './verified-copy.ts';
 import { removeFile, removeFileSync, renameFile, renameFileSync } from '../../../os/single-files.ts';

@@ -1,11 +1,12 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fail, ok, type Result } from '../../../../shared/domain/failure.ts';
+import { stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { BlobPin, IncomingBlob, StoredBlob } from '../../../ports/content-store.ts';
 import type { FileReferences } from './file-references.ts';
-import { ReferencedFile, stampOfStats } from './referenced-file.ts';
+import { ReferencedFile } from './referenced-file.ts';
 import { blobStoreFailure } from './verified-copy.ts';
 import { blockBytes, listIncoming } from './blob-listing.ts';
 import { PartialFile } from './partial-file.ts';

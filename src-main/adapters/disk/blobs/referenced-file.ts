@@ -1,27 +1,19 @@
 import { createHash } from 'node:crypto';
 import { copyFile, open, stat } from 'node:fs/promises';
-import { constants, type Stats } from 'node:fs';
+import { constants } from 'node:fs';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { hasSameStat, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { FileToReference, PiecedBlob } from '../../../ports/content-store.ts';
 import type { CloneFile } from '../../../ports/file-clone.ts';
-import { hasSameStat, type FileStamp } from '../../../ports/file-stats.ts';
 import { hasReliableCtime } from './change-marks.ts';
 import type { FileWorkerPool } from './file-worker-pool.ts';
 import { digestPieces, hashOfDigests, pieceCount, readWhole, type PositionalReader } from './piece-hashing.ts';
 import { removeFile } from '../../../os/single-files.ts';
-
-export const stampOfStats = ({ dev, ino, size, mtimeMs, ctimeMs }: Stats): FileStamp => ({
-  device: dev,
-  inode: ino,
-  bytes: size,
-  modifiedMs: mtimeMs,
-  changedMs: ctimeMs,
-});
 
 /**
  * A blob whose bytes are in a file that others may change. Bytes count if the file's stat fields were unchanged after they

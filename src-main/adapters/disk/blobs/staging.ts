@@ -1,5 +1,6 @@
 import { lstat, open, type FileHandle } from 'node:fs/promises';
 import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import { contentHash } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
@@ -14,7 +15,7 @@ import {
 } from '../../../ports/content-store.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { CloneFile } from '../../../ports/file-clone.ts';
-import { hasSameStat, type FileStatReader } from '../../../ports/file-stats.ts';
+import type { FileStatReader } from '../../../ports/file-stats.ts';
 import { type FileHashCache } from './file-hash-cache.ts';
 import { digestPieces, hashOfDigests } from './piece-hashing.ts';
 import type { FileWorkerPool } from './file-worker-pool.ts';

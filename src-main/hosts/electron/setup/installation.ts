@@ -2,7 +2,7 @@
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { app } from 'electron';
-import { fileStamp } from '../../file-stamp.ts';
+import { readStamp } from '../../../os/read-stamp.ts';
 import { defaultHome } from '../launch/launch-options.ts';
 import { moveTree, removeTree } from '../../../os/own-folders.ts';
 
@@ -14,7 +14,7 @@ const isWindows = process.platform === 'win32';
  */
 export const appExecutable = process.env['APPIMAGE'] ?? process.execPath;
 /** Identifies this build: it differs between any two installations, and after an update. */
-export const appBuild = `${appExecutable} ${fileStamp(appExecutable)}`;
+export const appBuild = `${appExecutable} ${readStamp(appExecutable, 'installed')}`;
 
 /** The bundle of the main process is `out/main/main.js`. */
 export const builtFolder = join(import.meta.dirname, '..');

@@ -1,13 +1,14 @@
 import { readlink } from 'node:fs/promises';
 import { dirname, isAbsolute, join, posix, relative, sep } from 'node:path';
 import { nameFromBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { StagedFolder, StagedLink } from '../../../../shared/domain/task.ts';
 import { phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { PlannedPiece } from '../../../formats/job-inputs.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { StoredFile } from '../../../ports/content-store.ts';
-import type { FileStamp, FileStat, FileStatReader } from '../../../ports/file-stats.ts';
+import type { FileStat, FileStatReader } from '../../../ports/file-stats.ts';
 import { realPath } from '../paths/real-path.ts';
 import type { IgnoreRules } from './ignore-rules.ts';
 

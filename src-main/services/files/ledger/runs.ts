@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { join, posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { isAsWritten, type SizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, JobSpec, StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
 import type { Text } from '../../../../shared/language/message.ts';
@@ -10,7 +11,6 @@ import type { Job } from '../../../core/tasks/job.ts';
 import type { SubmissionRecord } from '../../../formats/job-records.ts';
 import type { Run } from '../../../formats/ledger.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
-import type { FileStat } from '../../../ports/file-stats.ts';
 import { expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
 import { inputPathsOf, taskItemAt } from '../manifests/long-list.ts';
 import { foldPath, sanitizePath } from '../manifests/portable-paths.ts';
@@ -51,8 +51,7 @@ export const formatProducer = ({ job, taskCount }: Pick<Run, 'job' | 'taskCount'
   taskCount === 1 ? msg('node.job', { job }) : msg('node.task', { id: job, index });
 
 /** Whether a file is the result as delivered, by size and modification time. Results keep the time that they had on the worker. */
-export const isUnmodifiedResult = ({ entry }: TaskResult, file: Pick<FileStat, 'bytes' | 'modifiedMs'>): boolean =>
-  file.bytes === entry.bytes && (entry.modifiedMs === null || Math.abs(file.modifiedMs - entry.modifiedMs) < 1);
+export const isUnmodifiedResult = ({ entry }: TaskResult, file: SizeAndTime): boolean => isAsWritten(file, entry);
 
 const identities = new WeakMap<JobSpec, JobIdentity>();
 

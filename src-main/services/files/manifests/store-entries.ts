@@ -1,4 +1,5 @@
 import { FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { hasSameSizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { stagedFile } from '../../../formats/staged-entries.ts';
@@ -82,7 +83,7 @@ async function storePlain(
     if (signal?.aborted === true) throw new FailureError({ code: 'cancelled', message: msg('disk.readingCancelled') });
     staged.push(stagedFile(file, unwrapResult(await store.putFile(file.absolute, hold))));
     const [now] = await store.statReader.stat([file.absolute]);
-    if (now?.modifiedMs !== file.modifiedMs || now.bytes !== file.bytes) onUnstableFile?.(file.absolute);
+    if (!now || !hasSameSizeAndTime(now, file)) onUnstableFile?.(file.absolute);
   }
   return staged;
 }

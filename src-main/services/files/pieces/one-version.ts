@@ -1,9 +1,9 @@
 import { fail, FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { PlannedPiece } from '../../../formats/job-inputs.ts';
 import type { ContentStore, StagingOptions, StoredFile } from '../../../ports/content-store.ts';
-import { hasSameStat } from '../../../ports/file-stats.ts';
 import type { SelectedFile } from '../inputs/folder-walk.ts';
 import type { Cut } from './file-format.ts';
 

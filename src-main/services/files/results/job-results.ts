@@ -4,6 +4,7 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import type { ResultFile, ResultPage, ResultRef } from '../../../../shared/contract/results.ts';
 import { fail, FailureError, fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { isAsWritten, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -166,9 +167,8 @@ function isOfType({ type }: StagedEntry, found: Stats): boolean {
   return type === 'link' ? found.isSymbolicLink() : found.isDirectory();
 }
 
-const isUnmodified = (entry: StagedEntry, { size, mtimeMs }: Stats): boolean =>
-  entry.type !== 'file' ||
-  (size === entry.bytes && (entry.modifiedMs === null || Math.abs(mtimeMs - entry.modifiedMs) < 1));
+const isUnmodified = (entry: StagedEntry, found: Stats): boolean =>
+  entry.type !== 'file' || isAsWritten(stampOfStats(found), entry);
 
 /**
  * Returns the path with its parent folder resolved. Throws `not-authorised` if a symlink now leads out of the job's

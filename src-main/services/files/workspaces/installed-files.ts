@@ -2,6 +2,7 @@
 import { existsSync, type Stats } from 'node:fs';
 import { cp, link, lstat, mkdir, readdir, stat, symlink, unlink } from 'node:fs/promises';
 import { join, posix } from 'node:path';
+import { hasSameSizeAndTime, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import { removeIfEmpty, removeTree } from '../../../os/own-folders.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { createFolderInside } from '../task-folders/paths-inside.ts';
@@ -75,7 +76,7 @@ export class InstalledLinks {
       const now = await lstat(join(this.#folder, path));
       const at = await this.#inside(path);
       if (now.isDirectory()) await removeIfEmpty(at);
-      else if (now.ino === before.ino && now.mtimeMs === before.mtimeMs && now.size === before.size) await unlink(at);
+      else if (now.ino === before.ino && hasSameSizeAndTime(stampOfStats(now), stampOfStats(before))) await unlink(at);
     };
     for (const { path, stats } of this.#made.splice(0).reverse()) await succeeds(removeOne(path, stats));
   }

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { unwrapResult, fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { IgnorePatterns, StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import { hasSameStat, type FileStamp, type FileStat } from '../../../ports/file-stats.ts';
+import type { FileStat } from '../../../ports/file-stats.ts';
 import type { SelectedEntry } from '../inputs/folder-walk.ts';
 import { isSameEntry } from '../../../formats/staged-entries.ts';
 import { isSameContent } from '../manifests/compare-files.ts';

@@ -1,10 +1,10 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
+import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { IgnorePatterns, StagedEntry } from '../../../../shared/domain/task.ts';
 import { records } from '../../../formats/records.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import { hasSameStat, type FileStamp } from '../../../ports/file-stats.ts';
 import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { isSameFile } from '../manifests/compare-files.ts';

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { formatStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { RunTool } from '../../../ports/local-tool.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
@@ -32,9 +33,7 @@ const timeoutMs = 10 * 60_000;
 const roundsMax = 20;
 
 const stampsOf = ({ scene, libraries }: SceneQuestion): string =>
-  [...new Set([scene, ...libraries].map((file) => [file.path, file.bytes, file.modifiedMs, file.changedMs].join()))]
-    .sort()
-    .join();
+  [...new Set([scene, ...libraries].map((file) => `${file.path} ${formatStamp(file, 'contents')}`))].sort().join();
 
 /** Asks Blender what scenes need. */
 export class SceneReader {

@@ -3,6 +3,7 @@ import { copyFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { assert } from '../../../../../shared/assert.ts';
 import { fallbackOnFailure, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { formatStamp } from '../../../../../shared/domain/file-stamp.ts';
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import { level34 } from '../../../../core/levels/feature-levels.ts';
 import { outputFilesMax } from '../../../../formats/staged-entries.ts';
@@ -39,7 +40,7 @@ export interface StateSnapshot {
 const stampOfEntry = (entry: SelectedEntry): string =>
   [
     entry.path,
-    ...(entry.type === 'file' ? [entry.bytes, entry.changedMs] : entry.type === 'link' ? [entry.target] : []),
+    ...(entry.type === 'file' ? [formatStamp(entry, 'contents')] : entry.type === 'link' ? [entry.target] : []),
   ].join('\0');
 
 export const stampOf = (entries: readonly SelectedEntry[]): string => entries.map(stampOfEntry).sort().join('\0');

@@ -1,7 +1,7 @@
 /** Starts the pieces of large files while those are still being scanned. See docs/protocols/files.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { hasSameStat } from '../../../../ports/file-stats.ts';
+import { hasSameStat } from '../../../../../shared/domain/file-stamp.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import { withPieces, type SplitDependencies, type SplitOptions } from './split-files.ts';
 import { filesOfItem, type SubmissionPlan } from './submission-plan.ts';

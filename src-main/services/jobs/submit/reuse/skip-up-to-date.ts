@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { hasSameSizeAndTime } from '../../../../../shared/domain/file-stamp.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
@@ -162,7 +163,7 @@ class UpToDateCheck {
       );
     if ((await this.#isSharedSame.get(shared?.hash)) !== true) return false;
     if (source !== undefined) {
-      if (source.bytes !== planned?.file?.bytes || source.modifiedMs !== planned.file.modifiedMs) return false;
+      if (!planned?.file || !hasSameSizeAndTime(source, planned.file)) return false;
     } else if (planned !== undefined && !(await this.#isSame(filesOfItem(planned), inputs, run))) return false;
     if (typeof results === 'string') return results !== 'unknown';
     for (const entry of filesOf(results)) if (!(await this.#isStillThere({ run, task: index, entry }))) return false;

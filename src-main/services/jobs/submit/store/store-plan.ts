@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
+import { formatStamp } from '../../../../../shared/domain/file-stamp.ts';
 import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry, StagedFile, TaskItem } from '../../../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
@@ -158,7 +159,7 @@ function withVersions(staged: readonly StagedEntry[], selected: readonly Selecte
     const file = selected[at];
     const isSettled =
       file?.type === 'file' && file.path === entry.path && file.stored === undefined && file.changedMs < settledBy;
-    return isSettled ? { ...entry, version: `${file.inode}/${Math.floor(file.changedMs)}` } : entry;
+    return isSettled ? { ...entry, version: formatStamp(file, 'version') } : entry;
   });
 }
 

@@ -2,7 +2,7 @@
  * Who may import whom (ARCHITECTURE.md, "Modules"), as rules. Each module names what it may use;
  * everything else is refused, and a file in no module is refused too.
  */
-const nodeMessages = ['^shared/language/(msg|message|stored-text|file-notice)\\.ts$'];
+const nodeMessages = ['^shared/language/(msg|message|message-codes|stored-text|file-notice)\\.ts$'];
 const domain = ['^shared/domain/', '^shared/assert\\.ts$', ...nodeMessages];
 const contract = ['^shared/contract/'];
 const language = ['^shared/language/'];

@@ -1,3 +1,4 @@
+import { codeOf } from '../language/message-codes.ts';
 import type { Text } from '../language/message.ts';
 import { matchesAllowedCommand, isSafeValue, type AllowedCommand, type PlaceholderValue } from './allowed-commands.ts';
 import { fail, ok, type Result } from './failure.ts';
@@ -99,7 +100,7 @@ export interface TaskInputSummary {
   readonly isBatch?: boolean;
 }
 
-export const awaitingConsentReason = msg('placement.awaitingApproval');
+export const awaitsConsent = (reason: Text | null): boolean => codeOf(reason) === 'placement.awaitingApproval';
 
 /** Returns why these limits forbid work that the machine otherwise accepts; null if they allow it. */
 export function whyLimited(limits: AcceptLimits, work: LimitedWork): Text | null {
@@ -110,7 +111,7 @@ export function whyLimited(limits: AcceptLimits, work: LimitedWork): Text | null
   if (tooLarge !== null) return tooLarge;
   if (!asks) return null;
   const answer = findConsent(limits, work);
-  return answer === true ? null : answer === false ? msg('placement.ownerDeclined') : awaitingConsentReason;
+  return answer === true ? null : answer === false ? msg('placement.ownerDeclined') : msg('placement.awaitingApproval');
 }
 
 function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork): Text | null {

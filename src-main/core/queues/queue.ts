@@ -1,6 +1,7 @@
 import { backoffMs } from '../../../shared/domain/backoff.ts';
 import { fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, NodeId, QueueName, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
+import { codeOf } from '../../../shared/language/message-codes.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { MessageOutcome, NewMessage } from './commands.ts';
 import { claimOwnerName, machineLostReason } from './records.ts';
@@ -300,7 +301,7 @@ export class Queue {
     const { tries, reason } = message;
     if (loss === 'closed') return this.#move({ ...message, tries: tries - 1 }, { type: 'ready' });
     const delayMs = loss === 'legacy' ? 0 : backoffMs(redelivery, tries);
-    if (loss === 'expired' && (tries === 1 || reason !== machineLostReason))
+    if (loss === 'expired' && (tries === 1 || codeOf(reason) !== 'stored.consumerMachineLost'))
       this.#move({ ...message, reason: machineLostReason }, { type: 'resting', since: moment.slot, delayMs });
     else this.#fail(message, machineLostReason, delayMs, moment);
   }

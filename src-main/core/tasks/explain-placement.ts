@@ -1,7 +1,7 @@
-import { awaitingConsentReason } from '../../../shared/domain/accept-limits.ts';
+import { awaitsConsent } from '../../../shared/domain/accept-limits.ts';
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type TaskState } from '../../../shared/domain/task.ts';
-import { isSameText, joined, phrase, sentences, storedText, type Text } from '../../../shared/language/message.ts';
+import { joined, phrase, sentences, storedText, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { describeAwaitedBlame } from './describe-blame.ts';
 import { describeReservation, reservationAgainst } from './fairness/describe-reservation.ts';
@@ -133,7 +133,7 @@ function unschedulableSentence(view: PlacementView, job: Job, machines: readonly
       : msg('placement.waitsForOfflineMachines', { count: among.length });
   }
   if (!view.workers.some((worker) => whyIneligible(job, worker) === null)) {
-    const asking = machines.filter(({ verdict }) => isSameText(verdict, awaitingConsentReason)).map(({ name }) => name);
+    const asking = machines.filter(({ verdict }) => awaitsConsent(verdict)).map(({ name }) => name);
     if (asking.length > 0) return msg('placement.waitsForApproval', { machines: joined(asking, ' or ') });
     return msg('placement.waitsNoneEligible', { count: machines.length });
   }

@@ -1,6 +1,6 @@
-import { awaitingConsentReason } from '../../../shared/domain/accept-limits.ts';
+import { awaitsConsent } from '../../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { english, isSameText, type Text } from '../../../shared/language/message.ts';
+import { english, type Text } from '../../../shared/language/message.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import { reasonCharsMax } from '../machine/limits.ts';
 import type { Job } from './job.ts';
@@ -54,7 +54,7 @@ export function whyNoWorkerHasExecutable(
 function mayYetRun(job: JobConstraints, worker: Worker): boolean {
   const isUnknown = worker.facts === null && unmetJobRequirements(job.spec, null).length > 0;
   const why = whyIneligible(isUnknown ? { ...job, spec: withoutRequirements(job.spec) } : job, worker);
-  return why === null || isSameText(why, awaitingConsentReason);
+  return why === null || awaitsConsent(why);
 }
 
 /** Describes which machines have the job's executable, once one turned out to lack it; otherwise empty. */

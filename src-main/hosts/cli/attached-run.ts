@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
 import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
+import { codeOf } from '../../../shared/language/message-codes.ts';
 import { english } from '../../../shared/language/message.ts';
 import { AttemptPrinter } from './attempt-printer.ts';
 import type { CliContext } from './cli-context.ts';
@@ -159,7 +160,7 @@ function finish(context: CliContext, detail: JobDetail, cancelledHere: boolean, 
   const outcome = attempt?.outcome ?? job.reason;
   if (attempt !== undefined && attempt.exitCode !== null) {
     // If no machine has the executable, the job's reason is more informative than the last attempt's outcome.
-    const why = job.reason === '' || job.reason.startsWith('exit code') ? outcome : job.reason;
+    const why = job.reason === '' || codeOf(job.reason) === 'status.exitCode' ? outcome : job.reason;
     if (attempt.exitCode >= exitCodes.runBroken) reportFailure(context, job.id, `failed: ${why}`, attempt.exitCode);
     return attempt.exitCode;
   }

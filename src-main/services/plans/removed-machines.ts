@@ -1,7 +1,7 @@
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
-import { isSameText } from '../../../shared/language/message.ts';
+import { codeOf } from '../../../shared/language/message-codes.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { memberRemoved } from '../common/member-removal.ts';
@@ -9,7 +9,7 @@ import { memberRemoved } from '../common/member-removal.ts';
 const hint = msg('schedule.noOtherMachine');
 
 /** Whether a submission failed because all its target machines were removed, so that retrying would not help. */
-export const hasNoMachineLeft = (failure: Failure): boolean => isSameText(failure.hint, hint);
+export const hasNoMachineLeft = (failure: Failure): boolean => codeOf(failure.hint) === codeOf(hint);
 
 /**
  * Drops removed machines from a stored submission. The plan itself keeps their names, so a machine that joins under

@@ -1,17 +1,13 @@
 import type { Queue as QueueView, QueueMessage as MessageView } from '../../../shared/contract/queues.ts';
 import { FailureError, fail, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, ownerOf, queueName, type QueueName, type NodeId } from '../../../shared/domain/ids.ts';
+import { codeOf } from '../../../shared/language/message-codes.ts';
 import { english, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MessageOutcome, NewMessage, QueueCommand } from '../../core/queues/commands.ts';
 import type { Queue } from '../../core/queues/queue.ts';
-import {
-  machineLostReason,
-  consumerDiedReason,
-  type QueueMessage,
-  type QueueDelivery,
-} from '../../core/queues/records.ts';
+import type { QueueMessage, QueueDelivery } from '../../core/queues/records.ts';
 import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { expireSoon } from '../common/retention-periods.ts';
@@ -153,8 +149,10 @@ export function createQueuesService(
  * Whether this is the message's last try, after one that died with its taker or machine, through its own fault or that
  * of a message processed alongside it.
  */
-const isSuspect = ({ tries, retries, reason }: QueueMessage): boolean =>
-  tries > retries && (reason === consumerDiedReason || reason === machineLostReason);
+const isSuspect = ({ tries, retries, reason }: QueueMessage): boolean => tries > retries && isConsumerLoss(reason);
+
+const isConsumerLoss = (reason: string): boolean =>
+  codeOf(reason) === 'stored.consumerExited' || codeOf(reason) === 'stored.consumerMachineLost';
 
 async function propose(peer: QueuesDependencies, command: QueueCommand, signal: AbortSignal) {
   return unwrapResult(await peer.replica.propose(command, { signal, timeoutMs: proposeTimeoutMs }));
@@ -223,7 +221,7 @@ function messageView(
       priority,
       key,
       tries,
-      reason: [machineLostReason, consumerDiedReason].includes(reason) ? currentWording(reason) : reason,
+      reason: isConsumerLoss(reason) ? currentWording(reason) : reason,
       at,
     },
     ...(large === undefined || text !== undefined ? {} : { bytes: large.bytes }),

@@ -2,7 +2,7 @@ import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { DiskUsage } from '../../../shared/contract/disk.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
-import { isSameText, joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
+import { joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { formatBallot } from '../../core/paxos/ballot.ts';
 import { quorumOf } from '../../core/paxos/voters.ts';
@@ -276,7 +276,7 @@ function withDiskNotice(
 ): Health {
   const notice = local.diskNotice(role !== 'learner') || fault;
   if (notice === '') return shown;
-  const localProblem = isSameText(notice, fault) ? 'fault' : 'disk';
+  const localProblem = notice === fault ? 'fault' : 'disk';
   if (local.diskHalted()) return { state: 'degraded', message: notice, localProblem };
   const state = shown.state === 'healthy' || shown.state === 'alone' ? 'degraded' : shown.state;
   return { state, localProblem, message: shown.message === '' ? notice : phrase`${notice} ${shown.message}` };

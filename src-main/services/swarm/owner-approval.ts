@@ -5,7 +5,7 @@ import {
   consentsMax,
   findConsent,
   parseLocalExecutable,
-  awaitingConsentReason,
+  awaitsConsent,
   type AcceptLimits,
   type ConsentSubject,
   type OwnerConsent,
@@ -13,7 +13,6 @@ import {
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { jobId, type WallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
-import { isSameText } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { describeUnmetDependencies } from '../../core/tasks/job-dependencies.ts';
 import { narrowJobToTask, executableNameOf, whyHeldBack, type Job } from '../../core/tasks/job.ts';
@@ -72,9 +71,8 @@ function awaitsApproval(peer: QuestionDependencies, { accepts, limits }: Owner, 
   if (own !== null && tasks.task(job.id, own)?.state !== 'waiting') return false;
   if (whyHeldBack(job) !== null || describeUnmetDependencies(tasks, job.spec) !== null) return false;
   // Use the owner's current policy, even while the machine is unavailable: an owner who is at the machine can answer.
-  return isSameText(
+  return awaitsConsent(
     whyIneligible(own === null ? job : narrowJobToTask(job, own), { ...localWorker, accepts, limits }),
-    awaitingConsentReason,
   );
 }
 

@@ -2,8 +2,9 @@ import { blobsOfEnvironment } from '../../../../shared/domain/environment.ts';
 import { fail, FailureError, toFailure } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobManifest } from '../../../../shared/domain/task.ts';
-import { english } from '../../../../shared/language/message.ts';
-import { msg, msgToStore } from '../../../../shared/language/msg.ts';
+import { codeOf } from '../../../../shared/language/message-codes.ts';
+import { english, type Text } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { reasonCharsMax, tasksPerLongJobMax } from '../../../core/machine/limits.ts';
 import { toCanonicalJson } from '../../../core/state-machine/canonical-json.ts';
 import type { SwarmStateView } from '../../../core/state-machine/state.ts';
@@ -132,7 +133,7 @@ class JobCopy {
   #current: { readonly batch: InputBatch; readonly stop: AbortController; bytes: number } | null = null;
   /** After a restart, the tasks that the log attributes to this machine, until their inputs are pinned again. */
   #unverified: number;
-  #error = '';
+  #error: Text = '';
   #retryAt = 0;
   #isCopying = false;
   #isReporting = false;
@@ -184,7 +185,7 @@ class JobCopy {
   }
 
   #fail(error: unknown, pauseMs: number): void {
-    this.#error = english(toFailure(error).message).slice(0, reasonCharsMax);
+    this.#error = toFailure(error).message;
     this.#retryAt = Math.max(this.#retryAt, this.#options.clock.now() + pauseMs);
   }
 
@@ -204,7 +205,7 @@ class JobCopy {
     const tooLarge =
       room === Infinity ? null : new FailureError(fail('disk-full', msg('status.inputsOverBudget')).failure);
     if (tooLarge !== null) this.#fail(tooLarge, 0);
-    else if (this.#error === msgToStore('status.inputsOverBudget')) this.#error = '';
+    else if (codeOf(this.#error) === 'status.inputsOverBudget') this.#error = '';
     for (const batch of batches) {
       if (!isMissing(batch)) continue;
       const isNew = firstOpenTask(batch) >= this.#unverified;
@@ -300,7 +301,11 @@ class JobCopy {
     const missing = this.#plan?.batches.filter(isMissing) ?? [];
     const tasks = this.#plan === null ? 0 : missing[0] === undefined ? job.taskCount : firstOpenTask(missing[0]);
     const bytesLeft = Math.max(0, totalBytes(missing) - Math.max(0, this.#current?.bytes ?? 0));
-    const progress = { tasks, bytesLeft, error: tasks === job.taskCount ? '' : this.#error };
+    const progress = {
+      tasks,
+      bytesLeft,
+      error: tasks === job.taskCount ? '' : english(this.#error).slice(0, reasonCharsMax),
+    };
     const isStandby = tasks === 0 && !job.copies.has(self) && this.#candidates.indexOf(self) >= copiesWanted;
     if (isStandby || toCanonicalJson(progress) === toCanonicalJson(job.copies.get(self) ?? {})) return;
     this.#isReporting = true;

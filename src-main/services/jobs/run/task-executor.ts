@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome, JobSpec } from '../../../../shared/domain/task.ts';
+import { codeOf } from '../../../../shared/language/message-codes.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
@@ -351,9 +352,11 @@ export class TaskExecutor {
       diskSpace: this.#diskSpace,
       succeeded: () =>
         Math.max(replica.state().tasks.job(work.key.job)?.counts.succeeded ?? 0, this.#succeeded.get(work.spec) ?? 0),
-      timesBrokenBy: (reason) => {
+      timesDiskFilled: () => {
         const { attempts = [], broken = 0 } = replica.state().tasks.task(work.key.job, work.key.index) ?? {};
-        const same = attempts.filter(({ outcome }) => outcome?.type === 'broken' && outcome.reason === english(reason));
+        const same = attempts.filter(
+          ({ outcome }) => outcome?.type === 'broken' && codeOf(outcome.reason) === 'run.diskFilledUp',
+        );
         return Math.min(broken, same.length);
       },
     };

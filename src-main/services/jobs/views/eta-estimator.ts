@@ -1,10 +1,11 @@
+import { codeOf } from '../../../../shared/language/message-codes.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import type { TaskTable } from '../../../core/tasks/task-table.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { TaskProgress } from '../output/task-progress.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
-import { msg, msgToStore } from '../../../../shared/language/msg.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 
 /** The most tasks sampled, evenly across the job. */
 const samplesMax = 64;
@@ -96,7 +97,7 @@ export class EtaEstimator {
   }
 }
 
-const isPrefetched = ({ reason }: Attempt): boolean => reason === msgToStore('placement.prefetched');
+const isPrefetched = ({ reason }: Attempt): boolean => codeOf(reason) === 'placement.prefetched';
 const slotTakenAt = (attempt: Attempt): number =>
   (isPrefetched(attempt) ? attempt.startedAt : null) ?? attempt.assignedAt;
 

@@ -1,8 +1,9 @@
+import { codeOf } from '../../../../shared/language/message-codes.ts';
 import { joined, phrase, sentences, storedText, type Text } from '../../../../shared/language/message.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
-import { msg, msgToStore } from '../../../../shared/language/msg.ts';
+import { msg } from '../../../../shared/language/msg.ts';
 import { explainJob, explainTask } from '../../../core/tasks/explain-placement.ts';
 import { isOpen, liveCount, liveTaskStates, narrowJobToTask, type Job, type Task } from '../../../core/tasks/job.ts';
 import { whyIneligible, type Worker } from '../../../core/tasks/placement.ts';
@@ -169,7 +170,7 @@ function formatUnsignedNote(peer: ExplainDependencies, job: Job, node: NodeId): 
 
 /** A heavy job begins with many tasks that are handed back before they start. */
 const isNotable = ({ outcome }: Task['attempts'][number]): boolean =>
-  outcome?.type !== 'returned' || outcome.reason !== msgToStore('run.noMemoryYet');
+  outcome?.type !== 'returned' || codeOf(outcome.reason) !== 'run.noMemoryYet';
 
 function taskHistory(peer: ExplainDependencies, task: Task): Text[] {
   return task.attempts.map((attempt) => {

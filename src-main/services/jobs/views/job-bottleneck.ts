@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
-import { english, type Text } from '../../../../shared/language/message.ts';
+import { codeOf, containsCode } from '../../../../shared/language/message-codes.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { findBottleneck, type Bottleneck } from '../../../core/tasks/bottleneck.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { phasesOfJob, type PhaseSources } from './task-phases.ts';
@@ -22,8 +23,7 @@ export function bottleneckOf(peer: BottleneckDependencies, job: Job, beside: Tex
   const isHeld = job.arranged?.held === true && job.counts.waiting > 0;
   if (record === undefined || isHeld || hasNotBegun || phases.some(({ step }) => unmodelled.includes(step))) return {};
   const found = findBottleneck(view, record, () => job.submitter === peer.self && peer.isOnWifi());
-  // Without its capital and its full stop.
-  return found.bottleneck !== undefined && english(beside).includes(english(found.bottleneck).slice(1, -1))
-    ? {}
-    : found;
+  const isRepeated =
+    codeOf(found.bottleneck) === 'placement.limitedByMemory' && containsCode(beside, 'status.memoryAllows');
+  return isRepeated ? {} : found;
 }

@@ -1,8 +1,8 @@
 import type { Advice } from '../../../../shared/contract/machine-status.ts';
-import { awaitingConsentReason } from '../../../../shared/domain/accept-limits.ts';
+import { awaitsConsent } from '../../../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
-import { isSameText, joined, phrase, type Text, type Unrendered } from '../../../../shared/language/message.ts';
+import { joined, phrase, type Text, type Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { isJobAllowedOn } from '../../../core/tasks/job.ts';
 import { actorOf, toAdvice, type Viewpoint } from './job-advice.ts';
@@ -57,8 +57,7 @@ export function unschedulableReason(job: PlaceableJob, viewpoint: Viewpoint, now
 const isConnected = ({ machine }: Blocked): boolean =>
   ['online', 'connecting', 'too-old'].includes(machine.state.presence);
 
-const awaitsApproval = ({ obstacles }: Blocked): boolean =>
-  obstacles.every(({ reason }) => isSameText(reason, awaitingConsentReason));
+const awaitsApproval = ({ obstacles }: Blocked): boolean => obstacles.every(({ reason }) => awaitsConsent(reason));
 
 /** Ending a pause is less trouble than changing a setting, a command here less than one elsewhere, and that less than work by hand. */
 function effortOf(viewpoint: Viewpoint, blocked: Blocked): number {

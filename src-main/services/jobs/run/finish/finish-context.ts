@@ -1,4 +1,3 @@
-import type { Text } from '../../../../../shared/language/message.ts';
 import type { TaskFiles } from '../../../files/copies/task-files.ts';
 import type { ResultUploader } from '../../../files/results/result-uploader.ts';
 import type { AttemptContext, HomeDisk } from '../attempt/attempt-context.ts';
@@ -14,6 +13,6 @@ export interface FinishContext extends AttemptContext {
   readonly held: Pick<TaskFiles, 'put'>;
   /** How many tasks of the same job are known to have succeeded. */
   readonly succeeded: () => number;
-  /** How many earlier attempts of the task broke for this reason. */
-  readonly timesBrokenBy: (reason: Text) => number;
+  /** How many of the task's attempts have ended because the disk filled up. */
+  readonly timesDiskFilled: () => number;
 }

@@ -30,10 +30,10 @@ async function tailOf(path: string): Promise<string> {
 }
 
 /** Ends the attempt without using up a retry. */
-export function diskFilledUp({ timesBrokenBy }: FinishContext): AttemptEnd {
+export function diskFilledUp({ timesDiskFilled }: FinishContext): AttemptEnd {
   const message = msg('run.diskFilledUp');
   const end =
-    timesBrokenBy(message) + 1 < fillsMax
+    timesDiskFilled() + 1 < fillsMax
       ? broken(message, true)
       : broken(msg('run.keepsFillingDisk', { count: fillsMax }), false);
   return { ...end, failure: { code: 'disk-full', message } };

@@ -1,5 +1,6 @@
 import type { JobId, NodeId, SessionId } from '../../../../../shared/domain/ids.ts';
 import type { Attempt, AttemptOutcome } from '../../../../../shared/domain/task.ts';
+import { codeOf } from '../../../../../shared/language/message-codes.ts';
 import { english, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { stageOf } from '../../../../core/tasks/attempts.ts';
@@ -49,6 +50,7 @@ interface RunningAttempt {
 
 const callerAway = msg('run.attachedCommandUnreachable');
 const leaseLost = msg('run.disconnectedTooLong');
+const replaced = msg('run.attemptReplaced');
 
 /**
  * Reconciles this machine with the logs: starts attempts assigned here, stops those that have ended in a log, and
@@ -115,8 +117,7 @@ export class AttemptSupervisor {
 
   #onEvent(event: StoreEvent, store: JobStore): void {
     if (event.type !== 'applied') return this.#reconcile(store);
-    for (const { work, stop } of this.#keptRunning)
-      if (isSurplusReplica(store, work)) stop.abort(msg('run.attemptReplaced'));
+    for (const { work, stop } of this.#keptRunning) if (isSurplusReplica(store, work)) stop.abort(replaced);
     for (const change of event.events) {
       if (!('node' in change) || change.node !== this.#options.self) continue;
       if (change.type === 'session-opened') this.#reconcile(store);
@@ -133,7 +134,7 @@ export class AttemptSupervisor {
       if (running.store !== store) continue;
       if (!isAttemptOpen(store, work.key)) stop.abort('it is no longer assigned to this machine');
       else if (running.state !== 'uploading' && lacksLease(store, work)) stop.abort(leaseLost);
-      else if (isSurplusReplica(store, work)) stop.abort(msg('run.attemptReplaced'));
+      else if (isSurplusReplica(store, work)) stop.abort(replaced);
       else if (running.state === 'fetching' && mayBeInterrupted(store, work)) stop.abort(callerAway);
     }
     for (const [name, ended] of this.#ended)
@@ -170,7 +171,7 @@ export class AttemptSupervisor {
       isOpen(other) &&
       (other.node === self || (attempt.state === 'unknown' && other.state !== 'unknown'));
     if (attempt.startedAt !== null || task.attempts.some(isRival))
-      return decline({ type: 'returned', reason: english(msg('run.attemptReplaced')) });
+      return decline({ type: 'returned', reason: english(replaced) });
     if (attempt.state === 'unknown') this.#reporterFor(store).progressed(key, 'fetching');
     const done = this.#run({ work, store, stop: new AbortController(), state: 'fetching' });
     this.#unfinished.add(done);
@@ -256,13 +257,13 @@ const mayBeInterrupted = ({ state, owner, writer }: JobStore, { key }: AttemptWo
  */
 function refineOutcome(outcome: AttemptOutcome, { state, stop, work }: RunningAttempt): AttemptOutcome {
   // A rejection would exclude this machine from the job even after its pause.
-  if (outcome.type === 'rejected' && outcome.reason === english(msg('run.ownerRunsNothing')))
+  if (outcome.type === 'rejected' && codeOf(outcome.reason) === 'run.ownerRunsNothing')
     return { type: 'returned', reason: english(msg('machine.handedBack')) };
   const isOnce = !traitsOf(work.spec).mayRepeat;
   if (outcome.type !== 'broken' || (isOnce && state !== 'fetching')) return outcome;
   if (
     (stop.signal.reason instanceof PlannedMove && outcome.retryable) ||
-    english([leaseLost, callerAway, msg('run.attemptReplaced')]).includes(String(stop.signal.reason))
+    [leaseLost, callerAway, replaced].some((reason) => reason === stop.signal.reason)
   )
     return { type: 'returned', reason: outcome.reason };
   return isOnce ? { ...outcome, unstarted: true } : outcome;

@@ -1,8 +1,8 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { awaitingConsentReason } from '../../../../../shared/domain/accept-limits.ts';
+import { awaitsConsent } from '../../../../../shared/domain/accept-limits.ts';
 import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../../../shared/domain/ids.ts';
-import { isSameText, joined, type Text } from '../../../../../shared/language/message.ts';
+import { joined, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
@@ -76,7 +76,7 @@ export function forEachMachine(
               memory: undefined,
               ...(rest !== null && { accepts: { from: 'everyone' } }),
             });
-      const needsApproval = isSameText(reason, awaitingConsentReason);
+      const needsApproval = awaitsConsent(reason);
       if (needsApproval) remarks.push(msg('submit.ownerAskedFirst', { name }));
       else if (reason !== null)
         remarks.push(

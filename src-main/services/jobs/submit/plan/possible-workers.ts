@@ -1,7 +1,6 @@
-import { awaitingConsentReason } from '../../../../../shared/domain/accept-limits.ts';
+import { awaitsConsent } from '../../../../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
-import { isSameText } from '../../../../../shared/language/message.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
 import type { OutlookDependencies } from '../../views/executable-probe.ts';
@@ -13,5 +12,5 @@ export const membersOf = ({ membership, self }: OutlookDependencies): readonly N
 
 export function wouldRun({ self }: OutlookDependencies, spec: JobSpec, worker: Worker): boolean {
   const why = whyIneligible({ spec, submitter: self, rejectedBy: new Map(), lacking: new Set() }, worker);
-  return why === null || isSameText(why, awaitingConsentReason);
+  return why === null || awaitsConsent(why);
 }

@@ -1,4 +1,5 @@
-import { fail, unwrapResult, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { fail, FailureError, unwrapResult, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
 
@@ -27,6 +28,24 @@ export function readFailure(what: string, error: unknown): Failure {
       ).failure;
   }
 }
+
+const notFoundCodes: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP']);
+
+/** For the `catch` of a read: null if nothing is at the path. Throws any other error as a FailureError. */
+export const nullIfNotFound =
+  (path: string) =>
+  (error: unknown): null => {
+    if (notFoundCodes.has((error as NodeJS.ErrnoException).code)) return null;
+    throw new FailureError(readFailure(readableName(path), error), { cause: error });
+  };
+
+/** The same for optional settings, which are also looked for in folders that this user may not enter. */
+export const nullIfOutOfReach =
+  (path: string) =>
+  (error: unknown): null =>
+    ['EACCES', 'EPERM', 'EISDIR'].includes((error as NodeJS.ErrnoException).code ?? '')
+      ? null
+      : nullIfNotFound(path)(error);
 
 /** Whether the cause is this machine's own disk, so that asking another machine again would not help. */
 export const isDiskFailure = ({ code }: Failure): boolean => code === 'disk-failed' || code === 'disk-full';

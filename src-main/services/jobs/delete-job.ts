@@ -39,6 +39,13 @@ interface CleanUpOptions extends Pick<DeleteDependencies, 'replica' | 'delivery'
   readonly logger: Logger;
 }
 
+async function removeOutput(home: SwarmHome, jobs: ReadonlySet<JobId>): Promise<void> {
+  // The names in both folders start with the job's number.
+  for (const folder of [home.attempts, home.tails])
+    for (const name of await listOwn(folder))
+      if (jobs.has(Number.parseInt(name, 10) as JobId)) await removeTree(join(folder, name));
+}
+
 /** Deletes this machine's copy of the output of deleted jobs, whenever it learns of one. Returns a function that stops it. */
 export function cleanUpDeletedJobs({ replica, delivery, home, logger }: CleanUpOptions): () => void {
   let known = new Set<JobId>();
@@ -51,11 +58,13 @@ export function cleanUpDeletedJobs({ replica, delivery, home, logger }: CleanUpO
     const fresh = new Set(deleted.filter((id) => !known.has(id)));
     known = new Set(deleted);
     if (fresh.size === 0) return;
-    for (const id of fresh) await delivery.discard(id);
-    // The names in both folders start with the job's number.
-    for (const folder of [home.attempts, home.tails])
-      for (const name of await listOwn(folder).catch(() => []))
-        if (fresh.has(Number.parseInt(name, 10) as JobId)) await removeTree(join(folder, name));
+    try {
+      await Promise.all([...fresh].map((id) => delivery.discard(id))).finally(() => removeOutput(home, fresh));
+    } catch (error) {
+      // The next clean-up tries them again.
+      for (const id of fresh) known.delete(id);
+      throw error;
+    }
   };
   return replica.onJobEvent((event) => {
     if (event.type === 'state-replaced' || (event.type === 'applied' && event.request?.command.type === 'job-deleted'))

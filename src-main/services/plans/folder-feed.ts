@@ -16,6 +16,7 @@ import type { Run } from '../../formats/ledger.ts';
 import { toFsPath } from '../../os/fs-path.ts';
 import { openForWriting } from '../../os/wait-for-writers.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { readFailure } from '../common/file-failure.ts';
 import { elementsOf } from '../common/placeholders.ts';
 import { succeeds } from '../common/succeeds.ts';
 import { selectFiles } from '../files/inputs/file-selection.ts';
@@ -113,7 +114,10 @@ export class FolderFeed implements Feed {
     const { shown, submission, seen = {} } = plan;
     const startedAt = clock.now();
     const root = watchRoot(submission.cwd, shown.when.text);
-    let error = (await realPath(root).catch(() => null)) === null ? msg('files.noSuchFolder', { path: root }) : '';
+    let error = await realPath(root).then(
+      (real) => (real === null ? msg('files.noSuchFolder', { path: root }) : ''),
+      (reason: unknown) => readFailure(root, reason).message,
+    );
     const files = await watchedFiles(this.#options.peer(), submission, shown.when.text).catch((reason: unknown) => {
       error = toFailure(reason).message;
       return [];

@@ -13,6 +13,9 @@ import { createFolder, resultsFolderOf, whyAbsent, type Destination } from '../f
 import { missingDiskOf, whyInputsAway } from '../jobs/submit/check/missing-disks.ts';
 import type { PlanStore } from './plan-store.ts';
 
+/** After a failed read, a plan keeps what it remembers and creates nothing. Its next run asks again. */
+const surely = (answer: Promise<boolean>): Promise<boolean> => answer.catch(() => false);
+
 /** A disk that is unplugged is remembered. If the folder has files even so, they have moved to another disk. */
 export async function destinationOf({
   submission,
@@ -21,7 +24,7 @@ export async function destinationOf({
   shown,
 }: Pick<StoredPlan, 'submission'> & Partial<Pick<StoredPlan, 'shown'>> & Destination): Promise<Destination> {
   const folder = resultsFolderOf(submission);
-  const isAway = mount !== undefined && !(await isMountPoint(mount)) && !(await hasEntries(folder));
+  const isAway = mount !== undefined && !(await surely(isMountPoint(mount))) && !(await surely(hasEntries(folder)));
   // A plan of 0.4 shows only by its runs that the folder has existed.
   const before =
     existing ??
@@ -29,7 +32,7 @@ export async function destinationOf({
   // Between the runs of a schedule, people move the last results away with their folder. An empty parent may be a mount point.
   const parent = dirname(folder);
   const mayCreate =
-    shown?.when.type === 'every' && before === folder && (parent === mount || (await hasEntries(parent)));
+    shown?.when.type === 'every' && before === folder && (parent === mount || (await surely(hasEntries(parent))));
   const known = mayCreate ? parent : before;
   return { mount: isAway ? mount : await mountPointOf(folder), existing: await existingPartOf(folder, known) };
 }
@@ -80,6 +83,6 @@ export async function recordDestinations(store: PlanStore): Promise<void> {
 
 /** Creates a deleted folder again, for a user who repeats the command that made the plan. */
 export async function restoreFolder({ submission, mount, existing }: StoredPlan): Promise<void> {
-  if (existing !== undefined && (mount === undefined || (await isMountPoint(mount))))
+  if (existing !== undefined && (mount === undefined || (await surely(isMountPoint(mount)))))
     await succeeds(createFolder(existing, submission.umask));
 }

@@ -7,7 +7,7 @@ import { FailureError, fail } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { UploadHandler } from '../../../api/service-interfaces.ts';
 import type { Clock } from '../../../ports/clock.ts';
-import { readFailure } from '../../common/file-failure.ts';
+import { nullIfNotFound, readFailure } from '../../common/file-failure.ts';
 import { requirePeer, type PeerHolder } from '../../common/peer-holder.ts';
 import { isSafeRelativePath } from '../../../formats/staged-entries.ts';
 import { listOwn, removeTree } from '../../../os/own-folders.ts';
@@ -57,7 +57,8 @@ export class BrowserUploads {
 
   /** Returns the top-level names in an upload. Throws `not-found` if it is empty. */
   async namesIn(upload: string): Promise<readonly string[]> {
-    const names = await readdir(this.folderOf(upload)).catch(() => []);
+    const folder = this.folderOf(upload);
+    const names = (await readdir(folder).catch(nullIfNotFound(folder))) ?? [];
     if (names.length > 0) return names;
     throw new FailureError(fail('not-found', msg('files.nothingUploaded'), msg('files.chooseAgain')).failure);
   }

@@ -4,7 +4,7 @@ import ignore, { type Ignore } from 'ignore';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import { readFailure } from '../../common/file-failure.ts';
+import { nullIfOutOfReach, readFailure } from '../../common/file-failure.ts';
 import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { nodeStateIn } from './node-state.ts';
 
@@ -139,8 +139,8 @@ export function gitFoldersOf(workTree: string): { readonly own: string; readonly
 function statOrNull(path: string): Stats | null {
   try {
     return statSync(toFsPath(path), { throwIfNoEntry: false }) ?? null;
-  } catch {
-    return null;
+  } catch (error) {
+    return nullIfOutOfReach(path)(error);
   }
 }
 

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { existingPartOf, hasEntries } from '../paths/existence.ts';
+import { existingPartOf, hasEntries, statIfPresent } from '../paths/existence.ts';
 import { isMountPoint, mountPointOf } from '../paths/mount-points.ts';
 import type { LedgerTables } from './ledger-tables.ts';
 import { keys } from './table-entries.ts';
@@ -41,5 +41,8 @@ export class KnownDisks {
 }
 
 /** Whether the user has put the folder, or a part of its path, where the disk used to be. */
-const hasMoved = async (folder: string, mount: string): Promise<boolean> =>
-  folder === mount ? hasEntries(folder) : (await existingPartOf(folder)).length > mount.length;
+async function hasMoved(folder: string, mount: string): Promise<boolean> {
+  if (folder === mount) return hasEntries(folder);
+  const part = await existingPartOf(folder);
+  return part.length > mount.length && (await statIfPresent(part)) !== null;
+}

@@ -1,12 +1,16 @@
 import { isDeferred } from '../../../../shared/domain/created-files.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { PlacementOutcome, ResultLocation } from '../../../core/delivery/messages.ts';
 import { priorityOf, type Task } from '../../../core/tasks/job.ts';
 import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { RetainedBlobs } from '../../../ports/content-store.ts';
+import { pause } from '../../common/backoff.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
+import { readFailure } from '../../common/file-failure.ts';
 import { expireSoon } from '../../common/retention-periods.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { readOutputList } from '../manifests/manifest-codec.ts';
@@ -20,6 +24,7 @@ import { formatPlacementError } from './results-folder-errors.ts';
 import type { RecordedAttempt } from './submission-records.ts';
 
 const concurrentPlacementsMax = 4;
+const rereadMs = 5_000;
 /** Less than this is noise from other programs, and no reason to try a full disk again early. */
 const freedBytesMin = 1_024 ** 2;
 const fullDiskCodes: ReadonlySet<unknown> = new Set(['disk-full', 'ENOSPC', 'EDQUOT']);
@@ -31,6 +36,8 @@ export interface DeliveryIoOptions extends PieceResultsOptions, ResultPlacerOpti
   readonly keptBesides: (attempt: RecordedAttempt) => Promise<RetainedBlobs>;
   /** Called when a write to the home has failed, so that a full disk gives up its reserve. */
   readonly reportNoSpace?: () => Promise<unknown>;
+  readonly clock: Clock;
+  readonly changed: () => void;
   readonly folderCreated?: () => void;
 }
 
@@ -42,6 +49,7 @@ export class DeliveryIo {
   readonly #stopping: AbortSignal;
   readonly #gate = new ConcurrencyLimiter(concurrentPlacementsMax);
   readonly #freeWhenFull = new WeakMap<OwnJob, number>();
+  readonly #reading = new WeakMap<OwnJob, Promise<void>>();
 
   constructor(options: DeliveryIoOptions, stopping: AbortSignal, onJoined: (task: Task) => void) {
     this.#options = options;
@@ -50,17 +58,40 @@ export class DeliveryIo {
     this.placer = new ResultPlacer(options);
   }
 
-  /** A lost record is replaced when results arrive. */
+  /** A lost record is replaced when results arrive. An unreadable one is waited for, since only it tells what has been delivered. */
   async findRecord(job: OwnJob): Promise<void> {
-    job.record ??= await this.#options.records.read(job.manifest).catch(() => null);
+    if (job.record !== null) return;
+    const reading = this.#reading.get(job) ?? this.#readRecord(job).finally(() => this.#reading.delete(job));
+    this.#reading.set(job, reading);
+    await reading;
+  }
+
+  async #readRecord(job: OwnJob): Promise<void> {
+    const { records, replica, clock, logger, changed } = this.#options;
+    let reason: Text | undefined;
+    do {
+      try {
+        job.record ??= await records.read(job.manifest);
+        break;
+      } catch (error) {
+        if (job.waits === reason) continue;
+        job.waits = reason = readFailure(job.manifest, error).message;
+        logger.warn('could not read the record of a job', { job: job.id, reason });
+        changed();
+      }
+    } while ((await pause(clock, rereadMs, this.#stopping)) && replica.state().tasks.job(job.id) !== null);
+    if (job.waits === reason) job.waits = '';
   }
 
   async locate(job: OwnJob, name: string): Promise<ResultLocation> {
     await this.findRecord(job);
     if (job.record?.delivered.has(name) === true) return { at: 'folder' };
     const isReceived = (): boolean => job.record?.received.has(name) === true;
-    const isStored =
-      isReceived() || (await this.#isInStore(this.#task(job, name)?.outputs?.manifest).catch(() => false));
+    const askWorker = (error: unknown): false => {
+      this.#options.logger.warn('could not read stored results', { job: job.id, attempt: name, reason: String(error) });
+      return false;
+    };
+    const isStored = isReceived() || (await this.#isInStore(this.#task(job, name)?.outputs?.manifest).catch(askWorker));
     const task = this.#task(job, name);
     if (task === null) return { at: 'nowhere' };
     // Pieces leave the home by themselves when it is short of space.

@@ -25,8 +25,8 @@ export const absenceOf = (record: SubmissionHistory) =>
   whyAbsent({ mount: record.mount, existing: knownPartOf(record) });
 
 export async function whyAbsent({ mount, existing: known }: Destination) {
-  // Results would land in the bare mount point, and be hidden when the disk returns.
-  if (mount !== undefined && !(await isMountPoint(mount)))
+  // Results would land in the bare mount point, and be hidden when the disk returns. A disk that fails is waited for too.
+  if (mount !== undefined && !(await isMountPoint(mount).catch(() => false)))
     return { reason: msg('results.diskAway', { path: readableName(mount) }), hint: msg('files.reconnectDisk') };
   if (known === undefined || !(await isMissing(known))) return null;
   return { reason: msg('results.folderAway', { path: readableName(known) }), hint: msg('results.restoreFolder') };

@@ -13,7 +13,7 @@ import { decidingNumber, type Job } from '../../../core/tasks/job.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import { readFailure } from '../../common/file-failure.ts';
+import { nullIfNotFound, readFailure } from '../../common/file-failure.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { formatProducer } from '../ledger/runs.ts';
 import { readOutputList } from '../manifests/manifest-codec.ts';
@@ -115,7 +115,7 @@ export class JobResults {
       if (!this.#history.delivered.has(name)) continue;
       const attempt = await this.#attemptResults(name);
       const file = filesOf(await this.#entriesOf(attempt)).find((each) => each.path === path);
-      const found = file === undefined ? null : await this.#locate(attempt, file);
+      const found = file === undefined ? null : await this.#locate(attempt, file, { isNeeded: true });
       if (found !== null && found.state !== 'gone') return found;
     }
     const message = msg('results.notInFolder', {
@@ -148,13 +148,17 @@ export class JobResults {
 
   /**
    * Looks for an entry under its conflict name, which it has if another file came before or after it, and then under
-   * its own name.
+   * its own name. `isNeeded` makes a failed read throw a FailureError; a mere listing goes on.
    */
-  async #locate({ index, folder }: AttemptResults, entry: StagedEntry): Promise<LocatedEntry> {
+  async #locate(
+    { index, folder }: AttemptResults,
+    entry: StagedEntry,
+    { isNeeded = false } = {},
+  ): Promise<LocatedEntry> {
     const wanted = join(folder, sanitizePath(entry.path, process.platform));
     const { id, taskCount } = this.#job;
     for (const place of [conflictName(wanted, formatProducer({ job: id, taskCount }, index)), wanted]) {
-      const found = await lstat(toFsPath(place)).catch(() => null);
+      const found = await lstat(toFsPath(place)).catch(isNeeded ? nullIfNotFound(place) : () => null);
       if (found === null || !isOfType(entry, found)) continue;
       return { entry, place, bytes: found.size, state: isUnmodified(entry, found) ? 'there' : 'changed' };
     }

@@ -15,7 +15,6 @@ import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { isDeleted, priorityOf, type Job, type Task } from '../../../core/tasks/job.ts';
 import { isLongJob } from '../../../core/tasks/long-jobs.ts';
-import type { Clock } from '../../../ports/clock.ts';
 import { pause } from '../../common/backoff.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import { retainedResultMsMax } from '../../common/retention-periods.ts';
@@ -38,7 +37,6 @@ type Input = DeliveryInput<DeliveryProblem>;
 
 export interface ResultDeliveryOptions extends DeliveryIoOptions {
   readonly self: NodeId;
-  readonly clock: Clock;
   readonly isRemoved?: (node: NodeId) => boolean;
   /** Whether a reachable machine keeps results of the job, such as those of a worker that has left. */
   readonly areOnTheWay?: (job: JobId) => Promise<boolean>;
@@ -151,7 +149,7 @@ export class ResultDelivery {
     const job = this.#jobs.get(id);
     if (job === undefined) return;
     this.#step(job, { type: 'job-deleted' });
-    await this.#io.findRecord(job);
+    job.record ??= await this.#options.records.read(job.manifest);
     if (hasRecord(job)) await this.#io.pieces.discard(job);
   }
 

@@ -14,6 +14,7 @@ import { toFsPath } from '../../../os/fs-path.ts';
 import { removeFile, renameFile } from '../../../os/single-files.ts';
 import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.ts';
 import type { KeyedMutex } from '../../common/concurrency.ts';
+import { nullIfNotFound } from '../../common/file-failure.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { readLinkTarget } from '../inputs/folder-walk.ts';
 import { isSameContent, isSameFile } from '../manifests/compare-files.ts';
@@ -190,7 +191,7 @@ export class ResultFolder {
     );
     for (const [at, { file, spot: destination }] of destinations.entries()) {
       if (isClear({ file, spot: destination }, at)) continue;
-      const before = await lstat(toFsPath(destination.wanted)).catch(() => null);
+      const before = await lstat(toFsPath(destination.wanted)).catch(nullIfNotFound(destination.wanted));
       const to = await this.#resolveConflict(file, destination, (there) => isSameFile(there, file, store));
       if (to === null) continue;
       const replaced = to === destination.wanted && before?.isFile() === true ? before : null;

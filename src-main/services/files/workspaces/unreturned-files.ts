@@ -6,6 +6,7 @@ import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import { nullIfNotFound } from '../../common/file-failure.ts';
 import type { SelectedEntry } from '../inputs/folder-walk.ts';
 import { nextFileTime } from './file-clock.ts';
 import { isPackageFolder } from './installed-files.ts';
@@ -38,7 +39,7 @@ export class UnreturnedFiles {
 
   /** Call before the workspace is updated for a task of `job`, whose own earlier attempts do not count. */
   async rescue(job: JobId, sent: readonly StagedEntry[]): Promise<void> {
-    const earlier = Number(await readFile(this.#marker, 'utf8').catch(() => ''));
+    const earlier = Number(await readFile(this.#marker, 'utf8').catch(nullIfNotFound(this.#marker)));
     if (earlier > 0 && earlier !== job) {
       const { folder, record } = this.#workspace;
       const { ctimeMs } = await stat(this.#marker);

@@ -22,6 +22,7 @@ import {
 import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import { readOutputList } from '../../../files/manifests/manifest-codec.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
+import { statEach } from '../../../files/paths/existence.ts';
 import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
 import type { ResultDelivery } from '../../../files/results/result-delivery.ts';
 import type { SubmissionHistory, SubmissionRecords } from '../../../files/results/submission-records.ts';
@@ -98,12 +99,12 @@ export class RecordedResults {
 
 /**
  * Finds the current file of a result, under the name that its task gave it; null if it was deleted. An edited result
- * still counts, but a file that predates the job does not.
+ * still counts, but a file that predates the job does not. Throws a FailureError if its folder cannot be read.
  */
 export async function locateResult({ store, ledger }: ResultsPeer, result: TaskResult): Promise<SelectedFile | null> {
   const { run, entry } = result;
   const candidates = [...otherNamesOf(result), entry.path].map((name) => join(run.folder, name));
-  const stats = await store.statReader.stat(candidates).catch(() => []);
+  const stats = await statEach(store.statReader, candidates);
   const files = candidates.flatMap((path, at) =>
     stats[at]?.type === 'file' ? toSelectedFile(entry.path, path, stats[at]) : [],
   );

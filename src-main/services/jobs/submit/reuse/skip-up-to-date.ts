@@ -15,6 +15,7 @@ import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../
 import { elementKeys, type DoneTask, type ElementKey, type Work } from '../../../files/ledger/done-tasks.ts';
 import { identityOf, isUnmodifiedResult, runIdOf, targetOf, type TaskResult } from '../../../files/ledger/runs.ts';
 import { selectFromLongList, taskItemAt } from '../../../files/manifests/long-list.ts';
+import { statEach } from '../../../files/paths/existence.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { taskFolderNames } from '../../../files/results/per-task-folders.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
@@ -201,7 +202,7 @@ class UpToDateCheck {
 
   async #fileAt(name: string): Promise<SelectedFile | null> {
     const absolute = join(this.#work.folder, name);
-    const [found] = await this.#peer.store.statReader.stat([absolute]).catch(() => []);
+    const [found] = await statEach(this.#peer.store.statReader, [absolute]);
     return found?.type === 'file' ? toSelectedFile(name, absolute, found) : null;
   }
 }

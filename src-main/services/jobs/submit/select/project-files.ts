@@ -9,6 +9,7 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
+import { nullIfOutOfReach } from '../../../common/file-failure.ts';
 import { asIgnorePattern } from '../../../files/inputs/exclusions.ts';
 import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { gitFoldersOf } from '../../../files/inputs/ignore-rules.ts';
@@ -78,4 +79,6 @@ export async function selectProjectFiles(
 }
 
 const readPatterns = async (file: string): Promise<string[]> =>
-  (await readFile(file, 'utf8').catch(() => '')).split(/\r?\n/).filter((line) => /^[^#]/.test(line));
+  ((await readFile(file, 'utf8').catch(nullIfOutOfReach(file))) ?? '')
+    .split(/\r?\n/)
+    .filter((line) => /^[^#]/.test(line));

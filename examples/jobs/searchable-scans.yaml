@@ -1,4 +1,4 @@
-# Uses OCRmyPDF if a machine has it, and otherwise searchable-pdf.py. Pages that already have text are left as they are.
+# Uses OCRmyPDF if a machine has it, and otherwise searchable-pdf.py. Pages that have more text than a stamp are left as they are.
 title: Make scans searchable
 about: Adds invisible text to scanned PDFs, so that you can search and copy it
 fields:

@@ -15,7 +15,7 @@ it('groups notices by kind, counts each file once, and puts the worst first', ()
   add('last.mov', msg('verify.fewerFrames', { frames: 1, expected: 9 }));
   expect(english(notices.shown)).toEqual([
     expect.stringMatching(/^last.mov: The result has 1 of/),
-    expect.stringMatching(/^60 files \(0.mkv, 1.mkv, 2.mkv, …\) have a notice like this: 0.mkv: .*dts, 0/),
+    expect.stringMatching(/^60 files \(0.mkv, 1.mkv, .*, 19.mkv, …\) have a notice like this: 0.mkv: .*dts, 0/),
     expect.stringMatching(/^a: b.mov: .*transparency/),
     expect.stringMatching(/^30 files \(0.mov, 1.mov, 2.mov, …\): The phone’s sensor data/),
   ]);

@@ -12,6 +12,7 @@ const filesMax = 100_000;
 
 interface Group extends FileNotice {
   readonly files: Set<string>;
+  readonly firstFiles: string[];
   /** Those of the first files. */
   readonly texts: Text[];
   isUniform: boolean;
@@ -30,6 +31,7 @@ export class ResultNotices {
     const { files, texts } = group;
     const isNewFile = !files.has(notice.file);
     files.add(notice.file);
+    if (isNewFile && files.size <= remarksMax) group.firstFiles.push(notice.file);
     const isListed =
       files.size <= separateFilesMax && texts.length < remarksMax && !texts.some((each) => isSameText(each, text));
     if (isListed) texts.push(text);
@@ -49,16 +51,16 @@ export class ResultNotices {
 
   #open(notice: FileNotice): Group | null {
     if (this.#groupsOf(notice.severity).length >= remarksMax) return null;
-    const group: Group = { ...notice, files: new Set(), texts: [], isUniform: true };
+    const group: Group = { ...notice, files: new Set(), firstFiles: [], texts: [], isUniform: true };
     this.#groups.set(notice.kind, group);
     return group;
   }
 }
 
-function describe({ files, texts, detail, isUniform }: Group): readonly Text[] {
+function describe({ files, firstFiles, severity, texts, detail, isUniform }: Group): readonly Text[] {
   if (files.size <= separateFilesMax) return texts;
-  const [first, second, third] = files;
-  const about = { count: files.size, names: [first, second, third, '…'].join(', ') };
+  const named = firstFiles.slice(0, severity === 'minor' ? separateFilesMax : remarksMax);
+  const about = { count: files.size, names: named.join(', ') + (files.size > named.length ? ', …' : '') };
   return [
     isUniform && detail !== undefined
       ? msg('results.sameNotice', { ...about, notice: storedText(detail) })

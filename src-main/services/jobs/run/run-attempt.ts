@@ -7,7 +7,7 @@ import { endAfterError, finishAttempt } from './finish/finish-attempt.ts';
 import type { FinishContext } from './finish/finish-context.ts';
 import type { PrepareContext } from './prepare/prepare-context.ts';
 import { prepareTask } from './prepare/prepare-task.ts';
-import { TaskWorkspace } from './prepare/task-workspace.ts';
+import type { TaskWorkspace } from './prepare/task-workspace.ts';
 import { withSlot, withSpaceAndLock, type ResourceContext } from './resources/claim-resources.ts';
 
 export interface PhaseContexts {

@@ -15,11 +15,15 @@ export async function readStampedPages(conversion: Conversion, argv: readonly st
   if (skipped.length === 0) return;
   const stamped = await withLittleText(conversion, skipped);
   if (stamped?.length === 0) return;
-  const { probe, result, remark } = conversion;
-  const language = argv.flatMap((word, at) => (word === '-l' || word === '--language' ? argv.slice(at, at + 2) : []));
-  // It replaces the result only if it succeeds, and refuses forms.
-  const again =
-    stamped && (await probe(['ocrmypdf', ...language, '--redo-ocr', '--pages', stamped.join(), result, result]));
+  const { probe, source, result, remark } = conversion;
+  const options = argv
+    .slice(1)
+    .filter((word) => !['--skip-text', '-s', source, result].some((each) => each === word || each === `./${word}`));
+  const mayRepeat = stamped !== null && !options.some((word) => /^--(sidecar|pages)/.test(word));
+  // It replaces the result only if it succeeds, and refuses forms and some options.
+  const again = mayRepeat
+    ? await probe(['ocrmypdf', ...options, '--redo-ocr', '--pages', stamped.join(), result, result])
+    : null;
   if (again?.exitCode !== 0)
     remark(msg('verify.pagesSkipped', { pages: formatNameList((stamped ?? skipped).map(String)) }));
 }

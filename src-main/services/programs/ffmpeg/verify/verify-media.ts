@@ -58,14 +58,42 @@ export async function verifyMedia(conversion: Conversion): Promise<void> {
   checkDecoding(conversion, log);
   if (!types.includes('video')) nameLosses(conversion, await unusedSound(conversion, log));
   await requireWholeResult(conversion);
-  const result = source && (await statedLengths(conversion, conversion.result));
-  if (source === null || result === null) return;
-  let counted: Promise<MediaLengths> | undefined;
-  const countSource = () => (counted ??= countedLengths(conversion, source));
-  const short =
-    findShortTrack(source, result, types) &&
-    findShortTrack(await countSource(), await countedLengths(conversion, result), types);
-  if (short !== null) return conversion.damaged(msg('verify.resultShort', short));
+  if (source !== null) await compareLengths(conversion, source, { log, types, keepsFrames });
+  else if (conversion.isPiece && types.includes('video') && log.includes(': Audio: '))
+    await compareSoundOfPiece(conversion, log);
+}
+
+/** Counts a source's packets once, and refuses nothing. */
+function counterOf(conversion: Conversion, source: MediaLengths, known?: MediaLengths): () => Promise<MediaLengths> {
+  let counted = known;
+  return async () => (counted ??= await countedLengths({ ...conversion, damaged: () => undefined }, source));
+}
+
+async function compareLengths(
+  conversion: Conversion,
+  source: MediaLengths,
+  {
+    log,
+    types,
+    keepsFrames,
+  }: { readonly log: string; readonly types: readonly string[]; readonly keepsFrames: boolean },
+): Promise<void> {
+  const result = await statedLengths(conversion, conversion.result);
+  if (result === null) return;
+  const counted = findShortTrack(source, result, types) === null ? undefined : await countedLengths(conversion, source);
+  const short = counted && findShortTrack(counted, await countedLengths(conversion, result), types);
+  if (short) return conversion.damaged(msg('verify.resultShort', short));
+  const countSource = counterOf(conversion, source, counted);
   for (const text of await lengthDifferences(log, { source, result, countSource, keepsFrames }))
     conversion.remark(text);
+}
+
+/** A video's first piece has all of its sound. The join checks the length of the picture. */
+async function compareSoundOfPiece(conversion: Conversion, log: string): Promise<void> {
+  const piece = await statedLengths(conversion, conversion.source);
+  const result = piece && (await statedLengths(conversion, conversion.result));
+  if (piece === null || result === null) return;
+  const source = { ...piece, tracks: piece.tracks.filter(({ type }) => type === 'audio') };
+  const lengths = { source, result, countSource: counterOf(conversion, source), keepsFrames: false };
+  for (const text of await lengthDifferences(log, lengths)) conversion.remark(text);
 }

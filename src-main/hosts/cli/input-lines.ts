@@ -1,10 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, isInterruption } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { reconnectorOf } from './reconnect.ts';
 import { readingStdin } from './unfinished-files.ts';
+import { catchUp } from '../operations/resuming-link.ts';
 
 const newline = 0x0a;
 const hintAfterMs = 3_000;
@@ -26,7 +27,7 @@ interface LineLimits {
 
 /**
  * Sends each non-empty line of `argument`, or of standard input for `-`, as soon as it is complete. Lines that arrive
- * together form one batch, and reading pauses until the batch is sent. A batch interrupted by a node restart is resent.
+ * together form one batch, and reading pauses until the batch is sent. A batch interrupted by an outage is resent.
  */
 export function sendLines(context: CliContext, argument: string, limits: LineLimits, send: Send): Promise<void> {
   if (argument !== '-') return sendBatches(context, lineBatches([argument], limits), send);
@@ -41,11 +42,12 @@ async function sendBatches(
 ): Promise<void> {
   let batch: readonly InputLine[] | undefined;
   let sentThrough = 0;
+  const { signal } = new AbortController();
   const next = (): Promise<IteratorResult<readonly InputLine[], undefined> | Error> =>
     batches.next().catch((error: unknown) => error as Error);
   try {
     // Errors that must end the command are returned rather than thrown.
-    const end = await reconnectorOf(context).run(new AbortController().signal, async ({ client, lost }) => {
+    const end = await reconnectorOf(context).run(signal, async ({ client, lost }) => {
       for (;;) {
         if (batch === undefined) {
           const read = await next();
@@ -58,8 +60,15 @@ async function sendBatches(
             batch.map(({ text }) => text),
           );
         } catch (error) {
-          // A batch that has timed out may still be applied, so it is not sent again.
-          return lost.aborted ? undefined : (error as Error);
+          if (lost.aborted) return undefined;
+          const { code } = context.failureOf(error);
+          if (sentThrough === 0 || !(code === 'no-coordinator' || isInterruption(code))) return error as Error;
+          context.note(
+            `The lines after line ${sentThrough} were not confirmed. They are sent again, and may arrive twice.`,
+          );
+          // Each try without a majority could add them once more.
+          await reconnectorOf(context).retry(signal, (node) => catchUp(node.client, signal));
+          return undefined;
         }
         sentThrough = batch.at(-1)?.number ?? sentThrough;
         batch = undefined;

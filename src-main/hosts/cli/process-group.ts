@@ -104,7 +104,12 @@ export function startGroup(request: GroupRequest): ProcessGroup {
     input: child.stdin,
     output: child.stdout,
     signal,
-    interrupt: (name = 'SIGINT') => (shared?.interrupt ?? signal)(name),
+    interrupt: (name = 'SIGINT') => {
+      if (shared !== null) shared.interrupt(name);
+      // A daemon reloads on SIGHUP, but its workers would die of it.
+      else if (name === 'SIGHUP' && process.platform !== 'win32') child.kill(name);
+      else signal(name);
+    },
     stop(graceMs) {
       signal('SIGTERM');
       // The first process may exit while others in its group keep running, so the group always gets a final SIGKILL.

@@ -4,6 +4,7 @@ import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import { startGroup, type ProcessGroup } from './process-group.ts';
 import { reconnectorOf } from './reconnect.ts';
+import { hasTerminal } from './terminal-sharing.ts';
 
 /** How long a process group gets to exit by itself after its lock is lost. */
 const stopGraceMs = 2_000;
@@ -38,9 +39,10 @@ export async function holdAndRun(
   const interruption = new AbortController();
   const { signal } = interruption;
   let isRunning = false;
-  // To a daemon, SIGHUP means that it should reload its settings.
+  const isDetached = isLatch && !hasTerminal();
+  // To a daemon, SIGHUP means that it should reload its settings. A standby ends only with its terminal.
   const unhook = context.world.onInterrupt(
-    (received) => (isLatch && isRunning && received === 'SIGHUP') || interruption.abort(),
+    (received) => (isLatch && (isRunning || isDetached) && received === 'SIGHUP') || interruption.abort(),
   );
   const onWaiting = (position: number): void => context.note(`Waiting for “${name}”, place ${position} in the queue.`);
   try {

@@ -29,7 +29,7 @@ export function addBarrierCommand(lock: Command, run: ActionFactory): void {
     .description('wait until --parties participants arrive; with a command, run it and wait until all have finished')
     .usage('NAME --parties N [-- COMMAND…]')
     .requiredOption('--parties <n>', 'number of participants; all must use the same number')
-    .option('--timeout <duration>', 'maximum time until all have finished')
+    .option('--timeout <duration>', 'stop waiting for the others this long after the start; the command is not stopped')
     .action(
       run((context, flags: BarrierFlags, name: string) =>
         runBarrier(context, { ...flags, ...lock.opts<Pick<BarrierFlags, 'timeout'>>() }, name),

@@ -75,7 +75,7 @@ export class DeliveryIo {
         break;
       } catch (error) {
         if (job.waits === reason) continue;
-        job.waits = reason = readFailure(job.manifest, error).message;
+        job.waits = reason = readFailure((error as NodeJS.ErrnoException).path ?? job.manifest, error).message;
         logger.warn('could not read the record of a job', { job: job.id, reason });
         changed();
       }

@@ -87,6 +87,15 @@ describe.skipIf(process.platform !== 'linux' || !isUsable('ffmpeg') || !isUsable
       expect(await remarksOf('odd.mov', 'out.mp4')).toMatch(notice);
     });
 
+    it.each([
+      ['a.mkv', 'out.mp4', 'hvcC vexu\0\0', '3D'],
+      ['a.mkv', 'out.mp4', 'SlowMotion_Data', 'slow-motion'],
+      ['a.jpg', 'out.webp', 'hdrgm:Version', 'HDR'],
+    ])('names what a phone has added to %s and %s lacks: %j', async (source, result, mark, loss) => {
+      const marked = await edit(source, (bytes) => Buffer.concat([bytes, Buffer.from(mark)]));
+      expect(await remarksOf(marked, result)).toContain(loss);
+    });
+
     it('keeps XMP in a WebP file, where readers find it', async () => {
       sh(
         `echo '<x:xmpmeta><rdf:RDF><a xmp:Rating="5"/></rdf:RDF></x:xmpmeta>' > a.xmp; convert a.jpg -profile a.xmp stars.jpg`,

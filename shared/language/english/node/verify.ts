@@ -47,4 +47,8 @@ export const verify = {
   'verify.sensorData': 'The phone’s sensor data, which players do not show, is not copied.',
   'verify.xmp': 'stars, people and captions (XMP)',
   'verify.pagesSkipped': 'These pages already have some text, so no more was recognised on them: {pages}.',
+  'verify.slowMotion': 'the marks of slow-motion sections',
+  'verify.gainMap': 'the extra brightness of an HDR photo',
+  'verify.facePlaces': 'the places of tagged faces, because the picture was turned',
+  'verify.pdfLinks': 'links',
 } as const;

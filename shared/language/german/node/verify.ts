@@ -51,4 +51,8 @@ export const verify: Record<keyof typeof english, string> = {
   'verify.sensorData': 'Die Sensordaten des Telefons, die kein Player anzeigt, werden nicht kopiert.',
   'verify.xmp': 'Sterne, Personen und Bildunterschriften (XMP)',
   'verify.pagesSkipped': 'Diese Seiten haben schon etwas Text, deshalb wurde auf ihnen kein weiterer erkannt: {pages}.',
+  'verify.slowMotion': 'die Markierungen der Zeitlupen-Abschnitte',
+  'verify.gainMap': 'die zusätzliche Helligkeit eines HDR-Fotos',
+  'verify.facePlaces': 'die Positionen markierter Gesichter, weil das Bild gedreht wurde',
+  'verify.pdfLinks': 'Links',
 };

@@ -5,6 +5,14 @@ import { hasFurtherPictures } from './heif-metadata.ts';
 
 const searchedBytesMax = 32 * 1_024 ** 2;
 
+/** Most programs also write these to XMP, which is kept. */
+const iptcRecords = [
+  [5, 'dc:title'],
+  [25, 'dc:subject'],
+  [105, 'photoshop:Headline'],
+  [120, 'dc:description'],
+] as const;
+
 /** What ImageMagick leaves out of a copy with the name `result`. */
 export async function pictureLosses(source: FileBytes, result: string): Promise<readonly Text[]> {
   const bytes = await source.read(0, Math.min(source.size, searchedBytesMax));
@@ -14,11 +22,13 @@ export async function pictureLosses(source: FileBytes, result: string): Promise<
     bytes.toString('latin1', 1, 4) === 'PNG' && bytes.subarray(0, find('IDAT')).includes('\0\0\0\x08acTL');
   const iptcAt = /\.webp$/i.test(result) ? find('8BIM\x04\x04') : -1;
   const iptc = iptcAt < 0 ? null : await source.read(iptcAt + 12, (await source.read(iptcAt + 10, 2)).readUInt16BE());
-  // The records for the title, keywords, headline and caption.
-  const hasCaption = [5, 25, 105, 120].some((record) => iptc?.includes(Buffer.of(0x1c, 2, record)));
+  const hasCaption = iptcRecords.some(
+    ([record, inXmp]) => iptc?.includes(Buffer.of(0x1c, 2, record)) && find(inXmp) < 0,
+  );
   return [
     ...(hasVideo ? [msg('verify.motion')] : []),
     ...(isAnimated || (await hasFurtherPictures(source)) ? [msg('verify.morePictures')] : []),
+    ...(find('hdrgm:Version') > 0 ? [msg('verify.gainMap')] : []),
     ...(hasCaption ? [msg('verify.iptc')] : []),
   ];
 }

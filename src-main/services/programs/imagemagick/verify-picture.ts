@@ -20,7 +20,10 @@ export async function verifyPicture(conversion: Conversion): Promise<void> {
   const path = await conversion.locate(conversion.result);
   await using result = await openBytes(path);
   await repairWebpXmp(path, result);
-  nameLosses(conversion, [...(await pictureLosses(source, conversion.result)), ...(await xmpLosses(source, result))]);
+  nameLosses(conversion, [
+    ...(await pictureLosses(source, conversion.result)),
+    ...(await xmpLosses(conversion, source, result)),
+  ]);
   const ending = endings[(await result.read(0, 2)).toString('hex')];
   if (ending !== undefined && (await result.tail(2)).toString('hex') !== ending) reject(msg('verify.resultIncomplete'));
 }

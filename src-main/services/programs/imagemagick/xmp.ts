@@ -3,6 +3,7 @@ import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { FileBytes } from '../checks/file-bytes.ts';
+import type { Conversion } from '../conversion.ts';
 
 const searchedBytesMax = 32 * 1_024 ** 2;
 /** What people enter. Cameras also write XMP that nobody would miss. */
@@ -16,11 +17,33 @@ const [flagsOffset, xmpFlag] = [20, 0x04];
 const textOf = async (file: FileBytes): Promise<string> =>
   (await file.read(0, Math.min(file.size, searchedBytesMax))).toString('latin1');
 
-export async function xmpLosses(source: FileBytes, result: FileBytes): Promise<readonly Text[]> {
+export async function xmpLosses(
+  conversion: Conversion,
+  source: FileBytes,
+  result: FileBytes,
+): Promise<readonly Text[]> {
   const bytes = await source.read(0, Math.min(source.size, searchedBytesMax));
   const start = bytes.indexOf('<rdf:RDF');
-  const isEntered = start >= 0 && enteredXmp.test(bytes.toString('latin1', start, bytes.lastIndexOf('</rdf:RDF>')));
-  return isEntered && !xmpMark.test(await textOf(result)) ? [msg('verify.xmp')] : [];
+  const xmp = start < 0 ? '' : bytes.toString('latin1', start, bytes.lastIndexOf('</rdf:RDF>'));
+  if (!enteredXmp.test(xmp)) return [];
+  if (!xmpMark.test(await textOf(result))) return [msg('verify.xmp')];
+  return /mwg-rs:Area|MPReg:Rectangle/.test(xmp) && (await wasTurned(conversion)) ? [msg('verify.facePlaces')] : [];
+}
+
+async function wasTurned({ probe, source, result }: Conversion): Promise<boolean> {
+  const argv = [
+    'convert',
+    '-define',
+    'filename:literal=true',
+    '-ping',
+    source,
+    result,
+    '-format',
+    '%[orientation] ',
+    'info:',
+  ];
+  const [before, after] = (await probe(argv))?.stdout.replaceAll('Undefined', 'TopLeft').split(' ') ?? [];
+  return before !== after;
 }
 
 /** Older versions of ImageMagick end the name of a WebP's XMP chunk with a zero instead of a space, and no reader finds it. */

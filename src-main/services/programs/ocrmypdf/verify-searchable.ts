@@ -4,13 +4,24 @@ import { checkPixels } from '../checks/lost-pixels.ts';
 import { countPages, requireAllPages } from '../checks/page-count.ts';
 import type { Conversion } from '../conversion.ts';
 import { readStampedPages } from './stamped-pages.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 
-/** Comments and attachments, of which PDF/A allows only some. NaN without qpdf. */
-async function countNotes({ probe }: Conversion, path: string): Promise<number> {
+/** Comments and attachments, and links, of which PDF/A allows only some. NaN without qpdf. */
+async function countNotes({ probe }: Conversion, path: string): Promise<{ notes: number; links: number }> {
   const note =
     /"\/EF":|"\/Subtype": "\/(Text|FreeText|Highlight|Underline|StrikeOut|Squiggly|Ink|Stamp|Line|Square|Circle|Poly\w+|Caret)"/g;
   const objects = (await probe(['qpdf', '--json', path]))?.stdout;
-  return objects ? [...objects.matchAll(note)].length : NaN;
+  const count = (pattern: RegExp): number => (objects ? [...objects.matchAll(pattern)].length : NaN);
+  return { notes: count(note), links: count(/"\/Subtype": "\/Link"/g) };
+}
+
+async function lostNotes(conversion: Conversion): Promise<readonly Text[]> {
+  const had = await countNotes(conversion, conversion.source);
+  const has = had.notes + had.links > 0 ? await countNotes(conversion, conversion.result) : had;
+  return [
+    ...(has.notes < had.notes ? [msg('verify.pdfNotes')] : []),
+    ...(has.links < had.links ? [msg('verify.pdfLinks')] : []),
+  ];
 }
 
 /** OCRmyPDF refuses a TIFF with transparency or 16 bits. Returns a copy without them if ImageMagick is there, or else the source. */
@@ -46,8 +57,6 @@ export async function verifySearchable(conversion: Conversion): Promise<void> {
   await checkPixels(conversion, log);
   await readStampedPages(conversion, command, log);
   await requireWholeResult(conversion);
-  const notes = /\.pdf$/i.test(conversion.source) ? await countNotes(conversion, conversion.source) : 0;
-  if (notes > 0 && (await countNotes(conversion, conversion.result)) < notes)
-    nameLosses(conversion, [msg('verify.pdfNotes')]);
+  if (/\.pdf$/i.test(conversion.source)) nameLosses(conversion, await lostNotes(conversion));
   await requireAllPages(conversion, await countPages(conversion, conversion.result));
 }

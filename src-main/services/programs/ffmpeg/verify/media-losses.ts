@@ -28,6 +28,9 @@ export async function unusedSound({ probe, source }: Conversion, log: string): P
 /** How user data starts in a picture's stream. ffprobe does not report it reliably. */
 const avchdMark = Buffer.from('\x9a\x66MDPM', 'latin1');
 const captionsMark = 'GA94\x03';
+/** Nor does it report Apple's spatial video, or Samsung's slow motion. */
+const spatialMarks = ['vexu\0\0', 'hvcC'];
+const slowMotionMarks = ['SlowMotion_Data', 'SlowMotion_Edit_Data'];
 
 /** What is lost inside the tracks that an MP4 file with this codec keeps. */
 export async function lossesInTracks(conversion: Conversion, media: Media, codec: string): Promise<readonly Text[]> {
@@ -35,6 +38,9 @@ export async function lossesInTracks(conversion: Conversion, media: Media, codec
   if (picture === undefined) return [];
   await using file = await openBytes(await conversion.locate(conversion.source));
   const head = await file.read(0, Math.min(file.size, 4 * 1_024 ** 2));
+  // An MP4 file has its header at one of its ends.
+  const ends = [head, await file.tail(head.length)];
+  const hasMark = (mark: string): boolean => ends.some((bytes) => bytes.includes(mark));
   const isProjected = picture.side_data_list?.some(
     ({ side_data_type: kind = '', type }) => /Stereo 3D|Spherical/.test(kind) && type !== '2D',
   );
@@ -44,7 +50,8 @@ export async function lossesInTracks(conversion: Conversion, media: Media, codec
     tagOf(media.format, 'creation_time') === undefined &&
     (picture.codec_name === 'dvvideo' || head.includes(avchdMark));
   return [
-    ...(isProjected === true ? [msg('verify.projection')] : []),
+    ...(isProjected === true || spatialMarks.every(hasMark) ? [msg('verify.projection')] : []),
+    ...(slowMotionMarks.some(hasMark) ? [msg('verify.slowMotion')] : []),
     ...(hasAlpha ? [msg('verify.transparency')] : []),
     ...(losesDate ? [msg('verify.streamDate')] : []),
     // x264 carries them over.

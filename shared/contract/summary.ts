@@ -176,9 +176,7 @@ function summarizeJob(job: JobDetails, self: Unrendered<Overview>['self']): Unre
   const isOver = endedAt !== null && (delivery?.pending ?? 0) === 0 && !isBlocked && status?.kind !== 'delivering';
   const hasRunHere = job.where.some((machine) => machine.id === self.id);
   const expectsMore =
-    counts.waiting + (status?.counts.queued ?? 0) > 0 &&
-    job.held !== true &&
-    ['idle', 'working'].includes(self.status.kind);
+    (status?.counts ?? counts).waiting > 0 && job.held !== true && ['idle', 'working'].includes(self.status.kind);
   const percents = 100 * (taskCount - counts.waiting - counts.active) + (job.reportedPercents ?? 0);
   return {
     ...{ id, name, source, taskCount, submittedAt, endedAt, isBlocked },

@@ -122,9 +122,9 @@ it.each([
 });
 
 it('names the program that is being installed', async () => {
+  Object.assign(scene.log.job(1).spec, { environment: { packages: ['imagemagick'] } });
   await scene.really('installing');
-  const spec = { ...scene.log.job(1).spec, environment: { packages: ['imagemagick'] } } as unknown as Job['spec'];
-  expect(scene.job({ spec })).toMatchObject({
+  expect(scene.job()).toMatchObject({
     text: 'Installing ImageMagick on boris',
     counts: { running: 0, starting: 4 },
   });

@@ -45,7 +45,9 @@ export const variableGroups: readonly VariableGroup[] = [
       CUDA_VISIBLE_DEVICES: 'with `--gpus`, the task’s cards; otherwise those that the owner has left visible',
       SKEIN_CORES: 'the value of `--cores`, if given',
       SKEIN_MEMORY: 'the value of `--memory` in bytes, if given',
-      OMP_NUM_THREADS: 'the value of `--cores`, or else the task’s share of the cores; `--env` overrides it',
+      OMP_NUM_THREADS: 'the value of `--cores`; `--env` overrides it',
+      OPENBLAS_NUM_THREADS: 'without `--cores`, the task’s share of the cores; `--env` overrides it',
+      MKL_NUM_THREADS: 'the same, for MKL and PyTorch',
       VECLIB_MAXIMUM_THREADS: 'without `--cores`, the task’s share of the cores',
       ...Object.fromEntries(
         ['RAYON_NUM_THREADS', 'GOMAXPROCS', 'JULIA_NUM_THREADS'].map((name) => [

@@ -76,8 +76,14 @@ export const jobFiles = {
         /** Either one unnamed step, or several steps to pass to `plans.follow`. */
         steps: z.array(workflowStepSchema),
         later: z.optional(deferralSchema),
+        /** About lines that probably do not mean what their author thinks. */
+        warnings: z.optional(z.array(textSchema)),
       }),
     ),
+  /** Gives an earlier submission the tasks that its list and its job file define now. A warning says if it keeps the old ones. */
+  reread: procedure
+    .input(z.object({ submission: submissionSchema }))
+    .output(z.object({ submission: submissionSchema, warnings: z.array(textSchema) })),
   /** Serialises a job to a job file that `read` accepts. */
   write: procedure
     .input(z.object({ submission: submissionSchema, later: z.optional(deferralSchema) }))

@@ -38,7 +38,7 @@ const planRunSchema = z.object({
   /** When the run was due. */
   dueAt: wallTimeSchema,
   state: z.enum(planRunStates),
-  /** Null if the run has no job, or none yet. */
+  /** Null if the run has no job, or none yet. For a workflow, the job that failed, or else the latest. */
   job: z.nullable(z.number()),
   /** A sentence that explains the run's state; normally empty. */
   reason: textSchema,
@@ -84,33 +84,35 @@ export const workflowStepSchema = z.object({
   after: z._default(z.array(text(100)).check(z.maxLength(jobDependenciesMax)), []),
 });
 
+export const namedStepsSchema = z.object({
+  /** The name of the workflow. */
+  name: z._default(z.string().check(z.maxLength(60)), ''),
+  steps: z.array(workflowStepSchema).check(z.minLength(1), z.maxLength(stepsMax)),
+});
+
+const scheduleFields = {
+  when: scheduleTimeSchema,
+  /** What to do with a run that fell due while the machine was off or asleep. */
+  missed: z._default(z.enum(missedRunPolicies), 'run'),
+  overlap: z._default(z.boolean(), false),
+};
+
+const addedSchema = z.object({
+  plan: planSchema,
+  /** Sentences that describe what would prevent the job from running now. */
+  warnings: z.array(textSchema),
+  /** True if the same job was already scheduled for the same times: `plan` is the existing one, and nothing was added. */
+  existing: z.optional(z.boolean()),
+});
+
 /** Selects a plan by id, or by name if the name is unique. */
 const selected = z.object({ selector: text(200) });
 
 /** Schedules and workflows: jobs that this machine submits when they are due. */
 export const plans = {
-  add: procedure
-    .input(
-      z.object({
-        submission: submissionSchema,
-        when: scheduleTimeSchema,
-        /** What to do with a run that fell due while the machine was off or asleep. */
-        missed: z._default(z.enum(missedRunPolicies), 'run'),
-        overlap: z._default(z.boolean(), false),
-      }),
-    )
-    .output(
-      z.object({
-        plan: planSchema,
-        /** Sentences that describe what would prevent the job from running now. */
-        warnings: z.array(textSchema),
-        /**
-         * True if the same job was already scheduled for the same times: `plan` is the existing one, and nothing was
-         * added.
-         */
-        existing: z.optional(z.boolean()),
-      }),
-    ),
+  add: procedure.input(z.object({ submission: submissionSchema, ...scheduleFields })).output(addedSchema),
+  /** Like `add`, for a workflow: each run starts its steps, as `follow` does. They cannot depend on jobs. */
+  addWorkflow: procedure.input(z.object({ ...namedStepsSchema.shape, ...scheduleFields })).output(addedSchema),
   /**
    * Starts a workflow. Each step is submitted with the files as they are when it becomes due. `after`, and `gather` in
    * a submission, refer to steps by name or to jobs by number: `shrink`, `81`, `shrink:ended`, `81:failed`.
@@ -118,9 +120,7 @@ export const plans = {
   follow: procedure
     .input(
       z.object({
-        /** The name of the workflow. */
-        name: z._default(z.string().check(z.maxLength(60)), ''),
-        steps: z.array(workflowStepSchema).check(z.minLength(1), z.maxLength(stepsMax)),
+        ...namedStepsSchema.shape,
         /** Starts the steps even if the same workflow is still running. Otherwise the running steps are returned. */
         overlap: z._default(z.boolean(), false),
       }),
@@ -140,8 +140,8 @@ export const plans = {
   ),
   pause: procedure.input(selected).output(planSchema),
   resume: procedure.input(selected).output(planSchema),
-  /** Submits the plan's job immediately, leaving the plan unchanged. */
-  now: procedure.input(selected).output(z.object({ job: z.number() })),
+  /** Submits the plan's job immediately, leaving the plan unchanged. For a workflow, `job` is 0 and `steps` are the started steps. */
+  now: procedure.input(selected).output(z.object({ job: z.number(), steps: z.optional(z.array(planSchema)) })),
   /** Processes the failed files of a watched folder again, as they are now. */
   retry: procedure.input(selected).output(z.object({ retried: z.number() })),
   /** Removes the plan. Jobs that are already running continue. */

@@ -1,4 +1,5 @@
 import { FailureError, type Failure } from '../domain/failure.ts';
+import type { Text } from '../language/message.ts';
 import { msg } from '../language/msg.ts';
 import { failureOf, type SkeinClient } from './client.ts';
 import type { Submission } from './tasks.ts';
@@ -73,3 +74,15 @@ export const namingPlan =
     if (failure.code !== 'not-running') throw error;
     throw new FailureError({ ...failure, hint: msg('submit.planMayExist', { name }) }, { cause: error });
   };
+
+/** An earlier submission with today's tasks. A node of an older release can only repeat the old ones. */
+export const rereadTasksOf = (
+  client: SkeinClient,
+  submission: Submission,
+  toFailure = failureOf,
+): Promise<{ readonly submission: Submission; readonly warnings: readonly Text[] }> =>
+  client.jobFiles.reread({ submission }).catch((error: unknown) => {
+    if (!['not-found', 'unsupported-version'].includes(toFailure(error).code)) throw error;
+    const hasList = submission.each?.type === 'lines' || submission.each?.type === 'rows';
+    return { submission, warnings: hasList ? [msg('jobFile.oldListUsed')] : [] };
+  });

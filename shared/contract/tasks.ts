@@ -18,6 +18,15 @@ import { jobStatusSchema, taskStatusSchema } from './task-status.ts';
 import { reusedTasksSchema, workflowSchema } from './workflow.ts';
 import { interactiveModes } from '../domain/attach.ts';
 
+const listFileSchema = z.object({
+  type: z.enum(['lines', 'rows']),
+  path: text(4_096),
+  encoding: z.optional(text(100)),
+  header: z.optional(z.boolean()),
+  /** Its lines end with a null byte. */
+  null: z.optional(z.boolean()),
+});
+
 /** A job submission, as built by the submit form and `skein submit`. Paths refer to the submitting machine. */
 export const submissionSchema = z.object({
   name: z.optional(text(120)),
@@ -46,12 +55,20 @@ export const submissionSchema = z.object({
    * A local file with the lines or rows for `each`. It is read at submission time, because an earlier workflow step may
    * create it.
    */
-  list: z.optional(
+  list: z.optional(listFileSchema),
+  /** Where `each` and `matrix` were read from, for `jobFiles.reread`. */
+  origin: z.optional(
     z.object({
-      type: z.enum(['lines', 'rows']),
-      path: text(4_096),
-      encoding: z.optional(text(100)),
-      header: z.optional(z.boolean()),
+      list: z.optional(listFileSchema),
+      jobFile: z.optional(
+        z.object({
+          path: text(4_096),
+          folder: text(4_096),
+          step: z.string(),
+          values: z.record(z.string(), z.string()),
+        }),
+      ),
+      isPiped: z.optional(z.boolean()),
     }),
   ),
   /** Globs of the result files to return, relative to the attempt's folder; may contain placeholders. */

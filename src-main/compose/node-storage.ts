@@ -1,19 +1,19 @@
 import { join } from 'node:path';
+import { fail, FailureError, ok, unwrapResult, type Failure, type Result } from '../../shared/domain/failure.ts';
 import type { Text } from '../../shared/language/message.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { openJournal } from '../adapters/disk/segment-journal.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import type { RecoveredNodeData } from '../core/node/messages.ts';
+import { removeTree } from '../os/own-folders.ts';
 import type { OpenedJournal } from '../ports/journal.ts';
 import { recoverFromJournal } from '../runtime/journal-bootstrap.ts';
-import type { DiskMonitor } from '../services/disk/disk-monitor.ts';
-import { folderFingerprint } from '../services/swarm/folder-fingerprint.ts';
-import { beginBoot, bindJournal, newIncarnation, type NodeRecord } from '../services/common/node-record.ts';
-import type { PeerOpening } from '../services/peer-lifecycle.ts';
-import { quarantineJournal } from '../services/disk/journal-quarantine.ts';
 import type { SwarmHome } from '../services/common/home-paths.ts';
-import { fail, FailureError, ok, type Failure, type Result, unwrapResult } from '../../shared/domain/failure.ts';
-import { msg } from '../../shared/language/msg.ts';
-import { removeTree } from '../os/own-folders.ts';
+import { beginBoot, bindJournal, newIncarnation, type NodeRecord } from '../services/common/node-record.ts';
+import type { DiskMonitor } from '../services/disk/disk-monitor.ts';
+import { quarantineJournal } from '../services/disk/journal-quarantine.ts';
+import type { PeerOpening } from '../services/peer-lifecycle.ts';
+import { folderFingerprint, isCopiedFolder } from '../services/swarm/folder-fingerprint.ts';
 
 /** This machine's persisted state for one membership. */
 export interface NodeStorage {
@@ -68,8 +68,7 @@ async function whyJournalUntrusted(
 ): Promise<Failure | null> {
   if (founding || record.boot === 1) return null;
   if (opened.created) return fail('corrupt', msg('node.journalMissing', { journal: home.journal })).failure;
-  const birth = await folderFingerprint(home.journal);
-  if (record.journal === null || birth === null || record.journal === birth) return null;
+  if (!(await isCopiedFolder(home.journal, record.journal))) return null;
   return fail('corrupt', msg('node.journalIsCopy', { journal: home.journal })).failure;
 }
 

@@ -69,6 +69,8 @@ export const sourceFileSchema = z.object({
       /** The innermost folder that contains all the files that were selected together. */
       library: z.int(),
       libraryInode: z.number(),
+      /** Identifies it where inode numbers do not last. */
+      libraryMark: z.optional(z.string()),
       /** The innermost folder that the user named. */
       named: z.int(),
       mount: z.int(),

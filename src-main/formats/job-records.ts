@@ -1,11 +1,11 @@
 /** What a machine stores about the jobs that it has submitted or planned. */
 import * as z from 'zod/mini';
-import { planSchema } from '../../shared/contract/plans.ts';
+import { namedStepsSchema, planSchema } from '../../shared/contract/plans.ts';
 import { userTransferSchema } from '../../shared/contract/sending.ts';
-import { submissionSchema, jobSourceSchema } from '../../shared/contract/tasks.ts';
+import { jobSourceSchema, submissionSchema } from '../../shared/contract/tasks.ts';
 import { reusedTasksSchema } from '../../shared/contract/workflow.ts';
 import { handOnModes } from '../../shared/domain/task.ts';
-import { ifValid, flag, hashField, validElements, orElse, timeField, byName, textField } from './fields.ts';
+import { byName, flag, hashField, ifValid, orElse, textField, timeField, validElements } from './fields.ts';
 import { splitFileSchema } from './job-inputs.ts';
 import { withTexts } from './texts.ts';
 
@@ -13,6 +13,15 @@ const optionalFlag = ifValid(z.boolean());
 
 const sourceJobSchema = z.object({ job: z.int(), hasSucceeded: z.boolean(), tasks: reusedTasksSchema });
 export type SourceJob = z.infer<typeof sourceJobSchema>;
+
+const appendedFilesSchema = z.object({
+  /** The paths at which each task's new lines are added to the user's file. */
+  merged: z.array(z.string()),
+  /** The same for files that were sent. Others are never replaced. A star in place of the folder starts a pattern for names. */
+  kept: z.array(z.string()),
+});
+/** The files that a job's command appends to. */
+export type AppendedFiles = z.infer<typeof appendedFilesSchema>;
 
 /**
  * Where a submission's outputs go. Written to disk before the job enters the log, so that a restarted node can always
@@ -28,6 +37,7 @@ export const submissionRecordSchema = z.object({
   taskFolders: ifValid(z.array(z.string())),
   /** Whether results replace existing files in the folder. */
   overwrite: optionalFlag,
+  appended: ifValid(appendedFilesSchema),
   /** Whether every input file was at its own path in the folder. */
   heldInputs: optionalFlag,
   /** The links through which results may be written, each with the folder that it led to. */
@@ -86,6 +96,10 @@ export type Batch = z.infer<typeof batchSchema>;
 export const storedPlanSchema = z.object({
   shown: withTexts(planSchema),
   submission: submissionSchema,
+  /** For a schedule that starts a workflow. `submission` is then that of its first step. */
+  workflow: z.optional(namedStepsSchema),
+  /** For a step of such a workflow: the run that it belongs to. */
+  startedBy: ifValid(z.object({ plan: z.int(), dueAt: z.number() })),
   /** When the plan was created; relative times such as "tomorrow" count from here. */
   since: timeField,
   /** The manifest of the run being submitted, used to check whether the log already has that job. */

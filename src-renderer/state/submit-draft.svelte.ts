@@ -34,6 +34,7 @@ export interface DraftSteps {
   readonly text: string;
   readonly name: string;
   readonly steps: Parameters<SkeinClient['plans']['follow']>[0]['steps'];
+  readonly later?: JobSchedule | undefined;
 }
 
 /** The state of the submit form. It lives as long as the window, so leaving the page loses nothing. */

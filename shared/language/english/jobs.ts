@@ -269,4 +269,5 @@ export const jobs = {
   'jobs.removeOnItsPage': 'Some results are not in its folder yet. Open the job to give them up.',
   'jobs.jobBlocked': '“{name}” needs your help',
   'jobs.fileGone': 'The file has been moved or deleted.',
+  'jobs.itemsFailed': 'Failed: {names}',
 };

@@ -267,4 +267,5 @@ export const newJob = {
   'newJob.copyNeedsInputs': 'The original job used {names} from {name}. Choose a folder on this machine that has them.',
   'newJob.copyNeedsList': 'The original job’s list is on {name}. Enter the list for this one under “More”.',
   'newJob.copyIsPartial': 'Not all settings could be read from {name}. Check the files, numbers and packages.',
+  'newJob.stepsScheduled': 'Runs {when}.',
 };

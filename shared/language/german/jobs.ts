@@ -276,4 +276,5 @@ export const jobs: Record<keyof typeof english, string> = {
     'Einige Ergebnisse sind noch nicht in seinem Ordner. Öffne den Auftrag, um auf sie zu verzichten.',
   'jobs.jobBlocked': '„{name}“ braucht deine Hilfe',
   'jobs.fileGone': 'Die Datei wurde verschoben oder gelöscht.',
+  'jobs.itemsFailed': 'Fehlgeschlagen: {names}',
 };

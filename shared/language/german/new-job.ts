@@ -277,4 +277,5 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.copyNeedsList':
     'Die Liste des ursprünglichen Auftrags liegt auf {name}. Gib die Liste für diesen unter „Mehr“ ein.',
   'newJob.copyIsPartial': 'Nicht alle Einstellungen ließen sich von {name} lesen. Prüfe Dateien, Zahlen und Pakete.',
+  'newJob.stepsScheduled': 'Läuft {when}.',
 };

@@ -1,7 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { freemem, totalmem } from 'node:os';
 import type { MachineMemory } from '../../../shared/domain/machine-memory.ts';
+import { readMacAvailable } from './mac-memory.ts';
 
 type ReadFile = (path: string) => string;
 
@@ -48,13 +48,16 @@ export function linuxMemoryReader(read: ReadFile = readKernelFile): () => Machin
       .filter(({ folder, usage }) => read(`${folder}/${usage}`) !== '');
   });
   const zfsStats = '/proc/spl/kstat/zfs/arcstats';
-  const hasZfs = read(zfsStats) !== '';
+  // In an LXC container, lxcfs serves the container's own figures, while those of ZFS are still the host's.
+  const isContained = read('/proc/self/mountinfo').includes(' /proc/meminfo ');
+  const hasZfs = !isContained && read(zfsStats) !== '';
   return () => {
     const [info, zfs] = [read('/proc/meminfo'), hasZfs ? read(zfsStats) : ''];
     const bytes = (name: string, otherwise: () => number): number => 1_024 * (field(info, name) ?? otherwise() / 1_024);
     let totalBytes = bytes('MemTotal', totalmem);
     // ZFS has a file cache of its own, which the kernel counts as used.
-    const zfsBytes = Math.max(0, (field(zfs, 'size') ?? 0) - (field(zfs, 'c_min') ?? 0));
+    const arcBytes = field(zfs, 'size') ?? 0;
+    const zfsBytes = arcBytes > totalBytes ? 0 : Math.max(0, arcBytes - (field(zfs, 'c_min') ?? 0));
     let availableBytes = bytes('MemAvailable', freemem) + zfsBytes;
     let swapBytes = bytes('SwapFree', () => 0);
     for (const { folder, limits, usage, cache } of groups) {
@@ -70,26 +73,6 @@ export function linuxMemoryReader(read: ReadFile = readKernelFile): () => Machin
     }
     return { totalBytes, availableBytes: Math.min(totalBytes, availableBytes), swapBytes };
   };
-}
-
-/** The free memory and what Activity Monitor calls cached files, from the output of vm_stat(1). Null for other text. */
-export function parseVmStat(output: string): number | null {
-  const [, pageBytes] = /page size of (\d+) bytes/.exec(output) ?? [];
-  // Speculative pages are among the file-backed ones.
-  const pages = [/Pages free:\s+(\d+)/, /File-backed pages:\s+(\d+)/, /Pages purgeable:\s+(\d+)/].map((line) =>
-    Number(line.exec(output)?.[1]),
-  );
-  const bytes = Number(pageBytes) * pages.reduce((sum, count) => sum + count);
-  return Number.isNaN(bytes) ? null : bytes;
-}
-
-let macAvailableBytes: number | undefined;
-
-/** vm_stat may time out just when memory is short, so its last answer stands. Without any, only free memory counts. */
-function readMacAvailable(): number {
-  const { stdout } = spawnSync('/usr/bin/vm_stat', { encoding: 'latin1', timeout: 2_000 });
-  macAvailableBytes = parseVmStat(stdout ?? '') ?? macAvailableBytes;
-  return macAvailableBytes ?? freemem();
 }
 
 /** `freemem` includes the file cache, except on macOS. */

@@ -49,10 +49,14 @@ export async function reportSubmission(
   return exitCodes.done;
 }
 
-async function followJob(context: CliContext, job: string, { keepOrder = false, joblog }: WaitFlags): Promise<number> {
+export async function followJob(
+  context: CliContext,
+  job: string,
+  { keepOrder = false, joblog }: WaitFlags,
+): Promise<number> {
   const isWhole = !keepOrder || (await printInOrder(context, job));
   const detail = await waitForJob(context, job, null);
-  reportJobOutcome(context, detail);
+  await reportJobOutcome(context, detail);
   if (joblog !== undefined)
     await writeFile(resolve(context.world.cwd, joblog), jobTable(context, job)).catch((error: unknown) => {
       throw usage(

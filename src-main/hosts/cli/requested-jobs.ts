@@ -2,17 +2,18 @@ import { dirname, resolve } from 'node:path';
 import type { Submission } from '../../../shared/contract/tasks.ts';
 import { isWorkflow, parseScheduleOptions, type JobSchedule } from '../../../shared/domain/plan.ts';
 import { systemFolders } from '../../../shared/domain/system-folders.ts';
-import { listBytesMax, decodeListFile, readListFile } from '../../os/read-list-file.ts';
+import { decodeListFile, listBytesMax, readListFile } from '../../os/read-list-file.ts';
 import { usage, type CliContext } from './cli-context.ts';
-import { promptUser, isYes, requireTerminal } from './prompt.ts';
 import { findSavedJob } from './find-saved-job.ts';
+import { isPipe } from './list-reference.ts';
+import { isYes, promptUser, requireTerminal } from './prompt.ts';
 import { readStdinBytes } from './standard-input.ts';
 import {
-  cliDefaults,
-  requireFilterSupport,
-  parseSubmissionFlags,
   buildSubmission,
+  cliDefaults,
   commandArgv,
+  parseSubmissionFlags,
+  requireFilterSupport,
   type SubmissionFlags,
 } from './submission-flags.ts';
 
@@ -54,15 +55,13 @@ export async function resolveRequestedJobs(
   for (const { submission } of steps) await requireFilterSupport(context, submission);
   const hasTime = (flags.every ?? flags.at ?? flags.watch) !== undefined;
   const isFollowing = isWorkflow(steps);
-  if (hasTime && first.name !== '')
-    throw usage('a workflow with several steps cannot be scheduled', 'Its steps start now and run in order.');
   // `--overlap` also applies to workflows, so it must not be parsed as a schedule flag here.
   return {
     name,
     first,
     others,
     isFollowing,
-    later: parseScheduleOptions(isFollowing && !hasTime ? {} : flags, '--', later),
+    later: parseScheduleOptions(isFollowing && !hasTime && later === undefined ? {} : flags, '--', later),
   };
 }
 
@@ -127,10 +126,14 @@ async function readSource(
 ): Promise<ParsedJobFile> {
   const { cwd } = context.world;
   const argv = commandArgv(context);
-  const { each, ...overrides } = await parseSubmissionFlags(context, flags);
+  const { each, origin, ...overrides } = await parseSubmissionFlags(context, flags);
   const { client } = await context.node();
   const request = { text, folder: overrides.cwd ?? folder, name, values: { ...values } };
   const read = await client.jobFiles.read({ ...request, ...(argv === null ? {} : { argv }) });
+  for (const warning of read.warnings ?? []) context.note(context.paint('warn', warning));
+  const { file = '-' } = flags;
+  const definesTasks =
+    argv === null && (overrides.matrix ?? overrides.list) === undefined && !(await isPipe(file, cwd));
   const isOne = read.steps.length === 1;
   const own = ['name', 'after', 'gather'].find((field) => field in overrides);
   if (own !== undefined && !isOne)
@@ -143,7 +146,11 @@ async function readSource(
   if (each !== undefined && first === undefined)
     throw usage(`no step of ${name} uses this kind of --each or --array option`, 'Set it in the file.');
   const steps = read.steps.map((step) => {
-    const flagged = each === undefined || step !== first ? overrides : { ...overrides, each, list: undefined };
+    const jobFile = { path: resolve(cwd, file), folder: request.folder, values: request.values, step: step.name };
+    const flagged =
+      each === undefined || step !== first
+        ? { ...overrides, ...(definesTasks && { origin: { ...step.submission.origin, jobFile } }) }
+        : { ...overrides, each, origin, list: undefined };
     const named =
       isOne && flags.saved !== undefined
         ? { name, recipe: { name, title, values }, ...step.submission }

@@ -17,7 +17,7 @@ import { parseFieldValue } from '../../../shared/domain/job-field-values.ts';
 import { english } from '../../../shared/language/message.ts';
 import { listBytesMax, decodeListFile, readListFile } from '../../os/read-list-file.ts';
 import { usage, type CliContext } from './cli-context.ts';
-import { deferredList } from './deferred-list.ts';
+import { listReference } from './list-reference.ts';
 import { readStdinBytes } from './standard-input.ts';
 
 /** The flags of `submit` and `run`, as parsed by commander. */
@@ -94,7 +94,10 @@ export async function parseSubmissionFlags(context: CliContext, flags: Submissio
     list.source === '-'
       ? decodeListFile(await readStdinBytes(context, list.name, listBytesMax), list)
       : readListFile(resolve(world.cwd, list.source), list, (warning) => context.note(english(warning)));
-  const list = await deferredList(flags, world.cwd);
+  const file = await listReference(flags, world.cwd);
+  // An earlier job may create the file, and only the node knows the name that it was delivered under.
+  const list = (flags['after'] ?? flags['gather']) === undefined ? undefined : file;
+  const origin = flags.eachFile?.includes('-') === true ? { isPiped: true } : file && { list: file };
   const each = list === undefined ? await parseEachOptions(flags, { dashes: '--', readList }) : undefined;
   const fields = Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
     const input = flags[commanderKey(field)];
@@ -105,7 +108,11 @@ export async function parseSubmissionFlags(context: CliContext, flags: Submissio
     };
     return input === undefined ? [] : [[name, parseFieldValue(field.kind, input, typing)]];
   });
-  return { ...(each && { each }), ...(list && { list }), ...(Object.fromEntries(fields) as Partial<Submission>) };
+  return {
+    ...(each && { each, ...(origin && { origin }) }),
+    ...(list && { list }),
+    ...(Object.fromEntries(fields) as Partial<Submission>),
+  };
 }
 
 /** The camel-case key under which commander stores a flag's value. */

@@ -1,17 +1,18 @@
+import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import { namingPlan } from '../../../shared/contract/submit-job.ts';
-import { planRunLabels, describePlanTrigger } from '../../../shared/domain/plan.ts';
+import { describePlanTrigger, planRunLabels } from '../../../shared/domain/plan.ts';
 import { english } from '../../../shared/language/message.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { RequestedJobs } from './requested-jobs.ts';
 import { outcomeExitCode } from './job-outcome.ts';
 import { ProgressLine } from './progress-line.ts';
+import { resumingClient } from './reconnect.ts';
+import type { RequestedJobs } from './requested-jobs.ts';
 import { withInputFile } from './standard-input.ts';
 import { passesInput, type SubmissionFlags } from './submission-flags.ts';
-import { WaitNotice } from './wait-notice.ts';
 import { reportJobOutcome, waitForJob } from './wait-for-job.ts';
-import { resumingClient } from './reconnect.ts';
+import { WaitNotice } from './wait-notice.ts';
 
 /** Asks the node to submit a workflow's steps in dependency order, and prints their plan ids. */
 export async function submitWorkflow(
@@ -37,6 +38,13 @@ export async function submitWorkflow(
   if (going)
     context.note('These steps are already in progress and were not started again. To start them anyway: --overlap');
   if (flags.wait === true) return waitForSteps(context, plans, warnings).catch(named);
+  return printSteps(context, { plans, warnings, going });
+}
+
+export function printSteps(
+  context: CliContext,
+  { plans, warnings, going }: Awaited<ReturnType<SkeinClient['plans']['follow']>>,
+): number {
   if (context.outJson('Plans', { plans, warnings, going })) return exitCodes.done;
   context.out(plans.map(({ id }) => id).join(' '));
   for (const plan of plans) context.note(`${nameOf(plan)}: ${english(describePlanTrigger(plan.when))}`);
@@ -48,7 +56,7 @@ export async function submitWorkflow(
  * Waits until every step has finished or can no longer run. Returns the exit code of the first step that did not
  * succeed.
  */
-async function waitForSteps(
+export async function waitForSteps(
   context: CliContext,
   plans: readonly Plan[],
   printedWarnings: readonly string[],
@@ -62,11 +70,15 @@ async function waitForSteps(
           context.note(context.paint('warn', `${nameOf(plan)}: ${warning}`));
       if (run.job === null) {
         context.note(`${nameOf(plan)}: ${english(planRunLabels[run.state])}. ${run.reason}`);
-        codes.push(run.state === 'succeeded' ? exitCodes.done : exitCodes.taskCancelled);
+        // A step that is there for a failure has nothing to do when all goes well.
+        const isSpare =
+          run.state === 'left-out' &&
+          plan.step?.after.some(({ end, job }) => end === 'failed' && job === undefined) === true;
+        codes.push(run.state === 'succeeded' || isSpare ? exitCodes.done : exitCodes.taskCancelled);
         continue;
       }
       const detail = await waitForJob(context, String(run.job), null);
-      reportJobOutcome(context, detail);
+      await reportJobOutcome(context, detail);
       jobs.push(detail.job);
       codes.push(outcomeExitCode(detail, false));
     }

@@ -1,14 +1,15 @@
 import { jobStatusOf } from '../../../shared/contract/task-status.ts';
-import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { Job, JobDetail } from '../../../shared/contract/tasks.ts';
+import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import type { CliContext } from './cli-context.ts';
-import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
-import { ProgressLine, formatTransferProgress } from './progress-line.ts';
-import { formatJobWait, WaitNotice } from './wait-notice.ts';
+import { describeFailures } from './describe-failures.ts';
 import { formatCountOf, formatLocalTime, formatTimeSpan } from './format.ts';
+import { isDelivering, isOver, selectsOneTask } from './job-outcome.ts';
+import { formatTransferProgress, ProgressLine } from './progress-line.ts';
 import { resumingClient } from './reconnect.ts';
+import { formatJobWait, WaitNotice } from './wait-notice.ts';
 
 /**
  * Waits until a job or task has finished and its outputs are delivered. The returned detail includes only one task.
@@ -70,7 +71,10 @@ function formatProgress({ job }: JobDetail): string {
 }
 
 /** Prints a job's final summary: outcome, duration, location of its files and the next step. */
-export function reportJobOutcome(context: CliContext, { job, raceHint, succeededOn, notices = [] }: JobDetail): void {
+export async function reportJobOutcome(
+  context: CliContext,
+  { job, raceHint, succeededOn, notices = [] }: JobDetail,
+): Promise<void> {
   const took = job.endedAt === null ? '' : ` in ${formatTimeSpan(job.endedAt - job.submittedAt)}`;
   const machines = succeededOn ?? job.where;
   const where = machines.length === 0 ? '' : ` on ${machines.map((node) => node.name).join(', ')}`;
@@ -84,8 +88,11 @@ export function reportJobOutcome(context: CliContext, { job, raceHint, succeeded
   reportResultFiles(context, job);
   for (const notice of notices) context.note(notice);
   if (raceHint !== undefined) context.note(raceHint);
-  if (counts.failed > 0 && job.state !== 'succeeded')
-    context.note(`See why: skein show ${job.id}; run them again: skein retry ${job.id}`);
+  if (counts.failed === 0 || job.state === 'succeeded') return;
+  // The outcome is known, so a node that stops now must not change the exit code.
+  const failures = await describeFailures(context, job).catch(() => []);
+  if (failures.length > 0) context.note(['Failed:', ...failures].join('\n  '));
+  context.note(`Details: skein show ${job.id}; run them again: skein retry ${job.id}`);
 }
 
 /** Reports where a job's result files are and which are missing. */

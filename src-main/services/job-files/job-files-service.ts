@@ -1,4 +1,4 @@
-import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import { kvKey, type NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
@@ -7,12 +7,15 @@ import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import type { Replica } from '../replica/replica.ts';
-import { describeJobFile } from './read-job.ts';
-import { describeSavedJob, savedJobKey, listSavedJobs } from './saved-jobs.ts';
-import { parseRecipeOrJobFile } from './shipped-recipes.ts';
-import { formatJobFile } from './write-job.ts';
+import { blamePasting } from './likely-mistakes.ts';
 import { OwnSavedJobs } from './own-saved-jobs.ts';
+import { describeJobFile } from './read-job.ts';
+import { rereadTasks } from './reread-tasks.ts';
+import { describeSavedJob, listSavedJobs, savedJobKey } from './saved-jobs.ts';
+import { parseRecipeOrJobFile } from './shipped-recipes.ts';
 import { withholdSecrets } from './withhold-secrets.ts';
+import { formatJobFile } from './write-job.ts';
+import { lineLocatorFor } from './yaml-entries.ts';
 
 export interface JobFilesDependencies {
   readonly self: NodeId;
@@ -29,6 +32,7 @@ export function createJobFilesService(
   const own = new OwnSavedJobs(home);
   return {
     read: parseRecipeOrJobFile,
+    reread: ({ submission }) => rereadTasks(submission),
     write: async ({ submission, later }) => ({ text: formatJobFile(submission, later) }),
     saved: async () => {
       const [jobs, entries] = [await listSavedJobs(requirePeer(holder)), await own.list()];
@@ -42,7 +46,11 @@ export function createJobFilesService(
     },
     save: async ({ name, text, replace, shareSecrets }, call) => {
       const { replica, membership, self } = requirePeer(holder);
-      describeJobFile(text);
+      try {
+        describeJobFile(text);
+      } catch (error) {
+        blamePasting(text, lineLocatorFor(undefined), error);
+      }
       if (Buffer.byteLength(text) > kvValueBytesMax)
         refuse(
           'limit-reached',

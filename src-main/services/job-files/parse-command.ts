@@ -15,9 +15,7 @@ const scriptSyntax = /\n[^\s-]|(?<!\S)(?:#|\d?[|&<>])|;[ \t]*\n/;
  * `sh -e`, as in CI systems, or for the shell that a `#!` line names. Throws `bad-input`.
  */
 export function parseCommandText(text: string): string[] {
-  const syntax = text.trim().replace(quotedOrComment, (found) => (found.startsWith('#') ? '#' : '_'));
-  const isScript = text.trim().includes('\n') && scriptSyntax.test(syntax);
-  if (isScript) return [...shellFor(text), '-e', '-c', text];
+  if (isScript(text)) return [...shellFor(text), '-e', '-c', text];
   const split = splitCommandLine(text);
   if (!split.ok) throw usageError(split.message, msg('jobFile.commandAsList'));
   return [...split.argv];
@@ -29,4 +27,15 @@ function shellFor(script: string): readonly string[] {
   const name = path.slice(path.lastIndexOf('/') + 1);
   if (isPosixShell(name)) return [name, ...options];
   throw usageError(msg('jobFile.multilineNeedsPosixShell', { name }), msg('jobFile.scriptAsList'));
+}
+
+const syntaxOf = (text: string): string =>
+  text.trim().replace(quotedOrComment, (found) => (found.startsWith('#') ? '#' : '_'));
+
+const isScript = (text: string): boolean => text.trim().includes('\n') && scriptSyntax.test(syntaxOf(text));
+
+/** The first operator that only a shell would understand, in a command that gets none. */
+export function unusedShellSyntax(text: string): string | undefined {
+  if (isScript(text) || /^\s*(cmd|powershell|pwsh|ssh)\b/i.test(text)) return undefined;
+  return /&&|\|\|?|(?<!\d\d)>>?|<|;(?=\s)|\$\(|`/.exec(syntaxOf(text))?.[0];
 }

@@ -49,14 +49,23 @@ export async function readFields(
     });
   const hasDependencies = isStep || rawValues.has('after') || rawValues.has('gather');
   const isInline = entries.some(({ key, value }) => key === 'each-line' && Array.isArray(value));
-  const list = hasDependencies && !isInline ? deferredListIn(rawValues, folder) : undefined;
+  const file = isInline ? undefined : listFileIn(rawValues, folder);
+  const list = hasDependencies ? file : undefined;
   const each = list
     ? undefined
     : await withErrorLocation(locatorFor(eachKeys), () => readEach(entries, rawValues, folder));
   const later = await withErrorLocation(locatorFor(scheduleKeys), () =>
     parseScheduleOptions(asCommanderFlags<ScheduleOptions>(rawValues, scheduleKeys), ''),
   );
-  return { submission: { ...fields, ...(list && { list }), ...(each && { each }) }, later };
+  return {
+    submission: {
+      ...fields,
+      ...(list && { list }),
+      ...(each && { each }),
+      ...(each && file && { origin: { list: file } }),
+    },
+    later,
+  };
 }
 
 const parseContextFor = ({ key }: JobFileEntry, folder: string): Parameters<typeof parseFieldValue>[2] => ({
@@ -66,10 +75,12 @@ const parseContextFor = ({ key }: JobFileEntry, folder: string): Parameters<type
   variable: () => undefined,
 });
 
-function deferredListIn(rawValues: ReadonlyMap<string, unknown>, folder: string): Submission['list'] {
+function listFileIn(rawValues: ReadonlyMap<string, unknown>, folder: string): Submission['list'] {
   const [lines, rows, encoding] = ['each-line', 'each-row', 'encoding'].map((key) => rawValues.get(key));
   const path = lines ?? rows;
-  const others = [...rawValues.keys()].filter((key) => eachKeys.has(key) && key !== 'encoding' && key !== 'no-header');
+  const others = [...rawValues.keys()].filter(
+    (key) => eachKeys.has(key) && !['encoding', 'no-header', 'null'].includes(key),
+  );
   if (typeof path !== 'string' || path.includes('\n') || others.length > 1) return undefined;
   const type = lines === undefined ? 'rows' : 'lines';
   return {
@@ -77,6 +88,7 @@ function deferredListIn(rawValues: ReadonlyMap<string, unknown>, folder: string)
     path: resolve(folder, path),
     ...(typeof encoding === 'string' ? { encoding } : {}),
     ...headerOf(rawValues),
+    ...(rawValues.get('null') === true && { null: true }),
   };
 }
 

@@ -3,18 +3,19 @@ import { formatFieldPath } from '../../../shared/contract/input-errors.ts';
 import type { SavedJob } from '../../../shared/contract/job-files.ts';
 import { workflowStepSchema } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type CheckedSubmission, type Submission } from '../../../shared/contract/tasks.ts';
-import { usageError } from '../../../shared/domain/failure.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
-import { programNameIn } from '../../../shared/domain/program-use.ts';
+import { usageError } from '../../../shared/domain/failure.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
-import { phrase } from '../../../shared/language/message.ts';
+import { programNameIn } from '../../../shared/domain/program-use.ts';
+import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { parseTemplateFields, fillTemplateFields } from './template-fields.ts';
-import { inputExtensionsOf, inputPatternsOf } from './input-extensions.ts';
-import { parseJobFileEntries, lineLocatorFor, readEntry, type LineLocator, type JobFileEntry } from './yaml-entries.ts';
-import { eachKeys, fieldKeys, scheduleKeys } from './job-file-keys.ts';
-import { readFields } from './read-fields.ts';
 import { entryAsString, entryAsStrings } from './entry-values.ts';
+import { inputExtensionsOf, inputPatternsOf } from './input-extensions.ts';
+import { eachKeys, fieldKeys, scheduleKeys } from './job-file-keys.ts';
+import { blamePasting, likelyMistakes } from './likely-mistakes.ts';
+import { readFields } from './read-fields.ts';
+import { fillTemplateFields, parseTemplateFields } from './template-fields.ts';
+import { lineLocatorFor, parseJobFileEntries, readEntry, type JobFileEntry, type LineLocator } from './yaml-entries.ts';
 
 export interface JobFileSource {
   readonly text: string;
@@ -39,10 +40,14 @@ export interface ParsedJobs {
   readonly name: string;
   readonly steps: ParsedStep[];
   readonly later?: JobSchedule;
+  readonly warnings?: Text[];
 }
 
 /** Parses a job or workflow from YAML or JSON. Throws `bad-input`, naming the line and the key. */
-export async function parseJobFile({ text, folder, name, argv, values = {} }: JobFileSource): Promise<ParsedJobs> {
+export const parseJobFile = (source: JobFileSource): Promise<ParsedJobs> =>
+  parseJobs(source).catch((error: unknown) => blamePasting(source.text, lineLocatorFor(source.name), error));
+
+async function parseJobs({ text, folder, name, argv, values = {} }: JobFileSource): Promise<ParsedJobs> {
   if (!isAbsolute(folder)) throw usageError(msg('jobFile.folderNotAbsolute', { folder }), msg('jobFile.giveFullPath'));
   const place = lineLocatorFor(name);
   const all = parseJobFileEntries(text, place);
@@ -50,6 +55,8 @@ export async function parseJobFile({ text, folder, name, argv, values = {} }: Jo
   const steps = entries.find(({ key }) => key === 'steps');
   const topLevel = entries.filter((entry) => entry !== steps);
   const { submission, later } = await readFields(topLevel, folder, { place, isStep: false });
+  const warnings = likelyMistakes(text, all, place);
+  const common = { ...(later !== null && { later }), ...(warnings.length > 0 && { warnings }) };
   if (steps !== undefined) {
     const own = submission.name ?? (name === undefined ? '' : basename(name, extname(name)));
     if (argv !== undefined)
@@ -57,7 +64,7 @@ export async function parseJobFile({ text, folder, name, argv, values = {} }: Jo
         msg('jobFile.severalSteps', { name: name ?? msg('jobFile.theText') }),
         msg('jobFile.commandPerStep'),
       );
-    return { name: own, steps: await readSteps(steps, entries, folder, place) };
+    return { name: own, steps: await readSteps(steps, entries, folder, place), ...common };
   }
   const fields = { cwd: folder, ...submission, ...(argv === undefined ? {} : { argv: [...argv] }) };
   const only = {
@@ -65,7 +72,7 @@ export async function parseJobFile({ text, folder, name, argv, values = {} }: Jo
     submission: validateSubmission(fields, entries, { place, line: all[0]?.line ?? 1 }),
     after: [],
   };
-  return { name: '', steps: [only], ...(later === null ? {} : { later }) };
+  return { name: '', steps: [only], ...common };
 }
 
 /** Returns a job file's description, template fields and input extensions. Throws `bad-input` if the text is not a job. */
@@ -100,7 +107,7 @@ async function readSteps(
   folder: string,
   place: LineLocator,
 ): Promise<ParsedStep[]> {
-  const common = topLevel.filter(({ key }) => key !== 'steps' && key !== 'name');
+  const common = topLevel.filter(({ key }) => key !== 'steps' && key !== 'name' && !scheduleKeys.has(key));
   const misplaced = common.find(({ key }) => !fieldKeys.has(key) || key === 'after' || key === 'gather');
   if (misplaced !== undefined)
     throw usageError(

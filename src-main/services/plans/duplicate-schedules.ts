@@ -3,11 +3,13 @@ import type { Plan } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import type { StoredPlan } from '../../formats/job-records.ts';
 
 interface Schedule {
   readonly shown: Pick<Unrendered<Plan>, 'when' | 'nextAt' | 'missed' | 'overlap'> &
     Partial<Pick<Unrendered<Plan>, 'state'>>;
   readonly submission: CheckedSubmission;
+  readonly workflow?: StoredPlan['workflow'];
 }
 
 /** Due times this close count as equal, so that entering "in 2 hours" twice in a row is detected as a duplicate. */
@@ -25,9 +27,24 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
     when.type === 'at'
       ? Math.abs((nextAt ?? Infinity) - (wanted.shown.nextAt ?? 0)) < sameTimeMs
       : isSameAsStored(when, wanted.shown.when);
-  const settings = ({ shown: { missed, overlap }, submission }: Schedule) => ({ missed, overlap, submission });
-  return isSameTime && isSameAsStored(settings(known), settings(wanted));
+  const settings = ({ shown: { missed, overlap }, submission, workflow }: Schedule, identify: typeof byOrigin) => ({
+    ...{ missed, overlap, name: workflow?.name },
+    steps: (workflow?.steps ?? [{ submission }]).map((step) => ({ ...step, submission: identify(step.submission) })),
+  });
+  return (
+    isSameTime &&
+    [byOrigin, byTasks].some((identify) => isSameAsStored(settings(known, identify), settings(wanted, identify)))
+  );
 }
+
+/** A list that has grown is still the same list. */
+const byOrigin = (submission: CheckedSubmission): object =>
+  (submission.origin?.list ?? submission.origin?.jobFile) === undefined
+    ? submission
+    : { ...submission, each: null, matrix: null };
+
+/** Releases before 0.6 recorded no origin. */
+const byTasks = (submission: CheckedSubmission): object => ({ ...submission, origin: null });
 
 /** Warns of other schedules with the same name or command, which the new one was probably meant to replace. */
 export const similarScheduleWarnings = (added: Unrendered<Plan>, all: readonly Unrendered<Plan>[]): Text[] =>

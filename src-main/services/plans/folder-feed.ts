@@ -16,18 +16,22 @@ import type { Run } from '../../formats/ledger.ts';
 import { toFsPath } from '../../os/fs-path.ts';
 import { openForWriting } from '../../os/wait-for-writers.ts';
 import type { Clock } from '../../ports/clock.ts';
+import type { RunTool } from '../../ports/local-tool.ts';
 import { readFailure } from '../common/file-failure.ts';
 import { elementsOf } from '../common/placeholders.ts';
 import { succeeds } from '../common/succeeds.ts';
 import { selectFiles } from '../files/inputs/file-selection.ts';
 import type { SelectedFile } from '../files/inputs/folder-walk.ts';
+import { gitRulesFor } from '../files/inputs/git-rules.ts';
 import { InputPatterns, parseGlob } from '../files/inputs/input-patterns.ts';
 import { runIdOf } from '../files/ledger/runs.ts';
 import { pathWithin } from '../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../files/paths/real-path.ts';
+import { appendRuleFor } from '../files/results/appended-results.ts';
 import type { ResultsPeer } from '../jobs/submit/record/recorded-results.ts';
-import { ResultIndex } from '../jobs/submit/record/result-index.ts';
+import { findSuperseded, ResultIndex } from '../jobs/submit/record/result-index.ts';
 import { findEarlierResults } from '../jobs/submit/select/earlier-results.ts';
+import { findWrittenFiles } from '../jobs/submit/select/written-files.ts';
 import type { Feed } from './feeds.ts';
 import { isRunUnfinished } from './run-state.ts';
 
@@ -44,8 +48,12 @@ const vanishedMax = 20_000;
 /** The names that browsers and office programs use while they write. */
 const unfinishedName = /\.(part|partial|crdownload|download|tmp)$|(^|\/)~\$[^/]*$/i;
 
+export interface WatchPeer extends ResultsPeer {
+  readonly runTool: RunTool;
+}
+
 export interface FolderFeedOptions {
-  readonly peer: () => ResultsPeer;
+  readonly peer: () => WatchPeer;
   readonly clock: Clock;
   readonly update: (id: number, shown: Partial<Unrendered<Plan>>, more?: Pick<StoredPlan, 'seen'>) => Promise<void>;
 }
@@ -55,14 +63,14 @@ export const stampsOf = (files: readonly SelectedFile[]): Seen =>
 
 /** The files that a watch covers now, without those in a separate folder for its results. Throws a FailureError. */
 export async function watchedFiles(
-  peer: ResultsPeer,
+  peer: WatchPeer,
   submission: CheckedSubmission,
   pattern: string,
 ): Promise<readonly SelectedFile[]> {
   const { cwd, outputFolder = '.' } = submission;
   const options = {
     cwd,
-    inputs: new InputPatterns(cwd, submission),
+    inputs: new InputPatterns(cwd, { ...submission, gitignore: await gitRulesFor(peer.runTool, submission) }),
     foldersWhole: false,
     filesMax: tasksPerJobMax,
     mayMiss: true,
@@ -78,7 +86,8 @@ export async function watchedFiles(
     .filter((entry) => entry.type === 'file')
     .filter((file) => !isResult(file) && !unfinishedName.test(file.path));
   const earlier = await findEarlierResults(peer, files, submission);
-  return files.filter((file) => !earlier.has(file));
+  const superseded = await findSuperseded(peer, files);
+  return files.filter((file) => !earlier.has(file) && !superseded.has(file));
 }
 
 export const watchRoot = (cwd: string, pattern: string): string => resolve(cwd, parseGlob(pattern).start);
@@ -195,7 +204,18 @@ export class FolderFeed implements Feed {
       suspects,
       (run) => isOwnRun(run) || run.name === submission.name,
     );
-    return new Set(suspects.filter((file) => results.has(file)));
+    // A file that the jobs append to equals none of their results.
+    const job = { ...submission, tasks: [], taskCount: 0 };
+    const { appended } = await findWrittenFiles(job, {
+      cwd: submission.cwd,
+      statReader: this.#options.peer().store.statReader,
+    });
+    const { record } = appended;
+    return new Set(
+      suspects.filter(
+        (file) => results.has(file) || (results.wasWritten(file) && appendRuleFor(record, file.path) !== null),
+      ),
+    );
   }
 
   /** The files whose latest task did not succeed. They stay listed after the log has forgotten their jobs. */

@@ -19,14 +19,14 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { pause, withBackoff } from '../common/backoff.ts';
 import type { TaskFiles } from '../files/copies/task-files.ts';
-import type { ResultsPeer } from '../jobs/submit/record/recorded-results.ts';
+import { rereadTasks } from '../job-files/reread-tasks.ts';
 import { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
 import type { SubmitOptions } from '../jobs/submit/steps/submit-request.ts';
 import { noTimeoutMs } from '../replica/replica.ts';
 import { isSameSchedule } from './duplicate-schedules.ts';
 import { Feeds, hasFeed, withBatchSeen } from './feeds.ts';
 import { findSubmittedJob } from './find-submitted-job.ts';
-import { FolderFeed, stampsOf, watchedFiles } from './folder-feed.ts';
+import { FolderFeed, stampsOf, watchedFiles, type WatchPeer } from './folder-feed.ts';
 import { parseFutureSchedule } from './parse-schedule.ts';
 import { withNotices } from './plan-notices.ts';
 import { submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
@@ -36,6 +36,7 @@ import { destinationOf, recordDestinations, restoreFolder, waitForFiles, whyFile
 import { blockerOf, isRunUnfinished, planIsOver, runStateInLog, withRun, withWatchRun } from './run-state.ts';
 import { recordSources, withDroppedSources, withLastResolved, type SourceRecording } from './source-jobs.ts';
 import type { StepReadiness } from './step-readiness.ts';
+import { WorkflowRuns } from './workflow-runs.ts';
 import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
 
 /**
@@ -58,7 +59,8 @@ const noMajorityReason = msg('schedule.waitsForMajority');
 const missedReason = msg('schedule.missedWhileOff');
 
 interface Submitted {
-  readonly job: number;
+  /** Null for a workflow. */
+  readonly job: number | null;
   readonly warnings?: Text[] | undefined;
 }
 
@@ -76,7 +78,7 @@ export interface PlanSchedulerOptions extends SourceRecording {
   /** Fetches a job's large results that were left on the workers. Throws a FailureError if a worker cannot send them. */
   readonly fetchResults: (job: JobId, signal: AbortSignal) => Promise<unknown>;
   readonly held: Pick<TaskFiles, 'readList' | 'release'>;
-  readonly peer: () => ResultsPeer;
+  readonly peer: () => WatchPeer;
   readonly changed: () => void;
   /** Records an event in the activity feed. */
   readonly report: (text: Text) => void;
@@ -93,6 +95,7 @@ export class PlanScheduler {
   /** The ids of plans whose due run is being started. */
   readonly #busy = new Set<number>();
   readonly #steps: WorkflowSteps;
+  readonly #workflows: WorkflowRuns;
   readonly #feeds: Feeds;
   #cancelPoll: (() => void) | null = null;
   #unsubscribe: (() => void) | null = null;
@@ -103,6 +106,7 @@ export class PlanScheduler {
   constructor(options: PlanSchedulerOptions) {
     this.#options = options;
     this.#steps = new WorkflowSteps(options);
+    this.#workflows = new WorkflowRuns(options, this.#steps);
     const { signal } = this.#stopping;
     this.#feeds = new Feeds({
       ...options,
@@ -157,7 +161,13 @@ export class PlanScheduler {
    * Adds a schedule. If an identical one exists, returns it with `existing` set and adds nothing. Throws `bad-input`
    * for a time that is invalid or never occurs.
    */
-  async add({ when, missed, overlap, ...asked }: NewPlan): Promise<{ plan: Unrendered<Plan>; existing: boolean }> {
+  async add({
+    when,
+    missed,
+    overlap,
+    workflow,
+    ...asked
+  }: NewPlan): Promise<{ plan: Unrendered<Plan>; existing: boolean }> {
     const submission = when.type === 'at' ? withLastResolved(this.#options, asked.submission) : asked.submission;
     const { store, clock } = this.#options;
     const since = clock.wall();
@@ -168,16 +178,19 @@ export class PlanScheduler {
         : undefined;
     const destination = await destinationOf({ submission });
     const next = isWatch ? null : unwrapResult(parseFutureSchedule(when, since)).after(since);
-    const { name = '', argv, cwd } = submission;
-    const shown = { name, command: quoteShellCommand(argv), folder: cwd, when, nextAt: next, missed, overlap };
-    const duplicate = store.list().find((plan) => isSameSchedule(plan, { shown, submission }));
+    const { name = '' } = workflow ?? submission;
+    const command = workflow?.steps.map((step) => step.name).join(', ') ?? quoteShellCommand(submission.argv);
+    const shown = { name, command, folder: submission.cwd, when, nextAt: next, missed, overlap };
+    const duplicate = store.list().find((plan) => isSameSchedule(plan, { shown, submission, workflow }));
     if (duplicate !== undefined) {
+      await store.change(duplicate.shown.id, { submission, workflow });
       await restoreFolder(duplicate);
       return { plan: this.#currentView(duplicate), existing: true };
     }
     const added = await store.add({
       shown: { ...shown, state: 'active', runs: [] },
       submission,
+      workflow,
       since,
       seen,
       ...destination,
@@ -222,7 +235,7 @@ export class PlanScheduler {
    * Submits a plan's job immediately. Throws if that fails; `no-coordinator` means that the job will be submitted
    * later.
    */
-  async now(selector: string): Promise<{ readonly job: number }> {
+  async now(selector: string): Promise<{ readonly job: number; readonly steps?: Unrendered<Plan>[] }> {
     const { plan, submission } = this.find(selector);
     if (hasFeed({ shown: plan, submission }))
       throw usageError(msg('schedule.runsByItself', plan), msg('schedule.retryFailedFiles', plan));
@@ -247,6 +260,8 @@ export class PlanScheduler {
     ]);
     answered.abort();
     if (failure !== null) throw new FailureError(failure);
+    const steps = this.#workflows.stepsOf(plan.id, due).map((step) => this.#currentView(step));
+    if (steps.length > 0) return { job: 0, steps };
     const run = this.#runOf(plan.id, due);
     if (run === undefined || run.job === null)
       throw new FailureError(fail('already-exists', run?.reason ?? msg('schedule.planRemoved')).failure);
@@ -316,10 +331,7 @@ export class PlanScheduler {
       );
     const done = this.#steps.releasable(plan);
     if (done.length > 0) void this.#update(id, {}, { handOn: undefined }).then(() => this.#options.held.release(done));
-    const known = runs.map((run) => ({
-      ...withNotices(this.#options.peer(), run),
-      state: runStateInLog(this.#options.replica, run) ?? run.state,
-    }));
+    const known = runs.map((run) => this.#currentRun(plan, run));
     const isOver = state === 'over' || this.#steps.readiness(plan)?.type === 'missed';
     // A step that succeeded is listed only briefly, since its job can be looked up instead.
     const shownMs =
@@ -332,14 +344,19 @@ export class PlanScheduler {
       void this.#update(id, { runs: known });
   }
 
+  /** `otherwise` is the state of a run whose job is not in the log. */
+  #currentRun(plan: StoredPlan, run: Unrendered<PlanRun>, otherwise = run.state): Unrendered<PlanRun> {
+    if (plan.workflow !== undefined) return this.#workflows.current(plan, run);
+    return { ...withNotices(this.#options.peer(), run), state: runStateInLog(this.#options.replica, run) ?? otherwise };
+  }
+
   #currentView(plan: StoredPlan): Unrendered<Plan> {
     const { shown, manifest } = plan;
     const readiness = this.#steps.readiness(plan);
     const isWaiting = manifest !== null && this.#options.replica.status().coordinator === null;
-    const runs = shown.runs.map((run) => {
-      const state = runStateInLog(this.#options.replica, run) ?? (run.state === 'going' ? 'unknown' : run.state);
-      const reason = state === 'submitting' && run.reason === '' && isWaiting ? noMajorityReason : run.reason;
-      return { ...withNotices(this.#options.peer(), run), state, reason };
+    const runs = shown.runs.map((stored) => {
+      const run = this.#currentRun(plan, stored, stored.state === 'going' ? 'unknown' : stored.state);
+      return run.state === 'submitting' && run.reason === '' && isWaiting ? { ...run, reason: noMajorityReason } : run;
     });
     if (shown.step === undefined) return { ...shown, runs };
     const waits =
@@ -482,14 +499,14 @@ export class PlanScheduler {
     if (plan === null) return null;
     try {
       const known = await findSubmittedJob(this.#options, plan, this.#stopping.signal);
-      const { job, warnings = [] }: Submitted = known === null ? await this.#newJob(plan) : { job: known };
+      const { job, warnings = [] }: Submitted = known === null ? await this.#startRun(plan, due) : { job: known };
       const waited = clock.wall() - startedAt > lateMs ? msg('schedule.ranLate') : '';
       const reason = startedAt - due > lateMs ? missedReason : waited;
       await this.#updateRun(
         id,
         due,
         { state: 'going', job, reason, ...(warnings.length > 0 && { warnings }) },
-        withBatchSeen(store.get(id), job),
+        withBatchSeen(store.get(id), job ?? undefined),
       );
       return null;
     } catch (error) {
@@ -504,6 +521,18 @@ export class PlanScheduler {
       }
       return null;
     }
+  }
+
+  async #startRun(plan: StoredPlan, due: WallTime): Promise<Submitted> {
+    if (plan.workflow !== undefined) {
+      const warnings = await this.#workflows.start(plan, due);
+      this.#poll();
+      return { job: null, warnings };
+    }
+    if (plan.shown.step !== undefined || plan.batch !== undefined) return this.#newJob(plan);
+    const { submission, warnings } = await rereadTasks(plan.submission);
+    const submitted = await this.#newJob({ ...plan, submission });
+    return { ...submitted, warnings: [...warnings, ...(submitted.warnings ?? [])] };
   }
 
   async #newJob(plan: StoredPlan): Promise<Submitted> {

@@ -10,6 +10,7 @@ import { parseSchedule } from './parse-schedule.ts';
 
 export interface NewPlan {
   readonly submission: CheckedSubmission;
+  readonly workflow?: StoredPlan['workflow'];
   readonly when: ScheduleTime;
   readonly missed: MissedRunPolicy;
   readonly overlap: boolean;

@@ -8,7 +8,6 @@ import { phrase, type Text, type Unrendered } from '../../../shared/language/mes
 import { msg } from '../../../shared/language/msg.ts';
 import type { Call, SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
-import type { ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
@@ -16,12 +15,14 @@ import { refuseTogether } from '../common/refuse-together.ts';
 import { withSampleFile } from '../jobs/submit/select/handed-files.ts';
 import { requireSubmitter } from '../jobs/submit/steps/submit-request.ts';
 import { similarScheduleWarnings } from './duplicate-schedules.ts';
-import { watchRoot } from './folder-feed.ts';
+import { watchRoot, type WatchPeer } from './folder-feed.ts';
 import { parseFutureSchedule } from './parse-schedule.ts';
 import { skippedByWatch } from './plan-notices.ts';
 import type { PlanScheduler } from './plan-scheduler.ts';
 import type { NewPlan } from './plan-times.ts';
-import { jobNameOf } from './step-dependencies.ts';
+import { jobNameOf, resolveStepDependencies } from './step-dependencies.ts';
+import { checkStepInputs } from './step-handover.ts';
+import type { NewWorkflow } from './workflow-steps.ts';
 
 const timesShown = 3;
 
@@ -30,10 +31,9 @@ export interface PlansServiceOptions {
   readonly preview: SkeinServices['tasks']['preview'];
 }
 
-export interface PlansDependencies {
+export interface PlansDependencies extends Pick<WatchPeer, 'store' | 'ledger' | 'runTool'> {
   readonly self: NodeId;
   readonly membership: MembershipSet;
-  readonly store: ContentStore;
   readonly plans: PlanScheduler;
 }
 
@@ -50,6 +50,12 @@ export function createPlansService(
     view: { plans: [...(holder.current?.plans.list() ?? [])] } satisfies Unrendered<PlansView>,
   });
   const plans = () => requirePeer(holder).plans;
+  const schedule = async (wanted: NewPlan, warnings: Text[]) => {
+    const { plan, existing } = await plans().add(wanted);
+    warnings.push(...(await skippedByWatch(requirePeer(holder), plan, wanted.submission)));
+    if (existing) return { plan, existing, warnings: [msg('schedule.alreadyPlanned', { id: plan.id }), ...warnings] };
+    return { plan, warnings: [...similarScheduleWarnings(plan, plans().list()), ...warnings] };
+  };
   return {
     add: async ({ missed, overlap, ...asked }, call) => {
       requireSubmitter(requirePeer(holder));
@@ -62,26 +68,26 @@ export function createPlansService(
         isWatch ? withSampleFile(request) : { ...request, skipOwnResults: true },
         call,
       );
-      const { plan, existing } = await plans().add({ submission: request, when, missed, overlap });
-      warnings.push(...(await skippedByWatch(requirePeer(holder), plan, request)));
-      if (existing) return { plan, existing, warnings: [msg('schedule.alreadyPlanned', { id: plan.id }), ...warnings] };
-      return { plan, warnings: [...similarScheduleWarnings(plan, plans().list()), ...warnings] };
+      return schedule({ submission: request, when, missed, overlap }, warnings);
+    },
+    addWorkflow: async ({ name, steps, ...times }, call) => {
+      requireSubmitter(requirePeer(holder));
+      const [first] = steps;
+      if (times.when.type === 'watch' || first === undefined)
+        throw usageError(msg('schedule.workflowCannotWatch'), msg('schedule.repeatWorkflow'));
+      checkStepInputs(steps);
+      resolveStepDependencies(steps, (job) => {
+        throw usageError(msg('schedule.workflowFollowsJob', { job }), msg('schedule.makeItAStep'));
+      });
+      const workflow = { name, steps };
+      return schedule(
+        { ...times, submission: first.submission, workflow },
+        await previewSteps(preview, workflow, call, false),
+      );
     },
     follow: async (request, call) => {
       requireSubmitter(requirePeer(holder));
-      const warnings: Text[] = [];
-      const workflow = { jobNames: request.steps.map((step) => jobNameOf(request.name, step)), upstream: [] };
-      for (const { name, submission, after } of request.steps) {
-        const { gather = [], ...alone } = submission;
-        const isFirst = after.length === 0 && gather.length === 0 && submission.eachResult === undefined;
-        // A list that an earlier step has yet to create cannot be previewed.
-        const found =
-          !isFirst && alone.list
-            ? []
-            : await previewWarnings(preview, isFirst ? { ...alone, workflow } : alone, call, isFirst);
-        // Later steps would only warn about files that have not been created yet.
-        if (isFirst) warnings.push(...found.map((text) => (name === '' ? text : phrase`${name}: ${text}`)));
-      }
+      const warnings = await previewSteps(preview, request, call, true);
       const { plans: added, going } = await plans().addWorkflow(request);
       return { plans: [...added], going, warnings };
     },
@@ -150,5 +156,30 @@ async function asWatch({
     : when.text;
   const root = watchRoot(cwd, text);
   if (!(await isFolder(root))) throw usageError(msg('files.noSuchFolder', { path: root }), msg('files.checkSpelling'));
-  return { when: { ...when, text }, submission: { ...submission, each: { type: 'files', globs: [text] } } };
+  return {
+    when: { ...when, text },
+    submission: { ...submission, each: { type: 'files', globs: [text] }, origin: undefined },
+  };
+}
+
+async function previewSteps(
+  preview: PlansServiceOptions['preview'],
+  request: Omit<NewWorkflow, 'overlap'>,
+  call: Call,
+  isNow: boolean,
+): Promise<Text[]> {
+  const warnings: Text[] = [];
+  const workflow = { jobNames: request.steps.map((step) => jobNameOf(request.name, step)), upstream: [] };
+  for (const { name, submission, after } of request.steps) {
+    const { gather = [], ...alone } = submission;
+    const isFirst = after.length === 0 && gather.length === 0 && submission.eachResult === undefined;
+    // A list that an earlier step has yet to create cannot be previewed.
+    const found =
+      !isFirst && alone.list
+        ? []
+        : await previewWarnings(preview, isFirst ? { ...alone, workflow } : alone, call, isFirst && isNow);
+    // Later steps would only warn about files that have not been created yet.
+    if (isFirst) warnings.push(...found.map((text) => (name === '' ? text : phrase`${name}: ${text}`)));
+  }
+  return warnings;
 }

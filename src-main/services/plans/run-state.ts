@@ -42,7 +42,10 @@ export function withWatchRun(runs: readonly Unrendered<PlanRun>[], run: Unrender
 export function blockerOf({ runs, overlap }: Unrendered<Plan>): Text | null {
   if (runs.some(({ state }) => state === 'submitting')) return msg('schedule.previousRunPending');
   const going = overlap ? undefined : runs.find(({ state }) => state === 'going');
-  return going === undefined ? null : msg('schedule.previousRunActive', { job: going.job ?? '' });
+  if (going === undefined) return null;
+  return going.job === null
+    ? msg('schedule.previousRunPending')
+    : msg('schedule.previousRunActive', { job: going.job });
 }
 
 /** A plan that was paused at its only time has not run. */

@@ -58,6 +58,7 @@ export class WorkflowSteps {
   async add(
     { name, steps: requested, overlap }: NewWorkflow,
     since: WallTime,
+    ofSchedule: Pick<StoredPlan, 'startedBy' | 'isDetached'> = {},
   ): Promise<{ plans: readonly StoredPlan[]; going: boolean }> {
     const { store, replica, self } = this.#options;
     const steps = requested.map((step) => this.#withUpToDate(step));
@@ -86,10 +87,11 @@ export class WorkflowSteps {
         after: links[index]?.map((link) => withPlanId(link, first)),
       }));
       const isSame = isSameAsStored(group.map(definitionOf), wanted);
-      if (isSame && !overlap && group.some((plan) => this.#isPending(plan))) return { plans: group, going: true };
+      if (isSame && !overlap && group.some((plan) => this.isPending(plan))) return { plans: group, going: true };
     }
     for (const plan of sameNamed)
-      if (plan.shown.name !== '' && this.readiness(plan)?.type === 'missed') await store.remove(plan.shown.id);
+      if (plan.shown.name !== '' && plan.startedBy === undefined && this.readiness(plan)?.type === 'missed')
+        await store.remove(plan.shown.id);
     const plans = await store.addAll((first) =>
       prepared.map(({ name: shownName, text, submission }, index) => ({
         shown: {
@@ -98,7 +100,7 @@ export class WorkflowSteps {
           step: { group: first, after: (links[index] ?? []).map((link) => withPlanId(link, first)), waits: '' },
           ...{ state: 'active', nextAt: null, missed: 'run', overlap: false, runs: [] },
         },
-        ...{ submission, since, manifest: null, handOn: handOn[index] },
+        ...{ submission, since, manifest: null, handOn: handOn[index], ...ofSchedule },
       })),
     );
     return { plans, going: false };
@@ -278,7 +280,7 @@ export class WorkflowSteps {
     });
   }
 
-  #isPending(plan: StoredPlan): boolean {
+  isPending(plan: StoredPlan): boolean {
     const { runs } = plan.shown;
     const isGoing = runs.some((run) =>
       isRunUnfinished({ ...run, state: runStateInLog(this.#options.replica, run) ?? run.state }),

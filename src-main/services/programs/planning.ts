@@ -1,10 +1,11 @@
 /** What a program sees of a job while it is planned, on the submitter. */
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { JobSpec, StagedFile, TaskItem } from '../../../shared/domain/task.ts';
+import type { JobSpec, StagedFile, StagedFolder, TaskItem } from '../../../shared/domain/task.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import type { FileStatReader } from '../../ports/file-stats.ts';
 import type { SelectedEntry, SelectedFile } from '../files/inputs/folder-walk.ts';
+import type { GitRules } from '../files/inputs/ignore-rules.ts';
 
 /** One task. `file` is its own input file, if it has one. */
 export interface PlannedItem {
@@ -15,6 +16,8 @@ export interface PlannedItem {
   readonly more?: TaskItem['more'];
   /** Files that the command names through the placeholders of this task. */
   readonly namedFiles?: readonly SelectedFile[];
+  /** Likewise, the folders that it writes into. */
+  readonly folders?: readonly StagedFolder[];
   /** The task's standard input, already in the content store. */
   readonly input?: StagedFile | null;
 }
@@ -43,6 +46,7 @@ export interface Planner {
 
 export interface PlanningContext {
   readonly submission: CheckedSubmission;
+  readonly gitignore?: GitRules | undefined;
   readonly stats: FileStatReader;
   /** Whether a path lies in a copy that a browser has uploaded. */
   readonly isUpload: (path: string) => boolean;

@@ -61,12 +61,18 @@
     if (typed === taken || typed.trim() === '') return;
     try {
       const folder = draft.cwd || (app.places?.home ?? '');
-      const { name, steps, later } = await client.jobFiles.read({ text: typed, folder }, { signal });
+      const {
+        name,
+        steps,
+        later,
+        warnings: mistakes = [],
+      } = await client.jobFiles.read({ text: typed, folder }, { signal });
       const [first] = steps;
       if (signal.aborted || first === undefined) return;
       taken = typed;
+      warnings = mistakes;
       failure = null;
-      if (first.name !== '') draft.steps = { text: typed, name, steps };
+      if (first.name !== '') draft.steps = { text: typed, name, steps, later };
       else draft.fill(first.submission, later);
     } catch (error) {
       if (!signal.aborted) failure = failureOf(error);

@@ -8,7 +8,7 @@
   import Repeat from '@lucide/svelte/icons/repeat';
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import SearchX from '@lucide/svelte/icons/search-x';
-  import { submitJob } from '../../../shared/contract/submit-job.ts';
+  import { rereadTasksOf, submitJob } from '../../../shared/contract/submit-job.ts';
   import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import FailureCard from '../../components/FailureCard.svelte';
@@ -27,9 +27,9 @@
   import TaskOutputPane from './TaskOutputPane.svelte';
   import UnreturnedFiles from './UnreturnedFiles.svelte';
   import TaskTable from './TaskTable.svelte';
-  import { t } from '../../../shared/language/i18n.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
   import Dialog from '../../components/Dialog.svelte';
-  import FailedFiles from './FailedFiles.svelte';
+  import FailedItems from './FailedItems.svelte';
   import { jobTitle } from '../../../shared/contract/job-title.ts';
   import RemoveJob from './RemoveJob.svelte';
   import UploadAgain from './UploadAgain.svelte';
@@ -112,7 +112,11 @@
           outputFolder: job?.delivery?.folder ?? submission.outputFolder,
           newOnly: again > 0 && job?.source !== undefined,
         };
-      else await submit({ ...submission, ...changes });
+      else {
+        const current = await rereadTasksOf(app.client, submission);
+        await submit({ ...current.submission, ...changes });
+        for (const warning of current.warnings) app.notices.good(translated(warning));
+      }
     });
     changedInputs = [];
   }
@@ -188,7 +192,7 @@
   {:else}
     <section class="card summary" aria-label={t('jobs.summary')}>
       <JobProgress {detail} hasBar={!isAboutFiles || job.source?.fileCount !== 1 || tab !== 'progress'} />
-      {#if isAboutFiles}<FailedFiles {detail} onopen={openOutput} />{/if}
+      {#if isAboutFiles || (isReadable && job.taskCount > 1)}<FailedItems {detail} onopen={openOutput} />{/if}
       {#if isAboutFiles && job.counts.failed > 1 && tab === 'progress'}<div>
           <button type="button" class="button" onclick={() => app.router.filter('tab', 'tasks')}
             >{t('jobs.seeFailures')}</button

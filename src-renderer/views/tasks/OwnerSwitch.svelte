@@ -3,6 +3,7 @@
   import type { JobDetail } from '../../../shared/contract/tasks.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import { fillWithCurrentTasks } from './duplicate-job.ts';
 
   /** The steps that would let a machine run a waiting job, with buttons for those that can be taken from here. */
   const { detail, owner }: { detail: JobDetail; owner: NonNullable<JobDetail['owner']> } = $props();
@@ -22,7 +23,7 @@
     const asked = await app.notices.attempt(() => app.client.tasks.asked({ selector: String(detail.job.id) }));
     if (asked?.submission == null) return;
     const { on: _on, ...submission } = asked.submission;
-    app.draft.fill(submission);
+    await fillWithCurrentTasks(app, submission);
     app.router.go('tasks', 'new');
   }
 </script>

@@ -40,8 +40,8 @@
 
   const runNow = (plan: Plan): Promise<void> =>
     change(plan, async (selector) => {
-      const { job } = await app.client.plans.now({ selector });
-      app.notices.good(t('jobs.planStarted', { job, name: nameOf(plan) }));
+      const { job, steps } = await app.client.plans.now({ selector });
+      app.notices.good(steps ? t('newJob.stepsSubmitted') : t('jobs.planStarted', { job, name: nameOf(plan) }));
     });
 
   const pauseOrResume = (plan: Plan): Promise<void> =>

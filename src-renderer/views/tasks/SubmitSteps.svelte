@@ -2,7 +2,8 @@
   import X from '@lucide/svelte/icons/x';
   import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import type { DraftSteps, SubmitDraft } from '../../state/submit-draft.svelte.ts';
-  import { t } from '../../../shared/language/i18n.ts';
+  import { describePlanTrigger } from '../../../shared/domain/plan.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { draft, steps }: { draft: SubmitDraft; steps: DraftSteps } = $props();
 
@@ -44,6 +45,9 @@
     {/each}
   </ol>
   <p class="card-body hint">
+    {#if steps.later}<strong
+        >{t('newJob.stepsScheduled', { when: translated(describePlanTrigger(steps.later.when)) })}</strong
+      >{/if}
     {t('newJob.stepsHint')}
   </p>
 </section>

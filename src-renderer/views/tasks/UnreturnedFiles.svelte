@@ -4,6 +4,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { pollUncollectedFiles, type UncollectedFiles } from '../../state/uncollected-files.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import { fillWithCurrentTasks } from './duplicate-job.ts';
 
   const { job }: { job: Job } = $props();
   const app = useApp();
@@ -25,7 +26,7 @@
     const asked = await app.notices.attempt(() => app.client.tasks.asked({ selector }));
     if (asked?.submission == null) return;
     // `firstOnly` is reset so that a trial becomes the whole job.
-    app.draft.fill({ ...asked.submission, firstOnly: false, noOutput: false, outputs: [...patterns] });
+    await fillWithCurrentTasks(app, { ...asked.submission, firstOnly: false, noOutput: false, outputs: [...patterns] });
     app.router.go('tasks', 'new');
   }
 </script>

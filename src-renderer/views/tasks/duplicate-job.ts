@@ -1,8 +1,10 @@
-import type { JobDetail, JobTemplate } from '../../../shared/contract/tasks.ts';
-import { t } from '../../../shared/language/i18n.ts';
+import type { Submission, JobDetail, JobTemplate } from '../../../shared/contract/tasks.ts';
+import { t, translated } from '../../../shared/language/i18n.ts';
 import { formatNameSummary } from '../../format/names.ts';
 import type { App } from '../../state/app.svelte.ts';
 import { reopenRecipe } from '../recipes/reopen-recipe.ts';
+import { failureOf } from '../../../shared/contract/client.ts';
+import { rereadTasksOf } from '../../../shared/contract/submit-job.ts';
 
 /** Opens a copy of a job for editing. For the job of another machine, the page asks for what stays there. */
 export async function duplicateJob(app: App, detail: JobDetail): Promise<void> {
@@ -11,7 +13,7 @@ export async function duplicateJob(app: App, detail: JobDetail): Promise<void> {
   if (asked.submission === null) {
     await app.findPlaces();
     fillFromDetail(app, detail, asked.template);
-  } else app.draft.fill(asked.submission);
+  } else await fillWithCurrentTasks(app, asked.submission);
   app.router.go('tasks', 'new');
 }
 
@@ -52,4 +54,15 @@ function guessEach({ job, argv }: JobDetail): JobTemplate['each'] {
   return /(?<!\$)\{(?!index\})\w+\}/.test(command)
     ? { type: 'rows', text: '' }
     : { type: 'range', from: 1, to: job.taskCount, step: 1 };
+}
+
+/** Fills the form with an earlier submission. If its list cannot be read now, the old one can be edited there. */
+export async function fillWithCurrentTasks({ client, draft }: App, earlier: Submission): Promise<void> {
+  if (earlier.origin === undefined) return draft.fill(earlier);
+  const { submission, warnings } = await rereadTasksOf(client, earlier).catch((error: unknown) => ({
+    submission: earlier,
+    warnings: [failureOf(error).message],
+  }));
+  draft.fill(submission);
+  draft.note = warnings.map(translated).join(' ');
 }

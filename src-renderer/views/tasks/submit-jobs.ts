@@ -28,7 +28,7 @@ export async function submitJobs(
   if (first === undefined) return;
   const { submission } = first;
   if (later) {
-    await addPlan({ client, notices }, submission, later);
+    await addPlan({ client, notices }, submission, later, first.name === '' ? undefined : { name, steps });
     router.go('tasks');
   } else if (isWorkflow(steps)) {
     const { going, warnings } = await client.plans.follow({ name, steps }).catch(namingPlan(name || first.name));
@@ -55,11 +55,13 @@ export async function addPlan(
   { client, notices }: Pick<App, 'client' | 'notices'>,
   submission: Submission,
   later: JobSchedule,
+  workflow?: Pick<JobsToSubmit, 'name' | 'steps'>,
 ): Promise<void> {
   const when = { ...later.when, timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone };
-  const { plan, warnings } = await client.plans
-    .add({ ...later, submission: { ...submission, ...defaults }, when })
-    .catch(namingPlan(submission.name || submission.argv.join(' ')));
+  const adding = workflow
+    ? client.plans.addWorkflow({ ...later, ...workflow, when })
+    : client.plans.add({ ...later, submission: { ...submission, ...defaults }, when });
+  const { plan, warnings } = await adding.catch(namingPlan(submission.name || submission.argv.join(' ')));
   const next =
     plan.nextAt === null ? t('newJob.itIsPlanned') : t('newJob.nextRunAt', { time: formatMoment(plan.nextAt) });
   notices.good(when.type === 'watch' ? t('newJob.watching', { folder: plan.folder }) : next, warnings.join(' '));

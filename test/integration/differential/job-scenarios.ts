@@ -28,6 +28,8 @@ export const jobs = fc
     work: fc.constantFrom(
       'sort "$f" > "$f.out"',
       'wc -c "$f"',
+      'echo done >> history',
+      'cp "$f" "made/$f"',
       'mkdir -p "out/$f/empty"; cp "$f" "out/$f"',
       'cp "$f" "$f.sh"; chmod +x "$f.sh"',
       'ln -s "$f" "$f.link"',
@@ -39,6 +41,7 @@ export const jobs = fc
     const command = `sh -c ${quoted(`for f; do ${work}; done; exit $failed`)} sh`;
     return {
       files,
+      prepare: 'mkdir made; echo before > history',
       local: `${command} *.txt | sort || echo failed`,
       swarm: `skein submit ${flags.join(' ')} ${batch} --each-file '*.txt' -k -- ${command} {} | sort || echo failed`,
     };

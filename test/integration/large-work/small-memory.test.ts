@@ -53,7 +53,9 @@ describe.runIf(spawnSync('unshare', ['-rm', 'perl', '-e', '1']).status === 0)('1
 
   it('divide the cores among tasks that run together, unless the job has chosen', async () => {
     const threads = (flags: string) =>
-      sh(`skein submit --wait ${flags} -- sh -c 'echo "$OMP_NUM_THREADS."; sleep 1' >/dev/null; skein logs last.0`);
+      sh(
+        `skein submit --wait ${flags} -- sh -c 'echo "\${OMP_NUM_THREADS:-$MKL_NUM_THREADS}."; sleep 1' >/dev/null; skein logs last.0`,
+      );
     expect(await threads('--array 1-2')).toBe(`${Math.max(1, availableParallelism() >> 1)}.\n`);
     expect([await threads(''), await threads('--array 1-2 --env MKL_NUM_THREADS=3')]).toEqual(['.\n', '.\n']);
   });

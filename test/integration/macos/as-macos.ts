@@ -12,6 +12,7 @@ const tools = new Set([
     '/usr/bin/chflags',
     '/usr/bin/xattr',
     '/usr/bin/vm_stat',
+    '/usr/sbin/sysctl',
     '/usr/sbin/ioreg',
     '/usr/sbin/lsof',
   ],

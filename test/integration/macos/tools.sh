@@ -14,6 +14,7 @@ Pages active:                            180000.
 Pages speculative:                         2000.
 Pages purgeable:                           5000.
 File-backed pages:                       116072.' ;;
+  'sysctl -n kern.memorystatus_vm_pressure_level') cat "$HOME/pressure" 2>/dev/null || echo 1 ;;
   'pmset -g batt') printf "Now drawing from 'Battery Power'\n -InternalBattery-0 (id=4653155)\t81%%; discharging; 5:12 remaining present: true\n" ;;
   'ioreg -r -d 1 -c IOHIDSystem') echo '+-o IOHIDSystem  <class IOHIDSystem, id 0x100000480, registered, matched, active>
     {

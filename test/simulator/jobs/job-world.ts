@@ -43,6 +43,8 @@ export interface SimTask {
   readonly inputBytes: number;
   readonly resultBytes: number;
   readonly memory?: MemoryCurve;
+  /** After its work, it idles until this holds. */
+  readonly until?: () => boolean;
 }
 
 /** Checks an invariant whenever a process is about to start, or has ended. */

@@ -72,6 +72,7 @@ export async function runLoad(firstSeed: number, seeds: number, stopsAtFailure =
     const results = [];
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
       const result = await simulateLoad(seed, way);
+      result.violations.push(...(await simulateIdleHolder(seed, way)));
       results.push({ ...result, seed, percent: (100 * result.requeuedSeconds) / result.seconds });
       if (result.violations.length === 0) continue;
       console.log(`seed ${seed} FAILED, ${way}: ${result.violations[0]}`);
@@ -87,4 +88,37 @@ export async function runLoad(firstSeed: number, seeds: number, stopsAtFailure =
   }
   console.log(`${seeds} seeds, ${failed} failed`);
   return failed === 0;
+}
+
+/**
+ * Liveness: a task has given its memory back, or never needs what its command took before. It idles for days, or waits for a
+ * second job that fits only into that memory. The second job must end within an hour.
+ */
+export async function simulateIdleHolder(seed: number, way: Way): Promise<readonly string[]> {
+  const random = new RandomStreams(seed).named('idle');
+  const world = await worldWith([machineWith(4, pick(random, [2, 8, 64]))], seed);
+  checkMemory(world);
+  const machine = world.machines[0]!;
+  const curve = (share: number) => ({ peakBytes: share * machine.memory.totalBytes, delayMs: 0, growMs: 20_000 });
+  const task = { workMs: 30_000, inputBytes: 0, resultBytes: 0, memory: curve(between(random, 0.5, 0.7)) };
+  const spec = {
+    ...assignedBy(way),
+    argv: ['holder'],
+    ...(chance(random, 0.3) && ({ once: true, assign: 'balanced' } as const)),
+  };
+  const [hasShrunk, waits, restShare] = [chance(random, 0.6), chance(random, 0.5), pick(random, [0.001, 0.01, 0.2])];
+  if (!hasShrunk) await finish(world, await submitTasks(world, [task], spec));
+  const memory = hasShrunk
+    ? { ...task.memory, shrinks: { atMs: 25_000, bytes: curve(restShare).peakBytes } }
+    : curve(restShare);
+  const second: JobId[] = [];
+  const isDone = (): boolean => second.some((id) => machine.job(id)?.state === 'succeeded');
+  await submitTasks(world, [{ ...task, memory, ...(waits ? { until: isDone } : { workMs: 3 * 86_400_000 }) }], spec);
+  await world.pass(30_000);
+  const heavy = { ...task, memory: curve(restShare < 0.1 ? pick(random, [0.5, 0.83]) : 0.5) };
+  second.push(await submitTasks(world, [heavy, heavy], assignedBy(way)));
+  await world.pass(3_600_000, isDone);
+  if (!isDone()) world.violate(`job ${second[0]} waits for memory that is free`);
+  world.end();
+  return world.violations;
 }

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { english } from '../../../shared/language/message.ts';
 import { findBottleneck } from '../../../src-main/core/tasks/bottleneck.ts';
 import type { JobWorld, SimHardware, SimTask } from './job-world.ts';
-import { assignedBy, finish, machineWith, simulateLoad } from './load.ts';
+import { assignedBy, finish, machineWith, simulateIdleHolder, simulateLoad } from './load.ts';
 import { checkMemory, requeuedSeconds } from './memory-invariants.ts';
 import { assignmentModes } from './run.ts';
 import { gibibyte } from './sim-memory.ts';
@@ -31,6 +31,13 @@ describe.each(assignmentModes)('memory, assigned by %s', (way) => {
   it.each([1, 2, 3])('keeps the invariants in household %i', async (seed) => {
     expect((await simulateLoad(seed, way)).violations).toEqual([]);
   });
+
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])(
+    'lets nobody wait for the past peak of an idle task, in household %i',
+    async (seed) => {
+      expect(await simulateIdleHolder(seed, way)).toEqual([]);
+    },
+  );
 
   it('runs as many tasks as fit, says so, and frees the other slots', async () => {
     const { world, ada } = await household(machineWith(16, 3));

@@ -267,7 +267,7 @@ export class SimMachine {
     for (const watcher of this.#world.watchers) watcher.started?.(this, run);
     this.programs.add(run);
     progressed('running');
-    const { workMs: usualMs, memory: curve } = this.#world.tasks.get(work.spec.name)?.[work.key.index] ?? {};
+    const { workMs: usualMs, memory: curve, until } = this.#world.tasks.get(work.spec.name)?.[work.key.index] ?? {};
     const { ms: workMs = usualMs, outcome: failure } = this.quirk?.(run) ?? {};
     const system = new AbortController();
     const release = this.memory.start(curve, { measured: memory.measured, kill: () => system.abort() });
@@ -284,6 +284,8 @@ export class SimMachine {
     // Count second by second, so that time spent asleep does not count as work.
     while (run.seconds < seconds && (await pause(clock, 1_000 * Math.min(1, seconds - run.seconds), system.signal)))
       run.seconds += 1;
+    while (until?.() === false && !system.signal.aborted)
+      if (!(await pause(clock, 1_000, system.signal))) run.seconds = 0;
     this.programs.delete(run);
     run.to = queue.now / 1_000;
     const peakBytes = release();

@@ -9,6 +9,8 @@ export interface MemoryCurve {
   readonly peakBytes: number;
   readonly delayMs: number;
   readonly growMs: number;
+  /** It gives back all but `bytes` at this age. */
+  readonly shrinks?: { readonly atMs: number; readonly bytes: number };
 }
 
 interface SimProcess {
@@ -52,7 +54,10 @@ export class SimMemory implements MemoryMeter {
 
   /** What is left once all processes have reached their peaks. */
   get unpromisedBytes(): number {
-    return [...this.#processes].reduce((left, { curve }) => left - curve.peakBytes, this.totalBytes - this.ownerBytes);
+    return [...this.#processes].reduce(
+      (left, each) => left - (each.curve.shrinks ? this.#bytesOf(each) : each.curve.peakBytes),
+      this.totalBytes - this.ownerBytes,
+    );
   }
 
   /** Returns a function that ends the process and returns its size. */
@@ -110,7 +115,8 @@ export class SimMemory implements MemoryMeter {
     return [...this.#processes].reduce((left, each) => left - this.#bytesOf(each), this.totalBytes - this.ownerBytes);
   }
 
-  #bytesOf({ curve: { peakBytes, delayMs, growMs }, startedAt }: SimProcess): number {
+  #bytesOf({ curve: { peakBytes, delayMs, growMs, shrinks }, startedAt }: SimProcess): number {
+    if (shrinks !== undefined && this.#clock.now() - startedAt >= shrinks.atMs) return shrinks.bytes;
     const grown = (this.#clock.now() - startedAt - delayMs) / Math.max(1, growMs);
     return Math.max(tiny.peakBytes, Math.min(1, grown) * peakBytes);
   }

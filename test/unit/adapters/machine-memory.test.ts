@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  linuxMemoryReader,
-  parseVmStat,
-  readMachineMemory,
-} from '../../../src-main/adapters/process/machine-memory.ts';
+import { parseVmStat, underPressure } from '../../../src-main/adapters/process/mac-memory.ts';
+import { linuxMemoryReader, readMachineMemory } from '../../../src-main/adapters/process/machine-memory.ts';
 import { meterFromPs } from '../../../src-main/adapters/process/tree-memory.ts';
 
 const meminfo = 'MemTotal:   16000 kB\nMemFree:   100 kB\nMemAvailable:    9000 kB\nSwapFree:  2000 kB\n';
@@ -21,6 +18,18 @@ describe('the memory of a machine', () => {
     expect(onLinux({})).toEqual({ totalBytes: 16_384_000, availableBytes: 9_216_000, swapBytes: 2_048_000 });
     const arcstats = 'name   type data\nc_min   4    1000\nsize    4    5000\nhdr_size    4    7\n';
     expect(onLinux({ '/proc/spl/kstat/zfs/arcstats': arcstats }).availableBytes).toBe(9_220_000);
+  });
+
+  it('ignores the host’s ZFS cache in an LXC container', () => {
+    const files = {
+      '/proc/spl/kstat/zfs/arcstats': 'c_min 4 1000\nsize 4 5000000\n',
+      '/proc/self/mountinfo': '90 80 0:61 /proc/meminfo /proc/meminfo rw - fuse.lxcfs lxcfs rw\n',
+    };
+    expect(onLinux(files).availableBytes).toBe(9_216_000);
+  });
+
+  it('follows the pressure level of macOS', () => {
+    expect([1, 2, 4].map((level) => underPressure(2_000, level, 8_000))).toEqual([2_000, 400, 0]);
   });
 
   it('is limited by every control group above the process', () => {

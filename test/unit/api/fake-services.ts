@@ -479,6 +479,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       add: notStubbed('plans.add'),
       retry: notStubbed('plans.retry'),
       follow: notStubbed('plans.follow'),
+      addWorkflow: notStubbed('plans.addWorkflow'),
       times: notStubbed('plans.times'),
       show: notStubbed('plans.show'),
       pause: notStubbed('plans.pause'),

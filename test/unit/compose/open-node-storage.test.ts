@@ -1,18 +1,19 @@
-import { cp, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, rename, rm, rmdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ok, type Failure } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 import { openSpaceReserve } from '../../../src-main/adapters/disk/space-reserve.ts';
 import { openNodeStorage, type NodeStorage } from '../../../src-main/compose/node-storage.ts';
-import { encodeDurableRecord } from '../../../src-main/wire/journal-records.ts';
-import { folderFingerprint } from '../../../src-main/services/swarm/folder-fingerprint.ts';
-import { DiskMonitor } from '../../../src-main/services/disk/disk-monitor.ts';
-import { swarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
+import { isBirthTimeFaked } from '../../../src-main/os/birth-time.ts';
+import { makeTemporaryFolder } from '../../../src-main/os/own-folders.ts';
 import type { SwarmHome } from '../../../src-main/services/common/home-paths.ts';
+import { DiskMonitor } from '../../../src-main/services/disk/disk-monitor.ts';
+import { folderFingerprint } from '../../../src-main/services/swarm/folder-fingerprint.ts';
+import { swarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
+import { encodeDurableRecord } from '../../../src-main/wire/journal-records.ts';
 import { failingInEnglish } from '../failing-in-english.ts';
 import { fact, HeldClock, silent } from '../runtime/fakes.ts';
-import { makeTemporaryFolder } from '../../../src-main/os/own-folders.ts';
 
 let home: SwarmHome;
 let care: DiskMonitor;
@@ -70,6 +71,28 @@ async function restoreCopy(): Promise<void> {
   await cp(backup, home.root, { recursive: true, preserveTimestamps: true });
   await rm(backup, { recursive: true });
 }
+
+vi.mock('../../../src-main/os/birth-time.ts', { spy: true });
+
+it.each(['this', 'an earlier'])(
+  'tells a restart from a restore without creation times, after %s release',
+  async (release) => {
+    vi.mocked(isBirthTimeFaked).mockResolvedValue(true);
+    onTestFinished(() => void vi.mocked(isBirthTimeFaked).mockReset());
+    const incarnation = await writeJournal();
+    const journal = String((await stat(home.journal, { bigint: true })).ctimeNs);
+    const restart = async (): Promise<string> => {
+      if (release !== 'this')
+        await writeFile(join(home.root, 'node.json'), JSON.stringify({ incarnation, boot: 2, journal }));
+      const { record, opened } = await open();
+      await opened.journal.close();
+      return record.incarnation;
+    };
+    expect([await restart(), await restart()]).toEqual([incarnation, incarnation]);
+    await restoreCopy();
+    expect(await restart()).not.toBe(incarnation);
+  },
+);
 
 describe('opening the durable state of a node', () => {
   it('keeps the incarnation and the records of an intact journal', async () => {

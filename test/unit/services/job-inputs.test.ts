@@ -10,11 +10,12 @@ import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
+import { rulesWithoutGit } from '../../../src-main/services/files/inputs/git-rules.ts';
+import { isSecretName } from '../../../src-main/services/files/inputs/secret-files.ts';
 import { readManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
-import { isSecretName } from '../../../src-main/services/files/inputs/secret-files.ts';
-import { storePlan } from '../../../src-main/services/jobs/submit/store/store-plan.ts';
 import { planSubmission } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
+import { storePlan } from '../../../src-main/services/jobs/submit/store/store-plan.ts';
 import { testFileStats } from './fakes.ts';
 
 let root: string;
@@ -46,6 +47,7 @@ const plan = (change: Change, using: FileStatReader = testFileStats) =>
     },
     using,
     () => fail('not-found', 'no members'),
+    { gitignore: change.gitignore ? rulesWithoutGit() : undefined },
   );
 
 const sent = async (change: Change): Promise<readonly string[]> =>

@@ -81,4 +81,8 @@ export const files = {
   'files.reconnectDisk': 'Connect the disk again, and Skein continues by itself.',
   'files.readInPlace':
     'There is not enough free space to copy {size}, so Skein reads the files where they are. Leave them unchanged and connected until it has finished.',
+  'files.gitFailed':
+    'Tracked files that match an ignore pattern are left out, because git could not list the files of {folder}: {reason}',
+  'files.bracketsAreWildcards':
+    'The pattern never matches the folder {folder}, because brackets are wildcards. Write: {pattern}',
 } as const;

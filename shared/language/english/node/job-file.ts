@@ -37,7 +37,7 @@ export const jobFile = {
   'jobFile.invalidStepName': '{place}: a step cannot be called “{name}”.',
   'jobFile.startWithLetter': 'The name must start with a letter.',
   'jobFile.stepWithSchedule': '{place}: {name} cannot have its own schedule.',
-  'jobFile.stepsFollowSteps': 'A step starts after other steps.',
+  'jobFile.stepsFollowSteps': 'To schedule the whole workflow, move it to the top level.',
   'jobFile.unknownStep': '{step} follows “{unknown}”, and there is no such step.',
   'jobFile.stepList': 'Steps are: {names}.',
   'jobFile.noCommand': '{place}: there is no command.',
@@ -61,4 +61,16 @@ export const jobFile = {
   'jobFile.quoteSpecialValues': "Put quotes around a value that starts with one of {signs}, such as '*.png'.",
   'jobFile.writeQuoted': 'Write {quoted}.',
   'jobFile.reservedName': '{placeholder} is a built-in placeholder.',
+  'jobFile.oldListUsed':
+    'This run uses the list as it was first submitted, because Skein knows no file to read it from.',
+  'jobFile.listIsGone': '{path} no longer exists, so this run uses the old list.',
+  'jobFile.isGone': '{path} no longer exists, so this run uses the job as it was submitted.',
+  'jobFile.hasOtherCommand':
+    '{path} now has another command, but this run uses the job as it was submitted. To use the changes, submit the file again.',
+  'jobFile.markdownFence': '{place}: this is a Markdown code fence, not part of the job.',
+  'jobFile.removeFence': 'Delete the fence above and below the job.',
+  'jobFile.noBreakSpace': '{place}: there is a no-break space, which does not count as a space.',
+  'jobFile.usePlainSpaces': 'If it came from pasting, type the spaces again.',
+  'jobFile.needsShell':
+    '{place}: a one-line command runs without a shell, so {operator} is only an argument. For a shell, write: {command}',
 } as const;

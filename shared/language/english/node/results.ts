@@ -71,4 +71,5 @@ export const results = {
   'results.unfinishedFolder': 'job {job} (unfinished)',
   'results.sameNotice': '{count} files ({names}): {notice}',
   'results.similarNotices': '{count} files ({names}) have a notice like this: {notice}',
+  'results.appendedBeside': '{path} was not sent, so it was kept; the new lines are in {other}.',
 } as const;

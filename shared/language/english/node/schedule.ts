@@ -87,4 +87,9 @@ export const schedule = {
   'schedule.watching': 'for each new file: {pattern}',
   'schedule.runsByItself': 'Plan {id} starts by itself when there is something new.',
   'schedule.retryFailedFiles': 'To process failed files again: skein plan retry {id}',
+  'schedule.stepFailed': 'The step {name} failed.',
+  'schedule.workflowCannotWatch': 'A workflow with several steps cannot watch a folder.',
+  'schedule.repeatWorkflow': 'Write “every: 5 minutes” and “new-only: true” at the top of its job file instead.',
+  'schedule.workflowFollowsJob': 'A scheduled workflow cannot wait for job {job}.',
+  'schedule.makeItAStep': 'Make that job one of its steps.',
 } as const;

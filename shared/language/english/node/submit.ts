@@ -176,4 +176,12 @@ export const submit = {
   'submit.disksUnknown': 'Could not check whether the disk of {folder} is connected: {reason}',
   'submit.skippedHidden': 'Skipped, because they are hidden, linked or unreadable: {names}',
   'submit.skippedKinds': 'Skipped, because this job does not take their kind of file: {names}',
+  'submit.appendsToUnsent':
+    'Not sent, because it is large or git ignores it: {names}. The new lines are added here. If the command reads it, add it with --input.',
+  'submit.appendsOutside':
+    'Outside this folder: {names}. What the command appends there stays on the machine that runs it.',
+  'submit.noSuchCounter':
+    '{typed} is passed to the command as it is. For the number of the task, counted from 0, write {placeholder}.',
+  'submit.noArgumentLists':
+    '{separator} and what follows it are passed to the command as they are. For one task per value, use --each x=a,b,c with {placeholder}, --each-file or --each-line.',
 } as const;

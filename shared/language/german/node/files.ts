@@ -89,4 +89,8 @@ export const files: Record<keyof typeof english, string> = {
   'files.reconnectDisk': 'Schließ das Laufwerk wieder an, dann macht Skein von selbst weiter.',
   'files.readInPlace':
     'Für eine Kopie von {size} ist nicht genug Platz frei, daher liest Skein die Dateien dort, wo sie liegen. Lass sie bis zum Ende unverändert und angeschlossen.',
+  'files.gitFailed':
+    'Versionierte Dateien, auf die ein Ignore-Muster passt, fehlen, weil git die Dateien von {folder} nicht auflisten konnte: <t>{reason}</t>',
+  'files.bracketsAreWildcards':
+    'Das Muster passt nie auf den Ordner {folder}, weil Klammern Platzhalter sind. Schreibe: {pattern}',
 };

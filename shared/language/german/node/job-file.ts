@@ -40,7 +40,7 @@ export const jobFile: Record<keyof typeof english, string> = {
   'jobFile.invalidStepName': '<t>{place}</t>: Ein Schritt kann nicht „{name}“ heißen.',
   'jobFile.startWithLetter': 'Beginne mit einem Buchstaben.',
   'jobFile.stepWithSchedule': '<t>{place}</t>: {name} hat eine eigene Zeit.',
-  'jobFile.stepsFollowSteps': 'Ein Schritt beginnt nach anderen.',
+  'jobFile.stepsFollowSteps': 'Um den ganzen Ablauf zu planen, schreibe sie neben die Schritte.',
   'jobFile.unknownStep': '{step} folgt auf „{unknown}“, und diesen Schritt gibt es nicht.',
   'jobFile.stepList': 'Schritte sind: {names}.',
   'jobFile.noCommand': '<t>{place}</t>: Es fehlt der Befehl.',
@@ -65,4 +65,16 @@ export const jobFile: Record<keyof typeof english, string> = {
     "Setz einen Wert in Anführungszeichen, der mit einem von {signs} beginnt, etwa ''*.png''.",
   'jobFile.writeQuoted': 'Schreib {quoted}.',
   'jobFile.reservedName': '{placeholder} ist ein eingebauter Platzhalter.',
+  'jobFile.oldListUsed': 'Dieser Lauf verwendet die Liste wie beim ersten Mal, weil Skein keine Datei dazu kennt.',
+  'jobFile.listIsGone': '{path} gibt es nicht mehr, deshalb verwendet dieser Lauf die alte Liste.',
+  'jobFile.isGone': '{path} gibt es nicht mehr, deshalb verwendet dieser Lauf den Auftrag wie eingereicht.',
+  'jobFile.hasOtherCommand':
+    '{path} hat jetzt einen anderen Befehl, doch dieser Lauf verwendet den Auftrag wie eingereicht. Reiche die Datei neu ein, um die Änderungen zu nutzen.',
+  'jobFile.markdownFence':
+    '<t>{place}</t>: Das ist die Begrenzung eines Markdown-Codeblocks und gehört nicht zum Auftrag.',
+  'jobFile.removeFence': 'Lösche die Begrenzung über und unter dem Auftrag.',
+  'jobFile.noBreakSpace': '<t>{place}</t>: Hier steht ein geschütztes Leerzeichen, das nicht als Leerzeichen zählt.',
+  'jobFile.usePlainSpaces': 'Stammt es vom Einfügen, tippe die Leerzeichen neu.',
+  'jobFile.needsShell':
+    '<t>{place}</t>: Ein einzeiliger Befehl läuft ohne Shell, deshalb ist {operator} nur ein Argument. Für eine Shell schreibe: {command}',
 };

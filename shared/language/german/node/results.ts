@@ -77,4 +77,5 @@ export const results: Record<keyof typeof english, string> = {
   'results.unfinishedFolder': 'job {job} (unfinished)',
   'results.sameNotice': '{count} Dateien ({names}): {notice}',
   'results.similarNotices': '{count} Dateien ({names}) haben einen Hinweis wie diesen: {notice}',
+  'results.appendedBeside': '{path} wurde nicht gesendet und bleibt; die neuen Zeilen stehen in {other}.',
 };

@@ -95,4 +95,9 @@ export const schedule: Record<keyof typeof english, string> = {
   'schedule.watching': 'für jede neue Datei: {pattern}',
   'schedule.runsByItself': 'Plan {id} startet von selbst, wenn es etwas Neues gibt.',
   'schedule.retryFailedFiles': 'Gescheiterte Dateien kannst du auf der Seite „Aufgaben“ wiederholen.',
+  'schedule.stepFailed': 'Der Schritt {name} ist fehlgeschlagen.',
+  'schedule.workflowCannotWatch': 'Ein Ablauf mit mehreren Schritten kann keinen Ordner beobachten.',
+  'schedule.repeatWorkflow': 'Schreibe stattdessen „every: 5 minutes“ und „new-only: true“ an den Anfang der Datei.',
+  'schedule.workflowFollowsJob': 'Ein geplanter Ablauf kann nicht auf Auftrag {job} warten.',
+  'schedule.makeItAStep': 'Mache diesen Auftrag zu einem seiner Schritte.',
 };

@@ -19,6 +19,8 @@ const caution = { margin: 1.2, halfLifeMs: 10_000 };
 /** Estimates the peak memory of one job's tasks on one machine. */
 export class JobPeak {
   readonly spec: JobSpec;
+  /** How often a task that had stayed small has returned to its peak. */
+  comebacks = 0;
   #past: PastPeak | null;
   readonly #succeeded: number[] = [];
   /** The highest peak of the tasks that lately ended early, and the number of successes at that time. */

@@ -3,6 +3,7 @@ import type { MachineMemory } from '../../../../shared/domain/machine-memory.ts'
 import { traitsOf } from '../job-kinds.ts';
 import type { JobPeak } from './job-peak.ts';
 import { commandKeyOf, lightTaskBytes } from './peak-history.ts';
+import { SettledSize } from './settled-size.ts';
 
 const mebibyte = 1_024 ** 2;
 
@@ -31,6 +32,7 @@ interface Started {
   readonly at: number;
   /** Started without room for it, only to be measured. */
   readonly isProbe: boolean;
+  readonly settled: SettledSize;
   isLeaving: boolean;
 }
 
@@ -69,7 +71,9 @@ export class MemoryBudget {
   /** The memory for tasks that end by themselves. */
   get bytes(): number {
     const staying = this.#claims().filter(isStaying);
-    const stayingBytes = sum(staying.map(({ job, bytes }) => Math.max(bytes, job.measuredBytes)));
+    const stayingBytes = sum(
+      staying.map((claim) => this.settledBytes(claim) ?? Math.max(claim.bytes, claim.job.measuredBytes)),
+    );
     return Math.max(0, Math.min(...this.#poolBytes) - this.reserveBytes - stayingBytes);
   }
 
@@ -89,6 +93,24 @@ export class MemoryBudget {
     this.#fallPerMs = Math.max(0, fell, grew) / Math.max(100, sinceMs);
     this.#machine = machine;
     this.#sampledAt = now;
+    const budgetBytes = this.bytes;
+    for (const [claim, { settled }] of this.#running)
+      if (claim.bytes > 0) settled.measured(now, claim, this.#plannedBytes(claim, budgetBytes));
+  }
+
+  /** What a running task is charged because it has stayed far below its job's peak; null if it has not. */
+  settledBytes(claim: MemoryClaim): number | null {
+    return this.#running.get(claim)?.settled.bytes ?? null;
+  }
+
+  /** Whether these tasks have long used so little that their end would change nothing. They may be waiting for another task. */
+  areNegligible(claims: readonly MemoryClaim[]): boolean {
+    const isSteady = (claim: MemoryClaim): boolean =>
+      this.#running.get(claim)?.settled.isSteady(this.#sampledAt) === true;
+    return (
+      claims.every(isSteady) &&
+      sum(claims.map((claim) => this.settledBytes(claim) ?? claim.peakBytes)) <= this.reserveBytes
+    );
   }
 
   /** The room that a task of the job takes. A mere possibility never keeps it from running alone. */
@@ -103,7 +125,7 @@ export class MemoryBudget {
 
   /** Whether no task runs that this one could wait for. */
   isAlone(claim: MemoryClaim): boolean {
-    return this.#active().every((other) => other === claim || isStaying(other));
+    return this.#haveNothingToFree(this.#active().filter((other) => other !== claim));
   }
 
   /** Whether the task's expected peak fits beside those of the running tasks. */
@@ -123,10 +145,8 @@ export class MemoryBudget {
   exceedsShared(claim: MemoryClaim, sharedBytes = Infinity): boolean {
     if (claim.isOwn || sharedBytes === Infinity) return false;
     const others = this.#active().filter(({ isOwn }) => !isOwn);
-    const sizes = [claim, ...others].map(({ job, neededBytes, peakBytes }) =>
-      Math.max(this.expectedBytes(job), neededBytes, peakBytes),
-    );
-    return !others.every(isStaying) && sum(sizes) > sharedBytes;
+    const sizes = [claim, ...others].map((each) => this.settledBytes(each) ?? this.#plannedBytes(each));
+    return !this.#haveNothingToFree(others) && sum(sizes) > sharedBytes;
   }
 
   /** Most programs are small, so an unknown one is tried although the memory is promised to others, one at a time. */
@@ -140,7 +160,7 @@ export class MemoryBudget {
 
   start(claim: MemoryClaim, now: number, isProbe: boolean): void {
     claim.job.started(now);
-    this.#running.set(claim, { at: now, isProbe, isLeaving: false });
+    this.#running.set(claim, { at: now, isProbe, settled: new SettledSize(now), isLeaving: false });
   }
 
   end(claim: MemoryClaim, now: number): void {
@@ -167,7 +187,7 @@ export class MemoryBudget {
       const isDoomed = now - started.at < youngMs && this.#roomBeside([...others, claim]) < 0;
       if (!isNeeded && !isDoomed) break;
       const isReliefDue = victims.length > 0 || (isFreeing && this.#pressure.freedBytes >= 2 * floorBytes);
-      if (others.every(isStaying) && (isReliefDue || this.#mayGoOnAlone(claim))) break;
+      if (this.#haveNothingToFree(others) && (isReliefDue || this.#mayGoOnAlone(claim))) break;
       started.isLeaving = true;
       isRepeated ||= started.at > this.#pressure.at && now - this.#pressure.at < 2 * pressureBackoff.longestMs;
       freedBytes += claim.bytes;
@@ -201,12 +221,20 @@ export class MemoryBudget {
   #roomBeside(claims: readonly MemoryClaim[]): number {
     const budgetBytes = this.bytes;
     const takenBy = (claim: MemoryClaim): number => {
-      const { job, bytes, neededBytes, peakBytes } = claim;
+      const { job, bytes } = claim;
       const expected = this.expectedBytes(job, budgetBytes);
-      if (!isStaying(claim)) return Math.max(expected, neededBytes, peakBytes);
+      if (!isStaying(claim)) return this.settledBytes(claim) ?? this.#plannedBytes(claim, budgetBytes);
       return job.isGrowing ? Math.max(0, expected - Math.max(bytes, job.measuredBytes)) : 0;
     };
     return budgetBytes - sum(claims.map(takenBy));
+  }
+
+  #plannedBytes({ job, neededBytes, peakBytes }: MemoryClaim, budgetBytes = this.bytes): number {
+    return Math.max(this.expectedBytes(job, budgetBytes), neededBytes, peakBytes);
+  }
+
+  #haveNothingToFree(claims: readonly MemoryClaim[]): boolean {
+    return this.areNegligible(claims.filter((claim) => !isStaying(claim)));
   }
 
   #claims(): readonly MemoryClaim[] {

@@ -2,18 +2,21 @@ import type { Command } from 'commander';
 import type { Plan, PlanRun } from '../../../../shared/contract/plans.ts';
 import { namingPlan, namingPlanRun } from '../../../../shared/contract/submit-job.ts';
 import type { Submission } from '../../../../shared/contract/tasks.ts';
-import { planFlags, planRunLabels, describePlanTrigger, type JobSchedule } from '../../../../shared/domain/plan.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
+import { describePlanTrigger, planFlags, planRunLabels, type JobSchedule } from '../../../../shared/domain/plan.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { localTimeZone, timeZoneFailure } from '../../../os/local-time-zone.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { withInputFile } from '../standard-input.ts';
-import type { Paint } from '../terminal-colours.ts';
-import { passesInput, type SubmissionFlags } from '../submission-flags.ts';
 import { formatTable } from '../format-table.ts';
-import { formatLocalTime, formatCountOf } from '../format.ts';
+import { formatCountOf, formatLocalTime } from '../format.ts';
+import { followJob, type WaitFlags } from '../report-submission.ts';
+import type { RequestedJobs } from '../requested-jobs.ts';
+import { withInputFile } from '../standard-input.ts';
+import { passesInput, type SubmissionFlags } from '../submission-flags.ts';
+import { printSteps, waitForSteps } from '../submit-workflow.ts';
+import type { Paint } from '../terminal-colours.ts';
 
 export function addPlanFlags(command: Command): Command {
   for (const { flag, help } of Object.values(planFlags)) command.option(flag, help);
@@ -37,9 +40,9 @@ export function addPlanCommands(program: Command, run: ActionFactory): void {
   add('show', 'show a plan’s command, schedule and recent runs').action(
     run((context, _flags, selector: string) => show(context, selector)),
   );
-  add('now', 'submit the plan’s job now and print the job id').action(
-    run((context, _flags, selector: string) => runNow(context, selector)),
-  );
+  add('now', 'submit the plan’s job now and print the job id, or the ids of a workflow’s steps')
+    .option('--wait', 'wait for the run to finish, as submit --wait does')
+    .action(run(runNow));
   add('retry', 'process the failed files of a watched folder again').action(
     run((context, _flags, selector: string) => retry(context, selector)),
   );
@@ -54,7 +57,7 @@ export function addPlanCommands(program: Command, run: ActionFactory): void {
 /** Creates a schedule for a job instead of submitting it now. */
 export async function scheduleJob(
   context: CliContext,
-  submission: Submission,
+  { name, first, others }: RequestedJobs,
   { when, missed, overlap }: JobSchedule,
   flags: SubmissionFlags,
 ): Promise<number> {
@@ -70,15 +73,15 @@ export async function scheduleJob(
   if (failure !== null) throw new FailureError(failure);
   const timeZone = localTimeZone(context.world.env);
   const { client } = await context.node();
-  const named = namingPlan(submission.name || submission.argv.join(' '), (error) => context.failureOf(error));
-  const { plan, warnings, existing } = await client.plans
-    .add({
-      submission,
-      when: { ...when, timeZone },
-      missed,
-      overlap,
-    })
-    .catch(named);
+  const { submission } = first;
+  const named = namingPlan(name || submission.name || submission.argv.join(' '), (error) => context.failureOf(error));
+  const times = { when: { ...when, timeZone }, missed, overlap };
+  const steps = [first, ...others].map((step) => ({ ...step, after: [...step.after] }));
+  const adding =
+    first.name === ''
+      ? client.plans.add({ submission, ...times })
+      : client.plans.addWorkflow({ name, steps, ...times });
+  const { plan, warnings, existing } = await adding.catch(named);
   for (const warning of warnings) context.note(context.paint('warn', warning));
   if (hasInlineList(submission)) context.note('The list is saved as it is now; files are read again for each run.');
   if (context.outJson('Plan', { ...plan, warnings, existing })) return exitCodes.done;
@@ -88,7 +91,8 @@ export async function scheduleJob(
   return exitCodes.done;
 }
 
-const hasInlineList = ({ each }: Submission): boolean => each?.type === 'lines' || each?.type === 'rows';
+const hasInlineList = ({ each, origin }: Submission): boolean =>
+  origin === undefined ? each?.type === 'lines' || each?.type === 'rows' : origin.isPiped === true;
 
 async function list(context: CliContext): Promise<number> {
   const { client } = await context.node();
@@ -171,11 +175,14 @@ async function retry(context: CliContext, selector: string): Promise<number> {
   return exitCodes.done;
 }
 
-async function runNow(context: CliContext, selector: string): Promise<number> {
+async function runNow(context: CliContext, { wait = false }: WaitFlags, selector: string): Promise<number> {
   const { client } = await context.node();
-  const { job } = await client.plans
+  const { job, steps } = await client.plans
     .now({ selector })
     .catch(namingPlanRun(selector, (error) => context.failureOf(error)));
+  if (steps !== undefined)
+    return wait ? waitForSteps(context, steps, []) : printSteps(context, { plans: steps, warnings: [], going: false });
+  if (wait) return followJob(context, String(job), {});
   if (!context.outJson('Submission', { id: job })) context.out(String(job));
   context.note(`Next: skein wait ${job}, skein show ${job}`);
   return exitCodes.done;

@@ -1,38 +1,40 @@
 import type { Command } from 'commander';
+import { rereadTasksOf } from '../../../../shared/contract/submit-job.ts';
 import { jobStatusOf, taskStatusOf } from '../../../../shared/contract/task-status.ts';
 import type { Job, JobDetail, Submission } from '../../../../shared/contract/tasks.ts';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
-import { describePlanTrigger } from '../../../../shared/domain/plan.ts';
-import { jobFields } from '../../../../shared/domain/job-fields.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
-import { english } from '../../../../shared/language/message.ts';
-import { warnIfStale, usage, type CliContext } from '../cli-context.ts';
+import { formatIecSize, toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
-import { exitCodes } from '../exit-codes.ts';
-import { outcomeExitCode, selectsOneTask } from '../job-outcome.ts';
-import { provenanceFields } from '../json-output.ts';
-import { outputRetentionHelp } from '../task-output-reader.ts';
+import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { jobFields } from '../../../../shared/domain/job-fields.ts';
+import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { describePlanTrigger } from '../../../../shared/domain/plan.ts';
+import { english } from '../../../../shared/language/message.ts';
+import { usage, warnIfStale, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
+import { describeFailures } from '../describe-failures.ts';
 import { dryRun } from '../dry-run.ts';
 import { addEachFlags } from '../each-flags.ts';
-import { submitWorkflow } from '../submit-workflow.ts';
-import { resolveRequestedJobs } from '../requested-jobs.ts';
-import { offerDownload } from '../offer-download.ts';
-import { submitWithProgress, type Submitted } from '../submit-job.ts';
-import { formatTaskState } from '../terminal-colours.ts';
-import { addTaskFlags, passesInput, type SubmissionFlags } from '../submission-flags.ts';
-import { parseSizeArgument } from '../parse-size.ts';
-import { formatIecSize, toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
-import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
-import { stdinUnsupportedMessage, withInputFile } from '../standard-input.ts';
+import { exitCodes } from '../exit-codes.ts';
 import { formatTable } from '../format-table.ts';
+import { formatArgv, formatCountOf, formatTimeAgo, formatTimeSpan } from '../format.ts';
 import { groupJobFlags } from '../help-groups.ts';
+import { outcomeExitCode, selectsOneTask } from '../job-outcome.ts';
+import { jobTable } from '../job-table.ts';
+import { provenanceFields } from '../json-output.ts';
+import { offerDownload } from '../offer-download.ts';
+import { parseSizeArgument } from '../parse-size.ts';
+import { reportSubmission, waitsForJob, type WaitFlags } from '../report-submission.ts';
+import { resolveRequestedJobs } from '../requested-jobs.ts';
+import { stdinUnsupportedMessage, withInputFile } from '../standard-input.ts';
+import { addTaskFlags, passesInput, type SubmissionFlags } from '../submission-flags.ts';
+import { submitWithProgress, warnOnce, type Submitted } from '../submit-job.ts';
+import { submitWorkflow } from '../submit-workflow.ts';
+import { outputRetentionHelp } from '../task-output-reader.ts';
+import { formatTaskState } from '../terminal-colours.ts';
 import { reportJobOutcome, resultRemarks, waitForJob } from '../wait-for-job.ts';
 import { addLogsCommand } from './logs-command.ts';
 import { addPlanFlags, scheduleJob } from './plan-commands.ts';
-import { formatTimeAgo, formatArgv, formatCountOf, formatTimeSpan } from '../format.ts';
-import { jobTable } from '../job-table.ts';
-import { reportSubmission, waitsForJob, type WaitFlags } from '../report-submission.ts';
 
 interface ShowFlags {
   readonly offset?: string;
@@ -137,7 +139,7 @@ async function submit(
   if (later !== null) {
     if (flags.wait === true)
       throw usage('--wait cannot be used with a scheduled job', 'Check its runs with: skein plans');
-    return scheduleJob(context, submission, later, flags);
+    return scheduleJob(context, requested, later, flags);
   }
   if (waitsForJob(flags))
     for (const step of [requested.first, ...requested.others]) step.submission.mayReadInPlace = true;
@@ -160,7 +162,11 @@ async function again(
   selector: string,
 ): Promise<number> {
   const memoryBytes = flags.memory === undefined ? undefined : parseSizeArgument(flags.memory);
-  const submission = await originalSubmission(context, selector);
+  const { client } = await context.node();
+  const { submission, warnings } = await rereadTasksOf(client, await originalSubmission(context, selector), (error) =>
+    context.failureOf(error),
+  );
+  warnOnce(context, english(warnings));
   const wanted = {
     ...submission,
     skipOwnResults: true,
@@ -251,7 +257,7 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
     return exitCodes.done;
   }
   warnIfStale(context, frame);
-  printDetail(context, frame.view);
+  printDetail(context, frame.view, await describeFailures(context, frame.view.job, selector));
   const { tasks, tasksTotal } = frame.view;
   if (tasks.length < tasksTotal && !selectsOneTask(selector)) {
     context.note(
@@ -261,7 +267,7 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
   return exitCodes.done;
 }
 
-function printDetail(context: CliContext, detail: JobDetail): void {
+function printDetail(context: CliContext, detail: JobDetail, failures: readonly string[]): void {
   const { job } = detail;
   const now = context.world.wall();
   const status = jobStatusOf(job);
@@ -287,6 +293,7 @@ function printDetail(context: CliContext, detail: JobDetail): void {
     ],
   ];
   if (job.hint !== undefined) fields.splice(2, 0, ['', job.hint]);
+  for (const [at, line] of failures.entries()) fields.push([at === 0 ? 'failed' : '', line]);
   if (job.handover !== undefined) fields.push(['this machine', job.handover.words]);
   if (detail.bottleneck !== undefined) fields.push(['speed', detail.bottleneck]);
   if (detail.raceHint !== undefined) fields.push(['', detail.raceHint]);
@@ -409,6 +416,6 @@ async function explain(context: CliContext, selector: string): Promise<number> {
 async function wait(context: CliContext, timeout: string | undefined, selector: string): Promise<number> {
   const timeoutMs = timeout === undefined ? null : parseDuration(timeout, '--timeout');
   const detail = await waitForJob(context, selector, timeoutMs);
-  if (!context.outJson('Job', detail.job)) reportJobOutcome(context, detail);
+  if (!context.outJson('Job', detail.job)) await reportJobOutcome(context, detail);
   return outcomeExitCode(detail, selectsOneTask(selector));
 }

@@ -1,13 +1,13 @@
 import { lstatSync } from 'node:fs';
 import { basename, dirname, isAbsolute, sep } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
-import { IgnoreRules, type RuleSource } from './ignore-rules.ts';
 import { pathWithin } from '../paths/path-matching.ts';
+import { IgnoreRules, type GitRules, type RuleSource } from './ignore-rules.ts';
 
 export interface ExclusionOptions {
   /** Patterns in the syntax of `.gitignore`. */
   readonly exclude?: readonly string[] | undefined;
-  readonly gitignore?: boolean | undefined;
+  readonly gitignore?: GitRules | undefined;
 }
 
 interface Folder {
@@ -22,7 +22,7 @@ export class Exclusions {
   readonly #folders = new Map<string, Folder>();
 
   /** Throws a FailureError for an unreadable ignore file, as do the methods. */
-  constructor(base: string, { exclude = [], gitignore = false }: ExclusionOptions) {
+  constructor(base: string, { exclude = [], gitignore }: ExclusionOptions) {
     this.#base = base;
     const patterns = exclude.map((pattern) => asIgnorePattern(pattern, base));
     this.#folders.set(base, { rules: IgnoreRules.at(base, patterns, gitignore), excludedBy: null });

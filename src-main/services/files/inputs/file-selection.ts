@@ -21,7 +21,7 @@ import {
   type SelectedEntry,
   type WalkOptions,
 } from './folder-walk.ts';
-import type { InputPatterns } from './input-patterns.ts';
+import { literalFolderHint, type InputPatterns } from './input-patterns.ts';
 
 export interface FileSelectionOptions {
   readonly statReader: FileStatReader;
@@ -129,7 +129,11 @@ export async function selectFiles(
         ? msg('files.noMatchInTask', { pattern })
         : msg('files.noMatch', { pattern, folder: readableName(cwd) });
     const why = await explainNoMatch(unmatched, matches.get(unmatched) ?? [], options);
-    return fail('not-found', joined([noMatch, ...why, ...remarks], ' '), msg('files.checkPattern'));
+    return fail(
+      'not-found',
+      joined([noMatch, ...why, ...remarks, ...(await literalFolderHint(unmatched, cwd))], ' '),
+      msg('files.checkPattern'),
+    );
   } catch (error) {
     if (error instanceof FailureError) return { ok: false, failure: error.failure };
     return { ok: false, failure: readFailure(readableName(reading), error) };

@@ -1,12 +1,13 @@
 import { readFileSync, statSync, type Stats } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import ignore, { type Ignore } from 'ignore';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
+import type { Text } from '../../../../shared/language/message.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { nullIfOutOfReach, readFailure } from '../../common/file-failure.ts';
-import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { nodeStateIn } from './node-state.ts';
+import ignore, { type Ignore } from 'ignore';
 
 /** The sources of ignore rules, highest precedence first. */
 const sources = ['node-state', 'exclude', '.skeinignore', '.git', '.gitignore'] as const;
@@ -20,8 +21,26 @@ interface Layer {
   readonly prefix: string;
 }
 
-/** Whether `.gitignore` files are read: never, only inside a repository, or everywhere. */
-type GitMode = 'off' | 'in-repository' | 'on';
+/** The tracked entries of a folder, by name. */
+export type TrackedTree = Map<string, TrackedTree>;
+
+/** What applies besides the ignore files of a work tree. */
+export interface GitRules {
+  /** The patterns of the user's global ignore file. */
+  readonly global: readonly string[];
+  /** By work tree. Each may choose another global file. */
+  readonly repositories: ReadonlyMap<string, { readonly global: readonly string[]; readonly tracked: TrackedTree }>;
+  readonly warnings: readonly Text[];
+}
+
+interface GitState {
+  /** Whether `.gitignore` files are read: never, only inside a repository, or everywhere. */
+  readonly mode: 'off' | 'in-repository' | 'on';
+  readonly rules?: GitRules | undefined;
+  readonly tracked?: TrackedTree | undefined;
+  /** Git ignores the folder, which is entered only for its tracked files. */
+  readonly isIgnored?: boolean;
+}
 
 /**
  * The ignore rules for the entries of one folder, with git's precedence: a deeper file overrides those above it.
@@ -30,49 +49,48 @@ type GitMode = 'off' | 'in-repository' | 'on';
 export class IgnoreRules {
   /** Highest precedence first. */
   readonly #layers: readonly Layer[];
-  readonly #git: GitMode;
+  readonly #git: GitState;
   readonly #isNodeState: ReturnType<typeof nodeStateIn>;
 
-  private constructor(layers: readonly Layer[], git: GitMode, isNodeState: ReturnType<typeof nodeStateIn> = null) {
+  private constructor(layers: readonly Layer[], git: GitState, isNodeState: ReturnType<typeof nodeStateIn> = null) {
     this.#isNodeState = isNodeState;
     this.#layers = layers.toSorted((one, other) => sources.indexOf(one.source) - sources.indexOf(other.source));
     this.#git = git;
   }
 
   /** The rules in `folder`, to which the `exclude` patterns are relative. Throws a FailureError for an unreadable ignore file. */
-  static at(folder: string, exclude: readonly string[], gitignore: boolean): IgnoreRules {
-    const above = IgnoreRules.#above(folder, gitignore ? 'in-repository' : 'off');
-    const rules = new IgnoreRules(above.#layers, gitignore ? 'on' : 'off').#withFilesOf(folder);
-    const own = [...layerOf('exclude', exclude), ...layerOf('.git', gitignore ? ['.git'] : [])];
+  static at(folder: string, exclude: readonly string[], git: GitRules | undefined): IgnoreRules {
+    const above = IgnoreRules.#above(folder, { mode: git ? 'in-repository' : 'off', rules: git }).named();
+    const rules = new IgnoreRules(above.#layers, { ...above.#git, mode: git ? 'on' : 'off' }).#withFilesOf(folder);
+    const own = [...layerOf('exclude', exclude), ...layerOf('.git', git ? ['.git'] : [])];
     return new IgnoreRules([...own, ...rules.#layers], rules.#git, rules.#isNodeState);
   }
 
   /** The rules at the top of a project. Files above it do not count, because its copy on a worker is elsewhere. */
-  static ofProject(folder: string, { exclude, git }: IgnorePatterns): IgnoreRules {
-    const own = new IgnoreRules([], 'on').#withFilesOf(folder).#layers;
+  static ofProject(folder: string, { exclude, git }: IgnorePatterns, rules?: GitRules): IgnoreRules {
+    const own = new IgnoreRules([], { mode: 'on', rules }).#withFilesOf(folder);
     return new IgnoreRules(
-      [...layerOf('exclude', exclude), ...layerOf('.git', ['.git']), ...own, ...layerOf('.gitignore', git)],
-      'on',
+      [...layerOf('exclude', exclude), ...layerOf('.git', ['.git']), ...own.#layers, ...layerOf('.gitignore', git)],
+      own.#git,
       nodeStateIn(folder),
     );
   }
 
-  static #above(folder: string, git: GitMode): IgnoreRules {
+  static #above(folder: string, git: GitState): IgnoreRules {
     const parent = dirname(folder);
     if (parent === folder) return new IgnoreRules([], git);
     return IgnoreRules.#above(parent, git).#withFilesOf(parent).#below(basename(folder));
   }
 
   /** Returns the rule source that excludes this entry of the folder; null if it is included. */
-  excludedBy(name: string, isFolder: boolean, isTracked = false): RuleSource | null {
-    if (this.#isNodeState?.(name) === true) return 'node-state';
-    for (const { source, matcher, prefix } of this.#layers) {
-      if (isTracked && source.startsWith('.git')) break;
-      const { ignored, unignored } = matcher.test(prefix + name + (isFolder ? '/' : ''));
-      if (ignored) return source;
-      if (unignored) return null;
-    }
-    return null;
+  excludedBy(name: string, isFolder: boolean): RuleSource | null {
+    const source = this.#matchedBy(name, isFolder);
+    return source === '.gitignore' && this.#git.tracked?.has(name) === true ? null : source;
+  }
+
+  /** The rules for a folder that the user has named, and so wants although git ignores it. */
+  named(): IgnoreRules {
+    return new IgnoreRules(this.#layers, { ...this.#git, isIgnored: false }, this.#isNodeState);
   }
 
   /**
@@ -85,9 +103,20 @@ export class IgnoreRules {
 
   /** Like `enter`, for a nested repository whose `.git` may be absent. `patterns` are those that git keeps outside the work tree. */
   enterRepository(name: string, folder: string, patterns: readonly string[]): IgnoreRules {
-    const inherited = this.#below(name).#layers.filter(({ source }) => source !== '.gitignore');
-    const rules = new IgnoreRules(inherited, 'on').#withFilesOf(folder);
-    return new IgnoreRules([...rules.#layers, ...layerOf('.gitignore', patterns)], 'on', rules.#isNodeState);
+    const below = this.#below(name).named();
+    const inherited = below.#layers.filter(({ source }) => source !== '.gitignore');
+    const rules = new IgnoreRules(inherited, below.#git).#withFilesOf(folder);
+    return new IgnoreRules([...rules.#layers, ...layerOf('.gitignore', patterns)], rules.#git, rules.#isNodeState);
+  }
+
+  #matchedBy(name: string, isFolder: boolean): RuleSource | null {
+    if (this.#isNodeState?.(name) === true) return 'node-state';
+    for (const { source, matcher, prefix } of this.#layers) {
+      const { ignored, unignored } = matcher.test(prefix + name + (isFolder ? '/' : ''));
+      if (ignored) return source;
+      if (unignored) break;
+    }
+    return this.#git.isIgnored === true ? '.gitignore' : null;
   }
 
   #below(name: string): IgnoreRules {
@@ -97,20 +126,28 @@ export class IgnoreRules {
       const reinclude = `!/${'*/'.repeat(prefix.split('/').length - 1)}`;
       return { source, prefix, matcher: matcher.ignores(prefix) ? newMatcher().add(matcher).add(reinclude) : matcher };
     });
-    return new IgnoreRules(layers, this.#git);
+    const tracked = this.#git.tracked?.get(name);
+    return new IgnoreRules(layers, {
+      ...this.#git,
+      tracked,
+      isIgnored: tracked !== undefined && this.#matchedBy(name, true) === '.gitignore',
+    });
   }
 
   #withFilesOf(folder: string, listing?: readonly string[]): IgnoreRules {
     const mayHave = (name: string): boolean => listing?.includes(name) ?? true;
     const read = (name: RuleSource): readonly Layer[] =>
-      layerOf(name, mayHave(name) ? readLines(join(folder, name)) : []);
-    const isRepository = this.#git !== 'off' && mayHave('.git') && statOrNull(join(folder, '.git')) !== null;
-    const git = isRepository ? 'on' : this.#git;
+      layerOf(name, mayHave(name) ? readIgnoreFile(join(folder, name)) : []);
+    const { mode, rules, tracked } = this.#git;
+    const isRepository = mode !== 'off' && mayHave('.git') && statOrNull(join(folder, '.git')) !== null;
+    const git: GitState = isRepository
+      ? { mode: 'on', rules, tracked: rules?.repositories.get(folder)?.tracked ?? tracked }
+      : this.#git;
     return new IgnoreRules(
       [
         ...read('.skeinignore'),
-        ...(git === 'on' ? read('.gitignore') : []),
-        ...(isRepository ? layerOf('.gitignore', readLines(join(gitFoldersOf(folder).common, 'info', 'exclude'))) : []),
+        ...(git.mode === 'on' ? read('.gitignore') : []),
+        ...(isRepository ? layerOf('.gitignore', patternsOutside(folder, rules)) : []),
         // The rules of an outer repository do not reach into a nested one.
         ...this.#layers.filter(({ source }) => !isRepository || source !== '.gitignore'),
       ],
@@ -119,6 +156,13 @@ export class IgnoreRules {
     );
   }
 }
+
+/** The patterns that git keeps outside this work tree. */
+export const patternsOutside = (workTree: string, rules: GitRules | undefined): string[] =>
+  [
+    ...((rules?.repositories.get(workTree) ?? rules)?.global ?? []),
+    ...readIgnoreFile(join(gitFoldersOf(workTree).common, 'info', 'exclude')),
+  ].filter((line) => /^[^#]/.test(line));
 
 /** Git ignores case by default where the file system does. */
 const newMatcher = (): Ignore =>
@@ -130,10 +174,10 @@ const layerOf = (source: RuleSource, patterns: readonly string[]): readonly Laye
 /** In a linked work tree or a submodule, `.git` is a file that points to the real folder. */
 export function gitFoldersOf(workTree: string): { readonly own: string; readonly common: string } {
   const dotGit = join(workTree, '.git');
-  const pointer = /^gitdir: (.+)/.exec(readLines(dotGit)[0] ?? '')?.[1];
+  const pointer = /^gitdir: (.+)/.exec(readIgnoreFile(dotGit)[0] ?? '')?.[1];
   if (pointer === undefined) return { own: dotGit, common: dotGit };
   const own = resolve(workTree, pointer);
-  return { own, common: resolve(own, readLines(join(own, 'commondir'))[0] ?? '.') };
+  return { own, common: resolve(own, readIgnoreFile(join(own, 'commondir'))[0] ?? '.') };
 }
 
 function statOrNull(path: string): Stats | null {
@@ -148,7 +192,7 @@ function statOrNull(path: string): Stats | null {
  * Returns no lines if the file does not exist. An unreadable file is an error, because continuing would send the files
  * it excludes.
  */
-function readLines(path: string): readonly string[] {
+export function readIgnoreFile(path: string): readonly string[] {
   if (statOrNull(path)?.isFile() !== true) return [];
   try {
     const bytes = readFileSync(toFsPath(path));

@@ -1,7 +1,10 @@
 import { dirname, resolve, sep } from 'node:path';
+import type { Text } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { isMissing } from '../paths/existence.ts';
+import { globMatches, pathWithin, resolveLossyPath } from '../paths/path-matching.ts';
 import { Exclusions, type ExclusionOptions } from './exclusions.ts';
 import type { IgnoreRules } from './ignore-rules.ts';
-import { globMatches, pathWithin, resolveLossyPath } from '../paths/path-matching.ts';
 
 /** A glob with this prefix is case-insensitive. */
 const ignoreCase = '(?i)';
@@ -68,7 +71,8 @@ export class InputPatterns {
 
   /** The rules for the entries of a folder that a pattern matched. */
   rulesIn(folder: string): IgnoreRules | null {
-    return this.#byMatch.get(folder)?.rulesIn(folder) ?? null;
+    const rules = this.#byMatch.get(folder)?.rulesIn(folder);
+    return (this.literal.has(folder) ? rules?.named() : rules) ?? null;
   }
 
   /**
@@ -105,4 +109,13 @@ const inEitherCase = (glob: string): string =>
 function bothCases(text: string): string {
   const [lower, upper] = [text.toLowerCase(), text.toUpperCase()];
   return lower === upper || lower.length !== upper.length ? text : lower + upper;
+}
+
+/** Gives the right form of a pattern that misses a folder such as `Photos [2024]`, whose brackets it takes for wildcards. */
+export async function literalFolderHint(pattern: string, cwd: string): Promise<readonly Text[]> {
+  const [, prefix = '', folder, rest = ''] =
+    /^(\(\?i\))?([^*?]*(?:\[.+?\]|\{.*?,.*?\})[^*?/\\]*)([/\\].*)$/s.exec(pattern) ?? [];
+  if (folder === undefined || (await isMissing(resolve(cwd, folder)).catch(() => true))) return [];
+  const escaped = prefix + folder.replaceAll('[', '[[]').replace(/[{}]/g, '?') + rest;
+  return [msg('files.bracketsAreWildcards', { folder, pattern: escaped })];
 }

@@ -1,5 +1,8 @@
+import { stat, statfs } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import type { SourceFile } from '../../../formats/job-inputs.ts';
+import { isBirthTimeFaked } from '../../../os/birth-time.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
 import type { FileStat, FileStatReader } from '../../../ports/file-stats.ts';
 
 /** How many entries of a folder are searched for one that was renamed. */
@@ -27,6 +30,8 @@ export async function describeFolders(
   const uses = Map.groupBy(folders.flatMap(ancestry), (path) => path);
   const paths = [...uses.keys()];
   const stats = new Map((await statReader.stat(paths)).map((found, at) => [paths[at], found]));
+  const common = paths.find((path) => uses.get(path)?.length === folders.length);
+  const libraryMark = common === undefined ? undefined : (await markOf(common)).mark;
   const describe = (folder: string): SourceFolders => {
     const chain = ancestry(folder);
     const levelOf = (test: (path: string) => boolean): number =>
@@ -37,6 +42,7 @@ export async function describeFolders(
       above: {
         library,
         libraryInode: stats.get(chain[library])?.inode ?? 0,
+        libraryMark,
         named: levelOf(isNamed),
         mount: levelOf((path) => stats.get(path)?.device !== stats.get(dirname(path))?.device),
       },
@@ -56,7 +62,12 @@ export async function isAway(source: SourceFile, statReader: FileStatReader): Pr
   if (above === undefined) return stats[0]?.inode !== folderInode;
   const [mount, outside] = stats.slice(above.mount);
   if (!mount || mount.device === outside?.device) return true;
-  if (stats[above.library]?.inode !== above.libraryInode) return true;
+  const library = stats[above.library];
+  if (!library) return true;
+  if (library.inode !== above.libraryInode) {
+    const { mark, renumbers } = await markOf(chain[above.library] ?? '');
+    if (above.libraryMark === undefined ? !renumbers : mark !== above.libraryMark) return true;
+  }
   const missing = chain.findLast((_, level) => level >= above.named && stats[level] === null);
   return missing !== undefined && isRenamed(missing, source, statReader);
 }
@@ -70,4 +81,20 @@ async function isRenamed(folder: string, source: SourceFile, statReader: FileSta
     if (file?.bytes === source.bytes && parent?.inode === source.folderInode) return true;
   }
   return false;
+}
+
+/** Linux's numbers for exFAT, FAT and FUSE, which number their inodes anew each time they are mounted. */
+const renumberingTypes = [0x2011bab0, 0x4d44, 0x65735546];
+
+/** What stays the same about a folder when its disk is plugged in again: the disk's size, and the folder's creation time. */
+async function markOf(folder: string): Promise<{ readonly mark: string | undefined; readonly renumbers: boolean }> {
+  const [own, parent, disk] = await Promise.all([
+    stat(toFsPath(folder)),
+    stat(toFsPath(dirname(folder))),
+    statfs(toFsPath(folder)),
+  ]);
+  const renumbers = renumberingTypes.includes(disk.type);
+  // The root of such a disk has the time at which it was mounted.
+  const birthMs = own.dev !== parent.dev || (await isBirthTimeFaked()) ? 0 : own.birthtimeMs;
+  return { mark: birthMs > 0 || renumbers ? `${disk.blocks}.${birthMs}` : undefined, renumbers };
 }

@@ -34,7 +34,7 @@ export async function isSameContent(one: StagedFile, other: StagedFile, store: C
   return sameBytes({ path: left, at: one.at }, { path: right, at: other.at }, one.bytes);
 }
 
-async function sameBytes(left: FileOffset, right: FileOffset, bytes: number): Promise<boolean> {
+export async function sameBytes(left: FileOffset, right: FileOffset, bytes: number): Promise<boolean> {
   await using one = await open(toFsPath(left.path));
   await using other = await open(toFsPath(right.path));
   const [here, there] = [Buffer.allocUnsafe(chunkBytes), Buffer.allocUnsafe(chunkBytes)];

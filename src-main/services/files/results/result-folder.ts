@@ -8,6 +8,7 @@ import type { StagedEntry, StagedFile, StagedFolder, StagedLink } from '../../..
 import { storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
+import type { AppendedFiles } from '../../../formats/job-records.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import { readAttributes, writeAttributes } from '../../../os/extended-attributes.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -23,6 +24,7 @@ import { withLinkFallback } from '../manifests/symlink-fallback.ts';
 import { conflictName } from '../paths/name-suffix.ts';
 import { pathWithin } from '../paths/path-matching.ts';
 import { realPath } from '../paths/real-path.ts';
+import { addedPart, appendOnce, appendRuleFor, type AppendJournal } from './appended-results.ts';
 import { keepOwnership, resultMode } from './result-modes.ts';
 
 export interface ResultSource {
@@ -46,6 +48,7 @@ export interface ResultSource {
   readonly linkedInputs?: ReadonlyMap<string, string>;
   /** The folder of `--state`, whose files are meant to change. */
   readonly state?: string | undefined;
+  readonly appends?: (AppendJournal & { readonly files: AppendedFiles }) | undefined;
   /** Submission time by this machine's clock. */
   readonly submittedAt: number;
   readonly umask: number;
@@ -132,6 +135,7 @@ export class ResultFolder {
     if (this.#source.isUnnamed && entries.length > 0) this.#home = await realPath(homedir());
     if (own === null && this.#source.heldInputs === true && !this.#source.overwrite)
       this.#originals = await this.#source.sent();
+    const others = await this.#placeAppended(entries);
     if (own !== null) {
       const inner = await this.#ensureFolder(own);
       this.#folders.clear();
@@ -141,7 +145,7 @@ export class ResultFolder {
     const lockKeyOf = ({ path }: StagedEntry): string => join(this.#root, own ?? '', path).toLowerCase();
     const writing: Promise<void>[] = [];
     try {
-      for (const group of batchByBlob(entries)) {
+      for (const group of batchByBlob(others)) {
         const [entry] = group;
         if (entry?.type === 'folder') {
           made.push({ path: await this.#ensureFolder(this.#sanitize(entry.path)), entry });
@@ -175,6 +179,47 @@ export class ResultFolder {
       await chmod(toFsPath(path), mode | (found.mode & setGroupBit));
       if (entry.modifiedMs !== null) await utimes(toFsPath(path), entry.modifiedMs / 1_000, entry.modifiedMs / 1_000);
     }
+  }
+
+  /** Adds new lines to the files that all tasks share. Returns the other entries. */
+  async #placeAppended(entries: readonly StagedEntry[]): Promise<readonly StagedEntry[]> {
+    const { appends, store, mutex, umask } = this.#source;
+    if (appends === undefined) return entries;
+    const placed = new Set<StagedEntry>();
+    for (const file of filesOf(entries)) {
+      const rule = appendRuleFor(appends.files, file.path);
+      if (rule === null || file.leftover === 'untouched') continue;
+      const sent = (await this.#source.sent()).get(file.path);
+      const added = sent?.type === 'file' ? await addedPart(file, sent, store) : rule === 'merged' ? file : null;
+      if (added === null) continue;
+      const { wanted, isTaken } = await this.#destinationOf(file);
+      await mutex.runAll([join(this.#root, file.path).toLowerCase()], async () => {
+        const found = await lstat(toFsPath(wanted)).catch(nullIfNotFound(wanted));
+        if (isTaken || found?.isFile() === false) return;
+        // In another folder, the file begins as a copy of the user's.
+        if (found === null && sent?.type === 'file' && this.#source.heldInputs !== true)
+          unwrapResult(await store.placeTogether(sent.hash, [{ ...sent, to: wanted }]));
+        await appendOnce({ ...added, mode: file.mode & ~umask }, wanted, appends, store);
+        placed.add(file);
+      });
+    }
+    return entries.filter((entry) => !placed.has(entry));
+  }
+
+  /** Whether the task appended to a file that it was not sent, so that its result lacks the user's lines. */
+  async #lacksOldLines(entry: StagedEntry, wanted: string): Promise<boolean> {
+    const { appends, store } = this.#source;
+    if (entry.type !== 'file' || entry.leftover === 'untouched' || appendRuleFor(appends?.files, entry.path) === null)
+      return false;
+    const found = await lstat(toFsPath(wanted)).catch(nullIfNotFound(wanted));
+    if (found === null || (await this.#source.sent()).has(entry.path)) return false;
+    if ((await this.#source.broughtBy(wanted))?.isThisTask === true) return false;
+    // A workspace may still have them from an earlier command.
+    return (
+      entry.leftover !== 'extended' ||
+      found.size > entry.bytes ||
+      !(await isSameFile(wanted, { ...entry, bytes: found.size }, store))
+    );
   }
 
   /** Writes the files with free destinations first, in one batch; the others depend on what is already there. */
@@ -264,6 +309,8 @@ export class ResultFolder {
       this.remarks.push(msg('files.inputDeleted', { path: readableName(held), other: readableName(basename(beside)) }));
       return beside;
     }
+    if (await this.#lacksOldLines(entry, wanted))
+      return this.#placeBeside(wanted, held, isSameEntry, 'results.appendedBeside');
     if ((await isFree(wanted)) || (await isSameEntry(wanted))) return wanted;
     if (isTaken || (await this.#isFromOtherTask(wanted))) return this.#placeBeside(wanted, held, isSameEntry);
     const before = (await this.#source.sent()).get(entry.path);
@@ -304,11 +351,14 @@ export class ResultFolder {
     return dirname(path) === this.#home && homeConfiguration.test(basename(path));
   }
 
-  async #placeBeside(wanted: string, held: string, isSameEntry: (path: string) => Promise<boolean>): Promise<string> {
+  async #placeBeside(
+    wanted: string,
+    held: string,
+    isSameEntry: (path: string) => Promise<boolean>,
+    remark: 'results.existingFileKept' | 'results.appendedBeside' = 'results.existingFileKept',
+  ): Promise<string> {
     const beside = await findFreeName(wanted, this.#source.from, isSameEntry);
-    this.remarks.push(
-      msg('results.existingFileKept', { path: readableName(held), other: readableName(basename(beside)) }),
-    );
+    this.remarks.push(msg(remark, { path: readableName(held), other: readableName(basename(beside)) }));
     return beside;
   }
 

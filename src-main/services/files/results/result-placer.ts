@@ -16,7 +16,6 @@ import { formatProducer, placedResults, runIdOf, runOf } from '../ledger/runs.ts
 import { taskItemAt } from '../manifests/long-list.ts';
 import { readOutputList, type ResultList } from '../manifests/manifest-codec.ts';
 import type { ManifestStore } from '../manifests/manifest-store.ts';
-import type { PartStore } from '../manifests/part-store.ts';
 import { sanitizePath } from '../manifests/portable-paths.ts';
 import { withPosixModes } from '../manifests/windows-modes.ts';
 import { splitFileOf } from '../pieces/file-format.ts';
@@ -59,13 +58,13 @@ export class ResultPlacer {
   readonly #logger: Logger;
   readonly #locks = new KeyedMutex();
   readonly #manifests: ManifestStore;
-  readonly #parts: PartStore;
+  readonly #records: SubmissionRecords;
   readonly #folders = new WeakMap<JobManifest, readonly string[]>();
 
   constructor({ store, records, manifests, ledger, logger }: ResultPlacerOptions) {
     this.#store = store;
     this.#manifests = manifests;
-    this.#parts = records.parts;
+    this.#records = records;
     this.#ledger = ledger;
     this.#logger = logger;
   }
@@ -75,6 +74,7 @@ export class ResultPlacer {
     job: ResultsJob,
     task: {
       readonly index: number;
+      readonly name: string;
       readonly failed: boolean;
       readonly list: ResultList;
       readonly isFromWindows: boolean;
@@ -112,6 +112,16 @@ export class ResultPlacer {
       umask: job.record.umask ?? ownUmask,
       platform: process.platform,
       kept: task.kept,
+      // A retry would add the lines of a failed task again.
+      appends:
+        job.record.appended === undefined || (task.failed && own !== null)
+          ? undefined
+          : {
+              files: job.record.appended,
+              offsetOf: (path) => job.record.appendOffsets.of(task.name, path),
+              record: (path, offset) =>
+                this.#records.recordAppend({ manifest: job.manifest, name: task.name }, path, offset),
+            },
       sent: () => this.#sent(job, task.index),
       isFromSkippedTask: async (path) => {
         const result = job.record.newOnly === true ? await this.#ledger.files.producerOf(path) : null;
@@ -145,7 +155,10 @@ export class ResultPlacer {
     const sent =
       manifest === null
         ? []
-        : [...manifest.shared, ...(await this.#parts.inputsOf(job.manifest, index, taskItemAt(manifest, index)))];
+        : [
+            ...manifest.shared,
+            ...(await this.#records.parts.inputsOf(job.manifest, index, taskItemAt(manifest, index))),
+          ];
     return new Map(sent.map((entry) => [entry.path, entry]));
   }
 

@@ -18,6 +18,7 @@ import type { ResultList } from '../manifests/manifest-codec.ts';
 import { PartStore } from '../manifests/part-store.ts';
 import { downloadsFolder } from '../paths/downloads-folder.ts';
 import { splitFileOf } from '../pieces/file-format.ts';
+import { AppendOffsets } from './appended-results.ts';
 import { outputsCollide } from './per-task-folders.ts';
 import { ResultNotices } from './result-notices.ts';
 
@@ -37,6 +38,7 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly joined: ReadonlySet<string>;
   /** The attempts whose results wait to be joined in the results folder instead of the store. */
   readonly spilled: ReadonlySet<string>;
+  readonly appendOffsets: Pick<AppendOffsets, 'of'>;
   /** Whether Skein holds the job because its results cannot be placed. */
   readonly ownsHold?: boolean;
   /** The missing input for which Skein holds the job. */
@@ -72,6 +74,7 @@ interface LiveHistory extends SubmissionRecord {
   readonly published: Set<string>;
   readonly joined: Set<string>;
   readonly spilled: Set<string>;
+  readonly appendOffsets: AppendOffsets;
   absent?: AbsentInput | undefined;
   readonly notices: ResultNotices;
   existing?: string | undefined;
@@ -199,6 +202,10 @@ export class SubmissionRecords {
     return this.#record(manifest, spilledPrefix + name, true);
   }
 
+  recordAppend({ manifest, name }: RecordedAttempt, path: string, offset: number): Promise<void> {
+    return this.#record(manifest, ['append', name, offset, JSON.stringify(path)].join(' '), true);
+  }
+
   recordAbsent(manifest: ContentHash, absent: AbsentInput | null): Promise<void> {
     return this.#record(manifest, absentPrefix + JSON.stringify(absent), true);
   }
@@ -320,6 +327,7 @@ const newHistory = (record: SubmissionRecord): LiveHistory => ({
     published: new Set(),
     joined: new Set(),
     spilled: new Set(),
+    appendOffsets: new AppendOffsets(),
     notices: new ResultNotices(),
     existingAtFirst: record.existing,
     ended: false,
@@ -352,6 +360,8 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
   if (event.startsWith(publishedPrefix))
     for (const name of event.slice(publishedPrefix.length).split(' ')) history.published.add(name);
   if (event.startsWith(spilledPrefix)) history.spilled.add(event.slice(spilledPrefix.length));
+  const [, attempt, offset, path = ''] = /^append (\S+) (\d+) (".*")$/s.exec(event) ?? [];
+  if (attempt !== undefined) history.appendOffsets.add(attempt, String(parseJson(path)), Number(offset));
   if (event.startsWith(absentPrefix))
     history.absent = absentInputSchema.safeParse(parseJson(event.slice(absentPrefix.length))).data;
   if (event.startsWith(ledgerPrefix)) history.inLedger = event.slice(ledgerPrefix.length);

@@ -3,10 +3,11 @@ import { existsSync, type Stats } from 'node:fs';
 import { cp, link, lstat, mkdir, readdir, stat, symlink, unlink } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { hasSameSizeAndTime, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
+import { isBirthTimeFaked } from '../../../os/birth-time.ts';
 import { removeIfEmpty, removeTree } from '../../../os/own-folders.ts';
+import type { FileStatReader } from '../../../ports/file-stats.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { createFolderInside } from '../task-folders/paths-inside.ts';
-import type { FileStatReader } from '../../../ports/file-stats.ts';
 import { scanTree } from './scan-tree.ts';
 
 /** Programs write only caches into these. */
@@ -96,11 +97,12 @@ export class InstalledLinks {
       ...{ statReader, ignore: { exclude: [], git: [] }, entriesMax: Infinity },
       override: (path) => !path.endsWith('__pycache__') && !caches.includes(path),
     });
+    const hasBirthTimes = !(await isBirthTimeFaked());
     let outcome: 'nothing' | 'added' | 'changed' = 'nothing';
     for (const [path, { type, changedMs, modifiedMs }] of found) {
       if (type !== 'file' || changedMs < since) continue;
       const source = join(workspace, path);
-      const isNew = (await lstat(source)).birthtimeMs >= since;
+      const isNew = hasBirthTimes && (await lstat(source)).birthtimeMs >= since;
       // Making a hard link also counts as a change.
       if (!isNew && (modifiedMs < since || modifiedMs > changedMs + 1)) continue;
       await this.#copy(source, path);

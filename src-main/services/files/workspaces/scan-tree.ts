@@ -1,19 +1,20 @@
 import { join } from 'node:path';
-import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { FileStat, FileStatReader, FolderListing } from '../../../ports/file-stats.ts';
 import { readFailure } from '../../common/file-failure.ts';
 import { readLinkTarget, toSelectedFile, toStagedFolder, type SelectedEntry } from '../inputs/folder-walk.ts';
-import { IgnoreRules } from '../inputs/ignore-rules.ts';
+import { IgnoreRules, type GitRules } from '../inputs/ignore-rules.ts';
 
 export interface ScanOptions {
   readonly statReader: FileStatReader;
   /** Patterns that apply besides the tree's own ignore files. */
   readonly ignore: IgnorePatterns;
-  /** Whether a path is included (true) or left out (false) whatever the rules say, or only whatever git's rules say. */
-  readonly override: (path: string) => boolean | 'tracked' | undefined;
+  /** Whether a path is included (true) or left out (false) whatever the rules say. */
+  readonly override?: (path: string) => boolean | undefined;
+  readonly git?: GitRules | undefined;
   readonly entriesMax?: number;
 }
 
@@ -27,7 +28,7 @@ export interface TreeScan {
 /** Lists a project's folder without what its ignore files exclude. Never follows a link. Throws a FailureError. */
 export async function scanTree(
   root: string,
-  { statReader, ignore, override, entriesMax = 2 * tasksPerJobMax }: ScanOptions,
+  { statReader, ignore, override, git, entriesMax = 2 * tasksPerJobMax }: ScanOptions,
 ): Promise<TreeScan> {
   const [found, ignored] = [new Map<string, FileStat>(), new Map<string, FileStat>()];
   const list = (prefix: string): Promise<FolderListing> =>
@@ -46,12 +47,8 @@ export async function scanTree(
     for (const [at, name] of names.entries()) {
       const [path, stat] = [prefix + name, founds[at]];
       if (!stat) continue;
-      const [forced, isFolder] = [override(path), stat.type === 'folder'];
-      const isTracked = forced === 'tracked';
-      const isIncluded =
-        typeof forced === 'boolean'
-          ? forced
-          : (isTracked || !isInIgnored) && rules.excludedBy(name, isFolder, isTracked) === null;
+      const isFolder = stat.type === 'folder';
+      const isIncluded = override?.(path) ?? (!isInIgnored && rules.excludedBy(name, isFolder) === null);
       (isIncluded ? found : ignored).set(path, stat);
       if (isIncluded && isFolder) folders.push(name);
     }
@@ -69,7 +66,7 @@ export async function scanTree(
     }
   }
 
-  await visit('', await list(''), IgnoreRules.ofProject(root, ignore), false);
+  await visit('', await list(''), IgnoreRules.ofProject(root, ignore, git), false);
   return { found, ignored };
 }
 

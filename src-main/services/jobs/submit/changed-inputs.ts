@@ -7,12 +7,13 @@ import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { identityOf, isSameJob } from '../../files/ledger/runs.ts';
+import { appendRuleFor } from '../../files/results/appended-results.ts';
 import { stdinStagingPath } from '../inputs/task-stdin.ts';
 import { differences } from './plan/planned-files.ts';
-import { ResultIndex } from './record/result-index.ts';
 import { filesOfItem } from './plan/submission-plan.ts';
-import { planFor, type SubmissionPlanDependencies } from './steps/plan-job.ts';
+import { ResultIndex } from './record/result-index.ts';
 import { usesHandedFiles } from './select/handed-files.ts';
+import { planFor, type SubmissionPlanDependencies } from './steps/plan-job.ts';
 
 const pathsShown = 10;
 
@@ -56,7 +57,8 @@ export async function changedInputs(
       (run) => isSameJob(run, identityOf(job.spec)),
     );
     for await (const { path, now } of differences(selected, sent, peer.store))
-      if (now?.type !== 'file' || !results.has(now)) paths.add(path);
+      if (now?.type !== 'file' || !(results.has(now) || appendRuleFor(plan.appended, path) === 'merged'))
+        paths.add(path);
   }
   return paths.size === 0 ? undefined : { paths: [...paths].slice(0, pathsShown).map(readableName), count: paths.size };
 }

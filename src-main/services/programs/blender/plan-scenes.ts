@@ -42,7 +42,7 @@ export async function planScenes(reader: SceneReader, plan: TaskPlan, context: P
     folder,
     isUpload,
     allowed: await Promise.all(submission.inputs.map((path) => realFolder(resolve(folder, path)))),
-    exclusions: new Exclusions(folder, submission),
+    exclusions: new Exclusions(folder, { exclude: submission.exclude, gitignore: context.gitignore }),
   });
   const installations = await findInstallations(machines, plan.spec);
   const selected = await Promise.all(

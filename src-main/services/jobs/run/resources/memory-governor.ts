@@ -317,8 +317,12 @@ export class MemoryGovernor {
   #reportedPeak(id: JobId): number | null {
     const local = this.#jobs.get(id);
     if (local === undefined || this.#options.clock.now() - local.since < settleMs) return null;
-    const isRunning = [...this.#running].some((claim) => claim.local === local);
-    const bytes = isRunning ? this.#budget.expectedBytes(local.peak) : local.peak.likelyBytes;
+    const running = [...this.#running].filter((claim) => claim.local === local);
+    const isLast =
+      this.#options.view.tasks().job(id)?.counts.waiting === 0 &&
+      ![...this.#waiting].some((claim) => claim.local === local);
+    if (isLast && running.length > 0 && this.#budget.areNegligible(running)) return 0;
+    const bytes = running.length > 0 ? this.#budget.expectedBytes(local.peak) : local.peak.likelyBytes;
     return bytes < lightTaskBytes ? 0 : Math.floor(bytes);
   }
 
@@ -329,14 +333,19 @@ export class MemoryGovernor {
       const bytes = this.#reportedPeak(id);
       if (bytes !== null) peaks.set(id, bytes);
     }
-    // The scheduler counts suspended tasks like any other, but nobody is to wait for them.
-    const suspended = [...this.#running].filter(({ isSuspended }) => isSuspended());
-    const budgetBytes = suspended.reduce(
-      (sum, { work }) => sum + (peaks.get(work.key.job) ?? 0),
+    const budgetBytes = [...this.#running].reduce(
+      (sum, claim) => sum + this.#overcharge(claim, peaks.get(claim.work.key.job) ?? 0),
       Math.ceil(budget.bytes),
     );
     const { totalBytes, swapBytes } = budget.machine;
     this.#options.memoryReports.offer({ budgetBytes, totalBytes, swapBytes, peaks, gpus: this.#options.gpus?.memory });
+  }
+
+  /** The scheduler charges every task its job's peak, but nobody is to wait for one that is suspended or has given memory back. */
+  #overcharge(claim: Claim, peakBytes: number): number {
+    if (claim.isSuspended()) return peakBytes;
+    const settled = traitsOf(claim.work.spec).isResident ? null : this.#budget.settledBytes(claim);
+    return Math.max(0, Math.floor(peakBytes - (settled ?? peakBytes)));
   }
 
   /** Returns the waiting tasks that the scheduler would not have assigned, had it known what it knows now. */

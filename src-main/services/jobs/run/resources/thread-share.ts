@@ -1,7 +1,7 @@
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 
-/** Read by OpenMP, OpenBLAS, MKL and PyTorch, and by Apple's Accelerate. Their threads spin while they wait for each other. */
-const variables = ['OMP_NUM_THREADS', 'VECLIB_MAXIMUM_THREADS'];
+/** The threads of these libraries spin while they wait for each other. `OMP_NUM_THREADS` would also change what `nproc` prints. */
+const variables = ['OPENBLAS_NUM_THREADS', 'MKL_NUM_THREADS', 'VECLIB_MAXIMUM_THREADS'];
 
 /** The variables that divide the cores among a job's tasks that run together, unless the job has chosen for itself. */
 export function threadShare({ cores: chosen, env }: JobSpec, cores: number, tasks: number): Record<string, string> {

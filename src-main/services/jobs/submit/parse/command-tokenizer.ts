@@ -1,11 +1,12 @@
 import { cmdCommandIndex } from '../../../../windows/cmd-quoting.ts';
+import { expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
 import { shellScriptsIn } from '../../../common/shell-scripts.ts';
 
 /** A word of a command that may name a file. It may still hold placeholders. */
 export interface CommandWord {
   readonly text: string;
-  /** A `glob` is expanded by the shell; a `script` is a placeholder whose value the shell executes. */
-  readonly role: 'program' | 'argument' | 'glob' | 'script';
+  /** A `glob` is expanded by the shell; a `script` is a placeholder whose value the shell executes. The last two follow `>` and `>>`. */
+  readonly role: 'program' | 'argument' | 'glob' | 'script' | 'written' | 'appended';
   readonly shell?: Shell;
 }
 
@@ -27,10 +28,22 @@ const beforeProgram = /^(if|then|elif|else|while|until|do|time|exec|env|nohup|[!
 
 /**
  * The words of a command, including those inside the script of `sh -c`, `cmd /c` or `powershell -Command`. Scripts are only split
- * into words, not interpreted: variables stay unexpanded, and the targets of `>` are dropped.
+ * into words, not interpreted: variables stay unexpanded. The files that a simple command writes to follow its other words.
  */
-export const tokenizeCommand = (argv: readonly string[]): readonly CommandWord[] =>
+export const tokenizeWithTargets = (argv: readonly string[]): readonly CommandWord[] =>
   withScripts(argv.map((text, at) => ({ text, role: at === 0 ? 'program' : 'argument' })));
+
+export const isTarget = ({ role }: CommandWord): boolean => role === 'written' || role === 'appended';
+
+export const tokenizeCommand = (argv: readonly string[]): readonly CommandWord[] =>
+  tokenizeWithTargets(argv).filter((word) => !isTarget(word));
+
+/** The words with one task's values. */
+export const expandWords = (words: readonly CommandWord[], task: PlaceholderValues): readonly CommandWord[] =>
+  words.flatMap(({ text, role, shell = 'posix' }) => {
+    const value = expandPlaceholders(text, task);
+    return role === 'script' ? tokenizeScript(value, shell) : [{ text: value, role }];
+  });
 
 /** Replaces the script in one simple command by its words. */
 function withScripts(words: readonly CommandWord[]): readonly CommandWord[] {
@@ -52,13 +65,17 @@ export function tokenizeScript(script: string, shell: Shell): readonly CommandWo
   if (/^\{[^{}]*\}$/.test(script) && !/[;\n]/.test(script)) return [{ text: script, role: 'script', shell }];
   const found: CommandWord[] = [];
   let command: CommandWord[] = [];
+  const targets: CommandWord[] = [];
   let previous: Partial<Record<string, string>> = {};
   for (const { groups = {} } of `${script.replace(hereDocument, '$3')}\n`.matchAll(tokens[shell])) {
     const { word, separator } = groups;
     if (separator !== undefined) {
-      found.push(...withScripts(command));
+      found.push(...withScripts(command), ...targets.splice(0));
       command = [];
-    } else if (word !== undefined && previous['output'] === undefined && previous['text'] === undefined) {
+    } else if (word !== undefined && previous['output'] !== undefined) {
+      if (!previous['output'].endsWith('&'))
+        targets.push({ text: unquoted(word, shell), role: previous['output'].endsWith('>>') ? 'appended' : 'written' });
+    } else if (word !== undefined && previous['text'] === undefined) {
       const text = unquoted(word, shell);
       const hasProgram = command.some(({ role }) => role === 'program');
       const isProgram = !hasProgram && previous['input'] === undefined && !beforeProgram.test(word);

@@ -15,6 +15,7 @@ export async function withListFileRead({ list, ...submission }: CheckedSubmissio
     readListFile(resolve(submission.cwd, wanted.source), wanted);
   return {
     ...submission,
+    origin: { ...submission.origin, list },
     each: submissionSchema.shape.each.parse(await parseEachOptions(input, { dashes: '', readList })),
   };
 }

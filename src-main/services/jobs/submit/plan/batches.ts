@@ -20,7 +20,8 @@ export function inBatches(
     if (first === undefined) return [];
     const files = new Map(elements.flatMap(filesOfItem).map((file) => [file.path, file]));
     files.delete(first.file?.path ?? '');
-    return { ...first, namedFiles: [...files.values()], more: others.map(valuesOfItem) };
+    const folders = [...new Set(elements.flatMap((element) => element.folders ?? []))];
+    return { ...first, folders, namedFiles: [...files.values()], more: others.map(valuesOfItem) };
   });
   return { ...plan, items, taskCount: items.length };
 }

@@ -2,7 +2,9 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { projectProgramOf } from '../../../../../shared/domain/program-use.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
+import type { RunTool } from '../../../../ports/local-tool.ts';
 import { nodeRef } from '../../../common/name-resolution.ts';
+import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import type { HelperJob, Machines, Planner } from '../../../programs/planning.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
@@ -13,6 +15,7 @@ import type { SubmissionPlan } from './submission-plan.ts';
 
 export interface ProgramPlanningDependencies extends OutlookDependencies {
   readonly programs: ProgramRegistry;
+  readonly runTool: RunTool;
   readonly store: ContentStore;
   readonly jobUploads: JobUploads;
 }
@@ -40,6 +43,7 @@ export async function withProgramPlan(
   const { shared, items, ...changes } = await planner.plan(plan, {
     submission,
     submitting: helperJobs && { signal: helperJobs.signal, runHelperJob: (job) => helperJobs.run(job, submission) },
+    gitignore: await gitRulesFor(peer.runTool, submission),
     stats: peer.store.statReader,
     isUpload: (path) => peer.jobUploads.contains(path),
     machines: machinesOf(peer),

@@ -7,24 +7,33 @@ import { readableName } from '../../../../../shared/domain/file-name-encoding.ts
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { specFieldsOf } from '../../../../../shared/domain/job-fields.ts';
 import { parseStopAfter } from '../../../../../shared/domain/stop-after.ts';
-import type { CompactElementList, JobManifest, JobSpec, WorkspaceDetails } from '../../../../../shared/domain/task.ts';
+import type {
+  CompactElementList,
+  JobManifest,
+  JobSpec,
+  StagedFolder,
+  WorkspaceDetails,
+} from '../../../../../shared/domain/task.ts';
 import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../../core/machine/limits.ts';
 import { mayBeLongJob } from '../../../../core/tasks/long-jobs.ts';
 import type { SplitFile } from '../../../../formats/job-inputs.ts';
+import type { AppendedFiles } from '../../../../formats/job-records.ts';
 import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { paddedIndex, placeholdersIn, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { pathWithin } from '../../../files/paths/path-matching.ts';
+import type { GitRules } from '../../../files/inputs/ignore-rules.ts';
 import { packLines } from '../../../files/manifests/long-list.ts';
+import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { checkResultsFolder } from '../../../files/results/results-folder-errors.ts';
 import { parseLockName } from '../../../locks/lock-names.ts';
 import type { FilePlaceholder, PlannedItem, TaskPlan } from '../../../programs/planning.ts';
 import { selectStdinFile } from '../../inputs/task-stdin.ts';
 import { parseDimensions, withCombinations } from '../parse/combinations.ts';
 import { buildCommandTemplate, type CommandTemplate } from '../parse/command-template.ts';
+import { habitWarnings } from '../parse/habit-warnings.ts';
 import { parsePlacementConstraints } from '../parse/placement-constraints.ts';
 import { hasSpacesAround, spacesRemark } from '../parse/row-warnings.ts';
 import { readTable, type ParsedTable } from '../parse/table-parser.ts';
@@ -38,6 +47,7 @@ import {
   type InputOptions,
   type ResultFinder,
 } from '../select/input-files.ts';
+import { findWrittenFiles } from '../select/written-files.ts';
 import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
 
@@ -65,6 +75,9 @@ export interface SubmissionPlan extends TaskPlan {
   readonly workspace?: WorkspaceDetails;
   /** The topmost paths of a project that its ignore rules leave out. */
   readonly unsent?: string[];
+  readonly appended?: AppendedFiles | undefined;
+  /** The folders that all tasks write into. Those that no input brings along are sent empty. */
+  readonly folders?: readonly StagedFolder[];
   readonly splits?: readonly SplitFile[];
   /** The up-to-date tasks that `newOnly` left out. */
   readonly reused?: ReusedTasks;
@@ -89,6 +102,7 @@ export function checkAssigner({ assign, lock, each, after = [] }: CheckedSubmiss
 interface PlanSources {
   readonly claimedMessages?: ClaimedMessages | null;
   readonly gathered?: readonly SelectedEntry[];
+  readonly gitignore?: GitRules | undefined;
   readonly findResults?: ResultFinder;
   readonly placeholders?: readonly FilePlaceholder[];
 }
@@ -98,7 +112,7 @@ export async function planSubmission(
   submission: CheckedSubmission,
   statCache: FileStatReader,
   memberNamed: (text: string) => Result<NodeId>,
-  { claimedMessages = null, gathered = [], ...forFiles }: PlanSources = {},
+  { claimedMessages = null, gathered = [], gitignore, ...forFiles }: PlanSources = {},
 ): Promise<SubmissionPlan> {
   if (!isAbsolute(submission.cwd))
     refuse(fail('bad-input', msg('jobFile.folderNotAbsolute', { folder: submission.cwd })));
@@ -111,7 +125,7 @@ export async function planSubmission(
   const folder = resolve(cwd, submission.outputFolder ?? '.');
   const folderFailure = submission.outputs.length === 0 ? null : await checkResultsFolder(folder);
   if (folderFailure !== null) throw new FailureError(folderFailure);
-  const selecting = { statReader: statCache, cwd, exclude: submission.exclude, gitignore: submission.gitignore };
+  const selecting = { statReader: statCache, cwd, exclude: submission.exclude, gitignore };
   const shared = await selectInputs(submission.inputs, 'shared', selecting);
   const long = longListOf(submission.each);
   const { items: listed, remarks } =
@@ -128,13 +142,20 @@ export async function planSubmission(
   const requested = [...shared.entries, ...withoutPaths(gathered, shared.entries)];
   // Other members write the messages of a queue, and must not be able to choose files of this machine.
   const tasks = claimedMessages === null ? elements.map(valuesOfItem) : [];
+  const command = { argv: template.argv, outputs: template.outputs, tasks };
+  const taskCount = long?.count ?? elements.length;
+  // The results of pieces are joined, so the old lines would be repeated.
+  const written = await findWrittenFiles(
+    { ...submission, ...command, taskCount: submission.split ? 0 : taskCount },
+    selecting,
+  );
   const named =
     submission.namedFiles === true
-      ? await findNamedFiles({ argv: template.argv, outputs: template.outputs, tasks, entries: requested }, selecting)
+      ? await findNamedFiles({ ...command, entries: requested, written }, selecting)
       : noNamedFiles;
   const items = elements.map((item, at) => {
-    const namedFiles = named.perTask[at] ?? [];
-    return namedFiles.length === 0 ? item : { ...item, namedFiles };
+    const [namedFiles = [], folders = []] = [named.perTask[at], written.perTask[at]?.folders];
+    return { ...item, ...(namedFiles.length > 0 && { namedFiles }), ...(folders.length > 0 && { folders }) };
   });
   const namedFiles = new Map([...named.shared, ...named.perTask.flat()].map((file) => [file.path, file]));
   const entries = [...requested, ...named.shared, ...input];
@@ -150,7 +171,9 @@ export async function planSubmission(
   return {
     spec,
     long,
-    taskCount: long?.count ?? items.length,
+    taskCount,
+    appended: written.appended.record,
+    folders: written.shared.folders,
     inputBytes: [...files, ...results, ...items.flatMap(({ input }) => input ?? [])].reduce(
       (sum, { bytes }) => sum + bytes,
       0,
@@ -164,7 +187,16 @@ export async function planSubmission(
     isFollowed: submission.isFollowed === true,
     awaitsWriters: submission.namedFiles === true,
     items,
-    remarks: [...template.remarks, ...named.remarks, ...shared.remarks, ...remarks, ...unused],
+    remarks: [
+      ...(gitignore?.warnings ?? []),
+      ...template.remarks,
+      ...named.remarks,
+      ...written.appended.remarks((path) => namedFiles.has(path) || requested.some((entry) => entry.path === path)),
+      ...shared.remarks,
+      ...remarks,
+      ...unused,
+      ...habitWarnings(submission.argv),
+    ],
   };
 }
 

@@ -1,5 +1,7 @@
+import { posix } from 'node:path';
 import type { PlaceholderValues } from '../../../common/placeholders.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
+import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import { longOutputsCollide, outputsCollide } from '../../../files/results/per-task-folders.ts';
 import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
@@ -13,8 +15,14 @@ export const taskPlaceholderValues = (plan: SubmissionPlan): readonly Placeholde
         (item) => item !== undefined,
       );
 
-export const needsFolderPerTask = (plan: SubmissionPlan): boolean =>
-  plan.isPerTask ??
-  (plan.long === undefined
-    ? outputsCollide(plan.spec.outputs, taskPlaceholderValues(plan))
-    : longOutputsCollide(plan.spec.outputs, plan.long));
+export function needsFolderPerTask(plan: SubmissionPlan): boolean {
+  const outputs = plan.spec.outputs.filter(
+    (output) => appendRuleFor(plan.appended, posix.normalize(output)) !== 'merged',
+  );
+  return (
+    plan.isPerTask ??
+    (plan.long === undefined
+      ? outputsCollide(outputs, taskPlaceholderValues(plan))
+      : longOutputsCollide(outputs, plan.long))
+  );
+}

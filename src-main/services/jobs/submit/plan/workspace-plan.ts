@@ -2,21 +2,22 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { type Job } from '../../../../core/tasks/job.ts';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
+import type { Job } from '../../../../core/tasks/job.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import { isSecretName } from '../../../files/inputs/secret-files.ts';
 import { isInGitFolder, parentsOf } from '../../../files/workspaces/scan-tree.ts';
 import type { OutlookDependencies, PlacementOutlook } from '../../views/executable-probe.ts';
 import { findNamedFiles } from '../select/files-named-in-command.ts';
-import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { selectGitFolders } from '../select/git-folders.ts';
 import { selectInputs } from '../select/input-files.ts';
 import { selectProjectFiles } from '../select/project-files.ts';
@@ -43,9 +44,9 @@ export async function withWorkspace(
   const { cwd, project, noOutput } = submission;
   const { setup } = plan.spec;
   if (project === undefined && setup === undefined) return plan;
-  const { entries, ignore, ignored } =
+  const { entries, ignore, ignored, warnings } =
     project === undefined
-      ? { entries: [], ignore: { exclude: [], git: [] }, ignored: [] }
+      ? { entries: [], ignore: { exclude: [], git: [] }, ignored: [], warnings: [] }
       : await selectProjectFiles(peer, submission);
   const { workdir, setupDir = workdir ?? '.' } = project ?? {};
   const needed =
@@ -73,6 +74,10 @@ export async function withWorkspace(
   const secrets = entries
     .filter((entry) => entry.type === 'file' && entry.changedMs >= warnedAt && isSecretName(entry.path))
     .map(({ path }) => path);
+  // The lines that are appended to an ignored file come back too.
+  const logs = (noOutput === true ? [] : (plan.appended?.kept ?? [])).filter((path) =>
+    ignored.some((top) => `${path}/`.startsWith(`${top}/`)),
+  );
   return {
     ...plan,
     shared,
@@ -90,10 +95,12 @@ export async function withWorkspace(
     spec: {
       ...plan.spec,
       workspace: id,
+      outputs: [...plan.spec.outputs, ...logs.filter((path) => !plan.spec.outputs.includes(path))],
       ...(project && { workdir, ...(noOutput !== true && { createdFiles: true }) }),
     },
     remarks: [
       ...plan.remarks,
+      ...warnings,
       ...remarks,
       ...(secrets.length > 0
         ? [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: '.skeinignore' })]
@@ -135,13 +142,13 @@ const bytesOf = (entries: readonly SelectedEntry[]): number =>
 
 /** The files that the user lists, or else dependency lists and the files that the set-up command names. */
 async function setupFiles(
-  { store }: WorkspacePlanDependencies,
+  { store, runTool }: WorkspacePlanDependencies,
   submission: CheckedSubmission,
   setupDir: string,
   sent: readonly SelectedEntry[],
 ): Promise<readonly SelectedFile[]> {
   const { cwd, setup = '', setupFiles: listed, project } = submission;
-  const selecting = { ...submission, statReader: store.statReader };
+  const selecting = { ...submission, statReader: store.statReader, gitignore: await gitRulesFor(runTool, submission) };
   const select = async (patterns: readonly string[]): Promise<readonly SelectedEntry[]> =>
     (await selectInputs(patterns, 'shared', selecting)).entries;
   if (listed !== undefined) return (await select(listed)).filter((entry) => entry.type === 'file');

@@ -1,6 +1,8 @@
+import { join } from 'node:path';
 import type { Run } from '../../../../formats/ledger.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { isUnmodifiedResult, type PlacedResult } from '../../../files/ledger/runs.ts';
+import { otherNamesOf } from '../../../files/ledger/placed-files.ts';
+import { isUnmodifiedResult, targetOf, type PlacedResult } from '../../../files/ledger/runs.ts';
 import type { ResultsPeer } from './recorded-results.ts';
 
 /** The suffix added to a result's name when that name is already taken. */
@@ -38,6 +40,11 @@ export class ResultIndex {
     return this.#byPath.get(file.absolute)?.some((result) => isUnmodifiedResult(result, file)) === true;
   }
 
+  /** Whether a job has delivered a result to the file's path, whatever has become of it. */
+  wasWritten(file: SelectedFile): boolean {
+    return (this.#byPath.get(file.absolute)?.length ?? 0) > 0;
+  }
+
   /** Whether a job that wrote to the file's path was also sent a file of that name. */
   wasInput(file: SelectedFile): boolean {
     return this.#byPath.get(file.absolute)?.some(({ wasInput }) => wasInput) === true;
@@ -49,4 +56,30 @@ export class ResultIndex {
     if (results.every(({ wasInput, entry }) => wasInput && entry.path === file.path)) return undefined;
     return results.find((result) => isUnmodifiedResult(result, file));
   }
+}
+
+/** The files that are unedited results whose own name a later run has taken. A new result may have such a name too. */
+export async function findSuperseded(
+  { ledger }: Pick<ResultsPeer, 'ledger'>,
+  files: readonly SelectedFile[],
+): Promise<ReadonlySet<SelectedFile>> {
+  const suspects = files.filter(({ absolute }) => renameSuffix.test(absolute));
+  if (suspects.length === 0) return new Set();
+  const found = await ledger.files.at(suspects.flatMap(namesOf));
+  const rivalsOf = ({ absolute }: SelectedFile) => found.get(withoutRenameSuffix(absolute)) ?? [];
+  const otherPaths = (result: PlacedResult): string[] =>
+    otherNamesOf(result).map((name) => join(result.run.folder, name));
+  const renamed = await ledger.files.at(suspects.flatMap(rivalsOf).flatMap(otherPaths));
+  const hasOwnName = (result: PlacedResult): boolean =>
+    !otherPaths(result).some((path) => renamed.get(path)?.[0]?.run.id === result.run.id);
+  const isSuperseded = (file: SelectedFile): boolean => {
+    const result = found
+      .get(file.absolute)
+      ?.find((each) => isUnmodifiedResult(each, file) && targetOf(each) !== file.absolute);
+    return (
+      result !== undefined &&
+      rivalsOf(file).some((rival) => rival.run.submittedAt > result.run.submittedAt && hasOwnName(rival))
+    );
+  };
+  return new Set(suspects.filter(isSuperseded));
 }

@@ -8,13 +8,14 @@ import { toSelectedFile, type SelectedFile } from '../../../files/inputs/folder-
 import { identityOf, isSameJob, pathKey } from '../../../files/ledger/runs.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../../../files/paths/real-path.ts';
+import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { withUniqueNames } from '../plan/unique-names.ts';
 import { literalOutputs } from '../record/expected-outputs.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
-import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
+import { findSuperseded, ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
 import { withheldRemark } from './exclude-earlier-results.ts';
 import { gatheredFiles } from './gather-results.ts';
 import { UpstreamOverlay, type SelectedBy } from './upstream-overlay.ts';
@@ -33,7 +34,12 @@ export async function withCurrentInputs(
   const { newOnly, workflow, skipOwnResults, each } = submission;
   const isCleanRun = newOnly === true || workflow !== undefined;
   const skipsOwn = isCleanRun || (skipOwnResults === true && each.type === 'files');
-  if (upstream.length === 0 && !skipsOwn) return plan;
+  const matched = submission.project === undefined ? filesOfPlan(plan) : plan.items.flatMap(({ file }) => file ?? []);
+  const superseded = await findSuperseded(
+    peer,
+    matched.filter(({ path }) => !plan.namedPaths.has(path)),
+  );
+  if (upstream.length === 0 && !skipsOwn && superseded.size === 0) return plan;
   const isGathered = new Set(gathered);
   const selected = filesOfPlan(plan).filter((file) => !isGathered.has(file));
   if (selected.length === 0) return plan;
@@ -62,12 +68,14 @@ export async function withCurrentInputs(
   const current = (file: SelectedFile, isElement = false): readonly SelectedFile[] => {
     const result = gatheredByPath.get(file.path);
     if (result !== undefined) return [result];
+    if (!isElement && appendRuleFor(plan.appended, file.path) === 'merged') return [file];
     const selectedBy = selectionOf(file, named);
     const resolved = overlay.resolve(file, selectedBy);
     if (typeof resolved === 'object') return [resolved];
     if (resolved === 'duplicate') return [];
     const isOwn = selectedBy !== 'path' && ownResults.find(file) !== undefined && (isElement || !isStateFile(file));
-    if (resolved === undefined && !isOwn) return [file];
+    const isSetAside = superseded.has(file) && (isElement ? selectedBy !== 'path' : selectedBy === 'match');
+    if (resolved === undefined && !isOwn && !isSetAside) return [file];
     if (!plan.namedPaths.has(file.path)) skipped.add(file.path);
     return [];
   };

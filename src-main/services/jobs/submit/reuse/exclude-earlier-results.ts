@@ -1,12 +1,13 @@
-import type { Text } from '../../../../../shared/language/message.ts';
-import { hashOfArgv, identityOf } from '../../../files/ledger/runs.ts';
-import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { hashOfArgv, identityOf } from '../../../files/ledger/runs.ts';
+import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import { filesOfPlan, withFiles } from '../plan/planned-files.ts';
+import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
-import { valuesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
-import { msg } from '../../../../../shared/language/msg.ts';
 
 /**
  * Does not send a file that the command names if an earlier run of that command created it and nobody has edited it since. It is the
@@ -17,7 +18,9 @@ export async function withoutEarlierResults(peer: ResultsPeer, plan: SubmissionP
   const named = filesOfPlan({ ...plan, shared: plan.shared.filter(({ path }) => plan.namedPaths.has(path)) });
   const earlier = await ResultIndex.of(peer, named, ({ command }) => command === identityOf(plan.spec).command);
   const resultOf = (entry: SelectedEntry) =>
-    entry.type === 'file' && plan.namedPaths.has(entry.path) ? earlier.find(entry) : undefined;
+    entry.type === 'file' && plan.namedPaths.has(entry.path) && appendRuleFor(plan.appended, entry.path) !== 'merged'
+      ? earlier.find(entry)
+      : undefined;
 
   const withheld = new Set(plan.shared.filter((entry) => resultOf(entry) !== undefined));
   const items = plan.items.map((item) => {

@@ -17,6 +17,7 @@ import { identityOf, isUnmodifiedResult, runIdOf, targetOf, type TaskResult } fr
 import { selectFromLongList, taskItemAt } from '../../../files/manifests/long-list.ts';
 import { statEach } from '../../../files/paths/existence.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
+import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import { taskFolderNames } from '../../../files/results/per-task-folders.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { differences, withFiles } from '../plan/planned-files.ts';
@@ -178,6 +179,7 @@ class UpToDateCheck {
   async #isSame(selected: readonly SelectedEntry[], sent: readonly StagedEntry[], run: Run): Promise<boolean> {
     const peer = this.#peer;
     for await (const { path, now } of differences(selected, sent, peer.store, run.submittedAt)) {
+      if (appendRuleFor(this.#plan.appended, path) === 'merged') continue;
       const file = now ?? (await this.#fileAt(path));
       if (file?.type !== 'file') return false;
       if (!(await ResultIndex.of(peer, [file], ({ command }) => command === this.#work.command)).has(file))

@@ -1,15 +1,22 @@
 import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
+import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { expandPattern, expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
-import { tokenizeCommand, candidatePaths, tokenizeScript, type CommandWord } from '../parse/command-tokenizer.ts';
-import type { InputOptions } from './input-files.ts';
-import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import {
+  candidatePaths,
+  expandWords,
+  isTarget,
+  tokenizeCommand,
+  type CommandWord,
+} from '../parse/command-tokenizer.ts';
 import { CommandPathResolver, type WithheldReason } from './command-path-resolver.ts';
+import type { InputOptions } from './input-files.ts';
+import type { WrittenFiles } from './written-files.ts';
 
 /** The files that are sent because the command names them. */
 export interface NamedFiles {
@@ -29,6 +36,7 @@ interface Job {
   readonly tasks: readonly PlaceholderValues[];
   /** The inputs that every task already gets. */
   readonly entries: readonly SelectedEntry[];
+  readonly written?: WrittenFiles;
 }
 
 type Reason = WithheldReason | 'output' | 'glob';
@@ -52,14 +60,21 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
   const paths = new CommandPathResolver(options, job.entries);
   const withheld = new Map<string, Reason>();
 
-  const filesOf = async (words: readonly CommandWord[], task: PlaceholderValues): Promise<readonly SelectedFile[]> => {
+  const filesOf = async (
+    words: readonly CommandWord[],
+    task: PlaceholderValues,
+    needed?: WrittenFiles['shared'],
+  ): Promise<readonly SelectedFile[]> => {
     const files = new Map<string, SelectedFile>();
-    for (const word of words) {
+    for (const file of needed?.files ?? [])
+      if ((await paths.find(file.path, task.file, false)) !== null) files.set(file.path, file);
+    const folders = [...(job.written?.shared.folders ?? []), ...(needed?.folders ?? [])];
+    for (const word of words.filter((each) => !isTarget(each))) {
       if (word.role === 'glob' && task.file === undefined && (await paths.matchesUnsent(word.text)))
         withheld.set(word.text, 'glob');
       for (const text of candidatePaths(word)) {
         const found = await paths.find(text, task.file, word.role === 'program');
-        if (found === null) continue;
+        if (found === null || files.has(found.path) || folders.some(({ path }) => path === found.path)) continue;
         const isOutput = word.role !== 'program' && isDeclaredOutput(found.path, job.outputs, task);
         if ('reason' in found) {
           if (!isOutput || found.reason !== 'folder') withheld.set(found.path, found.reason);
@@ -77,25 +92,24 @@ export async function findNamedFiles(job: Job, options: InputOptions): Promise<N
   const shared = await filesOf(
     words.filter((word) => !varies(word)),
     { index: first?.index ?? 0 },
+    job.written?.shared,
   );
   const isShared = new Set(shared.map(({ path }) => path));
   const varying = words.filter((word) => varies(word) && word.text !== '{file}');
   const perTask: (readonly SelectedFile[])[] = [];
-  for (let at = 0; varying.length > 0 && at < job.tasks.length; at += tasksAtOnce) {
+  const written = job.written?.perTask ?? [];
+  const differ = varying.length > 0 || written.some(({ files }) => files.length > 0);
+  for (let at = 0; differ && at < job.tasks.length; at += tasksAtOnce) {
     const tasks = job.tasks.slice(at, at + tasksAtOnce);
-    const found = await Promise.all(tasks.map((task) => filesOf(expanded(varying, task), task)));
+    const found = await Promise.all(
+      tasks.map((task, offset) => filesOf(expandWords(varying, task), task, written[at + offset])),
+    );
     perTask.push(...found.map((files) => files.filter(({ path }) => !isShared.has(path))));
     // Words that name no file need no I/O, so a long list would otherwise block the event loop.
     await setImmediate();
   }
   return { shared, perTask, remarks: [...sentRemark([...shared, ...perTask.flat()]), ...hintsFor(withheld)] };
 }
-
-const expanded = (words: readonly CommandWord[], task: PlaceholderValues): readonly CommandWord[] =>
-  words.flatMap(({ text, role, shell = 'posix' }) => {
-    const value = expandPlaceholders(text, task);
-    return role === 'script' ? tokenizeScript(value, shell) : [{ text: value, role }];
-  });
 
 /**
  * Whether an output pattern is the path, contains it or lies inside it. A pattern that matches everything, such as `*`,

@@ -1,5 +1,4 @@
 import { basename } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { countByExtension } from '../../../../../shared/domain/count-by-extension.ts';
 import { toFailure, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
@@ -7,6 +6,7 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { FileStatReader } from '../../../../ports/file-stats.ts';
+import type { ExclusionOptions } from '../../../files/inputs/exclusions.ts';
 import { selectFiles, type FileSelection } from '../../../files/inputs/file-selection.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { InputPatterns } from '../../../files/inputs/input-patterns.ts';
@@ -14,7 +14,7 @@ import { findUnsearchedPaths } from '../../../files/inputs/unsearched-paths.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { inputWarnings } from './input-warnings.ts';
 
-export interface InputOptions extends Pick<CheckedSubmission, 'exclude' | 'gitignore'> {
+export interface InputOptions extends ExclusionOptions {
   readonly statReader: FileStatReader;
   /** The submission's working directory, as an absolute path. */
   readonly cwd: string;

@@ -1,11 +1,12 @@
 import { join, matchesGlob, posix, resolve } from 'node:path';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
+import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { Exclusions } from '../../../files/inputs/exclusions.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { rulesWithoutGit } from '../../../files/inputs/git-rules.ts';
 import { isSecretName, looksSecret } from '../../../files/inputs/secret-files.ts';
-import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 
 /** Folders that tools manage, and that are rarely meant to be sent whatever their size. */
 const toolFolders = new Set(['.git', '.hg', '.svn', 'node_modules', '.venv', '.tox', '.terraform']);
@@ -89,11 +90,11 @@ function isInside(folders: ReadonlyMap<string, unknown>, path: string): boolean 
   return above !== '.' && (folders.has(above) || isInside(folders, above));
 }
 
-function gitIgnoredIn(cwd: string): (path: string, isFolder: boolean) => boolean {
+export function gitIgnoredIn(cwd: string): (path: string, isFolder: boolean) => boolean {
   let exclusions: Exclusions | undefined;
   return (path, isFolder) => {
     try {
-      exclusions ??= new Exclusions(cwd, { gitignore: true });
+      exclusions ??= new Exclusions(cwd, { gitignore: rulesWithoutGit() });
       return exclusions.excludedBy(join(cwd, path), isFolder) !== null;
     } catch {
       // An unreadable .gitignore must not stop a job that did not ask for it.

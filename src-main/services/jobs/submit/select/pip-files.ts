@@ -15,6 +15,7 @@ import { holdsSecret } from '../../../common/secret-text.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
 import { isPipArchive, parseRequirements, type PathUse } from '../../../environments/pip-requirements.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { rulesWithoutGit } from '../../../files/inputs/git-rules.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { handedFiles } from './handed-files.ts';
 import { selectInputs } from './input-files.ts';
@@ -114,7 +115,7 @@ export class PipFiles {
     const { entries, remarks } = await selectInputs(paths, 'shared', {
       statReader: this.#store.statReader,
       cwd: inside === null ? dirname(absolute) : resolve(cwd),
-      ...(isProject && { exclude: ['__pycache__/', '.venv/', ...(exclude ?? [])], gitignore: true }),
+      ...(isProject && { exclude: ['__pycache__/', '.venv/', ...(exclude ?? [])], gitignore: rulesWithoutGit() }),
     });
     // `here` sends its project anyway, by its own rules.
     const isSent = isProject && inside !== null && project !== undefined;

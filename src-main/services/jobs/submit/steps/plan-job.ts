@@ -9,6 +9,7 @@ import { checkFeatureLevel } from '../../../../core/node/level-gate.ts';
 import { levelViewOf } from '../../../common/feature-level-view.ts';
 import { resolveMember } from '../../../common/name-resolution.ts';
 import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
+import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import { checkWebhook } from '../../hooks/job-hooks.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
 import { checkOlderWorkers } from '../check/old-worker-compatibility.ts';
@@ -100,6 +101,7 @@ async function selectFiles(
     {
       claimedMessages,
       gathered,
+      gitignore: await gitRulesFor(peer.runTool, submission),
       findResults: (files) => findEarlierResults(peer, files, submission),
       placeholders: peer.programs.placeholders,
     },

@@ -2,7 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { formatStamp } from '../../../../../shared/domain/file-stamp.ts';
 import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
-import type { JobManifest, StagedEntry, StagedFile, TaskItem } from '../../../../../shared/domain/task.ts';
+import type {
+  JobManifest,
+  StagedEntry,
+  StagedFile,
+  StagedFolder,
+  TaskItem,
+} from '../../../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
 import { stagedFile } from '../../../../formats/staged-entries.ts';
@@ -17,6 +23,8 @@ import {
   type StoreEntriesOptions,
 } from '../../../files/manifests/store-entries.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
+import { supportsTrees } from '../../../files/transfer/blob-protocol.ts';
+import { parentsOf } from '../../../files/workspaces/scan-tree.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { stdinStagingPath } from '../../inputs/task-stdin.ts';
 import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
@@ -60,6 +68,7 @@ export async function storePlan(
     ...storing,
     isSettled: !storage.isSharedInPlace,
   });
+  const lacking = lackingFolders(plan.shared, options.level);
   const shared = [
     ...referenced.entries,
     ...(await storeEntries(
@@ -68,6 +77,7 @@ export async function storePlan(
       storing,
     )),
     ...plan.shared.flatMap((entry) => asStored(entry) ?? []),
+    ...lacking(plan.folders),
   ];
 
   const all = plan.items.flatMap(filesOfItem).filter(({ stored }) => stored === undefined);
@@ -125,7 +135,7 @@ export async function storePlan(
       ...(item.line === null ? {} : { line: item.line }),
       ...(item.named === undefined ? {} : { named: item.named }),
       ...(item.more === undefined ? {} : { more: item.more }),
-      inputs: [...inputsOf(item), ...[item.input ?? []].flat()],
+      inputs: [...inputsOf(item), ...[item.input ?? []].flat(), ...lacking(item.folders)],
       ...unreadOf(tasks[at]),
     })),
   };
@@ -173,4 +183,18 @@ export function holdsInputs({ folder, shared, items }: SubmissionPlan): boolean 
     files.length > 0 &&
     files.every(({ path, absolute }) => path === stdinStagingPath || absolute === join(folder, path))
   );
+}
+
+/** Returns a filter for the folders that the shared inputs provide neither themselves nor through a link. */
+function lackingFolders(
+  shared: readonly SelectedEntry[],
+  level: number,
+): (folders?: readonly StagedFolder[]) => readonly StagedFolder[] {
+  let present: ReadonlySet<string> | undefined;
+  const links = shared.filter(({ type }) => type === 'link');
+  return (folders = []) =>
+    folders.filter(({ path }) => {
+      present ??= parentsOf(shared.map((entry) => `${entry.path}/`));
+      return supportsTrees(level) && !present.has(path) && !links.some((link) => path.startsWith(`${link.path}/`));
+    });
 }

@@ -44,6 +44,7 @@ export async function storeSubmission(
       named: true,
       taskFolders: plan.taskFolders?.length === plan.taskCount ? [...plan.taskFolders] : undefined,
       overwrite,
+      appended: plan.appended,
       heldInputs: holdsInputs(plan),
       linkedInputs: await linkedInputs(asked.cwd, asked.inputs ?? [], plan.shared),
       submittedAt: Date.now(),

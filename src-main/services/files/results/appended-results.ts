@@ -1,0 +1,97 @@
+/** Adds the lines that a task appended to a file to the user's own, exactly once. */
+import { constants } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import type { StagedFile } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import type { AppendedFiles } from '../../../formats/job-records.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import { isSameContent, sameBytes } from '../manifests/compare-files.ts';
+import { compileGlobMatcher } from '../paths/glob-matcher.ts';
+
+const chunkBytes = 1_024 ** 2;
+
+type Rule = keyof AppendedFiles | null;
+
+const rules = new WeakMap<AppendedFiles, (path: string) => Rule>();
+
+/** Null if the job is not known to append to this path. */
+export function appendRuleFor(files: AppendedFiles | undefined, path: string): Rule {
+  if (files === undefined) return null;
+  const ruleFor = rules.get(files) ?? compileRules(files);
+  rules.set(files, ruleFor);
+  return ruleFor(path);
+}
+
+function compileRules(files: AppendedFiles): (path: string) => Rule {
+  const [merged, kept] = [new Set(files.merged), new Set(files.kept)];
+  const names = files.kept.flatMap((path) => (path.startsWith('*/') ? compileGlobMatcher(path.slice(2)) : []));
+  return (path) => {
+    if (merged.has(path)) return 'merged';
+    return kept.has(path) || names.some((matches) => matches(posix.basename(path))) ? 'kept' : null;
+  };
+}
+
+/** Where one attempt's lines begin in each file. Placement is repeated after a crash or a full disk. */
+export interface AppendJournal {
+  offsetOf(path: string): number | undefined;
+  /** On disk when it resolves. */
+  record(path: string, offset: number): Promise<void>;
+}
+
+/** The offsets of one job's appends. */
+export class AppendOffsets {
+  readonly #byAttempt = new Map<string, number>();
+  readonly #latest = new Map<string, string>();
+
+  of(attempt: string, path: string): number | undefined {
+    return this.#byAttempt.get(`${attempt} ${path}`);
+  }
+
+  add(attempt: string, path: string, offset: number): void {
+    // The previous attempt wrote nothing, and must not take these lines for its own.
+    const previous = this.#latest.get(path) ?? '';
+    if (this.#byAttempt.get(previous) === offset) this.#byAttempt.delete(previous);
+    this.#byAttempt.set(`${attempt} ${path}`, offset);
+    this.#latest.set(path, `${attempt} ${path}`);
+  }
+}
+
+/** What a task added to the file that it was sent; null if it also changed what was there. */
+export async function addedPart(result: StagedFile, sent: StagedFile, store: ContentStore): Promise<StagedFile | null> {
+  const isExtended = result.bytes >= sent.bytes && (await isSameContent({ ...result, bytes: sent.bytes }, sent, store));
+  return isExtended ? { ...result, at: result.at + sent.bytes, bytes: result.bytes - sent.bytes } : null;
+}
+
+/** Appends in place, so that other writers and `tail -f` go on. Throws on file system errors. */
+export async function appendOnce(
+  part: StagedFile,
+  to: string,
+  journal: AppendJournal,
+  store: ContentStore,
+): Promise<void> {
+  const { O_WRONLY, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
+  await using target = await open(toFsPath(to), O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW, part.mode);
+  if (part.bytes === 0) return;
+  const blob = await store.pathOf(part.hash);
+  const lost = (): FailureError => new FailureError({ code: 'not-found', message: msg('results.manifestGone') });
+  if (blob === null) throw lost();
+  const { size } = await target.stat();
+  const offset = journal.offsetOf(part.path) ?? size;
+  let done = Math.min(part.bytes, size - offset);
+  if (done <= 0 || !(await sameBytes({ path: to, at: offset }, { path: blob, at: part.at }, done))) {
+    done = 0;
+    await journal.record(part.path, size);
+  }
+  await using source = await open(toFsPath(blob));
+  while (done < part.bytes) {
+    const chunk = Buffer.allocUnsafe(Math.min(chunkBytes, part.bytes - done));
+    const { bytesRead } = await source.read(chunk, 0, chunk.length, part.at + done);
+    if (bytesRead === 0) throw lost();
+    await target.appendFile(chunk.subarray(0, bytesRead));
+    done += bytesRead;
+  }
+  await target.datasync();
+}

@@ -1,0 +1,119 @@
+/** What tasks need in order to write where the command would write locally. */
+import { readFile } from 'node:fs/promises';
+import { posix } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { StagedFolder } from '../../../../../shared/domain/task.ts';
+import { toFsPath } from '../../../../os/fs-path.ts';
+import {
+  expandPlaceholders,
+  placeholdersIn,
+  replaceBraces,
+  type PlaceholderValues,
+} from '../../../common/placeholders.ts';
+import { isPosixShell } from '../../../common/shell-scripts.ts';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { expandWords, tokenizeScript, tokenizeWithTargets, type CommandWord } from '../parse/command-tokenizer.ts';
+import { normalizePath, writtenPathsOf, type WrittenPaths } from '../parse/written-paths.ts';
+import { AppendTargets } from './append-targets.ts';
+import { CommandPathResolver } from './command-path-resolver.ts';
+import type { InputOptions } from './input-files.ts';
+import { OutputFolders } from './output-folders.ts';
+
+const scriptBytesMax = 64 * 1_024;
+const tasksPerTurn = 256;
+
+interface Needed {
+  /** The files that are appended to. */
+  readonly files: readonly SelectedFile[];
+  readonly folders: readonly StagedFolder[];
+}
+
+export interface WrittenFiles {
+  readonly shared: Needed;
+  /** What placeholders name, in task order. */
+  readonly perTask: readonly Needed[];
+  readonly appended: Pick<AppendTargets, 'record' | 'remarks'>;
+}
+
+interface Job extends Pick<CheckedSubmission, 'env' | 'namedFiles' | 'project'> {
+  readonly argv: readonly string[];
+  readonly outputs: readonly string[];
+  /** Empty if the tasks are too many to list, or their values come from other members. */
+  readonly tasks: readonly PlaceholderValues[];
+  readonly taskCount: number;
+}
+
+/** Throws a FailureError for an unreadable ignore file. */
+export async function findWrittenFiles(job: Job, options: InputOptions): Promise<WrittenFiles> {
+  const { argv, outputs, env, tasks, namedFiles = false, project } = job;
+  const [appended, folders] = [new AppendTargets(options), new OutputFolders(options)];
+  const inProject = (path: string): string =>
+    project === undefined || /^([/~]|\w:)/.test(path) ? path : posix.join(project.workdir, path);
+  const own = tokenizeWithTargets(argv);
+  const words = [...own, ...(await wordsOfScripts(own, inProject, options))];
+  const all = mapPaths(writtenPathsOf(words, env), (paths) => paths.map(inProject));
+  const paths = {
+    ...all,
+    destinations: [...all.destinations, ...outputs.map((output) => `${normalizePath(output)}/`)],
+  };
+  const neededFor = async (written: WrittenPaths, count: number, ownFile?: string): Promise<Needed> => ({
+    files: await appended.add(written, namedFiles ? count : 0),
+    folders: namedFiles || project !== undefined ? await folders.of(written, ownFile) : [],
+  });
+
+  const varies = (path: string): boolean => placeholdersIn([path]).length > 0;
+  const isListed = (path: string): boolean => tasks.length > 0 && varies(path) && !path.includes('*');
+  const common = paths.appended.filter((path) => !isListed(path)).map((path) => replaceBraces(path, () => '*'));
+  const shared = await neededFor({ ...paths, appended: common }, job.taskCount);
+
+  const varying = {
+    ...paths,
+    appended: paths.appended.filter(isListed),
+    destinations: paths.destinations.filter(varies),
+  };
+  const hasScripts = words.some(({ role }) => role === 'script');
+  const perTask: Needed[] = [];
+  for (const task of varying.destinations.length === 0 ? [] : tasks) {
+    const written = hasScripts
+      ? writtenPathsOf(expandWords(words, task), env)
+      : mapPaths(varying, (some) => some.map((path) => posix.normalize(expandPlaceholders(path, task))));
+    const found = await neededFor(written, 1, task.file);
+    perTask.push({
+      files: found.files.filter(({ path }) => path !== task.file),
+      folders: found.folders.filter((folder) => !shared.folders.includes(folder)),
+    });
+    if (perTask.length % tasksPerTurn === 0) await setImmediate();
+  }
+  return { shared, perTask, appended };
+}
+
+const mapPaths = (paths: WrittenPaths, change: (some: readonly string[]) => readonly string[]): WrittenPaths => ({
+  appended: change(paths.appended),
+  initialised: change(paths.initialised),
+  destinations: change(paths.destinations),
+  read: change(paths.read),
+  created: change(paths.created),
+});
+
+/** The words of the shell scripts that the command runs from this folder. */
+async function wordsOfScripts(
+  words: readonly CommandWord[],
+  inProject: (path: string) => string,
+  options: InputOptions,
+): Promise<readonly CommandWord[]> {
+  const paths = new CommandPathResolver(options, []);
+  const scripts: (readonly CommandWord[])[] = [];
+  let program = '';
+  for (const { text, role } of words) {
+    if (role === 'program') program = text;
+    const isRun = role === 'program' ? text.includes('/') : role === 'argument' && isPosixShell(program);
+    const file = isRun ? await paths.find(inProject(text), undefined, true) : null;
+    if (file === null || 'reason' in file || file.bytes > scriptBytesMax) continue;
+    // A file that cannot be read is reported when it is sent.
+    const script = await readFile(toFsPath(file.absolute), 'utf8').catch(() => '');
+    if (/^#!.*\b(ba|da|k|z)?sh\b/.test(script) || file.path.endsWith('.sh'))
+      scripts.push(tokenizeScript(script, 'posix'));
+  }
+  return scripts.flat();
+}

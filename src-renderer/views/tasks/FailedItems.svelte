@@ -1,0 +1,37 @@
+<script lang="ts">
+  import CircleX from '@lucide/svelte/icons/circle-x';
+  import { t } from '../../../shared/language/i18n.ts';
+  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { LastErrors } from '../../state/last-errors.svelte.ts';
+  import { describeFileFailure, failureCause } from '../../../shared/contract/job-title.ts';
+  import { failedTasksOf, groupFailures, type FailureGroup } from '../../../shared/contract/failure-groups.ts';
+  import { formatNameSummary } from '../../format/names.ts';
+
+  /** Names the first items that failed, by cause. A page of tasks starts with the failed ones. */
+  const { detail, onopen }: { detail: JobDetail; onopen: (index: number) => void } = $props();
+  const app = useApp();
+  const errors = new LastErrors();
+  const failed = $derived(failedTasksOf(detail.tasks));
+  const groups = $derived(groupFailures(failed, (task) => failureCause(task, errors.of(task))));
+
+  const headingOf = ({ first, names }: FailureGroup): string =>
+    detail.job.source !== undefined && names.length === 1
+      ? describeFileFailure(names.join(), errors.of(first))
+      : t('jobs.itemsFailed', { names: formatNameSummary(names, 5) });
+
+  $effect(() => {
+    // Without its error line, a file is still named.
+    if (app.connection.client !== null)
+      errors.find(app.connection.client, detail.job.id, failed).catch(() => undefined);
+  });
+</script>
+
+{#each groups as group (group.first.index)}
+  <p class="flex flex-wrap items-center gap-x-2">
+    <CircleX size={17} class="shrink-0 text-(--bad-ink)" />
+    <span class="wrap-anywhere">{headingOf(group)}</span>
+    <span class="hint wrap-anywhere">{group.cause}</span>
+    <button type="button" class="link" onclick={() => onopen(group.first.index)}>{t('jobs.showOutput')}</button>
+  </p>
+{/each}

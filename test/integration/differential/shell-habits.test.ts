@@ -1,0 +1,143 @@
+/** What people bring along from a shell, cron and GNU Parallel. */
+import { expect, it, vi } from 'vitest';
+import { household } from '../large-work/household.ts';
+
+vi.setConfig({ testTimeout: 180_000 });
+const { folder, machine } = household(['ada', 'bob'], { slots: 2 });
+const allLines = 'grep -r "" . --exclude-dir=.git | sort; find . -name .git -prune -o -type d -print | sort';
+
+/** Runs a script twice: with functions that stand in for Skein, and with the real one. */
+async function expectLocalResult(files: Record<string, string>, script: string): Promise<void> {
+  const local = `run() { sh -c "\${@: -1}"; }; here() { run "$@"; }
+    each() { local command="\${@: -1}"; for i in 1 2 3 4 5; do sh -c "\${command//'{index}'/$i}"; done; }`;
+  const swarm = `with() { skein "\${@:1:$#-1}" -- sh -c "\${@: -1}"; }
+    run() { with run --on bob "$@"; }; here() { with here --on bob "$@"; }; each() { with submit --wait --array 1-5 "$@" >&2; }`;
+  const resultWith = async (functions: string) => (await folder(files)).sh(`${functions}\n${script}\n${allLines}`);
+  expect(await resultWith(swarm)).toBe(await resultWith(local));
+}
+
+it.each([
+  `run 'echo a >> log'; run --overwrite 'echo a >> log'; run --output log 'wc -l < log >> log'`,
+  `each 'echo same >> log; echo {index} >> new'; each --overwrite --output log 'echo {index} | tee -a log > /dev/null'`,
+  `each --retries 1 'echo {index} >> log; test "$SKEIN_ATTEMPT" != 1'`,
+  `for n in 1 2; do run --overwrite '[ -f t ] || echo head > t; echo row >> t; echo first > u; echo second >> u'; done`,
+  `mkdir logs; cp log logs/2; each 'echo x >> logs/{index}'; run --overwrite 'sh nightly.sh'`,
+  `here 'echo a >> log'; here --output log 'echo b >> log'`,
+  `mkdir -p out/deep bin 3; echo old > out/x; each 'echo {index} > out/deep/{index}'; run --output out/y 'sort -o out/y log; test -d out'; run 'cp log bin; cp log out/'`,
+  `mkdir -p d/{1..5}; touch d/1/old; each --output 'd/{index}/x' 'cp log d/{index}/x'`,
+  `mkdir out; echo out > .gitignore; here --output out 'echo 1 > out/a'`,
+])('writes the local files: %s', (script) =>
+  expectLocalResult({ log: 'last year\n', 'nightly.sh': 'LOG=log\necho night >> "$LOG"\n' }, script),
+);
+
+it('neither sends nor replaces a secret or ignored file that is appended to', async () => {
+  const { sh } = await folder({ '.env': 'old\n', 'a.log': 'old\n', '.skeinignore': '*.log\n' });
+  const said = await sh(`skein run --overwrite -- sh -c 'ls -A; echo new >> .env; echo new >> "$(echo a).log"' 2>&1`);
+  expect(said).toMatch(/a\.log was not sent, so it was kept; the new lines are in a \(from job \d+\)\.log/);
+  expect(said).not.toMatch(/^(\.env|a\.log)$/m);
+  await sh(`skein here -- sh -c 'echo newer >> a.log'`);
+  expect(await sh('cat .env .env?* a.log a\\ * | xargs')).toBe('old new old new newer');
+});
+
+it('adds no line twice with --new-only or retry', async () => {
+  const { sh, cwd } = await folder({ 'a.in': 'a\n', 'b.in': 'b\n', log: '' });
+  const submit = `skein submit --wait --new-only --each-file '*.in' -- sh -c 'cat {} >> log; test {} = a.in -o -e ${cwd}/go' >&2`;
+  await sh(`${submit} || true; touch go; skein retry last; skein wait last; echo c > c.in; ${submit}`);
+  expect(await sh('xargs < log')).toBe('a b c');
+});
+
+it('sends the files that git sees', async () => {
+  const { sh } = await folder({
+    '.gitignore': '*.dat\nbuild\n',
+    'a.dat': '',
+    'b.dat': '',
+    'build/kept': '',
+    'build/made': '',
+    diary: '',
+  });
+  await sh(
+    'git init -q; git add -f a.dat build/kept; echo diary > .git/mine; git config core.excludesFile $PWD/.git/mine',
+  );
+  const seen = await sh('git ls-files -co --exclude-standard | sort');
+  for (const how of ['run --input . --gitignore', 'here'])
+    expect(await sh(`skein ${how} -- find -type f | cut -c3- | sort`)).toBe(seen);
+  expect(await sh('echo broken > .git/index; skein here -- true 2>&1')).toContain('git could not list');
+});
+
+it('skips superseded results, but not new or named ones', async () => {
+  const { sh } = await folder({ 'b.txt': 'mine\n' });
+  await sh(`skein run -- sh -c 'echo old > a.txt'; skein run -- sh -c 'echo new > a.txt; echo beside > b.txt'`);
+  expect(await sh(`skein submit -k --each-file '*.txt' -- cat 2> said | sort | xargs`)).toBe('beside mine new');
+  expect(await sh('cat said')).toMatch(/left from an earlier run: a \(from job/);
+  expect(await sh('skein submit -k --each-file a\\ * -- cat')).toBe('old');
+  expect(await sh(`skein plan remove $(skein submit --watch '*.txt' -- true 2> said); cat said`)).toContain(
+    'a (from job',
+  );
+});
+
+it('repeats a job with today’s list, or says that it cannot', async () => {
+  const { sh } = await folder({ list: 'a\n', 'job.yaml': 'command: touch {}\neach-line: [x]\n' });
+  await sh('skein submit --wait --each-line list -- touch {}; echo b > list; skein again last --wait; test -e b');
+  await sh(
+    `plan=$(skein submit --every '30 days' --each-line list -- touch {}); echo c > list; skein plan now $plan --wait; test -e c`,
+  );
+  expect(await sh('rm list; skein again last --wait 2>&1')).toContain('list no longer exists');
+  await sh('skein submit -f job.yaml --wait; sed -i s/x/y/ job.yaml; skein again last --wait; test -e y');
+  expect(await sh('echo z | skein submit --each-line - -- true; skein again last 2>&1')).toContain(
+    'as it was first submitted',
+  );
+});
+
+it('names the failed items by cause', async () => {
+  const { sh } = await folder();
+  const job = `printf 'ant\\nbee\\ncow\\n' | skein submit --wait --each-line - -- sh -c '[ {} = cow ] && exit 3; echo no {} here >&2; exit 2'`;
+  for (const command of [`${job} 2>&1 > /dev/null || true`, 'skein show last'])
+    expect(await sh(command)).toMatch(/ant, bee: no ant here \(exit code 2\)\n +cow: .*code 3/);
+});
+
+it.each([
+  ['skein submit --dry-run --array 1-2 -- echo {#} ::: a', /write \{index\}[^]*--each x=/],
+  [`echo 'command: date > x' | skein submit --dry-run -f -`, /line 1.*sh -c 'date > x'/],
+  [`mkdir 'P [24]'; skein submit --watch 'P [24]/*.txt' -- true`, /Write: P \[\[\]24\]\/\*\.txt/],
+  ["printf '```yaml\\ncommand: date\\n```\\n' | skein submit -f -", /Markdown/],
+  [`printf 'command:\u00a0date\\n' | skein submit -f -`, /no-break space/],
+])('explains %s', async (command, expected) => {
+  expect(await (await folder()).sh(`${command} 2>&1 || true`)).toMatch(expected);
+});
+
+it('runs a scheduled pipeline over a growing table through restarts, as a shell would', async () => {
+  const { sh, cwd } = await folder({ 'orders.csv': 'id,amount\na,1\n' });
+  await sh(`mkdir out; cat > nightly.yaml <<'END'
+every: minute
+overwrite: true
+steps:
+  price:
+    each-row: orders.csv
+    command: sh -c 'expr {amount} + 100 > out/{id}.txt'
+  total:
+    gather: price
+    command: sh -c 'until test -e ${cwd}/go; do sleep 0.1; done; cat {results} > total.txt'
+  report:
+    after: total
+    command: sh -c 'xargs < total.txt >> history.log'
+  alarm:
+    after: total:failed
+    command: 'true'
+END
+    skein submit -f nightly.yaml; skein plan pause nightly; skein plan now nightly || true; eventually test -e out/a.txt`);
+  expect(await sh('skein plan now nightly 2>&1 || true')).toContain('previous run');
+  await machine().kill();
+  await machine().start();
+  const runs = async () =>
+    (await machine().api.plans.show({ selector: 'nightly' })).plan.runs.map(({ state }) => state);
+  await sh('touch go');
+  await expect.poll(runs, { timeout: 60_000 }).toEqual(['succeeded']);
+  await sh(
+    `echo b,2 >> orders.csv; skein plan now nightly --wait; sed -i s/a,1/a,5/ orders.csv; skein plan resume nightly`,
+  );
+  await machine().stop();
+  await machine().start();
+  await expect.poll(runs, { timeout: 120_000 }).toEqual(['succeeded', 'succeeded', 'succeeded']);
+  expect(await sh('skein plan pause nightly; cat history.log')).toBe('101\n101 102\n105 102');
+  expect(await sh('skein plans | grep -c "^[0-9]* *nightly/"')).toBe('4');
+});

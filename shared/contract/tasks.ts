@@ -621,7 +621,14 @@ export const tasks = {
    * `awaited`, a drain of this machine waits for the caller.
    */
   watchOne: procedure
-    .input(z.extend(showInputSchema, { attached: z.optional(z.boolean()), awaited: z.optional(z.boolean()) }))
+    .input(
+      z.extend(showInputSchema, {
+        attached: z.optional(z.boolean()),
+        awaited: z.optional(z.boolean()),
+        /** For a reader that only waits: a frame a second, without `bottleneck` until the end, which arrives at once. */
+        brief: z.optional(z.boolean()),
+      }),
+    )
     .output(eventIterator(viewOf(jobDetailSchema))),
   timeline: procedure.input(z.object({ selector: selectorSchema })).output(timelineSchema),
   /** The attempts that ran on each machine in the last `minutes` minutes. */

@@ -67,8 +67,15 @@ export interface JobFiles {
   readonly ownBytes: number;
   /** The tasks whose size differs most from the average. Supported from feature level 35. */
   readonly sizes?: readonly TaskSize[] | undefined;
+  /** The machines for which tasks were sized. Such tasks start in order. Supported from feature level 37. */
+  readonly places?: readonly PlannedPlace[] | undefined;
   /** Jobs whose results are among the shared inputs. */
   readonly gathered?: readonly JobId[] | undefined;
+}
+
+export interface PlannedPlace {
+  readonly node: NodeId;
+  readonly tasks: readonly number[];
 }
 
 export const handOnModes = ['only', 'also'] as const;
@@ -167,6 +174,8 @@ export interface StagedFile {
   readonly version?: string | undefined;
   /** For a result that an earlier command left in the workspace: what this one did to it. From feature level 35. */
   readonly leftover?: 'untouched' | 'extended' | undefined;
+  /** For a task that was meant to get a piece of this file. From feature level 37. */
+  readonly isWhole?: true | undefined;
 }
 
 export interface StagedLink {

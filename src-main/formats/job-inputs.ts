@@ -17,6 +17,14 @@ export const splitFileSchema = z.object({
   hasTracksInFirst: z.optional(z.boolean()),
   /** The second at which the picture ends. */
   end: z.optional(z.number()),
+  /** How many of the file's tasks come before that of its first piece, which has to wait for the sound. */
+  firstPieceAt: z.optional(z.int()),
+  /** What its program has found out about the other pieces, so that their workers need not. */
+  probed: z.optional(z.string()),
+  /** Set until the cut has ended. The fields that describe the pieces are missing until then. */
+  isBeingCut: z.optional(z.boolean()),
+  /** The cut failed after the job had started, so the last task has the whole file. */
+  isWhole: z.optional(z.boolean()),
   /** Whether the file is read in place, because space is short. */
   isInPlace: z.optional(z.boolean()),
 });
@@ -42,8 +50,6 @@ const plannedPieceSchema = z.discriminatedUnion('type', [
     seconds: z.number(),
     /** Null for the last piece. */
     count: z.nullable(z.int()),
-    /** For a predicted piece, whose `first` and `count` are unknown: the time of the next piece's first packet. */
-    until: z.optional(z.number()),
     /** The times of earlier key frames to seek to, nearest first. */
     seeks: z.array(z.number()),
     leavesSound: z.boolean(),
@@ -89,7 +95,9 @@ export const jobSourcesSchema = z.object({
   copy: z.enum(['always', 'if-room', 'never']),
   /** Set while they are copied for a client that does not know the job's number yet. */
   isUnannounced: z.optional(z.boolean()),
-  /** Set until a scan of the files has confirmed the tasks' pieces. */
+  /** The tasks get their parts from a cut, which no restart resumes. */
+  isCut: z.optional(z.boolean()),
+  /** Left by 0.4 or 0.5 if it died before it had confirmed the tasks' pieces. */
   isPredicted: z.optional(z.boolean()),
 });
 export type JobSources = z.infer<typeof jobSourcesSchema>;

@@ -19,6 +19,10 @@ const appendedFilesSchema = z.object({
   merged: z.array(z.string()),
   /** The same for files that were sent. Others are never replaced. A star in place of the folder starts a pattern for names. */
   kept: z.array(z.string()),
+  /** Patterns for the exceptions to those names. */
+  replaced: z.array(z.string()),
+  /** The paths that the command also reads. */
+  read: z.array(z.string()),
 });
 /** The files that a job's command appends to. */
 export type AppendedFiles = z.infer<typeof appendedFilesSchema>;

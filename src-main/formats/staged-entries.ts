@@ -20,7 +20,7 @@ const pathCharsMax = 4_096;
 export function serializeEntries(entries: readonly StagedEntry[]): readonly object[] {
   return entries.map((entry) => {
     if (entry.type !== 'file') return entry;
-    const { path, hash, at, bytes, mode, modifiedMs, version, leftover } = entry;
+    const { path, hash, at, bytes, mode, modifiedMs, version, leftover, isWhole } = entry;
     // Give all objects the same fields, which makes `JSON.stringify` faster.
     return {
       path,
@@ -30,6 +30,7 @@ export function serializeEntries(entries: readonly StagedEntry[]): readonly obje
       modifiedMs,
       version,
       leftover,
+      isWhole,
       executable: isExecutable(entry),
       at: at === 0 ? undefined : at,
     };
@@ -102,7 +103,7 @@ function parseEntry(entry: Readonly<Record<string, unknown>>): StagedEntry | nul
 
 function parseFile(
   path: string,
-  { hash, at = 0, bytes, mode, executable, version, leftover }: Readonly<Record<string, unknown>>,
+  { hash, at = 0, bytes, mode, executable, version, leftover, isWhole }: Readonly<Record<string, unknown>>,
   modifiedMs: number | null,
 ): StagedFile | null {
   if (!isHash(hash)) return null;
@@ -117,6 +118,7 @@ function parseFile(
     modifiedMs,
     ...(typeof version === 'string' && { version }),
     ...((leftover === 'untouched' || leftover === 'extended') && { leftover }),
+    ...(isWhole === true && { isWhole }),
   };
 }
 

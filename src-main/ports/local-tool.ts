@@ -9,6 +9,8 @@ export interface ToolOptions {
   readonly reportsFailure?: boolean;
   /** Receives the standard error once the program has ended. */
   readonly onLog?: ((log: string) => void) | undefined;
+  /** Receives each line of the standard output as it is printed. */
+  readonly onLine?: ((line: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

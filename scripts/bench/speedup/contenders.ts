@@ -67,9 +67,18 @@ export async function runSkein(workload: Workload, folder: string, lan: Lan, sub
   await submitter.cli(['status'], stepLimitMs);
   try {
     await waitForIdleHost();
-    const from = performance.now();
-    const { exitCode, stderr } = await submitter.cli(['submit', '--wait', ...workload.submit], stepLimitMs, folder);
-    const seconds = (performance.now() - from) / 1_000;
+
+    const { seconds, exitCode, stderr, ownSeconds, firstStartSeconds } = await measureOverhead(
+      workload.marker,
+      async () => {
+        const from = performance.now();
+        const ended = await submitter.cli(['submit', '--wait', ...workload.submit], stepLimitMs, folder);
+        return { ...ended, seconds: (performance.now() - from) / 1_000 };
+      },
+    );
+    logProgress(
+      `bench: first task after ${round(firstStartSeconds, 1)} s; Skein's own processes used ${round(ownSeconds, 1)} s`,
+    );
     await writeFile(join(lan.folder, 'submit.txt'), stderr);
     const reports = { 'job.txt': ['show'], 'job.json': ['show', '--json'], 'explain.txt': ['explain'] };
     for (const [file, args] of Object.entries(reports))

@@ -63,3 +63,11 @@ export async function writeLogs(folder: string): Promise<void> {
     }
   }
 }
+
+/** The film seven times over. */
+export async function writeLongFilm(folder: string): Promise<void> {
+  await render(folder, [video('short.mov', '640:360', 60, 0)]);
+  const repeat =
+    'ffmpeg -nostdin -v error -stream_loop 6 -an -i short.mov -f lavfi -i sine=300:d=420 -c:v copy -c:a aac film.mov';
+  await timeShell(`cd "$1" && ${repeat} && rm short.mov`, [folder], stepLimitMs);
+}

@@ -1,4 +1,4 @@
-export const workloadNames = ['photos', 'film', 'clips', 'gzip'] as const;
+export const workloadNames = ['photos', 'film', 'long-film', 'clips', 'gzip'] as const;
 export type WorkloadName = (typeof workloadNames)[number];
 
 export const contenderNames = ['skein', 'xargs', 'parallel'] as const;
@@ -17,4 +17,4 @@ export interface SpeedupOptions {
 }
 
 /** The time limit of every step. */
-export const stepLimitMs = 600_000;
+export const stepLimitMs = 1_800_000;

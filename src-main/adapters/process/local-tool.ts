@@ -1,4 +1,5 @@
 import { execFile, type ExecFileException } from 'node:child_process';
+import { createInterface } from 'node:readline';
 import { fail, ok, type Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { RunTool } from '../../ports/local-tool.ts';
@@ -17,7 +18,7 @@ function failureCodeOf({ code, signal }: ExecFileException, stderr: string): Fai
   return isStopped ? 'internal' : 'precondition-failed';
 }
 
-export const runTool: RunTool = (command, { cwd, env, input, signal, onLog, reportsFailure = false }) =>
+export const runTool: RunTool = (command, { cwd, env, input, signal, onLog, onLine, reportsFailure = false }) =>
   new Promise((resolve) => {
     const [program = '', ...args] = [command].flat();
     const options = {
@@ -35,6 +36,7 @@ export const runTool: RunTool = (command, { cwd, env, input, signal, onLog, repo
       const reason = stderr.trim().split('\n').at(-1) || String(error.code ?? error.signal);
       resolve(fail(failureCodeOf(error, stderr), msg('run.toolFailed', { program, reason: reason.slice(0, 300) })));
     });
+    if (onLine && child.stdout) createInterface(child.stdout).on('line', onLine);
     // The program need not read its input.
     child.stdin?.on('error', () => undefined).end(input);
   });

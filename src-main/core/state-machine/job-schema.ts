@@ -1,44 +1,55 @@
-import type { JobId, LockName, NodeId, QueueName, SessionId } from '../../../shared/domain/ids.ts';
+import { interactiveModes } from '../../../shared/domain/attach.ts';
 import {
   packageSpecCharsMax,
   packageSpecsMax,
   platforms,
   type JobEnvironment,
 } from '../../../shared/domain/environment.ts';
+import type { JobId, LockName, NodeId, QueueName, SessionId } from '../../../shared/domain/ids.ts';
 import { jobDependenciesMax } from '../../../shared/domain/job-dependencies.ts';
 import { requirementCharsMax, requirementsMax } from '../../../shared/domain/job-requirements.ts';
 import {
   assigners,
+  handOnModes,
   jobPriorities,
   placementPolicies,
-  handOnModes,
   type AttemptOutcome,
   type JobFiles,
-  type TaskSize,
   type JobMessages,
   type JobSpec,
+  type PlannedPlace,
+  type TaskSize,
 } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { level35, level32, level3, firstJobLogLevel, level34, level36 } from '../levels/feature-levels.ts';
-import { listedSizesMax } from '../tasks/task-sizes.ts';
+import {
+  firstJobLogLevel,
+  level3,
+  level32,
+  level34,
+  level35,
+  level36,
+  upcomingLevel,
+} from '../levels/feature-levels.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
+import { listedSizesMax } from '../tasks/task-sizes.ts';
 import {
   added,
   boxedList,
   count,
+  enumeration,
   flag,
   list,
   nullable,
   number,
   record,
   required,
-  text,
   stringMap,
-  enumeration,
+  text,
   union,
+  type FieldsOf,
+  type Schema,
+  type VariantsOf,
 } from './schema.ts';
-import type { FieldsOf, Schema, VariantsOf } from './schema.ts';
-import { interactiveModes } from '../../../shared/domain/attach.ts';
 
 const argumentsMax = 4_096;
 const signalCharsMax = 32;
@@ -55,12 +66,18 @@ const jobMessages = record<JobMessages>('JobMessages', {
 
 const taskSize = record<TaskSize>('TaskSize', { index: required(1, count), bytes: required(2, count) });
 
+const plannedPlace = record<PlannedPlace>('PlannedPlace', {
+  node: required(1, node),
+  tasks: list(2, count, listedSizesMax),
+});
+
 const jobFiles = record<JobFiles>('JobFiles', {
   id: required(1, text(nameCharsMax)),
   sharedBytes: required(2, count),
   ownBytes: required(3, count),
   gathered: added(4, boxedList('Gathered', count as Schema<JobId>, jobDependenciesMax), null),
   sizes: added(5, boxedList('TaskSizes', taskSize, listedSizesMax), level35),
+  places: added(6, boxedList('PlannedPlaces', plannedPlace, membersMax), upcomingLevel),
 });
 
 const jobEnvironment = record<JobEnvironment>('JobEnvironment', {

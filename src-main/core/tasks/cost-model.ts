@@ -232,7 +232,10 @@ export class CostModel {
 }
 
 /** The speed of one slot of each machine, where the submitter's is 1. A machine without a probe counts as equal. */
-function relativeSpeeds({ workers, measured }: RunningWork, submitter: NodeId): ReadonlyMap<NodeId, number> {
+export function relativeSpeeds(
+  { workers, measured }: Pick<RunningWork, 'workers' | 'measured'>,
+  submitter: NodeId,
+): ReadonlyMap<NodeId, number> {
   const probed = workers.flatMap((worker) => {
     const speed = worker.slots === 0 ? null : measured.speedOf(worker.node);
     return speed === null ? [] : { worker, ...speed, share: Math.min(1, (speed.quota ?? Infinity) / worker.slots) };

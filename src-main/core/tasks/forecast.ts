@@ -2,6 +2,7 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { CostModel, type RunningWork } from './cost-model.ts';
 import { priorityValueOf } from './fairness/shares.ts';
 import type { Job, LiveAttempt, Task } from './job.ts';
+import { WaitingPieces } from './piece-plan.ts';
 import { resourcesPerTask } from './task-resources.ts';
 import { Timeline } from './timeline.ts';
 import type { WorkerAllocation } from './worker-choosers.ts';
@@ -83,6 +84,7 @@ export class Forecast {
   readonly timeline: Timeline;
   /** While run times are unknown, a machine is tried if either guess has a use for it: its task can still move. */
   readonly #scenarios: readonly { readonly timeline: Timeline; readonly horizon: Horizon }[];
+  readonly pieces: WaitingPieces;
   readonly #fastest: NodeId | undefined;
 
   constructor(work: RunningWork, model: CostModel, allocations: readonly WorkerAllocation[], backlog: Backlog) {
@@ -92,6 +94,16 @@ export class Forecast {
     });
     const main = scenarioOf(model);
     this.timeline = main.timeline;
+    // A task that has been tried goes wherever it ends first.
+    const isUntried = (index: number): boolean => {
+      const task = work.tasks.task(model.job.id, index);
+      return task?.state === 'waiting' && task.attempts.length === 0;
+    };
+    this.pieces = new WaitingPieces(
+      model.job,
+      allocations.map(({ worker }) => worker),
+      isUntried,
+    );
     this.#scenarios = model.isCertain ? [main] : [main, scenarioOf(new CostModel(work, model.job, 'lengthy'))];
     [this.#fastest] = allocations
       .map(({ worker }) => worker.node)
@@ -113,6 +125,7 @@ export class Forecast {
   }
 
   add(node: NodeId, index: number): void {
+    this.pieces.release(index);
     for (const { timeline } of this.#scenarios) timeline.add(node, index);
   }
 }

@@ -36,6 +36,8 @@ export function planRaces(
     const idle = new Map(eligible.flatMap((each) => (fits(each, job) ? [[each.worker.node, each] as const] : [])));
     if (idle.size === 0) continue;
     const model = new CostModel(view, job);
+    for (const node of idle.keys()) if (wouldSlowOthers(view, model, node)) idle.delete(node);
+    if (idle.size === 0) continue;
     const timeline = new Timeline(view, model, eligible);
     for (const [attempt, { doneMs }] of [...timeline.attempts].sort(
       ([, one], [, other]) => other.doneMs - one.doneMs,
@@ -64,6 +66,15 @@ export function planRaces(
     }
   }
   return assignments.slice(0, limit);
+}
+
+/** Whether a race on this machine would take cores, or the submitter's link, from a task that has no second attempt. */
+function wouldSlowOthers({ measured }: PlacementView, { job, attempts }: CostModel, node: NodeId): boolean {
+  return attempts.some((attempt) => {
+    if (attempts.some((other) => other !== attempt && other.key.index === attempt.key.index)) return false;
+    if (attempt.node === node) return job.spec.cores === undefined && attempt.state !== 'uploading';
+    return node !== job.submitter && isUnstarted(attempt) && measured.transferTo(attempt.node, attempt.key) !== null;
+  });
 }
 
 const isClearlyFaster = (model: CostModel, node: NodeId, other: NodeId): boolean =>

@@ -30,21 +30,26 @@ export class SoonestFirstChooser implements WorkerChooser {
   }
 
   choose(avoided: ReadonlySet<NodeId>, _roundRobinFrom: number, task: Task): WorkerAllocation | null {
-    const { timeline } = this.#forecast;
+    const { timeline, pieces } = this.#forecast;
     const { index } = task;
+    const owner = this.#allocations.find(({ worker }) => worker.node === pieces.ownerOf(index));
+    if (owner !== undefined && this.#isFree(owner)) {
+      if (!timeline.model.isCertain || this.#forecast.isInTime(owner.worker.node, index)) return owner;
+      pieces.release(index);
+    }
     const bytes = sizesOf(timeline.model.job).bytesOf(index);
     const mayWait = this.#mayWait && task.avoided.length === 0 && neededBytesOf(task) === 0;
     if (mayWait && bytes >= this.#refusedBytes) return null;
     let best: { readonly allocation: WorkerAllocation; readonly ms: number } | null = null;
     for (const allocation of this.#allocations) {
       const { node } = allocation.worker;
-      if (avoided.has(node) || !this.#isFree(allocation)) continue;
+      if (avoided.has(node) || !this.#isFree(allocation) || !pieces.mayTake(node, index)) continue;
       const runMs = timeline.model.runMs(node, index);
       const ms = timeline.timesOn(node, index).doneMs - runMs + runMsUnderLoad(allocation, runMs);
       if ((best === null || ms < best.ms) && (!mayWait || this.#forecast.isInTime(node, index)))
         best = { allocation, ms };
     }
-    if (best === null && avoided.size === 0) this.#refusedBytes = bytes;
+    if (best === null && avoided.size === 0 && pieces.ownerOf(index) === undefined) this.#refusedBytes = bytes;
     return best?.allocation ?? null;
   }
 

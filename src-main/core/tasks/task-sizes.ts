@@ -37,7 +37,7 @@ export function sizesOf({ spec, taskCount }: Pick<Job, 'spec' | 'taskCount'>): T
   const listed = new Map(sizes.map(({ index, bytes }) => [index, bytes]));
   const unlistedBytes = sizes.reduce((rest, { bytes }) => rest - bytes, ownBytes * taskCount);
   const usualBytes = taskCount > listed.size ? Math.max(0, unlistedBytes / (taskCount - listed.size)) : ownBytes;
-  const large = sizes
+  const large = (spec.files?.places === undefined ? sizes : [])
     .filter(({ bytes }) => bytes >= largeTaskFactor * Math.min(ownBytes, usualBytes))
     .sort((left, right) => right.bytes - left.bytes);
   const found: TaskSizes = {

@@ -48,6 +48,7 @@ export function printSteps(
   if (context.outJson('Plans', { plans, warnings, going })) return exitCodes.done;
   context.out(plans.map(({ id }) => id).join(' '));
   for (const plan of plans) context.note(`${nameOf(plan)}: ${english(describePlanTrigger(plan.when))}`);
+  context.note('These are numbers of plans, which skein wait and --after do not take. To wait, add --wait.');
   context.note('Each step starts when it is ready, while Skein runs on this machine. Next: skein plans');
   return exitCodes.done;
 }
@@ -70,10 +71,8 @@ export async function waitForSteps(
           context.note(context.paint('warn', `${nameOf(plan)}: ${warning}`));
       if (run.job === null) {
         context.note(`${nameOf(plan)}: ${english(planRunLabels[run.state])}. ${run.reason}`);
-        // A step that is there for a failure has nothing to do when all goes well.
-        const isSpare =
-          run.state === 'left-out' &&
-          plan.step?.after.some(({ end, job }) => end === 'failed' && job === undefined) === true;
+        // The step that caused this has a code of its own, which is 0 if this one only waited for a failure.
+        const isSpare = run.state === 'left-out' && plan.step?.after.every(({ job }) => job === undefined) === true;
         codes.push(run.state === 'succeeded' || isSpare ? exitCodes.done : exitCodes.taskCancelled);
         continue;
       }

@@ -30,7 +30,7 @@ export async function waitForJob(
   let latest: JobDetail | null = null;
   try {
     for await (const frame of await client.tasks.watchOne(
-      { selector, limit: 1, awaited: true },
+      { selector, limit: 1, awaited: true, brief: true },
       { signal: stop.signal },
     )) {
       latest = frame.view;

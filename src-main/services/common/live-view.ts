@@ -66,6 +66,7 @@ export class ChangeNotifier {
     build: () => View | Promise<View>,
     signal: AbortSignal,
     isAwaited: () => boolean = () => false,
+    leastMs = frameMs,
   ): AsyncGenerator<View> {
     if (this.#watchers.size >= watchersMax) {
       throw new FailureError(
@@ -93,9 +94,9 @@ export class ChangeNotifier {
       while (!signal.aborted) {
         const shown = this.#sequence;
         const startedAt = this.#clock.now();
-        const view = build();
-        const intervalMs = Math.min(tickMs, Math.max(frameMs, (this.#clock.now() - startedAt) / buildShareMax));
-        yield await view;
+        yield await build();
+        // This includes rendering and sending the frame, which happen before the reader asks for the next.
+        const intervalMs = Math.min(tickMs, Math.max(leastMs, (this.#clock.now() - startedAt) / buildShareMax));
         // If a change happened while the reader was busy, do not wait for another.
         if (!signal.aborted && this.#sequence === shown) await new Promise<void>((resolve) => (wake = resolve));
         nextFrameAt = Math.max(nextFrameAt, this.#clock.now()) + intervalMs;

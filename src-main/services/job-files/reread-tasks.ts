@@ -26,14 +26,16 @@ export async function rereadTasks(earlier: CheckedSubmission): Promise<Reread> {
 
 async function rereadJobFile(submission: CheckedSubmission): Promise<Reread> {
   const { jobFile, list } = submission.origin ?? {};
-  if (jobFile === undefined || (list !== undefined && (await isMissing(list.path))))
-    return { submission, warnings: [] };
+  if (jobFile === undefined) return { submission, warnings: [] };
   const { path, step } = jobFile;
   if (await isMissing(path)) return { submission, warnings: [msg('jobFile.isGone', { path })] };
   const text = await readListFile(path, { name: '-f', source: path, encoding: undefined });
-  const current = (await parseJobFile({ ...jobFile, text, name: path })).steps.find(
-    ({ name }) => name === step,
-  )?.submission;
+  const parsed = await parseJobFile({ ...jobFile, text, name: path }).catch(async (error: unknown) => {
+    if (list !== undefined && (await isMissing(list.path))) return null;
+    throw error;
+  });
+  if (parsed === null) return { submission, warnings: [] };
+  const current = parsed.steps.find(({ name }) => name === step)?.submission;
   // The tasks of another command may mean something else.
   if (current === undefined || !isDeepStrictEqual(current.argv, submission.argv))
     return { submission, warnings: [msg('jobFile.hasOtherCommand', { path })] };

@@ -61,6 +61,7 @@ import { findUnmetRequirements } from './views/unmet-requirements.ts';
 import { unreturnedNotices } from './views/unreturned-notices.ts';
 
 const previewTasks = 5;
+const briefFrameMs = 1_000;
 /** About as many attempts as the window can load and draw without a noticeable pause. */
 const timelineAttemptsMax = 10_000;
 
@@ -110,7 +111,14 @@ export function createTasksService(
     const peer = requirePeer(holder);
     const { job, index } = resolveSelector(peer, input.selector);
     const { offset, limit, state = null, failedFirst = false } = input;
-    const page: TaskPage = { offset, limit, state, failedFirst, index };
+    const page: TaskPage = {
+      offset,
+      limit,
+      state,
+      failedFirst,
+      index,
+      isBrief: input.brief === true && job.endedAt === null,
+    };
     const detail = jobDetail(peer, job, page, await peer.manifests.read(job.manifest));
     const checkpoints = asksPeers ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];
     const record = peer.replica.state().tasks.record(job.id);
@@ -128,18 +136,18 @@ export function createTasksService(
     return frame(peer, { ...detail, ...(notices.length > 0 && { notices }), ...(succeededOn && { succeededOn }) });
   };
   const watchDetail = (input: ShowInput, signal: AbortSignal): AsyncGenerator<Frame<Unrendered<JobDetail>>> => {
-    let last: Unrendered<JobDetail>['job'] | null = null;
-    const build = async (): Promise<Frame<Unrendered<JobDetail>>> => {
+    let hasAdvanced = (): boolean => false;
+    const build = (): Promise<Frame<Unrendered<JobDetail>>> => {
       const peer = requirePeer(holder);
-      peer.jobInfo.loadNames(resolveSelector(peer, input.selector).job);
-      const built = await detailFrame(input);
-      last = built.view.job;
-      return built;
+      const { job, index } = resolveSelector(peer, input.selector);
+      const shown = stageOf(peer, job.id, index);
+      hasAdvanced = () => stageOf(peer, job.id, index) !== shown;
+      peer.jobInfo.loadNames(job);
+      return detailFrame(input);
     };
-    const hasJustEnded = (): boolean =>
-      last?.endedAt === null && (holder.current?.replica.state().tasks.job(jobId(last.id))?.endedAt ?? null) !== null;
-    return changes.watch(build, signal, hasJustEnded);
+    return changes.watch(build, signal, () => hasAdvanced(), input.brief === true ? briefFrameMs : undefined);
   };
+
   const submit: SkeinServices['tasks']['submit'] = async (input, { signal }) => {
     const peer = requirePeer(holder);
     const numbered = watchers.announcerFor(input.ticket);
@@ -283,11 +291,20 @@ export function createTasksService(
 }
 
 interface ShowInput {
+  readonly brief?: boolean | undefined;
   readonly selector: string;
   readonly offset: number;
   readonly limit: number;
   readonly state?: TaskPage['state'] | undefined;
   readonly failedFirst?: boolean | undefined;
+}
+
+/** Changes with whatever a reader may be waiting for: the state of a single task, a job's end, and its last delivery. */
+function stageOf({ replica, delivery }: TasksDependencies, id: JobId, index: number | null): string {
+  const { tasks } = replica.state();
+  const job = tasks.job(id);
+  const task = index !== null || job?.taskCount === 1 ? tasks.task(id, index ?? 0) : null;
+  return [task?.state, job?.endedAt, job?.endedAt === null || delivery.stateOf(id)?.pending === 0].join();
 }
 
 /** Without a coordinator, only unfinished jobs in the consensus log may be out of date. */

@@ -41,7 +41,7 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
 const byOrigin = (submission: CheckedSubmission): object =>
   (submission.origin?.list ?? submission.origin?.jobFile) === undefined
     ? submission
-    : { ...submission, each: null, matrix: null };
+    : { ...submission, each: null, matrix: submission.origin?.jobFile ? null : submission.matrix };
 
 /** Releases before 0.6 recorded no origin. */
 const byTasks = (submission: CheckedSubmission): object => ({ ...submission, origin: null });

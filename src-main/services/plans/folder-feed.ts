@@ -210,7 +210,7 @@ export class FolderFeed implements Feed {
       cwd: submission.cwd,
       statReader: this.#options.peer().store.statReader,
     });
-    const { record } = appended;
+    const record = appended.record(() => false);
     return new Set(
       suspects.filter(
         (file) => results.has(file) || (results.wasWritten(file) && appendRuleFor(record, file.path) !== null),

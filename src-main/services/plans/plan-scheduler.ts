@@ -337,7 +337,9 @@ export class PlanScheduler {
     const shownMs =
       plan.shown.step !== undefined && known[0]?.state === 'succeeded' ? succeededStepRetentionMs : finishedRetentionMs;
     const isOld = now - (runs[0]?.dueAt ?? now) > shownMs;
-    const isStale = isOver && isOld && !known.some(isRunUnfinished) && !this.#steps.isNeeded(plan);
+    // A schedule reads the state of a run from its steps, and removes them at the next.
+    const isOfSchedule = this.#options.store.get(plan.startedBy?.plan ?? 0)?.workflow !== undefined;
+    const isStale = !isOfSchedule && isOver && isOld && !known.some(isRunUnfinished) && !this.#steps.isNeeded(plan);
     // If deleting the file fails, the plan is loaded and pruned again at the next start.
     if (isStale) void this.#options.store.remove(id).catch(() => undefined);
     else if (known.some((run, at) => run.state !== runs[at]?.state || run.notices !== runs[at].notices))

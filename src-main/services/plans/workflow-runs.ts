@@ -66,7 +66,7 @@ export class WorkflowRuns {
       runs.toSorted((one, other) => other.dueAt - one.dueAt).find((each) => each.job !== null)?.job ?? run.job;
     const reason = run.state === 'failed' ? '' : run.reason;
     if (steps.some((step) => this.#isUnfinished(step))) return { ...run, job, reason, state: 'going' };
-    // Steps are removed by the user, or some time after they have ended.
+    // Steps are removed by the user, or when the next run starts.
     if (steps.length !== workflow?.steps.length) return run.state === 'going' ? { ...run, state: 'cancelled' } : run;
     const failed = runs.find(({ state }) => state === 'failed' || state === 'refused');
     if (failed !== undefined)

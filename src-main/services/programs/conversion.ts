@@ -14,6 +14,8 @@ export interface Conversion {
   readonly result: string;
   /** Whether the source is a piece of a split file, whose length is checked when the results are joined. */
   readonly isPiece: boolean;
+  /** What the program's format found out about such a piece when it cut the file. */
+  readonly probed?: string | undefined;
   /** The real path of a regular file inside the task's folder. Throws a FailureError for anything else. */
   locate(path: string): Promise<string>;
   /** Adds a file to the task's folder, and returns its path. */

@@ -22,6 +22,8 @@ it.each([
   `each --retries 1 'echo {index} >> log; test "$SKEIN_ATTEMPT" != 1'`,
   `for n in 1 2; do run --overwrite '[ -f t ] || echo head > t; echo row >> t; echo first > u; echo second >> u'; done`,
   `mkdir logs; cp log logs/2; each 'echo x >> logs/{index}'; run --overwrite 'sh nightly.sh'`,
+  `run --overwrite 'echo a >> "\${LOG:-log}"'; run --overwrite 'if false; then rm log; fi; for f in lo; do echo b >> \${f}g; done'`,
+  `echo 1 > s.csv; run --overwrite 'echo x >> $(echo new).csv; echo 2 > s.csv'`,
   `here 'echo a >> log'; here --output log 'echo b >> log'`,
   `mkdir -p out/deep bin 3; echo old > out/x; each 'echo {index} > out/deep/{index}'; run --output out/y 'sort -o out/y log; test -d out'; run 'cp log bin; cp log out/'`,
   `mkdir -p d/{1..5}; touch d/1/old; each --output 'd/{index}/x' 'cp log d/{index}/x'`,
@@ -32,7 +34,7 @@ it.each([
 
 it('neither sends nor replaces a secret or ignored file that is appended to', async () => {
   const { sh } = await folder({ '.env': 'old\n', 'a.log': 'old\n', '.skeinignore': '*.log\n' });
-  const said = await sh(`skein run --overwrite -- sh -c 'ls -A; echo new >> .env; echo new >> "$(echo a).log"' 2>&1`);
+  const said = await sh(`skein run --overwrite -- sh -c 'ls -A; echo new >> .env; echo new >> $(echo a).log' 2>&1`);
   expect(said).toMatch(/a\.log was not sent, so it was kept; the new lines are in a \(from job \d+\)\.log/);
   expect(said).not.toMatch(/^(\.env|a\.log)$/m);
   await sh(`skein here -- sh -c 'echo newer >> a.log'`);
@@ -44,6 +46,16 @@ it('adds no line twice with --new-only or retry', async () => {
   const submit = `skein submit --wait --new-only --each-file '*.in' -- sh -c 'cat {} >> log; test {} = a.in -o -e ${cwd}/go' >&2`;
   await sh(`${submit} || true; touch go; skein retry last; skein wait last; echo c > c.in; ${submit}`);
   expect(await sh('xargs < log')).toBe('a b c');
+});
+
+it('follows a corrected row with --new-only, ignores a rotated log, and gathers no log', async () => {
+  const { sh } = await folder();
+  const submit = `skein submit --wait --new-only --overwrite --each-row x.csv -- sh -c 'echo {v} > {id}.out; echo {id} >> r.log' >&2`;
+  expect(await sh(`for v in a b a; do printf "id,v\\n1,$v\\n2,x\\n" > x.csv; ${submit}; cat 1.out; done | xargs`)).toBe(
+    'a b a',
+  );
+  expect(await sh(`skein submit --wait --gather last -- sh -c 'cat {results} > all' >&2; xargs < all`)).toBe('a x');
+  await sh(`rm r.log; ${submit}; test ! -e r.log`);
 });
 
 it('sends the files that git sees', async () => {

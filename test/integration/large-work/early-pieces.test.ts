@@ -20,9 +20,9 @@ afterAll(() => {
 
 const { folder, machine, tasksOf } = household(['ada', 'bob'], { slots: 1 });
 const ffmpeg = 'ffmpeg -nostdin -v error -y';
-/** Padded, because a small file is scanned first. */
+/** Padded, because a small file is cut first. */
 const film = (picture: string) =>
-  `${ffmpeg} -f lavfi -i ${picture}=s=64x48 -f lavfi -i sine -t 6 -g 25 in.mp4; truncate -s 129M in.mp4`;
+  `${ffmpeg} -f lavfi -i ${picture}=s=64x48 -f lavfi -i sine -t 6 -g 25 in.mp4; { printf '\\0\\220\\0\\10free'; head -c 9M /dev/zero; } >> in.mp4`;
 const submit = (flags = '', script = 'cp {file} out.mp4') =>
   `skein submit --each-file in.mp4 --split 2s --output out.mp4 ${flags} -- sh -c "${script}; echo >>$PWD/ran"`;
 const until = (condition: string) => `until ${condition}; do sleep .1; done`;
@@ -30,29 +30,44 @@ const twoRan = until('test $(wc -l <ran) -ge 2');
 const content = (file: string) => `${ffmpeg} -i ${file} -map 0 -c:a copy -f streamhash -`;
 
 describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
-  it.each([
-    ['', 'rm in.mp4'],
-    ['--no-copy', 'touch in.mp4'],
-  ])('start during its scan, with the sound, and survive a restart after it %s', async (flags, change) => {
+  it('start before its cut has ended, keep the sound, and survive a restart after it', async () => {
     const { sh } = await folder({ slow: '', ran: '' });
     const expected = await sh(`${film('testsrc')}; ${content('in.mp4')}`);
-    const submitted = sh(submit(flags, 'cp {file} out.mp4; test ! -e $PWD/fail || exit 1'));
+    const submitted = sh(submit('', 'cp {file} out.mp4; test ! -e $PWD/fail || exit 1'));
     await sh(`${twoRan}; touch fail; rm slow`);
     const job = await submitted;
-    await sh(`${change}; ! skein wait ${job}`);
+    await sh(`rm in.mp4; ! skein wait ${job}`);
     expect((await tasksOf(job)).map(({ state }) => state)).toEqual(['succeeded', 'succeeded', 'failed']);
     await machine().kill();
     await machine().start();
     expect(await sh(`rm fail; skein retry ${job} >&2; skein wait ${job} >&2; ${content('out.mp4')}`)).toBe(expected);
   });
 
-  it('are all from the new version if it changes during the scan', async () => {
+  it('give way to the whole new version if it changes during the cut', async () => {
     const { sh } = await folder({ slow: '', ran: '' });
     const said = sh(`${film('testsrc')}; ${submit("--wait --on-end 'echo $SKEIN_JOB_STATE >>ended'")} 2>&1`);
     await sh(`${twoRan}; ${film('testsrc2')}; rm slow`);
-    expect(await said).toContain('This job replaces it');
+    expect(await said).toContain('is processed whole');
     expect(await sh(content('out.mp4'))).toBe(await sh(content('in.mp4')));
     expect(await sh(`${until('test -s ended')}; cat ended`)).toBe('succeeded');
+  });
+
+  it('do not fail the job once they have been discarded', async () => {
+    const { sh } = await folder({ slow: '', ran: '' });
+    const script = 'if test -e $PWD/slow; then echo >>$PWD/ran; exit 1; fi; cp {file} out.mp4';
+    const done = sh(`${film('testsrc')}; ${submit('--wait', script)}`);
+    await sh(`${twoRan}; touch in.mp4; rm slow`);
+    await done;
+    expect(await sh('cmp in.mp4 out.mp4; wc -l < ran')).toBe('3');
+  });
+
+  it('start early on a schedule too, and only afterwards with --once', async () => {
+    const { sh } = await folder({ slow: '', ran: '' });
+    const done = sh(`${film('testsrc')}; skein plan now $(${submit("--every '30 days'")}) --wait`);
+    await sh(`${twoRan}; rm slow`);
+    await done;
+    expect(await sh(content('out.mp4'))).toBe(await sh(content('in.mp4')));
+    expect(await sh(`touch slow; timeout 3 ${submit('--once')} || rm slow; wc -l < ran`)).toBe('3');
   });
 
   it('are never joined if the submitter dies during the scan', async () => {
@@ -62,7 +77,7 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
     await machine().kill();
     await submitted;
     await machine().start();
-    expect(await sh('rm slow; skein wait last >&2 || echo $?')).toBe('11');
+    expect(await sh('rm slow; skein wait last >&2 || echo $?')).toBe('10');
     expect(await sh('skein retry last; skein wait last || skein show last; test ! -e out.mp4')).toContain(
       'The submission ended',
     );
@@ -71,7 +86,7 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
   it('are verified while others run', async () => {
     const { sh } = await folder();
     const script = `if mkdir $PWD/once; then cp $PWD/short.mp4 out.mp4; else ${until('test -e $PWD/go')}; cp {file} out.mp4; fi`;
-    await sh(`${film('testsrc')}; ${ffmpeg} -i in.mp4 -t 1 short.mp4; ${submit('', script)}`);
+    await sh(`${film('testsrc')}; ${ffmpeg} -i in.mp4 -t 1 short.mp4; ${submit('--once', script)}`);
     await expect.poll(async () => (await tasksOf('last')).map(({ state }) => state)).toContain('failed');
     await sh('touch go; skein wait last || skein retry last; skein wait last');
     expect(await sh(content('out.mp4'))).toBe(await sh(content('in.mp4')));
@@ -80,7 +95,14 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
 
 it.each(['', '--no-copy'])('the pieces of a large text have every line once %s', async (flags) => {
   const { sh } = await folder();
-  await sh(`seq -f %0999g 135000 >in.txt
-    skein submit --wait --each-file in.txt --split 20M --stdout out.txt ${flags} -- cut -c 990-`);
+  await sh(`seq -f %0999g 13500 >in.txt
+    skein submit --wait --each-file in.txt --split 2M --stdout out.txt ${flags} -- cut -c 990-`);
   expect(await sh('cksum <out.txt')).toBe(await sh('cut -c 990- in.txt | cksum'));
+});
+
+it('runs no command for a task that the cut leaves without a piece', async () => {
+  const { sh } = await folder();
+  await sh(`for line in 1 2 3; do head -c 3M /dev/zero | tr '\\0' $line; echo; done >in.txt
+    skein submit --wait --each-file in.txt --split 2M --stdout out.txt -- wc -l`);
+  expect([(await tasksOf('last')).length, await sh('xargs <out.txt')]).toEqual([5, '1 1 1']);
 });

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
+import type { StoredFile } from '../../../src-main/ports/content-store.ts';
 import type { SelectedFile } from '../../../src-main/services/files/inputs/folder-walk.ts';
 import type { CutRequest } from '../../../src-main/services/files/pieces/file-format.ts';
 import { Pieces } from '../../../src-main/services/files/pieces/pieces.ts';
@@ -75,54 +76,74 @@ describe('pieces that are cut on demand', { timeout: 120_000 }, () => {
   });
 });
 
-describe('predicted pieces', { timeout: 120_000 }, () => {
-  it('of a text are those of its scan', async () => {
-    const { select, pieces, operation } = await cutter();
-    const texts = fc.string({ unit: fc.constantFrom(...'ab\n'), minLength: 5, maxLength: 40 });
+describe('pieces that are released early', { timeout: 120_000 }, () => {
+  /** Returns how many tasks are surplus. */
+  async function expectSamePieces(
+    { pieces, operation, store }: Awaited<ReturnType<typeof cutter>>,
+    file: SelectedFile,
+    request: CutRequest,
+    contentOf: (piece: Buffer) => unknown = String,
+  ) {
+    const [closed, sizes] = [new Array<StoredFile>(), new Array<number>()];
+    const early = await pieces.cut(file, request, operation, {
+      outlined: async (outline) => sizes.push(...outline.sizes),
+      closed: (at, piece) => void (closed[at] = piece),
+    });
+    const read = async (cut: typeof early) => {
+      const contents = [];
+      for (const { hash, at, bytes } of cut.pieces as StoredFile[])
+        contents.push(
+          await contentOf(Buffer.from(unwrapResult(await store.read(hash, Infinity)).subarray(at, at + bytes))),
+        );
+      return { ...cut, pieces: contents };
+    };
+    if (early.pieces.length > 0) expect(closed).toEqual(early.pieces);
+    expect(await read(early)).toEqual(await read(await pieces.cut(file, request, operation)));
+    return sizes.length - closed.length;
+  }
+
+  it('of a text or table are those of a cut beforehand, and never more than announced', async () => {
+    const tools = await cutter();
+    const texts = fc.string({ unit: fc.constantFrom(...'ab"\n\n'), minLength: 5, maxLength: 40 });
     await fc.assert(
-      fc.asyncProperty(texts, fc.integer({ min: 1, max: 9 }), async (text, amount) => {
-        const file = await select('in.txt', text);
-        const request = {
-          size: { unit: 'bytes', amount },
-          hasHeader: true,
-          results: [],
-          command: [],
-          isInPlace: true,
-        } as const;
-        expect(await pieces.predict(file, request, operation)).toEqual(await pieces.cut(file, request, operation));
-      }),
-      { seed: 1, numRuns: 50 },
+      fc.asyncProperty(
+        texts,
+        fc.constantFrom('in.txt', 'in.csv'),
+        fc.integer({ min: 1, max: 9 }),
+        async (text, name, amount) => {
+          const request = {
+            size: { unit: 'bytes', amount },
+            hasHeader: true,
+            results: [],
+            command: [],
+            isInPlace: false,
+          } as const;
+          expect(await expectSamePieces(tools, await tools.select(name, text), request)).toBeGreaterThanOrEqual(0);
+        },
+      ),
+      { seed: 1, numRuns: 30 },
     );
   });
 
   it.skipIf(!isUsable('ffmpeg')).each([
-    ['mov', 30],
-    ['mkv', 250],
-  ])('of a .%s file with groups of %i frames are those of its scan', async (ending, group) => {
-    const { root, select, pieces, operation, store } = await cutter();
+    ['mov', 30, 0],
+    ['mkv', 250, 1],
+  ])('of a .%s file with groups of %i frames are those of a cut beforehand', async (ending, group, surplus) => {
+    const tools = await cutter();
     const ffmpeg = async (words: string) =>
-      unwrapResult(await runTool(`ffmpeg -v error ${words}`.split(' '), { cwd: root }));
+      unwrapResult(await runTool(`ffmpeg -v error ${words}`.split(' '), { cwd: tools.root }));
     await ffmpeg(
       `-f lavfi -i testsrc=s=32x32:r=30000/1001 -f lavfi -i sine=r=8000 -t 80 -c:a aac -g ${group} in.${ending}`,
     );
-    const file = await select(`in.${ending}`);
     const request = {
-      size: { unit: 'parts', amount: 3 },
+      size: { unit: 'seconds', amount: 26 },
       hasHeader: false,
       results: ['out.mp4'],
       command: [],
       isInPlace: false,
     } as const;
-    const [predicted, scanned] = [
-      await pieces.predict(file, request, operation),
-      await pieces.cut(file, request, operation),
-    ];
-    expect({ ...predicted, pieces: predicted.pieces.length }).toEqual({ ...scanned, pieces: 3 });
-    const packets = async (piece: (typeof scanned.pieces)[number]) => {
-      const { hash, at, bytes } = 'hash' in piece ? piece : await pieces.extract(file, piece, operation);
-      await select('piece', Buffer.from(unwrapResult(await store.read(hash, Infinity)).subarray(at, at + bytes)));
-      return ffmpeg('-i piece -c copy -f framecrc -');
-    };
-    for (const at of [0, 1]) expect(await packets(predicted.pieces[at]!)).toBe(await packets(scanned.pieces[at]!));
+    const packets = (piece: Buffer) =>
+      tools.select('piece', piece).then(() => ffmpeg('-i piece -c copy -f framecrc -'));
+    expect(await expectSamePieces(tools, await tools.select(`in.${ending}`), request, packets)).toBe(surplus);
   });
 });

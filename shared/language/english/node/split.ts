@@ -14,9 +14,6 @@ export const split = {
   'split.headerKeptOnce': 'Every piece’s result started with this line, so it was kept once as the header: {line}',
   'split.noCutPoint':
     '{name} is processed whole: it is short, or has no place where it can be cut without losing frames.',
-  'split.mispredicted': 'its file changed, or has to be cut differently',
-  'split.startedAgain':
-    'Job {job} started while its file was being read. This job replaces it, because the file changed or has to be cut differently.',
   'split.notScanned': 'The submission ended before the file was cut into pieces. Submit the job again.',
   'split.usedWhole': '{name} is processed whole, on one machine: {reason}',
   'split.sourceGone':
@@ -55,4 +52,5 @@ export const split = {
   'split.seesOnePiece': '{program} sees one piece at a time, so its result may differ from that for the whole input.',
   'split.noMatchFails':
     'A piece with no match will fail. To allow that, follow the search with || true in a shell script.',
+  'split.pieceDiscarded': 'its file is processed whole',
 } as const;

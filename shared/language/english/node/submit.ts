@@ -177,11 +177,12 @@ export const submit = {
   'submit.skippedHidden': 'Skipped, because they are hidden, linked or unreadable: {names}',
   'submit.skippedKinds': 'Skipped, because this job does not take their kind of file: {names}',
   'submit.appendsToUnsent':
-    'Not sent, because it is large or git ignores it: {names}. The new lines are added here. If the command reads it, add it with --input.',
+    'Not sent, because it is large or git ignores it: {names}. The new lines will arrive beside it. To have them added, send it with --input.',
   'submit.appendsOutside':
     'Outside this folder: {names}. What the command appends there stays on the machine that runs it.',
   'submit.noSuchCounter':
     '{typed} is passed to the command as it is. For the number of the task, counted from 0, write {placeholder}.',
   'submit.noArgumentLists':
     '{separator} and what follows it are passed to the command as they are. For one task per value, use --each x=a,b,c with {placeholder}, --each-file or --each-line.',
+  'submit.appendsUnreturned': 'What the command appends to {names} is not returned, because --output does not name it.',
 } as const;

@@ -15,9 +15,6 @@ export const split: Record<keyof typeof english, string> = {
   'split.headerKeptOnce': 'Jedes Teilergebnis begann mit dieser Zeile, daher steht sie einmal als Kopfzeile da: {line}',
   'split.noCutPoint':
     '{name} wird am Stück verarbeitet: Die Datei ist kurz oder lässt sich nirgends ohne Bildverlust schneiden.',
-  'split.mispredicted': 'die Datei hat sich geändert oder muss anders geteilt werden',
-  'split.startedAgain':
-    'Auftrag {job} begann, während seine Datei gelesen wurde. Dieser Auftrag ersetzt ihn, weil sich die Datei geändert hat oder anders geteilt werden muss.',
   'split.notScanned': 'Das Einreichen endete, bevor die Datei geteilt war. Reiche den Auftrag erneut ein.',
   'split.usedWhole': '{name} wird am Stück auf einem Rechner verarbeitet: <t>{reason}</t>',
   'split.sourceGone':
@@ -58,4 +55,5 @@ export const split: Record<keyof typeof english, string> = {
     '{program} sieht jeweils nur ein Stück, daher kann das Ergebnis von dem für die ganze Eingabe abweichen.',
   'split.noMatchFails':
     'Ein Stück ohne Treffer schlägt fehl. Um das zu erlauben, setze in einem Shell-Skript || true hinter die Suche.',
+  'split.pieceDiscarded': 'ihre Datei wird im Ganzen verarbeitet',
 };

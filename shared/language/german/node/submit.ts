@@ -197,11 +197,13 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.skippedHidden': 'Übersprungen, weil versteckt, verknüpft oder nicht lesbar: {names}',
   'submit.skippedKinds': 'Übersprungen, weil dieser Auftrag ihre Dateiart nicht nimmt: {names}',
   'submit.appendsToUnsent':
-    'Nicht gesendet, weil es groß ist oder git es ignoriert: {names}. Die neuen Zeilen werden hier angehängt. Liest der Befehl es, gib es als Eingabe an.',
+    'Nicht gesendet, weil es groß ist oder git es ignoriert: {names}. Die neuen Zeilen landen daneben. Damit sie angehängt werden, gib es als Eingabe an.',
   'submit.appendsOutside':
     'Außerhalb dieses Ordners: {names}. Was der Befehl dort anhängt, bleibt auf dem Rechner, der ihn ausführt.',
   'submit.noSuchCounter':
     '{typed} geht unverändert an den Befehl. Für die Nummer der Aufgabe, ab 0 gezählt, schreibe {placeholder}.',
   'submit.noArgumentLists':
     '{separator} und alles danach geht unverändert an den Befehl. Für eine Aufgabe je Wert gib eine Liste wie x=a,b,c an und schreibe {placeholder}.',
+  'submit.appendsUnreturned':
+    'Was der Befehl an {names} anhängt, kommt nicht zurück, weil es nicht als Ergebnis genannt ist.',
 };

@@ -15,6 +15,7 @@ import { followJob, type WaitFlags } from '../report-submission.ts';
 import type { RequestedJobs } from '../requested-jobs.ts';
 import { withInputFile } from '../standard-input.ts';
 import { passesInput, type SubmissionFlags } from '../submission-flags.ts';
+import { warnOnce } from '../submit-job.ts';
 import { printSteps, waitForSteps } from '../submit-workflow.ts';
 import type { Paint } from '../terminal-colours.ts';
 
@@ -182,6 +183,8 @@ async function runNow(context: CliContext, { wait = false }: WaitFlags, selector
     .catch(namingPlanRun(selector, (error) => context.failureOf(error)));
   if (steps !== undefined)
     return wait ? waitForSteps(context, steps, []) : printSteps(context, { plans: steps, warnings: [], going: false });
+  const shown = await client.plans.show({ selector }).catch(() => null);
+  warnOnce(context, shown?.plan.runs.find((run) => run.job === job)?.warnings ?? []);
   if (wait) return followJob(context, String(job), {});
   if (!context.outJson('Submission', { id: job })) context.out(String(job));
   context.note(`Next: skein wait ${job}, skein show ${job}`);

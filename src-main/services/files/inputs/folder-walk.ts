@@ -23,6 +23,8 @@ export interface SelectedFile extends FileStamp {
   readonly stored?: StoredFile;
   /** Set for a piece of that file that is cut when its task needs it. */
   readonly piece?: PlannedPiece;
+  /** Set for a piece that is still being cut: its path in the task's folder, and its expected size. */
+  readonly awaited?: { readonly path: string; readonly bytes: number };
 }
 
 export type SelectedEntry = SelectedFile | StagedLink | StagedFolder;

@@ -76,9 +76,9 @@ export class ManifestParts {
     if (unread === undefined) return inputs;
     const known = await this.#stored(job, task);
     const part = await rpc.retry(requests.manifestPart, options.signal, async () => {
-      // A submitter without a copy can serve the files only after it has been asked for them.
+      // A submitter without a copy can serve the files only after it has been asked for them. A piece may have been withdrawn.
       let found =
-        known !== null && manifest.inPlace !== true && job.submitter !== self
+        known !== null && manifest.inPlace !== true && manifest.splits === undefined && job.submitter !== self
           ? known
           : ((await this.#askSubmitter(job, task, options)) ?? known);
       for (const source of options.sources())
@@ -87,7 +87,8 @@ export class ManifestParts {
     });
     if (part === null) throw new FailureError(fail('peer-unreachable', msg('files.noProvider')).failure);
     const files = filesOfPart(part);
-    if (files.length !== unread.length || files.some(({ path }, at) => path !== unread[at]?.path))
+    const isSurplus = part.files === '[]' && manifest.splits !== undefined;
+    if ((files.length !== unread.length && !isSurplus) || files.some(({ path }, at) => path !== unread[at]?.path))
       throw malformed('a manifest part that lists the wrong files');
     if (options.keeps === true && part.files !== known?.files) await stored.put(job.manifest, part);
     return [...inputs, ...files];

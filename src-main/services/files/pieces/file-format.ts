@@ -1,23 +1,61 @@
 import { usageError } from '../../../../shared/domain/failure.ts';
 import type { PieceSize } from '../../../../shared/domain/piece-size.ts';
+import type { JobManifest } from '../../../../shared/domain/task.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import type { SplitFile, PlannedPiece } from '../../../formats/job-inputs.ts';
+import type { PlannedPiece, SplitFile } from '../../../formats/job-inputs.ts';
+import { submissionRecordSchema } from '../../../formats/job-records.ts';
+import type { ToolOptions } from '../../../ports/local-tool.ts';
 
 export const splitFileOf = (splits: readonly SplitFile[] | undefined, task: number): SplitFile | undefined =>
   splits?.find(({ first, count }) => task >= first && task < first + count);
+
+/** The file's tasks, or anything listed like them, in the order of their pieces. */
+export const inPieceOrder = <Item>(tasks: readonly Item[], firstPieceAt = 0): Item[] => [
+  ...tasks.slice(firstPieceAt, firstPieceAt + 1),
+  ...tasks.toSpliced(firstPieceAt, 1),
+];
+
+/** The number of a piece's task among those of its file. */
+export const taskOfPiece = (piece: number, firstPieceAt = 0): number =>
+  piece === 0 ? firstPieceAt : piece - Number(piece <= firstPieceAt);
+
+export const pieceOfTask = (task: number, firstPieceAt = 0): number =>
+  task === firstPieceAt ? 0 : task + Number(task < firstPieceAt);
+
+/** What is known of a cut before it has read the file. It may make fewer pieces, but never more. */
+export interface Outline extends Pick<SplitFile, 'firstPieceAt' | 'probed'> {
+  /** The expected bytes of each task's piece. */
+  readonly sizes: readonly number[];
+}
+
+/** Lets tasks start while a file is being cut. A format that cannot tell the number of pieces calls neither method. */
+export interface EarlyRelease<Piece> {
+  /** Resolves when the cut may go on. */
+  outlined(outline: Outline): Promise<unknown>;
+  closed(at: number, piece: Piece): Promise<unknown> | undefined;
+}
 
 export interface FormatContext {
   /** An empty folder that is deleted afterwards. */
   readonly folder: string;
   /** Runs a program in that folder. Throws a FailureError. */
-  readonly run: (argv: readonly string[], onLog?: (log: string) => void) => Promise<string>;
+  readonly run: (argv: readonly string[], listeners?: Pick<ToolOptions, 'onLog' | 'onLine'>) => Promise<string>;
   readonly remark: (text: Text) => void;
   readonly signal: AbortSignal;
 }
 
+export interface PartsSize {
+  readonly unit: 'parts';
+  readonly amount: number;
+  /** Replaces the equal parts: the fraction of the file for each task, given the least that is worth one. */
+  readonly shares?: ((least: number) => readonly number[]) | undefined;
+}
+
 export interface CutRequest {
-  readonly size: PieceSize | { readonly unit: 'parts'; readonly amount: number };
+  readonly size: PieceSize | PartsSize;
+  /** How many tasks will run at a time. */
+  readonly slots?: number;
   readonly hasHeader: boolean;
   /** The paths of the results that will be joined. */
   readonly results: readonly string[];
@@ -27,7 +65,10 @@ export interface CutRequest {
   readonly isInPlace: boolean;
 }
 
-export interface Cut<Piece> extends Pick<SplitFile, 'header' | 'lines' | 'starts' | 'end' | 'hasTracksInFirst'> {
+export interface Cut<Piece> extends Pick<
+  SplitFile,
+  'header' | 'lines' | 'starts' | 'end' | 'hasTracksInFirst' | 'probed'
+> {
   /** With fewer than two, the file is used whole. */
   readonly pieces: readonly Piece[];
   /** Why pieces would give another result than the whole file. */
@@ -43,15 +84,22 @@ export interface FileFormat {
   readonly pieceType: PlannedPiece['type'];
   readonly units: readonly CutRequest['size']['unit'][];
   /** Returns the paths or the plans of the pieces. */
-  cut(source: string, request: CutRequest, context: FormatContext): Promise<Cut<string | PlannedPiece>>;
+  cut(
+    source: string,
+    request: CutRequest,
+    context: FormatContext,
+    release?: EarlyRelease<string>,
+  ): Promise<Cut<string | PlannedPiece>>;
   /** Damage that no piece would show. */
   findDamage?(source: string): Promise<Text | null>;
-  /** Cuts a planned piece of this format's type, and returns its path. */
-  extract(source: string, piece: PlannedPiece, context: FormatContext): Promise<string>;
-  /** Plans the pieces that `cut` is expected to make, reading little of the file. Null if only a scan can tell. */
-  predict?(source: string, request: CutRequest, context: FormatContext): Promise<Cut<PlannedPiece> | null>;
-  /** Verifies the result of piece number `at` ahead of the join, in which it has the same name. Throws what the join would. */
-  check?(name: string, at: number, split: SplitFile, context: FormatContext): Promise<void>;
+  /** Cuts a planned piece of this format's type, and returns its path. A range needs no cutting. */
+  extract?(source: string, piece: PlannedPiece, context: FormatContext): Promise<string>;
+  /** Verifies results ahead of the join, in which they have the same names. `at` numbers their pieces. Throws what the join would. */
+  check?(
+    results: readonly { readonly name: string; readonly at: number }[],
+    split: SplitFile,
+    context: FormatContext,
+  ): Promise<void>;
   /** `pieces` and `target` are names in the context's folder. */
   join(pieces: readonly string[], target: string, split: SplitFile, context: FormatContext): Promise<void>;
 }
@@ -61,4 +109,11 @@ const piecesMax = 10_000;
 /** Throws `bad-input` if a file would have too many pieces. */
 export function checkPieceCount(count: number): void {
   if (count > piecesMax) throw usageError(msg('split.tooManyPieces', { max: piecesMax }), msg('split.useLargerPieces'));
+}
+
+/** What the submitter has found out about this task's piece. The first piece of a file may differ from the others. */
+export function probedFor({ splits }: JobManifest, task: number): string | undefined {
+  const split =
+    splits === undefined ? undefined : splitFileOf(submissionRecordSchema.shape.splits.safeParse(splits).data, task);
+  return split === undefined || task === split.first + (split.firstPieceAt ?? 0) ? undefined : split.probed;
 }

@@ -5,7 +5,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { PlannedPiece } from '../../../formats/job-inputs.ts';
 import type { ContentStore, StagingOptions, StoredFile } from '../../../ports/content-store.ts';
 import type { SelectedFile } from '../inputs/folder-walk.ts';
-import type { Cut } from './file-format.ts';
+import { uncut, type Cut } from './file-format.ts';
 
 type AnyCut = Cut<StoredFile | PlannedPiece>;
 
@@ -17,7 +17,7 @@ export async function cutOneVersion(
   file: SelectedFile,
   cut: () => Promise<AnyCut>,
   store: ContentStore,
-  options: StagingOptions,
+  { isReleased, ...options }: StagingOptions & { readonly isReleased?: () => boolean },
 ): Promise<AnyCut> {
   const current = async (): Promise<SelectedFile> => ({
     ...file,
@@ -25,6 +25,7 @@ export async function cutOneVersion(
     type: 'file',
   });
   const hashOf = async (version: SelectedFile) => unwrapResult(await store.reference(version, options)).hash;
+  const changed = msg('disk.changedWhileRead', { path: readableName(file.absolute) });
   let made = await cut();
   if (made.pieces.length === 0) return made;
   const isCopied = made.pieces.every((piece) => 'hash' in piece);
@@ -33,12 +34,11 @@ export async function cutOneVersion(
   // The copy of a log that keeps growing is useful, and would never become stable.
   if (isCopied && after.inode === file.inode && after.bytes > file.bytes) options.onUnstableFile?.(file.absolute);
   else if (!hasSameStat(file, after)) {
+    if (isReleased?.() === true) return uncut(changed);
     fileHash ??= await hashOf(after);
     made = await cut();
     if ((await hashOf(await current())) !== fileHash)
-      throw new FailureError(
-        fail('precondition-failed', msg('disk.changedWhileRead', { path: readableName(file.absolute) })).failure,
-      );
+      throw new FailureError(fail('precondition-failed', changed).failure);
   }
   return { ...made, pieces: made.pieces.map((piece) => ('hash' in piece ? piece : { ...piece, fileHash })) };
 }

@@ -18,7 +18,15 @@ import type { RunTool } from '../../../ports/local-tool.ts';
 import { readFailure } from '../../common/file-failure.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { toSelectedFile, type SelectedFile } from '../inputs/folder-walk.ts';
-import { uncut, type Cut, type CutRequest, type FileFormat, type FormatContext } from './file-format.ts';
+import {
+  pieceOfTask,
+  uncut,
+  type Cut,
+  type CutRequest,
+  type EarlyRelease,
+  type FileFormat,
+  type FormatContext,
+} from './file-format.ts';
 import { canConcatenate, textFormat } from './text-format.ts';
 
 export interface PiecesOptions {
@@ -65,43 +73,51 @@ export class Pieces {
   }
 
   /** Returns no pieces if the file is to be used whole. */
-  async cut(file: SelectedFile, request: CutRequest, operation: Operation): Promise<Cut<StoredFile | PlannedPiece>> {
+  async cut(
+    file: SelectedFile,
+    request: CutRequest,
+    operation: Operation,
+    early?: EarlyRelease<StoredFile>,
+  ): Promise<Cut<StoredFile | PlannedPiece>> {
     const format = this.#formatOf(file.path);
     if (!format.units.includes(request.size.unit))
       throw usageError(msg('split.wrongUnit', { name: readableName(file.path) }), msg('split.sizeExamples'));
     const name = unjoinableResult(format, request);
     if (name !== undefined) return uncut(msg('split.notJoinable', { name }));
     return this.#inFolder(request.isInPlace ? 0 : file.bytes, operation, async (context) => {
-      const { pieces, ...details } = await format.cut(file.absolute, request, context);
+      const stored = new Map<string, StoredFile | undefined>();
+      const release: EarlyRelease<string> | undefined = early && {
+        outlined: (outline) => early.outlined(outline),
+        closed: async (at, path) => {
+          const piece = await this.#keep(path, operation);
+          stored.set(path, piece);
+          await early.closed(at, piece);
+        },
+      };
+      const { pieces, ...details } = await format.cut(file.absolute, request, context, release);
       if (pieces.length < 2) return { ...details, pieces: [] };
       const damage = await format.findDamage?.(file.absolute);
       if (damage) return uncut(damage);
-      const stored = await this.#moveToStore(
-        pieces.filter((piece) => typeof piece === 'string'),
-        operation,
-      );
-      return { ...details, pieces: [...stored, ...pieces.filter((piece) => typeof piece !== 'string')] };
+      const left = pieces.filter((piece): piece is string => typeof piece === 'string' && !stored.has(piece));
+      const moved = await this.#moveToStore(left, operation);
+      for (const [at, path] of left.entries()) stored.set(path, moved[at]);
+      return {
+        ...details,
+        pieces: pieces.flatMap<StoredFile | PlannedPiece>((piece) =>
+          typeof piece === 'string' ? (stored.get(piece) ?? []) : piece,
+        ),
+      };
     });
-  }
-
-  /** Plans the pieces that `cut` is expected to make. Returns none if only a scan can tell. */
-  async predict(file: SelectedFile, request: CutRequest, operation: Operation): Promise<Cut<PlannedPiece>> {
-    const format = this.#formatOf(file.path);
-    if (!format.units.includes(request.size.unit) || unjoinableResult(format, request) !== undefined)
-      return { pieces: [] };
-    const cut = await this.#inFolder(0, operation, async (context) =>
-      format.predict?.(file.absolute, request, context),
-    );
-    return cut && cut.pieces.length > 1 ? cut : { pieces: [] };
   }
 
   /** Cuts a planned piece into the store. */
   extract({ absolute }: SelectedFile, piece: PlannedPiece, options: Omit<Operation, 'remark'>): Promise<StoredFile> {
     const operation = { ...options, remark: () => undefined };
-    const format = this.#options.formats.find(({ pieceType }) => pieceType === piece.type) ?? textFormat;
-    return this.#inFolder(piece.bytes, operation, async (context) =>
-      this.#keep(await format.extract(absolute, piece, context), operation),
-    );
+    const format = this.#options.formats.find(({ pieceType }) => pieceType === piece.type);
+    return this.#inFolder(piece.bytes, operation, async (context) => {
+      assert(format?.extract !== undefined, 'a format cuts the pieces that it plans');
+      return this.#keep(await format.extract(absolute, piece, context), operation);
+    });
   }
 
   /** Whether results like those of this piece can be joined, as far as their first bytes show. */
@@ -115,14 +131,26 @@ export class Pieces {
     return true;
   }
 
-  /** Verifies the results of one task, so that the join need not. */
-  async check(results: readonly StagedEntry[], split: SplitFile, task: number, signal: AbortSignal): Promise<void> {
-    for (const file of filesOf(results)) {
-      const [format, name] = [this.#formatOf(file.path), partName(file)];
+  /** Verifies the results of some tasks, by their indexes, so that the join need not. */
+  async check(
+    results: ReadonlyMap<number, readonly StagedEntry[]>,
+    split: SplitFile,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const all = [...results].flatMap(([task, entries]) =>
+      filesOf(entries).map((file) => ({
+        file,
+        name: partName(file),
+        at: pieceOfTask(task - split.first, split.firstPieceAt),
+      })),
+    );
+    for (const [path, parts] of Map.groupBy(all, ({ file }) => file.path)) {
+      const format = this.#formatOf(path);
       if (format.check === undefined) continue;
-      await this.#inFolder(file.bytes, { signal, remark: () => undefined }, async (context) => {
-        unwrapResult(await this.#options.store.unpack([{ ...file, path: name, mode: 0o600 }], context.folder));
-        await format.check?.(name, task - split.first, split, context);
+      const files = parts.map(({ file }) => file);
+      await this.#inFolder(totalFileBytes(files), { signal, remark: () => undefined }, async (context) => {
+        await this.#unpack(files, context.folder);
+        await format.check?.(parts, split, context);
       });
     }
   }
@@ -173,12 +201,16 @@ export class Pieces {
       if (outside !== undefined) await this.spill(files, outside).then(() => this.#in(outside, operation, joinIn));
       else
         await this.#inFolder(2 * totalFileBytes(files), operation, async (context) => {
-          const parts = new Map(files.map((file) => [partName(file), { ...file, path: partName(file), mode: 0o600 }]));
-          unwrapResult(await this.#options.store.unpack([...parts.values()], context.folder));
+          await this.#unpack(files, context.folder);
           await joinIn(context);
         });
     }
     return joined;
+  }
+
+  async #unpack(files: readonly StagedFile[], folder: string): Promise<void> {
+    const parts = new Map(files.map((file) => [partName(file), { ...file, path: partName(file), mode: 0o600 }]));
+    unwrapResult(await this.#options.store.unpack([...parts.values()], folder));
   }
 
   #formatOf(path: string): FileFormat {
@@ -225,8 +257,8 @@ export class Pieces {
     { remark, signal }: Omit<Operation, 'hold'>,
     work: (context: FormatContext) => Promise<Value>,
   ): Promise<Value> {
-    const run: FormatContext['run'] = async (argv, onLog) => {
-      const result = await this.#options.runTool(argv, { cwd: folder, signal, onLog });
+    const run: FormatContext['run'] = async (argv, listeners) => {
+      const result = await this.#options.runTool(argv, { cwd: folder, signal, ...listeners });
       if (result.ok || result.failure.code !== 'not-found') return unwrapResult(result);
       throw new FailureError({ ...result.failure, hint: msg('split.installTools') });
     };

@@ -1,7 +1,6 @@
-import { createReadStream, createWriteStream, type PathLike } from 'node:fs';
+import { createReadStream, type PathLike } from 'node:fs';
 import { appendFile, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { usageError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { PlannedPiece, SplitFile } from '../../../formats/job-inputs.ts';
@@ -11,12 +10,12 @@ import {
   commonLines,
   headerOf,
   lineCount,
-  possibleHeader,
-  repeatedHeader,
   missingLineEnd,
+  possibleHeader,
   readStart,
+  repeatedHeader,
 } from '../../../os/repeated-header.ts';
-import { checkPieceCount, uncut, type FileFormat, type FormatContext } from './file-format.ts';
+import { checkPieceCount, uncut, type FileFormat } from './file-format.ts';
 
 const highWaterMark = 1_024 * 1_024;
 const isTable = (path: string): boolean => /\.(csv|tsv)$/i.test(path);
@@ -29,10 +28,9 @@ export const canConcatenate = (path: string, start: Buffer): boolean => !start.i
 export const textFormat: FileFormat = {
   matches: () => true,
   pieceType: 'range',
-  extract: extractRange,
   units: ['bytes', 'lines'],
 
-  async cut(source, { size: { unit, amount }, ...request }, { folder, signal, remark }) {
+  async cut(source, { size: { unit, amount }, ...request }, { folder, signal, remark }, early) {
     const [start, name] = [await readStart(toFsPath(source)), basename(source)];
     if (start.includes(0)) return uncut(msg('split.notText', { name }));
     const packed = request.results.find((path) => concatenable.test(path));
@@ -47,28 +45,25 @@ export const textFormat: FileFormat = {
       pathOf: (index: number) => join(folder, String(index)),
     };
     const pieces: (string | PlannedPiece)[] = [];
-    const file = createReadStream(toFsPath(source), { highWaterMark, signal });
+    const { size: bytes } = await stat(toFsPath(source));
+    // Lines have to be counted first.
+    const release = unit === 'bytes' && bytes > amount ? early : undefined;
+    if (release !== undefined) {
+      const length = Math.ceil(bytes / amount);
+      checkPieceCount(length);
+      await release.outlined({ sizes: Array.from({ length }, (_, at) => Math.min(amount, bytes - at * amount)) });
+    }
+    const file = createReadStream(toFsPath(source), { highWaterMark, signal, ...(release && { end: bytes - 1 }) });
     const counted = { lines: 0 };
     const chunks = hasHeader ? countingLines(file, counted) : file;
-    for await (const piece of request.isInPlace ? planRecords(chunks, options) : cutRecords(chunks, options))
+    for await (const piece of request.isInPlace ? planRecords(chunks, options) : cutRecords(chunks, options)) {
       checkPieceCount(pieces.push(piece));
+      if (typeof piece === 'string') await release?.closed(pieces.length - 1, piece);
+    }
     if (!hasHeader) return { pieces };
     if (pieces.length > 1) remark(msg('split.headerRepeated', { name }));
     const header = headerOf(start);
     return { pieces, header, lines: counted.lines - lineCount(header) };
-  },
-
-  // Lines have to be counted, and whether a line break ends a row of a table depends on all quotes before it.
-  async predict(source, { size: { unit, amount } }, { signal }) {
-    const path = toFsPath(source);
-    if (unit !== 'bytes' || isTable(source) || (await readStart(path)).includes(0)) return null;
-    const [{ size }, pieces] = [await stat(path), new Array<PlannedPiece>()];
-    for (let start = 0; start < size;) {
-      const end = (await lineEndFrom(path, start + amount - 1, signal)) ?? size;
-      checkPieceCount(pieces.push({ type: 'range', bytes: end - start, headerBytes: 0, start, end }));
-      start = end;
-    }
-    return { pieces };
   },
 
   async join(pieces, target, { header, lines, source }, { folder, signal, remark }) {
@@ -104,30 +99,6 @@ export const textFormat: FileFormat = {
     }
   },
 };
-
-async function lineEndFrom(path: PathLike, start: number, signal: AbortSignal): Promise<number | null> {
-  let at = start;
-  for await (const chunk of createReadStream(path, { start, signal }) as AsyncIterable<Buffer>) {
-    if (chunk.includes(0x0a)) return at + chunk.indexOf(0x0a) + 1;
-    at += chunk.length;
-  }
-  return null;
-}
-
-/** Copies one predicted piece, which has no header, and returns its path. */
-async function extractRange(
-  source: string,
-  { start, end }: PlannedPiece & { type: 'range' },
-  { folder, signal }: FormatContext,
-): Promise<string> {
-  const path = join(folder, 'range');
-  await pipeline(
-    createReadStream(toFsPath(source), { start, end: end - 1, highWaterMark }),
-    createWriteStream(path, { mode: 0o600 }),
-    { signal },
-  );
-  return path;
-}
 
 /** A script may delete its inputs as soon as it has submitted them. */
 async function pathIfUnchanged({ absolute, bytes }: SplitFile['source']): Promise<PathLike | null> {

@@ -13,7 +13,7 @@ import { compileGlobMatcher } from '../paths/glob-matcher.ts';
 
 const chunkBytes = 1_024 ** 2;
 
-type Rule = keyof AppendedFiles | null;
+type Rule = 'merged' | 'kept' | null;
 
 const rules = new WeakMap<AppendedFiles, (path: string) => Rule>();
 
@@ -28,13 +28,16 @@ export function appendRuleFor(files: AppendedFiles | undefined, path: string): R
 function compileRules(files: AppendedFiles): (path: string) => Rule {
   const [merged, kept] = [new Set(files.merged), new Set(files.kept)];
   const names = files.kept.flatMap((path) => (path.startsWith('*/') ? compileGlobMatcher(path.slice(2)) : []));
+  const replaced = files.replaced.filter((path) => /[^*/]/.test(path)).map((path) => compileGlobMatcher(path));
   return (path) => {
     if (merged.has(path)) return 'merged';
-    return kept.has(path) || names.some((matches) => matches(posix.basename(path))) ? 'kept' : null;
+    const mayBeMeant =
+      names.some((matches) => matches(posix.basename(path))) && !replaced.some((matches) => matches(path));
+    return kept.has(path) || mayBeMeant ? 'kept' : null;
   };
 }
 
-/** Where one attempt's lines begin in each file. Placement is repeated after a crash or a full disk. */
+/** Where one task's lines begin in each file. Placement is repeated after a crash, a full disk or a retry. */
 export interface AppendJournal {
   offsetOf(path: string): number | undefined;
   /** On disk when it resolves. */
@@ -43,19 +46,19 @@ export interface AppendJournal {
 
 /** The offsets of one job's appends. */
 export class AppendOffsets {
-  readonly #byAttempt = new Map<string, number>();
+  readonly #byTask = new Map<string, number>();
   readonly #latest = new Map<string, string>();
 
-  of(attempt: string, path: string): number | undefined {
-    return this.#byAttempt.get(`${attempt} ${path}`);
+  of(task: number, path: string): number | undefined {
+    return this.#byTask.get(`${task} ${path}`);
   }
 
-  add(attempt: string, path: string, offset: number): void {
-    // The previous attempt wrote nothing, and must not take these lines for its own.
+  add(task: number, path: string, offset: number): void {
+    // The previous task wrote nothing, and must not take these lines for its own.
     const previous = this.#latest.get(path) ?? '';
-    if (this.#byAttempt.get(previous) === offset) this.#byAttempt.delete(previous);
-    this.#byAttempt.set(`${attempt} ${path}`, offset);
-    this.#latest.set(path, `${attempt} ${path}`);
+    if (this.#byTask.get(previous) === offset) this.#byTask.delete(previous);
+    this.#byTask.set(`${task} ${path}`, offset);
+    this.#latest.set(path, `${task} ${path}`);
   }
 }
 

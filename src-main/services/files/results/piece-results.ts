@@ -1,26 +1,26 @@
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { FailureError } from '../../../../shared/domain/failure.ts';
-import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Task } from '../../../core/tasks/job.ts';
 import type { SplitFile } from '../../../formats/job-inputs.ts';
+import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
+import { removeTree } from '../../../os/own-folders.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { expireSoon } from '../../common/retention-periods.ts';
 import { succeeds } from '../../common/succeeds.ts';
+import type { Replica } from '../../replica/replica.ts';
 import { readOutputList } from '../manifests/manifest-codec.ts';
-import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
-import { splitFileOf } from '../pieces/file-format.ts';
+import { inPieceOrder, splitFileOf } from '../pieces/file-format.ts';
 import type { Pieces } from '../pieces/pieces.ts';
 import { decidingAttemptName, taskEndedBy } from './attempt-names.ts';
 import { absenceOf } from './destination.ts';
+import { hasPatterns, isPermanent, joinFailure, PieceChecks } from './piece-checks.ts';
 import { rejectResults } from './reject-results.ts';
 import type { ResultsJob } from './result-placer.ts';
 import type { SubmissionRecords } from './submission-records.ts';
-import type { Replica } from '../../replica/replica.ts';
-import { removeTree } from '../../../os/own-folders.ts';
 
 export interface PieceResultsOptions {
   readonly replica: Replica;
@@ -39,11 +39,13 @@ export interface PieceResultsOptions {
 export class PieceResults {
   readonly #options: PieceResultsOptions;
   readonly #joining = new ConcurrencyLimiter(1);
+  readonly #checks: PieceChecks;
   readonly #onJoined: (task: Task) => void;
 
   /** `onJoined` is called for each task of a file once its results can be delivered. */
   constructor(options: PieceResultsOptions, onJoined: (task: Task) => void) {
     this.#options = options;
+    this.#checks = new PieceChecks({ ...options, resultsOf: (job, name) => this.#resultsOf(job, name) });
     this.#onJoined = onJoined;
   }
 
@@ -53,14 +55,17 @@ export class PieceResults {
     attempt: { readonly index: number; readonly name: string; readonly failed: boolean },
     signal: AbortSignal,
   ): Promise<boolean> {
-    const split = splitFileOf(job.record.splits, attempt.index);
-    if (split === undefined) return true;
+    if (splitFileOf(job.record.splits, attempt.index) === undefined) return true;
     const joinOrSpill = async (): Promise<boolean> => {
-      if (await this.#join(job, split, attempt.index, signal)) return true;
+      // Its cut may have ended while this waited.
+      const split = splitFileOf(job.record.splits, attempt.index);
+      if (split === undefined || (await this.#join(job, split, attempt.index, signal))) return true;
       const task = taskEndedBy(this.#options.replica.state().tasks, job.id, attempt.name);
-      if (task === null) return false;
+      if (task === null || split.isWhole === true) return false;
       await this.#cancelIfUnjoinable(job, attempt.name);
-      if (!(await this.#rejectIfWrong(job, split, task, signal))) await this.#spill(job, split, attempt.name);
+      if (this.#checks.isDue(job, split, task)) await this.#checks.run(job, split, signal);
+      if (taskEndedBy(this.#options.replica.state().tasks, job.id, attempt.name)?.state === 'succeeded')
+        await this.#spill(job, split, attempt.name);
       return false;
     };
     if (!attempt.failed && !(await this.#joining.run(joinOrSpill))) return false;
@@ -87,24 +92,6 @@ export class PieceResults {
       by: 'Skein',
       reason: english(reason),
     });
-  }
-
-  /** Verifies a result while other pieces run. What cannot be verified now is left to the join. */
-  async #rejectIfWrong(job: ResultsJob, split: SplitFile, task: Task, signal: AbortSignal): Promise<boolean> {
-    const { pieces, replica, takes } = this.#options;
-    const name = decidingAttemptName(task);
-    if (task.state !== 'succeeded' || hasPatterns(job) || job.record.spilled.has(name)) return false;
-    try {
-      const results = await this.#resultsOf(job, name);
-      if (await takes(totalFileBytes(results))) await pieces.check(results, split, task.index, signal);
-      return false;
-    } catch (error) {
-      return (
-        isPermanent(error) &&
-        !signal.aborted &&
-        succeeds(rejectResults(replica, job.id, [task], joinFailure(split, error)))
-      );
-    }
   }
 
   async #spill(job: ResultsJob, split: SplitFile, name: string): Promise<void> {
@@ -142,7 +129,10 @@ export class PieceResults {
     const { tasks } = table.tasksPage(id, split.first, split.count);
     if (!tasks.every((task) => task.state === 'succeeded' && record.received.has(decidingAttemptName(task))))
       return false;
-    const names = tasks.map(decidingAttemptName);
+    if (!isJoined && !(await this.#checks.run(job, split, signal, tasks))) return false;
+    const names = (split.isWhole === true ? tasks.slice(-1) : inPieceOrder(tasks, split.firstPieceAt)).map(
+      decidingAttemptName,
+    );
     const earlier = isJoined ? await records.listsBeforeJoin(manifest, new Set(names)) : null;
     const results: StagedEntry[] = [];
     for (const name of names)
@@ -153,6 +143,9 @@ export class PieceResults {
       isJoined || names.some((name) => record.spilled.has(name)) || !(await takes(2 * totalFileBytes(results)));
     const [hold, remarks] = [store.hold(), new Array<Text>()];
     try {
+      // A home that was restored from a backup does not know how the cut ended.
+      if (split.isBeingCut === true)
+        throw new FailureError({ code: 'precondition-failed', message: msg('split.notScanned') });
       const joined = await pieces.join(
         results,
         split,
@@ -178,15 +171,6 @@ export class PieceResults {
     return true;
   }
 }
-
-const hasPatterns = ({ spec }: ResultsJob): boolean => spec.outputs.some((output) => /[*?[]/.test(output));
-
-const joinFailure = ({ source }: SplitFile, { failure }: FailureError): Text =>
-  msg('split.joinFailed', { name: readableName(basename(source.absolute)), reason: failure.message });
-
-/** Whether the results themselves are at fault, and not a disk, a missing file or a missing tool. */
-const isPermanent = (error: unknown): error is FailureError =>
-  error instanceof FailureError && ['bad-input', 'precondition-failed'].includes(error.failure.code);
 
 const spillFolder = ({ id, manifest, record }: ResultsJob, { first }: SplitFile): string =>
   join(record.folder, `.skein-job-${id}.${first}-${manifest.slice(0, 8)}`);

@@ -212,6 +212,7 @@ export class ResultFolder {
     if (entry.type !== 'file' || entry.leftover === 'untouched' || appendRuleFor(appends?.files, entry.path) === null)
       return false;
     const found = await lstat(toFsPath(wanted)).catch(nullIfNotFound(wanted));
+    if (found?.isSymbolicLink() === true) return true;
     if (found === null || (await this.#source.sent()).has(entry.path)) return false;
     if ((await this.#source.broughtBy(wanted))?.isThisTask === true) return false;
     // A workspace may still have them from an earlier command.

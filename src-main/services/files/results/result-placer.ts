@@ -1,3 +1,5 @@
+import { lineageSchema } from '../../../../shared/contract/tasks.ts';
+import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { outputPatterns } from '../../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
@@ -12,7 +14,7 @@ import type { Logger } from '../../../ports/logger.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { withOwnHashes } from '../ledger/own-hashes.ts';
-import { formatProducer, placedResults, runIdOf, runOf } from '../ledger/runs.ts';
+import { formatProducer, placedResults, runIdOf, runOf, type PlacedResult } from '../ledger/runs.ts';
 import { taskItemAt } from '../manifests/long-list.ts';
 import { readOutputList, type ResultList } from '../manifests/manifest-codec.ts';
 import type { ManifestStore } from '../manifests/manifest-store.ts';
@@ -59,6 +61,7 @@ export class ResultPlacer {
   readonly #locks = new KeyedMutex();
   readonly #manifests: ManifestStore;
   readonly #records: SubmissionRecords;
+  readonly #reused = new WeakMap<SubmissionHistory, ReusedTasks>();
   readonly #folders = new WeakMap<JobManifest, readonly string[]>();
 
   constructor({ store, records, manifests, ledger, logger }: ResultPlacerOptions) {
@@ -74,7 +77,6 @@ export class ResultPlacer {
     job: ResultsJob,
     task: {
       readonly index: number;
-      readonly name: string;
       readonly failed: boolean;
       readonly list: ResultList;
       readonly isFromWindows: boolean;
@@ -118,14 +120,15 @@ export class ResultPlacer {
           ? undefined
           : {
               files: job.record.appended,
-              offsetOf: (path) => job.record.appendOffsets.of(task.name, path),
-              record: (path, offset) =>
-                this.#records.recordAppend({ manifest: job.manifest, name: task.name }, path, offset),
+              offsetOf: (path) => job.record.appendOffsets.of(task.index, path),
+              record: (path, offset) => this.#records.recordAppend(job.manifest, task.index, path, offset),
             },
       sent: () => this.#sent(job, task.index),
       isFromSkippedTask: async (path) => {
         const result = job.record.newOnly === true ? await this.#ledger.files.producerOf(path) : null;
-        return result?.run.command === origin.run.command && result.argv !== placed[0]?.argv;
+        if (result?.run.command !== origin.run.command || result.argv === placed[0]?.argv) return false;
+        // A corrected row takes the place of the old one, whereas a file's result may outlive that file.
+        return origin.manifest?.items[task.index]?.file !== undefined || this.#isReused(job, result);
       },
       isFromLaterRun: async (path) => {
         const { run } = (await this.#ledger.files.producerOf(path)) ?? {};
@@ -148,6 +151,13 @@ export class ResultPlacer {
     const where =
       task.failed && !job.record.isProject ? [msg('results.partialOutput', { task: from, folder: own ?? '' })] : [];
     return { contents: filesOf(entries).map((file) => file.hash), remarks: [...where, ...folder.remarks, ...larger] };
+  }
+
+  async #isReused({ manifest, record }: ResultsJob, { run, task }: PlacedResult): Promise<boolean> {
+    const reused =
+      this.#reused.get(record) ?? lineageSchema.safeParse(await this.#records.readRequest(manifest)).data?.reused ?? [];
+    this.#reused.set(record, reused);
+    return reused.some((each) => each.run === run.id && each.tasks?.includes(task) !== false);
   }
 
   async #sent(job: ResultsJob, index: number): Promise<ReadonlyMap<string, StagedEntry>> {

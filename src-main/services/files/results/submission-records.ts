@@ -6,7 +6,7 @@ import { english, storedText, type Text } from '../../../../shared/language/mess
 import { msg } from '../../../../shared/language/msg.ts';
 import { AttemptNumberMap } from '../../../core/delivery/attempt-map.ts';
 import type { Job } from '../../../core/tasks/job.ts';
-import type { JobSources } from '../../../formats/job-inputs.ts';
+import { splitFileSchema, type JobSources, type SplitFile } from '../../../formats/job-inputs.ts';
 import { submissionRecordSchema, type SubmissionRecord } from '../../../formats/job-records.ts';
 import { lineLogs, records } from '../../../formats/records.ts';
 import { isHash, outputFilesMax, parseStagedEntries, serializeEntries } from '../../../formats/staged-entries.ts';
@@ -77,6 +77,7 @@ interface LiveHistory extends SubmissionRecord {
   readonly appendOffsets: AppendOffsets;
   absent?: AbsentInput | undefined;
   readonly notices: ResultNotices;
+  splits?: SubmissionRecord['splits'];
   existing?: string | undefined;
   readonly existingAtFirst: string | undefined;
   ownsHold?: boolean;
@@ -88,6 +89,7 @@ const ledgerPrefix = 'ledger ';
 const remarkPrefix = 'remark ';
 const publishedPrefix = 'told ';
 const spilledPrefix = 'spilled ';
+const cutPrefix = 'cut ';
 const absentPrefix = 'absent ';
 
 /** One file per submission of this machine, named by its manifest hash: the record, followed by one line per event. */
@@ -198,12 +200,17 @@ export class SubmissionRecords {
     await this.#record(manifest, event, list.length > 0);
   }
 
+  /** Replaces what was known of a file's pieces before its cut had ended. */
+  recordCut(manifest: ContentHash, split: SplitFile): Promise<void> {
+    return this.#record(manifest, cutPrefix + JSON.stringify(split), true);
+  }
+
   recordSpilled(manifest: ContentHash, name: string): Promise<void> {
     return this.#record(manifest, spilledPrefix + name, true);
   }
 
-  recordAppend({ manifest, name }: RecordedAttempt, path: string, offset: number): Promise<void> {
-    return this.#record(manifest, ['append', name, offset, JSON.stringify(path)].join(' '), true);
+  recordAppend(manifest: ContentHash, task: number, path: string, offset: number): Promise<void> {
+    return this.#record(manifest, ['append', task, offset, JSON.stringify(path)].join(' '), true);
   }
 
   recordAbsent(manifest: ContentHash, absent: AbsentInput | null): Promise<void> {
@@ -360,10 +367,14 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
   if (event.startsWith(publishedPrefix))
     for (const name of event.slice(publishedPrefix.length).split(' ')) history.published.add(name);
   if (event.startsWith(spilledPrefix)) history.spilled.add(event.slice(spilledPrefix.length));
-  const [, attempt, offset, path = ''] = /^append (\S+) (\d+) (".*")$/s.exec(event) ?? [];
-  if (attempt !== undefined) history.appendOffsets.add(attempt, String(parseJson(path)), Number(offset));
+  const [, task, offset, path = ''] = /^append (\S+) (\d+) (".*")$/s.exec(event) ?? [];
+  if (task !== undefined) history.appendOffsets.add(Number(task), String(parseJson(path)), Number(offset));
   if (event.startsWith(absentPrefix))
     history.absent = absentInputSchema.safeParse(parseJson(event.slice(absentPrefix.length))).data;
+  const cut = event.startsWith(cutPrefix)
+    ? splitFileSchema.safeParse(parseJson(event.slice(cutPrefix.length))).data
+    : undefined;
+  if (cut !== undefined) history.splits = history.splits?.map((split) => (split.first === cut.first ? cut : split));
   if (event.startsWith(ledgerPrefix)) history.inLedger = event.slice(ledgerPrefix.length);
   if (event === 'held' || event === 'released') history.ownsHold = event === 'held';
   if (event === 'folder-created') history.existing = history.folder;

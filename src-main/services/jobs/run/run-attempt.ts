@@ -3,7 +3,7 @@ import type { AttemptWork } from '../../common/attempt-work.ts';
 import type { AttemptEnd } from './attempt/attempt-context.ts';
 import { broken } from './attempt/attempt-outcomes.ts';
 import { runProcess, type ExecuteContext } from './execute/run-process.ts';
-import { endAfterError, finishAttempt } from './finish/finish-attempt.ts';
+import { endAfterError, endSurplusTask, finishAttempt } from './finish/finish-attempt.ts';
 import type { FinishContext } from './finish/finish-context.ts';
 import type { PrepareContext } from './prepare/prepare-context.ts';
 import { prepareTask } from './prepare/prepare-task.ts';
@@ -32,6 +32,7 @@ export async function runAttempt(
   let times = { startedAt: 0, since: clock.now() };
   try {
     const task = await prepareTask(work, pin, prepare, signal);
+    if (task === 'surplus') return await endSurplusTask(work, hold, finish, signal);
     if ('outcome' in task) return task;
     ({ workspace } = task);
     const exit = await withSlot(resources, (variables) =>

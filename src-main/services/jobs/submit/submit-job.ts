@@ -1,12 +1,9 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../shared/language/message.ts';
-import { msg } from '../../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
 import { outlookWarnings } from '../views/executable-probe.ts';
-import { planFor } from './steps/plan-job.ts';
-import { collectHelperOutput, helperSubmission } from './steps/helper-job.ts';
 import { withListFileRead } from './parse/read-task-list.ts';
 import { checkFirstOnly } from './plan/first-task-only.ts';
 import { warningsShown } from './plan/plan-warnings.ts';
@@ -15,6 +12,8 @@ import type { HelperJobs } from './plan/program-planning.ts';
 import { checkAssigner, type SubmissionPlan } from './plan/submission-plan.ts';
 import { withCurrentList } from './reuse/current-inputs.ts';
 import { withClaimedMessages } from './select/claimed-messages.ts';
+import { collectHelperOutput, helperSubmission } from './steps/helper-job.ts';
+import { planFor } from './steps/plan-job.ts';
 import { prepareJob } from './steps/prepare-job.ts';
 import { proposeJob, type StartedJob } from './steps/propose-job.ts';
 import { secureInputs } from './steps/secure-inputs.ts';
@@ -41,25 +40,17 @@ export async function submitJob(
   const hold = peer.store.hold();
   return withClaimedMessages(peer, asked, options.signal, async (messages) => {
     const request = await openRequest(peer, asked, options, hold);
-    const plan = () => planFor(peer, request.submission, messages, helperJobsOf(peer, request));
-    const first = await submit(peer, request, await plan());
-    if (!first.isWithdrawn) return first.answer;
-    const { answer } = await submit(peer, { ...request, numbered: undefined, scansFirst: true }, await plan());
-    return { ...answer, warnings: [msg('split.startedAgain', { job: first.answer.job }), ...(answer.warnings ?? [])] };
+    return submit(peer, request, await planFor(peer, request.submission, messages, helperJobsOf(peer, request)));
   }).finally(() => hold.release());
 }
 
-/** A job is withdrawn if its pieces were predicted wrongly. */
-async function submit(peer: SubmitDependencies, request: SubmitRequest, plan: SubmissionPlan) {
+async function submit(peer: SubmitDependencies, request: SubmitRequest, plan: SubmissionPlan): Promise<Submitted> {
   const prepared = await prepareJob(peer, request, plan);
   await using split = await splitJob(peer, request, prepared);
   using stored = await storeJob(peer, request, split);
   const started = await proposeJob(peer, request, stored);
   const warnings = await secureInputs(peer, request, stored, started);
-  return {
-    isWithdrawn: warnings === null,
-    answer: await answerFor(peer, request, { ...stored, ...started }, warnings ?? []),
-  };
+  return await answerFor(peer, request, { ...stored, ...started }, warnings);
 }
 
 async function answerFor(
@@ -92,7 +83,7 @@ const helperJobsOf = (peer: SubmitDependencies, { signal, readings, hold }: Subm
       shared: helper.shared,
       items: helper.items,
     });
-    const { answer } = await submit(peer, request, plan);
+    const answer = await submit(peer, request, plan);
     return collectHelperOutput(peer, jobId(answer.job), helper, signal);
   },
 });

@@ -54,6 +54,8 @@ export interface TaskPage {
   readonly failedFirst: boolean;
   /** If set, only the task with this index. */
   readonly index: number | null;
+  /** Leaves out the analysis of the job's speed, and its packages. */
+  readonly isBrief?: boolean;
 }
 
 export interface JobViewDependencies extends WaitReasonDependencies, StatusSources {
@@ -146,8 +148,7 @@ export function jobDetail(
   const view = jobView(peer, job, wait);
   return {
     job: view,
-    ...bottleneckOf(peer, job, view.reason),
-    ...solvedPackages(manifest),
+    ...(page.isBrief !== true && { ...bottleneckOf(peer, job, view.reason), ...solvedPackages(manifest) }),
     argv: [...job.spec.argv],
     env: { ...job.spec.env },
     outputs: [...job.spec.outputs],

@@ -18,7 +18,15 @@ const mediaSchema = z.object({
   streams: z.array(
     z.object({
       ...{ index: z.int(), codec_type: text, codec_name: text, disposition: z.record(z.string(), z.number()) },
-      ...{ width: number, height: number, pix_fmt: text, r_frame_rate: text, sample_rate: text, channels: number },
+      ...{
+        width: number,
+        height: number,
+        pix_fmt: text,
+        r_frame_rate: text,
+        avg_frame_rate: text,
+        sample_rate: text,
+        channels: number,
+      },
       ...{ start_time: text, codec_tag_string: text, field_order: text, duration: text, nb_frames: text, tags },
       side_data_list: z.optional(z.array(z.object({ rotation: number, side_data_type: text, type: text }))),
     }),
@@ -88,23 +96,54 @@ export interface Scan {
   readonly errors: string;
 }
 
-/** Reads the packets of the main stream, in decoding order: all, or those in ffprobe's `intervals`. */
-export async function scanPackets(path: string, { run }: FormatContext, intervals?: readonly string[]): Promise<Scan> {
+/** Reads the packets of the main stream, in decoding order. */
+export async function scanPackets(path: string, { run }: FormatContext): Promise<Scan> {
   let errors = '';
   const entries = ['-show_entries', 'packet=pts_time,duration_time,size,flags:format=nb_streams'];
-  if (intervals !== undefined) entries.push('-read_intervals', intervals.join());
-  const listing = await run(
-    [...ffprobe, '-of', 'csv=p=0', '-select_streams', mainStream(path), ...entries, path],
-    (log) => void (errors = log),
-  );
-  const packets = [...listing.matchAll(/^([^,\n]+),([^,\n]+),(\d+),(\w+)/gm)].map(
-    ([, seconds, duration, bytes, flags = '']) => ({
-      ...{ seconds: Number(seconds), duration: Number(duration) || 0, bytes: Number(bytes) },
-      ...{ isKey: flags.includes('K'), isHidden: isVideo(path) && flags.includes('D') },
-    }),
+  const listing = await run([...ffprobe, '-of', 'csv=p=0', '-select_streams', mainStream(path), ...entries, path], {
+    onLog: (log) => void (errors = log),
+  });
+  const packets = [...listing.matchAll(/^([^,\n]+),([^,\n]+),(\d+),(\w+)/gm)].map((fields) =>
+    toPacket(path, fields.slice(1)),
   );
   return { packets, errors, streamCount: Number(listing.slice(-20).trim().split('\n').at(-1)) };
 }
+
+/** Of all streams together. Encoders write a key frame at least every 250 frames. */
+const sampledPackets = 1_200;
+
+const sampleSchema = z.object({
+  packets: z._default(
+    z.array(z.object({ stream_index: z.int(), pts_time: text, duration_time: text, size: text, flags: z.string() })),
+    [],
+  ),
+});
+
+/** Like `probeMedia`, and reads the picture's first packets too. */
+export async function probeStart(
+  path: string,
+  { run }: FormatContext,
+): Promise<{ readonly media: Media; readonly sample: readonly Packet[] }> {
+  const entries = ['-show_entries', 'packet=stream_index,pts_time,duration_time,size,flags'];
+  const json: unknown = JSON.parse(
+    await run(probeCommand(path).toSpliced(-1, 0, ...entries, '-read_intervals', `%+#${sampledPackets}`)),
+  );
+  const media = mediaSchema.parse(json);
+  const picture = media.streams.find(isPicture)?.index;
+  const sample = sampleSchema
+    .parse(json)
+    .packets.filter((packet) => packet.stream_index === picture)
+    .map((packet) => toPacket(path, [packet.pts_time, packet.duration_time, packet.size, packet.flags]));
+  return { media, sample };
+}
+
+const toPacket = (path: string, [seconds, duration, bytes, flags = '']: readonly (string | undefined)[]): Packet => ({
+  seconds: Number(seconds),
+  duration: Number(duration) || 0,
+  bytes: Number(bytes),
+  isKey: flags.includes('K'),
+  isHidden: isVideo(path) && flags.includes('D'),
+});
 
 /** When the first packet is shown, and when the last one ends. */
 export const spanOf = (

@@ -3,12 +3,14 @@ import { saveStateMs } from '../../../../../shared/domain/task.ts';
 import { english } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import { filesOf } from '../../../../formats/staged-entries.ts';
 import { removeFile } from '../../../../os/single-files.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { ProcessExit, ProcessRequest } from '../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
 import { succeeds } from '../../../common/succeeds.ts';
+import { probedFor } from '../../../files/pieces/file-format.ts';
 import { claimStrayFiles, recordDroppedOutput } from '../../../files/task-folders/attempt-folder.ts';
 import { moveStdoutTo } from '../../../files/task-folders/paths-inside.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
@@ -80,8 +82,11 @@ export async function runProcess(
     yields: work.submitter !== context.self || (work.taskCount > 1 && (spec.files?.ownBytes ?? 0) > 0),
   };
   const request = (await workspace?.enter(files, plain, hold, stop)) ?? plain;
-  return runVerified({ spec, item, request, launcher, programs: context.programs, signal: stop }, (command) =>
-    supervise(work, task, { ...request, argv: command }, context, { signal, stop }),
+  const isWhole = filesOf(files.own).some((file) => file.isWhole);
+  const probed = isWhole ? undefined : probedFor(task.manifest, work.key.index);
+  return runVerified(
+    { spec, item, isWhole, probed, request, launcher, programs: context.programs, signal: stop },
+    (command) => supervise(work, task, { ...request, argv: command }, context, { signal, stop }),
   );
 }
 

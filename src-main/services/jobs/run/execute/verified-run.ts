@@ -42,7 +42,9 @@ class ProcessEnded extends Error {
   }
 }
 
-interface VerifiedTask {
+interface VerifiedTask extends Pick<Conversion, 'probed'> {
+  /** It has the whole file, although it is marked as a piece. */
+  readonly isWhole?: boolean;
   readonly spec: JobSpec;
   readonly item: TaskItem;
   readonly request: ProcessRequest;
@@ -71,7 +73,8 @@ export async function runVerified(
   const conversion: Conversion = {
     source: `./${item.file}`,
     result: `./${posix.normalize(expandPlaceholders(output, item))}`,
-    isPiece: unit === 'piece',
+    isPiece: unit === 'piece' && task.isWhole !== true,
+    probed: task.probed,
     locate: (path) => locate(request.cwd, path),
     probe: (argv) => probe(task, argv),
     versionOf: launcher.versionOf,

@@ -90,3 +90,15 @@ const unreadableInput = ({ key }: AttemptWork, { isTemporary, failure }: Unreada
   isTemporary
     ? { outcome: { type: 'returned', reason: english(failure.message).slice(0, reasonCharsMax) }, outputs: null }
     : broken(msg('run.inputUnreadable', { reason: failure.message, job: key.job }), false);
+
+/** Succeeds without running the command. The submitter joins a file once each of its tasks has sent a list of results. */
+export async function endSurplusTask(
+  work: AttemptWork,
+  hold: BlobPin,
+  context: FinishContext,
+  signal: AbortSignal,
+): Promise<AttemptEnd> {
+  context.progressed('uploading');
+  const outputs = await context.uploader.deliver(work, { entries: [], remarks: [] }, hold, signal);
+  return { outcome: { type: 'exited', exitCode: 0 }, outputs, isQuiet: true };
+}

@@ -31,18 +31,19 @@ export interface PreparedTask {
   complete<Value>(run: (launcher: Launcher) => Promise<Value>): Promise<Value | AttemptEnd>;
 }
 
-/** Fetches a task's inputs and installs its packages. `pin` keeps the inputs in the store. */
+/** Fetches a task's inputs and installs its packages. `pin` keeps the inputs in the store. A task is surplus if the cut of its file has left no piece for it. */
 export async function prepareTask(
   work: AttemptWork,
   pin: BlobPin,
   context: PrepareContext,
   signal: AbortSignal,
-): Promise<PreparedTask | AttemptEnd> {
+): Promise<PreparedTask | AttemptEnd | 'surplus'> {
   context.setActivity('fetching');
   const manifest = await context.fetcher.manifest(signal);
   const item = taskItemAt(manifest, work.key.index);
   if (item === undefined) return broken(msg('run.noSuchElement', { index: work.key.index }), false);
   const own = item.unread === undefined ? item.inputs : await context.fetcher.inputList(manifest, signal);
+  if (own.length < item.inputs.length + (item.unread?.length ?? 0)) return 'surplus';
   // If a file that is read in place has changed or gone meanwhile, the submitter says so, and this machine is not to blame.
   const blameSource = async (error: unknown): Promise<never> => {
     if (!signal.aborted) await context.fetcher.checkSources(manifest, signal);

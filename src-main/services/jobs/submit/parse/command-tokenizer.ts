@@ -16,7 +16,7 @@ type Shell = 'posix' | 'windows';
 const operators = String.raw`#.*|(?<output>[\d&*]?>[>|&]?)|(?<text><<[<-]?)|(?<input>\d?<)|(?<separator>[;&|()\x60\n])`;
 const tokens = {
   posix: new RegExp(
-    String.raw`${operators}|(?<word>(?:'[^']*'|"(?:\\[^]|[^"\\])*"|\\[^]|\{\w[\w ]*\}|[^\s;&|()<>\x60'"\\])+)`,
+    String.raw`${operators}|(?<word>(?:'[^']*'|"(?:\\[^]|[^"\\])*"|\\[^]|\$\([^()]*\)|\x60[^\x60]*\x60|\{\w[\w ]*\}|[^\s;&|()<>\x60'"\\])+)`,
     'g',
   ),
   windows: new RegExp(String.raw`${operators}|(?<word>(?:'[^']*'|"[^"]*"|\{\w[\w ]*\}|[^\s;&|()<>\x60"])+)`, 'g'),
@@ -81,7 +81,8 @@ export function tokenizeScript(script: string, shell: Shell): readonly CommandWo
       const isProgram = !hasProgram && previous['input'] === undefined && !beforeProgram.test(word);
       const isGlob = /[*?]/.test(word.replace(quoted[shell], ''));
       command.push({ text, role: isProgram ? 'program' : isGlob ? 'glob' : 'argument' });
-      for (const [, inner = ''] of word.matchAll(/\$\(([^()]*)\)/g)) found.push(...tokenizeScript(inner, shell));
+      for (const [, inner, older = ''] of word.matchAll(/\$\(([^()]*)\)|`([^`]*)`/g))
+        found.push(...tokenizeScript(inner ?? older, shell));
     }
     previous = groups;
   }

@@ -3,6 +3,7 @@ import { isSameText } from '../../../../../shared/language/message.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isSameFile } from '../../../files/manifests/compare-files.ts';
+import type { PlannedItem } from '../../../programs/planning.ts';
 import { sentRemark } from '../select/files-named-in-command.ts';
 import { filesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
@@ -69,3 +70,10 @@ async function isUnchanged(
     isSameFile(now.absolute, before, store)
   );
 }
+
+/** A piece has the path of the file that it was cut from, and is also the task's standard input if it has one. */
+export const bytesOfItem = (item: PlannedItem): number =>
+  Math.max(
+    item.input?.bytes ?? 0,
+    filesOfItem(item).reduce((sum, file) => sum + (file.stored ?? file.piece ?? file.awaited ?? file).bytes, 0),
+  );

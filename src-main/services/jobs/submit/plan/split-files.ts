@@ -1,26 +1,28 @@
 import { posix } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { toFailure, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
-import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
 import { parsePieceSize } from '../../../../../shared/domain/piece-size.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
+import { placesOf, planPieces, type PlannedMachine, type PlannedShare } from '../../../../core/tasks/piece-plan.ts';
 import type { PlannedPiece, SplitFile } from '../../../../formats/job-inputs.ts';
-import { stillBeingWrittenWarning } from '../../../../os/wait-for-writers.ts';
-import type { BlobPin, ContentStore, StoredFile } from '../../../../ports/content-store.ts';
+import type { BlobPin, ContentStore, StagingOptions, StoredFile } from '../../../../ports/content-store.ts';
 import { expandPlaceholders, placeholdersIn } from '../../../common/placeholders.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
-import { uncut } from '../../../files/pieces/file-format.ts';
-import { cutOneVersion } from '../../../files/pieces/one-version.ts';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { FileCut } from '../../../files/pieces/file-cut.ts';
+import { splitFileOf, type CutRequest } from '../../../files/pieces/file-format.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { asStdinFile } from '../../inputs/task-stdin.ts';
+import { asStdinFile, stdinStagingPath } from '../../inputs/task-stdin.ts';
 import { tokenizeCommand } from '../parse/command-tokenizer.ts';
+import { bytesOfItem } from './planned-files.ts';
 import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 /** More pieces than slots let fast machines take more of them, and lose less when a machine goes. */
 const piecesPerSlot = 3;
+/** A smaller file is cut in a moment, and then has exactly one task for each piece. */
+const earlyBytesMin = 8 * 1_024 ** 2;
 const noHeader = /[ ,]*no-header$/;
 
 /** Throws `bad-input` if a submission cannot be split as it asks. */
@@ -43,12 +45,28 @@ export interface SplitDependencies {
 export interface SplitOptions {
   readonly split: string;
   /** The machines that can run the job now. */
-  readonly workers: readonly Worker[];
+  readonly machines: readonly PlannedMachine[];
   readonly isInPlace: boolean;
-  /** Plans the pieces from samples. If that is not possible, the plan stays as it is. */
-  readonly isPrediction?: boolean;
+  /** Whether tasks may start during the cut, although their results may then be discarded. */
+  readonly mayStartEarly: boolean;
+  /** Whether the scheduler would heed planned places. */
+  readonly mayPlan: boolean;
   readonly hold: BlobPin;
   readonly signal: AbortSignal;
+}
+
+/** A file that is still being cut when its job is submitted. */
+export interface OpenCut {
+  readonly cut: FileCut;
+  readonly file: SelectedFile;
+  readonly split: SplitFile;
+}
+
+export interface SplitPlan {
+  readonly plan: SubmissionPlan;
+  readonly open: readonly OpenCut[];
+  /** What the cuts have to say. It grows until they have ended. */
+  readonly remarks: readonly Text[];
 }
 
 /**
@@ -56,79 +74,108 @@ export interface SplitOptions {
  * are. Throws a FailureError.
  */
 export async function withPieces(
-  { pieces: cutter, store }: SplitDependencies,
+  { pieces, store }: SplitDependencies,
   plan: SubmissionPlan,
-  { split, workers, isInPlace, isPrediction = false, ...operation }: SplitOptions,
-): Promise<SubmissionPlan> {
+  { split, machines, isInPlace, mayStartEarly, mayPlan, ...operation }: SplitOptions,
+): Promise<SplitPlan> {
   const isAuto = split === 'auto';
-  const slots = workers.reduce((sum, worker) => sum + worker.slots, 0);
-  const isWorthIt = plan.spec.outputs.some((output) => cutter.isWorthSplitting(output) || output.endsWith('{ext}'));
-  if (isAuto && (workers.length < 2 || plan.taskCount >= slots || !isWorthIt || plan.spec.handOn !== undefined))
-    return plan;
-  const size = isAuto
-    ? ({ unit: 'parts', amount: (piecesPerSlot * slots) / plan.taskCount } as const)
-    : parsePieceSize(split.replace(noHeader, ''));
+  const slots = machines.reduce((sum, machine) => sum + machine.slots, 0);
+  const isWorthIt = plan.spec.outputs.some((output) => pieces.isWorthSplitting(output) || output.endsWith('{ext}'));
+  if (isAuto && (machines.length < 2 || plan.taskCount >= slots || !isWorthIt || plan.spec.handOn !== undefined))
+    return { plan, open: [], remarks: [] };
   const readsStdin =
     !isAuto && !placeholdersIn(plan.spec.argv).some((name) => ['file', 'name', 'ext', '/'].includes(name));
-  const [items, splits, remarks] = [new Array<PlannedItem>(), new Array<SplitFile>(), [...plan.remarks]];
-  const words = tokenizeCommand(plan.spec.argv);
-  const remark = (text: Text): void => void remarks.push(text);
+  const [items, splits, open, remarks] = [
+    new Array<PlannedItem>(),
+    new Array<SplitFile>(),
+    new Array<OpenCut>(),
+    new Array<Text>(),
+  ];
+  let planned: readonly PlannedShare[] = [];
+  const shares = (least: number): number[] => (planned = planPieces(machines, least)).map(({ share }) => share);
   for (const item of plan.items) {
     const { file } = item;
     if (
       file === null ||
       file.stored !== undefined ||
       item.more !== undefined ||
-      (isAuto && !cutter.isWorthSplitting(file.path))
+      (isAuto && !pieces.isWorthSplitting(file.path))
     ) {
       items.push(item);
       continue;
     }
-    const values = valuesOfItem(item);
-    const results = plan.spec.outputs.map((output) => expandPlaceholders(output, values));
-    const command = words.map(({ text }) => expandPlaceholders(text, values));
-    const request = { size, results, command, isInPlace, hasHeader: !noHeader.test(split) };
-    const cutting = isPrediction
-      ? cutter.predict(file, request, { ...operation, remark })
-      : cutOneVersion(file, () => cutter.cut(file, request, { ...operation, remark }), store, {
-          ...operation,
-          onUnstableFile: (path) => remark(stillBeingWrittenWarning(path)),
-        });
-    const { pieces, whyWhole, ...details } = await cutting.catch((error: unknown) => {
-      if (!isAuto || operation.signal.aborted) throw error;
-      return uncut(toFailure(error).message);
+    // The last file decides how the job ends.
+    const size: CutRequest['size'] = isAuto
+      ? {
+          unit: 'parts',
+          amount: (piecesPerSlot * slots) / plan.taskCount,
+          shares: mayPlan && item === plan.items.at(-1) ? shares : undefined,
+        }
+      : parsePieceSize(split.replace(noHeader, ''));
+    const isEarly = mayStartEarly && !isInPlace && file.bytes >= earlyBytesMin;
+    const request = { size, slots, isInPlace, hasHeader: !noHeader.test(split), ...commandFor(plan, item) };
+    const cut = new FileCut(file, request, {
+      ...{ pieces, store, ...operation, isOptional: isAuto },
+      remark: (text) => void remarks.push(text),
+      turn: isEarly ? Promise.allSettled([open.at(-1)?.cut.result]) : undefined,
     });
-    if (isPrediction && pieces.length === 0) return plan;
-    if (whyWhole !== undefined) remark(msg('split.usedWhole', { name: readableName(file.path), reason: whyWhole }));
     const { absolute, bytes, modifiedMs } = file;
-    if (pieces.length > 0)
-      splits.push({
-        first: items.length,
-        count: pieces.length,
-        source: { absolute, bytes, modifiedMs },
-        isInPlace,
-        ...details,
-      });
-    const whole = async (): Promise<readonly (StoredFile | PlannedPiece)[]> =>
-      isInPlace
-        ? [{ type: 'range', bytes, headerBytes: 0, start: 0, end: bytes }]
-        : unwrapResult(await store.stage([file], operation));
-    for (const piece of pieces.length > 0 ? pieces : await whole())
-      items.push(
-        'hash' in piece
-          ? { ...item, file: { ...file, stored: piece }, ...(readsStdin && { input: asStdinFile(piece) }) }
-          : { ...item, file: { ...file, piece: { ...piece, isStdin: readsStdin } } },
-      );
+    const common = { first: items.length, source: { absolute, bytes, modifiedMs }, isInPlace };
+    const outline = await cut.outline;
+    if (outline === null) {
+      const { pieces: made, ...details } = await cut.result;
+      if (made.length > 0) splits.push({ ...common, count: made.length, ...details });
+      for (const piece of made.length > 0 ? made : await asOnePiece(file, isInPlace ? null : store, operation))
+        items.push(withPiece({ ...item, file }, piece, readsStdin));
+    } else {
+      const { sizes, ...details } = outline;
+      const record = { ...common, count: sizes.length, ...details, isBeingCut: true };
+      const path = readsStdin ? stdinStagingPath : file.path;
+      splits.push(record);
+      open.push({ cut, file: readsStdin ? { ...file, path, mode: 0o600 } : file, split: record });
+      for (const expected of sizes) items.push({ ...item, file: { ...file, awaited: { path, bytes: expected } } });
+    }
   }
+  const { first = items.length } = splitFileOf(splits, items.length - 1) ?? {};
+  const places = placesOf(planned, items.slice(first).map(bytesOfItem), first);
+  const stdin = readsStdin ? 'file' : plan.stdin;
+  const changes = { items, splits, stdin, shared: withOutputFolders(plan), taskCount: items.length } as const;
+  return { plan: { ...plan, ...changes, ...(places.length + open.length > 0 && { places }) }, open, remarks };
+}
+
+function commandFor({ spec }: SubmissionPlan, item: PlannedItem): Pick<CutRequest, 'results' | 'command'> {
+  const expand = (text: string): string => expandPlaceholders(text, valuesOfItem(item));
+  return { results: spec.outputs.map(expand), command: tokenizeCommand(spec.argv).map(({ text }) => expand(text)) };
+}
+
+/** Without a store, the file is read in place. */
+const asOnePiece = async (
+  file: SelectedFile,
+  store: ContentStore | null,
+  options: StagingOptions,
+): Promise<readonly (StoredFile | PlannedPiece)[]> =>
+  store === null
+    ? [{ type: 'range', bytes: file.bytes, headerBytes: 0, start: 0, end: file.bytes }]
+    : unwrapResult(await store.stage([file], options));
+
+const withPiece = (
+  item: PlannedItem & { readonly file: SelectedFile },
+  piece: StoredFile | PlannedPiece,
+  isStdin: boolean,
+): PlannedItem =>
+  'hash' in piece
+    ? { ...item, file: { ...item.file, stored: piece }, ...(isStdin && { input: asStdinFile(piece) }) }
+    : { ...item, file: { ...item.file, piece: { ...piece, isStdin } } };
+
+function withOutputFolders(plan: SubmissionPlan): SubmissionPlan['shared'] {
   // With `skein split --to new/a.pdf`, the command does not know that its result is in a folder.
   const folders = new Set(
     plan.spec.outputs
       .map((output) => posix.dirname(output))
       .filter((path) => !/^\.$|[{*?[]/.test(path) && !plan.shared.some((entry) => entry.path === path)),
   );
-  const shared = [
+  return [
     ...plan.shared,
     ...[...folders].map((path) => ({ type: 'folder', path, mode: 0o755, modifiedMs: null }) as const),
   ];
-  return { ...plan, shared, items, splits, remarks, taskCount: items.length, stdin: readsStdin ? 'file' : plan.stdin };
 }

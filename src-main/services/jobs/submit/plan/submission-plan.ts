@@ -11,6 +11,7 @@ import type {
   CompactElementList,
   JobManifest,
   JobSpec,
+  PlannedPlace,
   StagedFolder,
   WorkspaceDetails,
 } from '../../../../../shared/domain/task.ts';
@@ -37,6 +38,7 @@ import { habitWarnings } from '../parse/habit-warnings.ts';
 import { parsePlacementConstraints } from '../parse/placement-constraints.ts';
 import { hasSpacesAround, spacesRemark } from '../parse/row-warnings.ts';
 import { readTable, type ParsedTable } from '../parse/table-parser.ts';
+import { unreturnedAppends } from '../select/append-targets.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
 import { findNamedFiles, noNamedFiles } from '../select/files-named-in-command.ts';
 import { handedFiles } from '../select/handed-files.ts';
@@ -78,6 +80,7 @@ export interface SubmissionPlan extends TaskPlan {
   readonly appended?: AppendedFiles | undefined;
   /** The folders that all tasks write into. Those that no input brings along are sent empty. */
   readonly folders?: readonly StagedFolder[];
+  readonly places?: readonly PlannedPlace[] | undefined;
   readonly splits?: readonly SplitFile[];
   /** The up-to-date tasks that `newOnly` left out. */
   readonly reused?: ReusedTasks;
@@ -166,13 +169,16 @@ export async function planSubmission(
   if (others.length > 0) checkPathConflicts(files);
   // A gathered result may share its path with another input, which it then replaces.
   checkPathConflicts(results);
+  let sentPaths: ReadonlySet<string> | undefined;
+  const isSent = (path: string): boolean => (sentPaths ??= new Set(files.map((file) => file.path))).has(path);
+  const appended = written.appended.record(isSent);
   const spec = specOf(submission, template, memberNamed, claimedMessages);
   if (long !== undefined) checkLong(submission, spec, long);
   return {
     spec,
     long,
     taskCount,
-    appended: written.appended.record,
+    appended,
     folders: written.shared.folders,
     inputBytes: [...files, ...results, ...items.flatMap(({ input }) => input ?? [])].reduce(
       (sum, { bytes }) => sum + bytes,
@@ -191,7 +197,8 @@ export async function planSubmission(
       ...(gitignore?.warnings ?? []),
       ...template.remarks,
       ...named.remarks,
-      ...written.appended.remarks((path) => namedFiles.has(path) || requested.some((entry) => entry.path === path)),
+      ...written.appended.remarks(isSent),
+      ...(submission.project ? [] : unreturnedAppends(appended, template.outputs)),
       ...shared.remarks,
       ...remarks,
       ...unused,

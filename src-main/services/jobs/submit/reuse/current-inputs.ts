@@ -16,7 +16,7 @@ import { withUniqueNames } from '../plan/unique-names.ts';
 import { literalOutputs } from '../record/expected-outputs.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
 import { findSuperseded, ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
-import { withheldRemark } from './exclude-earlier-results.ts';
+import { isUpdatedInPlace, withheldRemark } from './exclude-earlier-results.ts';
 import { gatheredFiles } from './gather-results.ts';
 import { UpstreamOverlay, type SelectedBy } from './upstream-overlay.ts';
 import { findUpstreamSteps, type UpstreamStep } from './upstream-steps.ts';
@@ -73,7 +73,10 @@ export async function withCurrentInputs(
     const resolved = overlay.resolve(file, selectedBy);
     if (typeof resolved === 'object') return [resolved];
     if (resolved === 'duplicate') return [];
-    const isOwn = selectedBy !== 'path' && ownResults.find(file) !== undefined && (isElement || !isStateFile(file));
+    const isOwn =
+      selectedBy !== 'path' &&
+      ownResults.find(file) !== undefined &&
+      (isElement || !(isStateFile(file) || isUpdatedInPlace(plan, file.path)));
     const isSetAside = superseded.has(file) && (isElement ? selectedBy !== 'path' : selectedBy === 'match');
     if (resolved === undefined && !isOwn && !isSetAside) return [file];
     if (!plan.namedPaths.has(file.path)) skipped.add(file.path);

@@ -18,7 +18,7 @@ export async function withoutEarlierResults(peer: ResultsPeer, plan: SubmissionP
   const named = filesOfPlan({ ...plan, shared: plan.shared.filter(({ path }) => plan.namedPaths.has(path)) });
   const earlier = await ResultIndex.of(peer, named, ({ command }) => command === identityOf(plan.spec).command);
   const resultOf = (entry: SelectedEntry) =>
-    entry.type === 'file' && plan.namedPaths.has(entry.path) && appendRuleFor(plan.appended, entry.path) !== 'merged'
+    entry.type === 'file' && plan.namedPaths.has(entry.path) && !isUpdatedInPlace(plan, entry.path)
       ? earlier.find(entry)
       : undefined;
 
@@ -47,3 +47,7 @@ export const withheldRemark = (names: readonly string[]): readonly Text[] =>
 
 const repeatedRemark = (names: readonly string[]): readonly Text[] =>
   names.length === 0 ? [] : [msg('submit.earlierResultsGetTasks', { names: formatNameList(names) })];
+
+/** Whether the next run builds on this result, and so must get it. */
+export const isUpdatedInPlace = ({ appended }: SubmissionPlan, path: string): boolean =>
+  appendRuleFor(appended, path) === 'merged' || /\.(db|sqlite3?|duckdb)$/i.test(path);

@@ -1,14 +1,16 @@
 import { basename, posix } from 'node:path';
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { sortedNaturally } from '../../../files/paths/natural-order.ts';
 import type { TaskResult } from '../../../files/ledger/runs.ts';
+import { sortedNaturally } from '../../../files/paths/natural-order.ts';
+import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
+import { withoutRenameSuffix } from '../record/result-index.ts';
 import { requireFetched, type UpstreamStep } from './upstream-steps.ts';
 
 /**
@@ -74,4 +76,18 @@ export function refuseGone({ entry, run }: TaskResult): never {
 
 function refuse(message: Text, hint: Text): never {
   throw new FailureError(fail('precondition-failed', message, hint).failure);
+}
+
+/** The files for `{results}`: without the logs that the steps have appended to, unless there are no others. */
+export async function withoutSharedLogs(
+  peer: ResultsPeer,
+  upstream: readonly UpstreamStep[],
+  files: readonly SelectedFile[],
+): Promise<readonly SelectedFile[]> {
+  const jobs = upstream.flatMap(({ job }) => peer.replica.state().tasks.job(jobId(job ?? 0)) ?? []);
+  const records = await Promise.all(jobs.map(({ manifest }) => peer.submissions.read(manifest)));
+  const isLog = (path: string): boolean =>
+    path.endsWith('.log') && records.some((record) => appendRuleFor(record?.appended, path) !== null);
+  const others = files.filter(({ path }) => !isLog(withoutRenameSuffix(path)));
+  return others.length > 0 ? others : files;
 }

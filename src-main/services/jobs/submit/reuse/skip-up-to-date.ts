@@ -13,7 +13,14 @@ import type { Run } from '../../../../formats/ledger.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { elementKeys, type DoneTask, type ElementKey, type Work } from '../../../files/ledger/done-tasks.ts';
-import { identityOf, isUnmodifiedResult, runIdOf, targetOf, type TaskResult } from '../../../files/ledger/runs.ts';
+import {
+  hashOfArgv,
+  identityOf,
+  isUnmodifiedResult,
+  runIdOf,
+  targetOf,
+  type TaskResult,
+} from '../../../files/ledger/runs.ts';
 import { selectFromLongList, taskItemAt } from '../../../files/manifests/long-list.ts';
 import { statEach } from '../../../files/paths/existence.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
@@ -93,6 +100,7 @@ class UpToDateCheck {
   readonly #peer: ResultsPeer;
   readonly #plan: SubmissionPlan;
   readonly #work: Work;
+  #commands: ReadonlySet<string> | undefined;
   readonly #reused = new Map<string, { readonly run: Run; readonly tasks: Set<number> }>();
   readonly #isSharedSame = new Map<string | undefined, Promise<boolean>>();
 
@@ -168,7 +176,10 @@ class UpToDateCheck {
       if (!planned?.file || !hasSameSizeAndTime(source, planned.file)) return false;
     } else if (planned !== undefined && !(await this.#isSame(filesOfItem(planned), inputs, run))) return false;
     if (typeof results === 'string') return results !== 'unknown';
-    for (const entry of filesOf(results)) if (!(await this.#isStillThere({ run, task: index, entry }))) return false;
+    // A log may have been rotated.
+    const own = filesOf(results).filter(({ path }) => appendRuleFor(this.#plan.appended, path) === null);
+    for (const entry of own.length > 0 ? own : filesOf(results))
+      if (!(await this.#isStillThere({ run, task: index, entry }))) return false;
     return true;
   }
 
@@ -179,7 +190,8 @@ class UpToDateCheck {
   async #isSame(selected: readonly SelectedEntry[], sent: readonly StagedEntry[], run: Run): Promise<boolean> {
     const peer = this.#peer;
     for await (const { path, now } of differences(selected, sent, peer.store, run.submittedAt)) {
-      if (appendRuleFor(this.#plan.appended, path) === 'merged') continue;
+      const { appended } = this.#plan;
+      if (appendRuleFor(appended, path) === 'merged' && appended?.read.includes(path) === false) continue;
       const file = now ?? (await this.#fileAt(path));
       if (file?.type !== 'file') return false;
       if (!(await ResultIndex.of(peer, [file], ({ command }) => command === this.#work.command)).has(file))
@@ -194,12 +206,23 @@ class UpToDateCheck {
     if (file === null) return false;
     if (file.absolute === targetOf(result) && isUnmodifiedResult(result, file)) return true;
     const occupant = await this.#fileAt(result.entry.path);
-    if (occupant === null) return false;
+    if (occupant === null || (await this.#isOfRemovedRow(occupant, result))) return false;
     const others = await ResultIndex.of(this.#peer, [occupant], ({ command }) => command !== this.#work.command);
     // If this task was sent a file of that name, and that one is unchanged, the other job did not just update the result.
     const own = await ResultIndex.of(this.#peer, [occupant], ({ id }) => id === result.run.id);
     if (own.wasInput(occupant) && others.has(occupant)) return file.absolute !== occupant.absolute;
     return (others.find(occupant)?.run.submittedAt ?? -Infinity) < result.run.submittedAt;
+  }
+
+  /** Whether a later run made the file for a row or line that is no longer listed, as when an edit has been undone. */
+  async #isOfRemovedRow(file: SelectedFile, { run }: TaskResult): Promise<boolean> {
+    const { items, spec } = this.#plan;
+    if (items[0]?.file !== null) return false;
+    const isLater = ({ command, submittedAt }: Run): boolean =>
+      command === run.command && submittedAt > run.submittedAt;
+    const argv = (await ResultIndex.of(this.#peer, [file], isLater)).find(file)?.argv;
+    this.#commands ??= new Set(items.map((item) => hashOfArgv(spec, valuesOfItem(item))));
+    return argv !== undefined && !this.#commands.has(argv);
   }
 
   async #fileAt(name: string): Promise<SelectedFile | null> {

@@ -91,6 +91,7 @@ export async function findWrittenFiles(job: Job, options: InputOptions): Promise
 const mapPaths = (paths: WrittenPaths, change: (some: readonly string[]) => readonly string[]): WrittenPaths => ({
   appended: change(paths.appended),
   initialised: change(paths.initialised),
+  replaced: change(paths.replaced),
   destinations: change(paths.destinations),
   read: change(paths.read),
   created: change(paths.created),
@@ -108,11 +109,17 @@ async function wordsOfScripts(
   for (const { text, role } of words) {
     if (role === 'program') program = text;
     const isRun = role === 'program' ? text.includes('/') : role === 'argument' && isPosixShell(program);
-    const file = isRun ? await paths.find(inProject(text), undefined, true) : null;
+    const isMake = role === 'program' && text === 'make';
+    const file = isRun || isMake ? await paths.find(inProject(isMake ? 'Makefile' : text), undefined, true) : null;
     if (file === null || 'reason' in file || file.bytes > scriptBytesMax) continue;
     // A file that cannot be read is reported when it is sent.
     const script = await readFile(toFsPath(file.absolute), 'utf8').catch(() => '');
-    if (/^#!.*\b(ba|da|k|z)?sh\b/.test(script) || file.path.endsWith('.sh'))
+    // Make would take any other file that it is sent for a target that is up to date.
+    if (isMake)
+      scripts.push(
+        tokenizeScript(script, 'posix').filter((word) => word.role === 'appended' && word.text.endsWith('.log')),
+      );
+    else if (/^#!.*\b(ba|da|k|z)?sh\b/.test(script) || file.path.endsWith('.sh'))
       scripts.push(tokenizeScript(script, 'posix'));
   }
   return scripts.flat();

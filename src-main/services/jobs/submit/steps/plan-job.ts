@@ -35,7 +35,7 @@ import { needsFolderPerTask } from '../plan/task-values.ts';
 import { withWorkspace, type WorkspacePlanDependencies } from '../plan/workspace-plan.ts';
 import { withCurrentInputs } from '../reuse/current-inputs.ts';
 import { withoutEarlierResults } from '../reuse/exclude-earlier-results.ts';
-import { gatheredFiles } from '../reuse/gather-results.ts';
+import { gatheredFiles, withoutSharedLogs } from '../reuse/gather-results.ts';
 import { withJobDependencies } from '../reuse/job-dependencies.ts';
 import { skipUpToDateTasks, type UpToDateDependencies } from '../reuse/skip-up-to-date.ts';
 import { withStableNames } from '../reuse/stable-names.ts';
@@ -79,7 +79,10 @@ async function resolveSubmission(peer: SubmissionPlanDependencies, asked: Checke
   checkWebhook(local);
   const upstream = await findUpstreamSteps(peer, local);
   const gathered = [...(await gatheredFiles(peer, upstream)), ...handedFiles(local.workflow?.gathered)];
-  const argv = gathered.length === 0 ? local.argv : expandResultsPlaceholder(local, gathered);
+  const argv =
+    gathered.length === 0
+      ? local.argv
+      : expandResultsPlaceholder(local, await withoutSharedLogs(peer, upstream, gathered));
   const submission = withDefaultPolicy(peer, expandOnAll(peer, { ...local, argv }));
   const packages = await readPackageRequest(submission.with ?? [], asked.cwd);
   if (packages !== null || submission.download === true)

@@ -1,16 +1,17 @@
-import { level35 } from '../../../../core/levels/feature-levels.ts';
+import { upcomingLevel } from '../../../../core/levels/feature-levels.ts';
+import { relativeSpeeds } from '../../../../core/tasks/cost-model.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import { withOneEncoder } from '../check/job-environment.ts';
-import { withEarlyPieces, type SplitPlan } from '../plan/early-pieces.ts';
 import { forPieces } from '../plan/piece-command.ts';
+import { withPieces, type SplitPlan } from '../plan/split-files.ts';
 import { needsFolderPerTask } from '../plan/task-values.ts';
 import { withVerification } from '../plan/verification.ts';
 import type { PreparedJob } from './prepare-job.ts';
 import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
 
-/** A job with its final tasks. */
-export type SplitJob = PreparedJob & SplitPlan;
+/** A job with its final tasks. Disposing of it stops the cuts that are still open. */
+export type SplitJob = PreparedJob & SplitPlan & AsyncDisposable;
 
 /** Cuts large files into pieces if the submission asks for that, and marks the tasks for their workers. */
 export async function splitJob(peer: SubmitDependencies, request: SubmitRequest, job: PreparedJob): Promise<SplitJob> {
@@ -18,34 +19,53 @@ export async function splitJob(peer: SubmitDependencies, request: SubmitRequest,
   // The results of damaged pieces are too short to be joined.
   const allowsDamage = verify === true && allowDamaged === true;
   await using untilReturned = new AsyncDisposableStack();
-  const cut = split === undefined || allowsDamage ? null : untilReturned.use(await cutFiles(peer, request, job, split));
+  const stop = new AbortController();
+  let cut: SplitPlan | null = null;
+  untilReturned.defer(async () => {
+    stop.abort();
+    await Promise.allSettled(cut?.open.map((each) => each.cut.result) ?? []);
+  });
+  if (split !== undefined && !allowsDamage)
+    cut = await cutFiles(peer, { ...request, signal: AbortSignal.any([request.signal, stop.signal]) }, job, split);
   let plan = cut === null ? job.plan : withOneEncoder(cut.plan);
   if (isPiece === true || (plan.splits?.length ?? 0) > 0) plan = forPieces(plan, peer.replica.state().levels.level);
   if (verify === true) plan = withVerification(peer.programs, plan, allowsDamage);
-  const scanning = untilReturned.move();
-  return { ...job, plan, confirm: cut?.confirm, [Symbol.asyncDispose]: () => scanning.disposeAsync() };
+  const cutting = untilReturned.move();
+  const { open = [], remarks = [] } = cut ?? {};
+  // A task's part of the manifest has only its piece.
+  const storage = open.length === 0 ? job.storage : ({ ...job.storage, own: 'copy-first' } as const);
+  return { ...job, plan, storage, open, remarks, [Symbol.asyncDispose]: () => cutting.disposeAsync() };
 }
 
 async function cutFiles(
   peer: SubmitDependencies,
-  { scansFirst, recorded, hold, signal }: SubmitRequest,
+  { hold, signal }: SubmitRequest,
   { plan, storage, outlook }: PreparedJob,
   split: string,
 ): Promise<SplitPlan> {
-  const isInPlace = storage.own === 'in-place';
+  const { spec } = plan;
   const found = await outlook;
-  const workers = peer.jobs.view.workers().filter((worker) => whyIneligible(found, worker) === null);
-  // After a wrong prediction, the tasks run again in another job. The first pieces are stored twice.
-  const mayPredict =
-    scansFirst !== true &&
-    recorded === undefined &&
-    traitsOf(plan.spec).mayRepeat &&
-    plan.resultsTo === undefined &&
-    peer.replica.state().levels.level >= level35 &&
-    (isInPlace || (await peer.inputReader.hasRoomFor(2 * plan.inputBytes)));
-  return withEarlyPieces(
+  const view = peer.jobs.view.placement();
+  const speeds = relativeSpeeds(view, peer.self);
+  const machines = view.workers
+    .filter((worker) => whyIneligible(found, worker) === null)
+    .map(({ node, slots }) => ({ node, slots, speed: speeds.get(node) ?? 1 }));
+  const isSupported = peer.replica.state().levels.level >= upcomingLevel;
+  return withPieces(
     peer,
     { ...plan, isPerTask: needsFolderPerTask(plan) },
-    { split, workers, isInPlace, mayPredict, hold, signal },
+    {
+      ...{ split, machines, hold, signal },
+      isInPlace: storage.own === 'in-place',
+      // A surplus task must not count as a first success.
+      mayStartEarly:
+        isSupported && traitsOf(spec).mayRepeat && plan.resultsTo === undefined && spec.stopAfter === undefined,
+      mayPlan:
+        isSupported &&
+        spec.policy === 'fastest' &&
+        spec.assign !== 'decentralized' &&
+        spec.private !== true &&
+        !traitsOf(spec).startsInOrder,
+    },
   );
 }

@@ -7,8 +7,8 @@ import type { PreparedJob } from './prepare-job.ts';
 import type { SplitJob } from './split-job.ts';
 import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
 
-/** A job whose manifest is in the store. Its large inputs may have yet to be copied or scanned. */
-export interface StoredJob extends PreparedJob, Pick<SplitJob, 'confirm'>, Disposable {
+/** A job whose manifest is in the store. Its large inputs may have yet to be copied or cut. */
+export interface StoredJob extends PreparedJob, Pick<SplitJob, 'open' | 'remarks'>, Disposable {
   readonly manifest: ContentHash;
   readonly reading: Parameters<InputReader['copyAll']>[1];
   /** The inputs that were still being written when they were read. */
@@ -20,7 +20,7 @@ export interface StoredJob extends PreparedJob, Pick<SplitJob, 'confirm'>, Dispo
 export async function storeJob(
   peer: SubmitDependencies,
   { asked, stored, signal, hold, readings, destination, numbered, recorded }: SubmitRequest,
-  { plan, storage, outlook, confirm }: SplitJob,
+  { plan, storage, outlook, open, remarks }: SplitJob,
 ): Promise<StoredJob> {
   using untilReturned = new DisposableStack();
   const unfinished = new Set<string>();
@@ -28,26 +28,25 @@ export async function storeJob(
   const reading = { signal, progress, onUnstableFile: (path: string) => void unfinished.add(path) };
   const isInPlace = storage.own === 'in-place';
   const copy: JobSources['copy'] = isInPlace ? 'never' : asked.mayReadInPlace === true ? 'if-room' : 'always';
-  const isPredicted = confirm !== undefined;
-  const isUnannounced =
-    isPredicted || (storage.own === 'copy-meanwhile' && numbered === undefined && recorded === undefined);
+  const isCut = open.length > 0;
+  const isUnannounced = (isCut || storage.own === 'copy-meanwhile') && numbered === undefined && recorded === undefined;
   const manifest = await storeSubmission(peer, plan, stored, {
     ...reading,
     hold,
-    storage: isPredicted && !isInPlace ? { ...storage, own: 'copy-meanwhile' } : storage,
+    storage,
     patterns: stored.each.type === 'files' ? stored.each.globs.map((glob) => resolve(stored.cwd, glob)) : [],
     destination,
-    onUncopied: (hash, sources) =>
-      peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced, isPredicted }),
+    onUncopied: (hash, sources) => peer.submissions.writeSources(hash, { ...sources, copy, isUnannounced, isCut }),
   });
-  if (isPredicted) untilReturned.use(peer.inputReader.duringScan(manifest, plan.splits));
-  else await peer.hooks.add(manifest, stored);
+  if (isCut) untilReturned.use(peer.inputReader.duringCut(manifest));
+  await peer.hooks.add(manifest, stored);
   const held = untilReturned.move();
   return {
     plan,
     storage,
     outlook,
-    confirm,
+    open,
+    remarks,
     manifest,
     reading,
     unfinished,

@@ -58,8 +58,6 @@ export interface SubmitRequest extends SubmitOptions {
   readonly submission: CheckedSubmission;
   /** Keeps the job's blobs until the job itself does. */
   readonly hold: BlobPin;
-  /** Its pieces have been predicted wrongly before. */
-  readonly scansFirst?: boolean;
 }
 
 /** Throws a FailureError. */

@@ -1,20 +1,11 @@
 import { namingJob } from '../../../../../shared/contract/submit-job.ts';
-import { fail, FailureError, toFailure, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { FailureError, toFailure } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId } from '../../../../../shared/domain/ids.ts';
 import { english } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { succeeds } from '../../../common/succeeds.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
 import { clearUnannounced } from './unannounced-jobs.ts';
-
-/** Cancels a job so that it can be submitted again. Throws a FailureError if the user has cancelled it already. */
-export async function withdrawMispredicted({ replica }: ResultsPeer, job: JobId): Promise<null> {
-  if (replica.state().tasks.job(job)?.state === 'cancelled')
-    throw new FailureError(fail('cancelled', msg('disk.readingCancelled')).failure);
-  const reason = english(msg('split.mispredicted'));
-  unwrapResult(await replica.propose({ type: 'tasks-cancelled', job, indices: null, by: 'Skein', reason }));
-  return null;
-}
 
 /** A submission that fails must leave no job running. Returns the error to report. */
 export async function cancelUncopied(

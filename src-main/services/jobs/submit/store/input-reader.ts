@@ -5,7 +5,7 @@ import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SignedPart } from '../../../../formats/fields.ts';
-import type { JobSources, SourceFile, SplitFile } from '../../../../formats/job-inputs.ts';
+import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
 import { isSameList, stagedFile } from '../../../../formats/staged-entries.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import type { BlobPin, ContentStore, StagingOptions } from '../../../../ports/content-store.ts';
@@ -20,19 +20,17 @@ import {
   referenceSource,
   UnreadableInputError,
 } from '../../../files/inputs/source-files.ts';
-import { waitForEntriesToSettle } from '../../../files/manifests/store-entries.ts';
 import { signPart, type PartedJob } from '../../../files/manifests/manifest-parts.ts';
 import { filesOfPart } from '../../../files/manifests/part-store.ts';
+import { waitForEntriesToSettle } from '../../../files/manifests/store-entries.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
 import type { SubmissionRecords } from '../../../files/results/submission-records.ts';
-import type { PlannedItem } from '../../../programs/planning.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import type { AbsentInputs } from '../../inputs/absent-inputs.ts';
 
 const pollMs = 500;
 /** More reads at once make a hard disk seek, and delay the first task. */
 const concurrentReads = 3;
-const concurrentParts = 64;
 /** A piece is cut when there is room for it, for a task that uses it here, and for results. */
 const roomPerPiece = 4;
 
@@ -68,8 +66,8 @@ interface OpenJob extends PartedJob {
 export class InputReader {
   readonly #options: InputReaderOptions;
   readonly #jobs = new Map<ContentHash, OpenJob>();
-  /** For jobs with predicted pieces: when their scan ends, and the tasks that wait for it. */
-  readonly #scans = new Map<ContentHash, { readonly ended: Promise<void>; readonly lastPieces: readonly number[] }>();
+  /** For the jobs whose files are being cut: when each task's part is there, or the cut has ended. */
+  readonly #cuts = new Map<ContentHash, Map<number, PromiseWithResolvers<void>>>();
   readonly #locks = new KeyedMutex();
   readonly #reads = new KeyedLimiter(concurrentReads);
   readonly #awaited = new Set<Promise<unknown>>();
@@ -95,59 +93,38 @@ export class InputReader {
     return (await this.#options.records.readSources(manifest)) ?? undefined;
   }
 
-  /** Serves a job's predicted pieces until the result is disposed. The last of each file waits, so that nothing is joined yet. */
-  duringScan(manifest: ContentHash, splits: readonly SplitFile[] = []): Disposable {
-    const { promise: ended, resolve } = Promise.withResolvers<void>();
-    this.#scans.set(manifest, { ended, lastPieces: splits.map(({ first, count }) => first + count - 1) });
+  /** Until the result is disposed, the job's tasks wait for `publish`. */
+  duringCut(manifest: ContentHash): Disposable {
+    this.#cuts.set(manifest, new Map());
     return {
       [Symbol.dispose]: () => {
-        this.#scans.delete(manifest);
-        resolve();
+        for (const { resolve } of this.#cuts.get(manifest)?.values() ?? []) resolve();
+        this.#cuts.delete(manifest);
       },
     };
   }
 
-  /** Replaces predicted pieces by those of the scan, and lets the job survive restarts. Throws a FailureError. */
-  async adoptScan(of: PartedJob, items: readonly PlannedItem[], hold: BlobPin): Promise<void> {
-    const { records, store, signer } = this.#options;
-    const predicted = await this.sourcesOf(of.manifest);
-    if (predicted === undefined) return;
-    const copied = predicted.tasks.flatMap(([source], task) => {
-      const stored = items[task]?.file?.stored;
-      return source === undefined || stored === undefined ? [] : { task, file: stagedFile(source, stored) };
-    });
-    await forEachConcurrently(copied, concurrentParts, ({ task, file }) =>
-      this.#locks.run(`${of.id}.${task}`, async () => {
-        const known = await records.parts.get(of.manifest, task);
-        const hashes = known === null ? [] : filesOfPart(known).map(({ hash }) => hash);
-        hold.keep(hashes);
-        if (known === null || (await store.missing(hashes)).size > 0)
-          await records.parts.put(of.manifest, signPart(signer, of.manifest, task, [file]));
-      }),
-    );
-    // A piece that was copied has no source any more.
-    const tasks = predicted.tasks.map((files, task) => {
-      const piece = items[task]?.file?.piece;
-      return piece === undefined ? [] : files.map((source) => ({ ...source, piece }));
-    });
-    const sources = { ...predicted, tasks, isPredicted: false, isUnannounced: false };
-    await records.writeSources(of.manifest, sources);
-    this.#open(of).sources = Promise.resolve(sources);
+  /** Gives a task its piece. Without one, the task is surplus. Throws on disk errors. */
+  async publish(manifest: ContentHash, task: number, piece: StagedFile | undefined): Promise<void> {
+    const { records, signer } = this.#options;
+    await records.parts.put(manifest, signPart(signer, manifest, task, piece === undefined ? [] : [piece]));
+    this.#publication(manifest, task)?.resolve();
   }
 
   /** Makes inputs ready to be fetched, and returns their part. Throws an UnreadableInputError if the files are to blame. */
   async read(of: PartedJob, task: PartIndex): Promise<SignedPart | null> {
-    if (task === null) return this.#read(of, task);
-    const scan = this.#scans.get(of.manifest);
-    if (scan !== undefined) {
-      // If a piece cannot be cut singly, the scan has it, or knows what is wrong with the file.
-      const early = scan.lastPieces.includes(task) ? null : await this.#read(of, task).catch(() => null);
-      if (early !== null) return early;
-      await scan.ended;
-    }
-    if ((await this.#open(of).sources)?.isPredicted === true)
-      throw new UnreadableInputError(msg('split.notScanned'), false);
-    return this.#read(of, task);
+    const { isCut = false, isPredicted = false } = (await this.#open(of).sources) ?? {};
+    if (task === null || !(isCut || isPredicted)) return this.#read(of, task);
+    await this.#publication(of.manifest, task)?.promise;
+    const part = isPredicted ? null : await this.#options.records.parts.get(of.manifest, task);
+    if (part === null) throw new UnreadableInputError(msg('split.notScanned'), false);
+    return part;
+  }
+
+  #publication(manifest: ContentHash, task: number): PromiseWithResolvers<void> | undefined {
+    const tasks = this.#cuts.get(manifest);
+    if (tasks?.has(task) === false) tasks.set(task, Promise.withResolvers());
+    return tasks?.get(task);
   }
 
   async #read(of: PartedJob, task: PartIndex): Promise<SignedPart | null> {
@@ -248,7 +225,7 @@ export class InputReader {
     if (known !== undefined) options.hold.keep([known.hash]);
     if (known !== undefined && (await store.has(known.hash))) return known;
     const { copy } = (await job.sources) ?? {};
-    if (piece !== undefined && (piece.type !== 'range' || copy !== 'never')) {
+    if (piece !== undefined && piece.type !== 'range') {
       while (job.pins.size > Number(job.pins.has(null)) && !(await takes(roomPerPiece * piece.bytes)))
         await pause(clock, pollMs, options.signal);
       const file = await findUnchangedSource(source, store, options);

@@ -6,9 +6,9 @@ import { summarizeSizes } from '../../../../core/tasks/task-sizes.ts';
 import { filesOf, totalFileBytes } from '../../../../formats/staged-entries.ts';
 import { parseJobSelector } from '../../../common/name-resolution.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
-import type { PlannedItem } from '../../../programs/planning.ts';
 import type { Replica } from '../../../replica/replica.ts';
-import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
+import { bytesOfItem } from '../plan/planned-files.ts';
+import type { SubmissionPlan } from '../plan/submission-plan.ts';
 
 /** The inputs of a smaller job transfer too quickly to affect placement. */
 const hintBytesMin = 512 * 1_024;
@@ -22,7 +22,7 @@ export interface JobFileSummaryDependencies {
 /** The size of a job's inputs, as a hint for the scheduler. A private job only discloses its totals. */
 export async function inputSizeHint(
   { self, replica, manifests }: JobFileSummaryDependencies,
-  { spec, items }: Pick<SubmissionPlan, 'spec' | 'items'>,
+  { spec, items, places }: Pick<SubmissionPlan, 'spec' | 'items' | 'places'>,
   hash: ContentHash,
   gathered: readonly string[] = [],
 ): Promise<Pick<JobSpec, 'files'>> {
@@ -41,12 +41,14 @@ export async function inputSizeHint(
   const from = gathered.map((selector) =>
     /^\d+$/.test(selector) ? jobId(Number(selector)) : parseJobSelector(state, self, selector, { orDeleted: true }).job,
   );
-  return { files: { id, sharedBytes, ownBytes, ...listed, ...(from.length === 0 ? {} : { gathered: from }) } };
+  return {
+    files: {
+      id,
+      sharedBytes,
+      ownBytes,
+      ...listed,
+      ...(places && { places }),
+      ...(from.length === 0 ? {} : { gathered: from }),
+    },
+  };
 }
-
-/** A piece has the path of the file that it was cut from, and is also the task's standard input if it has one. */
-const bytesOfItem = (item: PlannedItem): number =>
-  Math.max(
-    item.input?.bytes ?? 0,
-    filesOfItem(item).reduce((sum, file) => sum + (file.stored ?? file.piece ?? file).bytes, 0),
-  );

@@ -80,7 +80,7 @@ export async function storePlan(
     ...lacking(plan.folders),
   ];
 
-  const all = plan.items.flatMap(filesOfItem).filter(({ stored }) => stored === undefined);
+  const all = plan.items.flatMap(filesOfItem).filter(({ stored, awaited }) => (stored ?? awaited) === undefined);
   const own = (await settled([...new Map(all.map((file) => [file.path, file])).values()])).filter(
     (entry) => entry.type === 'file',
   );
@@ -102,7 +102,7 @@ export async function storePlan(
   const sentFiles = (item: PlannedItem): readonly SelectedFile[] =>
     filesOfItem(item.input ? { ...item, file: null } : item);
   const inputsOf = (item: PlannedItem): readonly StagedEntry[] =>
-    sentFiles(item).flatMap((file) => asStored(file) ?? ofTasks.get(file.path) ?? []);
+    sentFiles(item).flatMap((file) => (file.awaited ? [] : (asStored(file) ?? ofTasks.get(file.path) ?? [])));
   const sourceOf = (file: SelectedFile): SourceFile[] => {
     const unread = file.piece === undefined ? later.get(file.path) : file;
     if (unread === undefined || file.stored !== undefined) return [];
@@ -136,12 +136,13 @@ export async function storePlan(
       ...(item.named === undefined ? {} : { named: item.named }),
       ...(item.more === undefined ? {} : { more: item.more }),
       inputs: [...inputsOf(item), ...[item.input ?? []].flat(), ...lacking(item.folders)],
-      ...unreadOf(tasks[at]),
+      ...(item.file?.awaited ? { unread: [item.file.awaited] } : unreadOf(tasks[at])),
     })),
   };
   const owner = plan.spec.private === true ? submitter : null;
   const hash = await manifests.write(manifest, { hold: options.hold, level: options.level, owner });
-  if (hasUncopied) await onUncopied?.(hash, { shared: referenced.sources, tasks });
+  if (hasUncopied || plan.items.some(({ file }) => file?.awaited))
+    await onUncopied?.(hash, { shared: referenced.sources, tasks });
   return hash;
 }
 

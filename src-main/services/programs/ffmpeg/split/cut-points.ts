@@ -1,13 +1,17 @@
-import type { CutRequest } from '../../../files/pieces/file-format.ts';
-import { lengthToleranceSeconds, spanOf, type Media, type Packet } from '../media-probe.ts';
+import { checkPieceCount, inPieceOrder, type CutRequest } from '../../../files/pieces/file-format.ts';
+import { isPicture, lengthToleranceSeconds, parseClock, spanOf, type Media, type Packet } from '../media-probe.ts';
 
 /** Shorter pieces cost more to start than they gain. */
 const partSecondsMin = 5;
+/** For a machine's first piece, which should arrive at once, and for its last. */
+const plannedSecondsMin = 2;
+/** No cut is made this close to the end. */
+const tailSeconds = 0.5;
 /** How far before a piece to seek. Some formats have no index, and a seek may land later than asked. */
 export const seekMarginsSeconds = [2, 30];
 
 /** The distance between cuts in a stream that lasts `seconds`. */
-export const stepOf = ({ unit, amount }: CutRequest['size'], seconds: number): number =>
+const stepOf = ({ unit, amount }: CutRequest['size'], seconds: number): number =>
   unit === 'parts' ? Math.max(partSecondsMin, seconds / amount) : amount;
 
 /** When each piece starts and the last one ends, counted from the start of the file. */
@@ -25,37 +29,107 @@ export function timesOfCuts(
   };
 }
 
-/**
- * The packets at which pieces start. A key frame qualifies only if no later packet is shown before it: in an open group of
- * pictures those need the previous piece, and would be lost. Nor does one after a pause, which the previous piece would not keep.
- * If the packets are only samples, `frameSeconds` tells what counts as a pause.
- */
-export function chooseCuts(
-  packets: readonly Packet[],
+/** The planned fractions of a stream that lasts `seconds`; undefined for equal steps. */
+const plannedShares = (
   size: CutRequest['size'],
-  frameSeconds?: number,
-): readonly number[] {
+  seconds: number,
+  groupSeconds: number,
+): readonly number[] | undefined =>
+  size.unit === 'parts' && seconds > 2 * partSecondsMin
+    ? size.shares?.(Math.max(plannedSecondsMin, groupSeconds) / seconds)
+    : undefined;
+
+/** Where each share but the last ends. */
+function boundsOf(shares: readonly number[], seconds: number): number[] {
+  let sum = 0;
+  return shares.slice(0, -1).map((share) => (sum += share * seconds));
+}
+
+/**
+ * The packets at which a piece may start. A key frame qualifies only if no later packet is shown before it: in an open group of
+ * pictures those need the previous piece, and would be lost. Nor does one after a pause, which the previous piece would not keep.
+ */
+function possibleCuts(packets: readonly Packet[]): ReadonlySet<number> {
+  const clean = new Set<number>();
   if (packets[0]?.isKey !== true || packets.some(({ seconds, isHidden }) => isHidden || Number.isNaN(seconds)))
-    return [];
-  const clean = new Set<Packet>();
+    return clean;
   let earliest = Infinity;
-  for (const packet of packets.toReversed()) {
-    if (packet.isKey && packet.seconds < earliest) clean.add(packet);
+  for (const [at, packet] of [...packets.entries()].reverse()) {
+    if (packet.isKey && packet.seconds < earliest) clean.add(at);
     earliest = Math.min(earliest, packet.seconds);
   }
-  const end = packets.at(-1)?.seconds ?? 0;
-  const step = stepOf(size, end - earliest);
+  const pause = Math.max(lengthToleranceSeconds, (1.5 * ((packets.at(-1)?.seconds ?? 0) - earliest)) / packets.length);
+  let latest = earliest;
+  for (const [at, { seconds }] of packets.entries()) {
+    if (seconds - latest >= pause) clean.delete(at);
+    latest = Math.max(latest, seconds);
+  }
+  return clean;
+}
+
+/** The packets at which pieces start. */
+export function chooseCuts(packets: readonly Packet[], size: CutRequest['size']): readonly number[] {
+  const possible = possibleCuts(packets);
+  if (possible.size === 0) return [];
+  const [{ start }, end] = [spanOf(packets), packets.at(-1)?.seconds ?? 0];
+  const [step, shares] = [stepOf(size, end - start), plannedShares(size, end - start, (end - start) / possible.size)];
+  const bounds = shares && boundsOf(shares, end - start);
+  const after = (position: number): number =>
+    bounds ? (bounds.find((bound) => bound > position) ?? Infinity) : (Math.floor(position / step) + 1) * step;
   const cuts: number[] = [];
-  let [bytes, next, latest] = [0, step, earliest];
-  const pause = Math.max(lengthToleranceSeconds, 1.5 * (frameSeconds ?? (end - earliest) / packets.length));
+  let [bytes, next] = [0, after(0)];
   for (const [at, packet] of packets.entries()) {
-    const position = size.unit === 'bytes' ? bytes : packet.seconds - earliest + 0.001;
-    if (position >= next && clean.has(packet) && packet.seconds - latest < pause && end - packet.seconds > 0.5) {
+    const position = size.unit === 'bytes' ? bytes : packet.seconds - start + 0.001;
+    if (position >= next && possible.has(at) && end - packet.seconds > tailSeconds) {
       cuts.push(at);
-      next = (Math.floor(position / step) + 1) * step;
+      next = after(position);
     }
     bytes += packet.bytes;
-    latest = Math.max(latest, packet.seconds);
   }
   return cuts;
+}
+
+export interface Targets {
+  /** Each piece but the first starts at the next key frame from one of these packets. */
+  readonly packets: readonly number[];
+  /** The expected fraction of the file for each task. */
+  readonly shares: readonly number[];
+  readonly firstPieceAt: number;
+}
+
+/** Chooses cuts from a video's duration and its first packets. Null unless those promise that any key frame will do. */
+export function chooseTargets(
+  media: Media,
+  sample: readonly Packet[],
+  { size, slots = 1 }: CutRequest,
+): Targets | null {
+  const picture = media.streams.find(isPicture);
+  const seconds = parseClock(picture?.duration ?? picture?.tags?.['DURATION'] ?? media.format.duration);
+  const [frames = NaN, per = NaN] = picture?.avg_frame_rate?.split('/').map(Number) ?? [];
+  const [rate, keys, { start, end }] = [frames / per, sample.filter(({ isKey }) => isKey), spanOf(sample)];
+  const groupSeconds = ((keys.at(-1)?.seconds ?? NaN) - start) / (keys.length - 1);
+  const isSteady = Math.abs(sample.length / (end - start) / rate - 1) < 0.03;
+  if (size.unit === 'bytes' || !isSteady || possibleCuts(sample).size < Math.max(2, keys.length)) return null;
+  const [step, planned] = [stepOf(size, seconds), plannedShares(size, seconds, groupSeconds)];
+  if (planned === undefined && !(step >= groupSeconds && seconds > step)) return null;
+  const length = planned?.length ?? Math.ceil((seconds - tailSeconds) / step);
+  checkPieceCount(length);
+  const shares = planned ?? Array.from({ length }, (_, at) => Math.min(step, seconds - at * step) / seconds);
+  // By the second round of tasks, the sound has been read.
+  const firstPieceAt = Math.min(slots, length - 2);
+  // A planned piece ends at the nearest key frame.
+  const earlySeconds = planned === undefined ? 0.001 : groupSeconds / 2;
+  const packets = boundsOf(inPieceOrder(shares, firstPieceAt), seconds).map((bound) =>
+    Math.ceil((bound - earlySeconds) * rate),
+  );
+  return length < 2 ? null : { packets, shares, firstPieceAt };
+}
+
+/** The packets at which FFmpeg has cut for these targets. None if one of them would lose frames. */
+export function cutsFor(targets: Targets, packets: readonly Packet[]): readonly number[] {
+  const cuts: number[] = [];
+  for (const [at, { isKey }] of packets.entries())
+    if (isKey && at >= (targets.packets[cuts.length] ?? Infinity)) cuts.push(at);
+  const possible = possibleCuts(packets);
+  return cuts.every((at) => possible.has(at)) ? cuts : [];
 }

@@ -5,7 +5,7 @@ import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SplitFile } from '../../../../formats/job-inputs.ts';
-import type { FormatContext } from '../../../files/pieces/file-format.ts';
+import type { FileFormat, FormatContext } from '../../../files/pieces/file-format.ts';
 import { ffmpeg, isVideo, lengthToleranceSeconds, mainStream, probeMedia, spanOf, type Media } from '../media-probe.ts';
 import { withParameterSets } from './parameter-sets.ts';
 import { replacePicture } from './replace-picture.ts';
@@ -71,12 +71,19 @@ export async function joinMedia(
     );
 }
 
-export async function checkMedia(name: string, at: number, split: SplitFile, context: FormatContext): Promise<void> {
-  const [part] = await measureParts([name], split, context);
-  if (part === undefined || !isVideo(name) || split.starts === undefined) return;
-  pieceLength(part, at, split);
-  if (at === 0) part.media ??= await probeMedia(name, context);
-}
+export const checkMedia: NonNullable<FileFormat['check']> = async (results, split, context) => {
+  const parts = await measureParts(
+    results.map(({ name }) => name),
+    split,
+    context,
+  );
+  for (const [index, { name, at }] of results.entries()) {
+    const part = parts[index];
+    if (part === undefined || !isVideo(name) || split.starts === undefined) continue;
+    pieceLength(part, at, split);
+    if (at === 0) part.media ??= await probeMedia(name, context);
+  }
+};
 
 /** The main stream of a result. */
 interface Part {

@@ -10,7 +10,8 @@ const replacedOptions = ['-map', '-vf', '-c:v', '-crf', '-movflags'];
 /** Remarks on what the result will lack. The command's last word is its result. */
 export async function fitVideoCommand(argv: readonly string[], conversion: Conversion): Promise<readonly string[]> {
   const { source, probe, versionOf, remark } = conversion;
-  const probed = await probe(probeCommand(source));
+  const probed =
+    conversion.probed === undefined ? await probe(probeCommand(source)) : { exitCode: 0, stdout: conversion.probed };
   if (probed?.exitCode !== 0) {
     remark(msg('split.tracksUnknown'));
     return argv;

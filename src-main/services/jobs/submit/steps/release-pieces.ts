@@ -1,0 +1,72 @@
+import { assert } from '../../../../../shared/assert.ts';
+import { unwrapResult } from '../../../../../shared/domain/failure.ts';
+import type { JobId } from '../../../../../shared/domain/ids.ts';
+import type { StagedFile } from '../../../../../shared/domain/task.ts';
+import { english } from '../../../../../shared/language/message.ts';
+import { msg } from '../../../../../shared/language/msg.ts';
+import { tasksPerCommandMax } from '../../../../core/machine/limits.ts';
+import { stagedFile } from '../../../../formats/staged-entries.ts';
+import type { ContentStore, StagingOptions } from '../../../../ports/content-store.ts';
+import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import type { OpenCut } from '../plan/split-files.ts';
+import type { StartedJob } from './propose-job.ts';
+import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
+
+/**
+ * Publishes each piece of a file as it closes. The last task waits for the end of the cut, so that nothing is joined before
+ * then, and so that it can take the whole file if the cut fails. Throws a FailureError.
+ */
+export async function releasePieces(
+  peer: SubmitDependencies,
+  { hold, signal }: SubmitRequest,
+  job: StartedJob,
+  { cut, file, split }: OpenCut,
+): Promise<void> {
+  const last = split.count - 1;
+  const publish = (task: number, piece: StagedFile | undefined): Promise<void> =>
+    peer.inputReader.publish(job.manifest, split.first + task, piece);
+  const published = new Map<number, Promise<void>>();
+  let lastPiece: StagedFile | undefined;
+  cut.onClosed((task, piece) => {
+    if (task === last) lastPiece = stagedFile(file, piece);
+    else published.set(task, publish(task, stagedFile(file, piece)));
+    // A failure is thrown below.
+    published.get(task)?.catch(() => undefined);
+  });
+  const { pieces, ...details } = await cut.result;
+  await Promise.all(published.values());
+  const isWhole = pieces.length === 0;
+  if (isWhole) lastPiece = await storeWhole(peer.store, file, { hold, signal });
+  await peer.submissions.recordCut(job.manifest, { ...split, ...details, isWhole, isBeingCut: false });
+  const surplus = [...Array(last).keys()].filter((task) => isWhole || !published.has(task));
+  await Promise.all(surplus.map((task) => publish(task, undefined)));
+  if (isWhole)
+    await withdrawPieces(
+      peer,
+      job.id,
+      [...published.keys()].map((task) => split.first + task),
+    );
+  await publish(last, lastPiece);
+}
+
+/** The file may have changed, which is one reason for a cut to fail. */
+async function storeWhole(store: ContentStore, file: SelectedFile, options: StagingOptions): Promise<StagedFile> {
+  const [found] = await store.statReader.stat([file.absolute]);
+  const current = { ...file, ...found, type: file.type };
+  const [stored] = unwrapResult(await store.stage([current], options));
+  assert(stored !== undefined, 'a staged file has a blob');
+  return { ...stagedFile(current, stored), isWhole: true };
+}
+
+/** Restarts the tasks that work on a discarded piece or have failed on one, which makes them surplus. */
+async function withdrawPieces({ replica }: SubmitDependencies, job: JobId, tasks: readonly number[]): Promise<void> {
+  const begun = tasks.filter(
+    (index) => !['waiting', 'succeeded', 'cancelled'].includes(replica.state().tasks.task(job, index)?.state ?? ''),
+  );
+  if (replica.state().tasks.job(job)?.endedAt !== null) return;
+  const reason = english(msg('split.pieceDiscarded'));
+  for (const indices of Map.groupBy(begun, (_, at) => Math.floor(at / tasksPerCommandMax)).values()) {
+    unwrapResult(await replica.propose({ type: 'tasks-cancelled', job, indices, by: 'Skein', reason }));
+    unwrapResult(await replica.propose({ type: 'tasks-retried', job, indices, by: 'Skein' }));
+  }
+}

@@ -185,8 +185,8 @@ const serviceFolders = {
   programs: ['common', 'files'],
   environments: ['common', 'files', 'programs'],
   jobs: ['common', 'replica', 'locks', 'calls', 'files', 'queues', 'programs', 'environments'],
-  'job-files': ['common', 'replica'],
-  plans: ['common', 'replica', 'files', 'jobs'],
+  'job-files': ['common', 'replica', 'files', 'jobs'],
+  plans: ['common', 'replica', 'files', 'jobs', 'job-files'],
   consensus: ['common', 'replica', 'locks', 'recovery', 'disk'],
   doctor: ['common'],
   swarm: [

@@ -10,6 +10,9 @@ import { defaultSlots } from './capacity.ts';
 import type { TaskCost } from './lower-bound.ts';
 import { stepLimitMs } from './options.ts';
 import { forFile, type Workload } from './workloads.ts';
+import { logProgress } from '../measure.ts';
+import { round } from '../measure.ts';
+import { measureOverhead } from './overhead.ts';
 
 export interface LocalRun {
   readonly seconds: number;

@@ -1,6 +1,5 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import type { ReusedTasks } from '../../../shared/contract/workflow.ts';
 import {
   fail,
   FailureError,
@@ -10,32 +9,27 @@ import {
   type Failure,
   type FailureCode,
 } from '../../../shared/domain/failure.ts';
-import { wallTime, type ContentHash, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
+import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Batch, StoredPlan } from '../../formats/job-records.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { Logger } from '../../ports/logger.ts';
 import { pause, withBackoff } from '../common/backoff.ts';
-import type { TaskFiles } from '../files/copies/task-files.ts';
-import { rereadTasks } from '../job-files/reread-tasks.ts';
 import { AllUpToDateError } from '../jobs/submit/reuse/skip-up-to-date.ts';
-import type { SubmitOptions } from '../jobs/submit/steps/submit-request.ts';
-import { noTimeoutMs } from '../replica/replica.ts';
 import { isSameSchedule } from './duplicate-schedules.ts';
 import { Feeds, hasFeed, withBatchSeen } from './feeds.ts';
 import { findSubmittedJob } from './find-submitted-job.ts';
-import { FolderFeed, stampsOf, watchedFiles, type WatchPeer } from './folder-feed.ts';
+import { FolderFeed, stampsOf, watchedFiles } from './folder-feed.ts';
 import { parseFutureSchedule } from './parse-schedule.ts';
 import { withNotices } from './plan-notices.ts';
 import { submitBackoff, timesOf, triesOf, type NewPlan } from './plan-times.ts';
 import { hasNoMachineLeft } from './removed-machines.ts';
-import { handedResults, resultFeed, succeededTasksOf } from './result-feed.ts';
-import { destinationOf, recordDestinations, restoreFolder, waitForFiles, whyFilesAway } from './results-disk.ts';
+import { resultFeed } from './result-feed.ts';
+import { destinationOf, recordDestinations, restoreFolder, waitForFiles } from './results-disk.ts';
 import { blockerOf, isRunUnfinished, planIsOver, runStateInLog, withRun, withWatchRun } from './run-state.ts';
-import { recordSources, withDroppedSources, withLastResolved, type SourceRecording } from './source-jobs.ts';
+import { recordSources, withLastResolved } from './source-jobs.ts';
 import type { StepReadiness } from './step-readiness.ts';
+import { submitRun, type RunSubmitting, type Submitted } from './submit-run.ts';
 import { WorkflowRuns } from './workflow-runs.ts';
 import { WorkflowSteps, type NewWorkflow } from './workflow-steps.ts';
 
@@ -58,27 +52,7 @@ const succeededStepRetentionMs = 3_600_000;
 const noMajorityReason = msg('schedule.waitsForMajority');
 const missedReason = msg('schedule.missedWhileOff');
 
-interface Submitted {
-  /** Null for a workflow. */
-  readonly job: number | null;
-  readonly warnings?: Text[] | undefined;
-}
-
-interface RunOptions extends Required<Pick<SubmitOptions, 'signal' | 'timeoutMs' | 'destination' | 'recorded'>> {
-  readonly isDetached: boolean | undefined;
-}
-
-export interface PlanSchedulerOptions extends SourceRecording {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  submit(submission: CheckedSubmission, options: RunOptions): Promise<Submitted>;
-  /** Whether a finished job's results are still being downloaded. */
-  readonly isDelivering: (job: JobId) => boolean;
-  /** Fetches a job's large results that were left on the workers. Throws a FailureError if a worker cannot send them. */
-  readonly fetchResults: (job: JobId, signal: AbortSignal) => Promise<unknown>;
-  readonly held: Pick<TaskFiles, 'readList' | 'release'>;
-  readonly peer: () => WatchPeer;
+export interface PlanSchedulerOptions extends RunSubmitting {
   readonly changed: () => void;
   /** Records an event in the activity feed. */
   readonly report: (text: Text) => void;
@@ -526,46 +500,10 @@ export class PlanScheduler {
   }
 
   async #startRun(plan: StoredPlan, due: WallTime): Promise<Submitted> {
-    if (plan.workflow !== undefined) {
-      const warnings = await this.#workflows.start(plan, due);
-      this.#poll();
-      return { job: null, warnings };
-    }
-    if (plan.shown.step !== undefined || plan.batch !== undefined) return this.#newJob(plan);
-    const { submission, warnings } = await rereadTasks(plan.submission);
-    const submitted = await this.#newJob({ ...plan, submission });
-    return { ...submitted, warnings: [...warnings, ...(submitted.warnings ?? [])] };
-  }
-
-  async #newJob(plan: StoredPlan): Promise<Submitted> {
-    const { store, submit, fetchResults, isDelivering, clock } = this.#options;
-    const { signal } = this.#stopping;
-    const sources = this.#steps.sourcesOf(plan);
-    for (const job of sources) await fetchResults(job, signal);
-    while (sources.some(isDelivering) && !signal.aborted) await pause(clock, debounceMs, signal);
-    const [destination, absence] = [await destinationOf(plan), await whyFilesAway(this.#options, plan)];
-    if (absence !== null) throw new FailureError(fail('not-found', absence).failure);
-    // Fetching may take a long time, so check that the step is still wanted.
-    if (signal.aborted || store.get(plan.shown.id) === null)
-      throw new FailureError(fail('cancelled', msg('schedule.stepStopped')).failure);
-    const recorded = async (manifest: ContentHash, reused: ReusedTasks): Promise<void> => {
-      // An earlier job may have created the folder meanwhile.
-      const latest = await destinationOf(store.get(plan.shown.id) ?? plan);
-      await store.change(plan.shown.id, { manifest, ...latest, ...(plan.shown.step && { reused }) });
-    };
-    const handed = await Promise.all(
-      this.#steps
-        .handedSources(plan)
-        .map((jobs) => handedResults({ ...this.#options, signal }, succeededTasksOf(this.#options, jobs))),
-    );
-    const submission =
-      plan.shown.step === undefined
-        ? withDroppedSources(plan, this.#options.replica.state().tasks)
-        : this.#steps.submission(plan, handed.length === 0 ? undefined : handed.flat());
-    return submit(
-      { ...submission, skipOwnResults: plan.batch === undefined },
-      { signal, timeoutMs: noTimeoutMs, recorded, destination, isDetached: plan.isDetached },
-    );
+    if (plan.workflow === undefined) return submitRun(this.#options, this.#steps, plan, this.#stopping.signal);
+    const warnings = await this.#workflows.start(plan, due);
+    this.#poll();
+    return { job: null, warnings };
   }
 
   /**

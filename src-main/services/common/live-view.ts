@@ -94,9 +94,9 @@ export class ChangeNotifier {
       while (!signal.aborted) {
         const shown = this.#sequence;
         const startedAt = this.#clock.now();
-        yield await build();
-        // This includes rendering and sending the frame, which happen before the reader asks for the next.
+        const view = await build();
         const intervalMs = Math.min(tickMs, Math.max(leastMs, (this.#clock.now() - startedAt) / buildShareMax));
+        yield view;
         // If a change happened while the reader was busy, do not wait for another.
         if (!signal.aborted && this.#sequence === shown) await new Promise<void>((resolve) => (wake = resolve));
         nextFrameAt = Math.max(nextFrameAt, this.#clock.now()) + intervalMs;

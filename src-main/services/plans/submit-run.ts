@@ -1,4 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { pause } from '../common/backoff.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../shared/contract/workflow.ts';
 import { fail, FailureError } from '../../../shared/domain/failure.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { variableGroups } from '../../../scripts/reference/environment.ts';
 import { documentedFiles } from '../../../scripts/reference/files.ts';
-import { referenceFolder, renderReference } from '../../../scripts/reference/pages.ts';
+import { handWrittenNames, referenceFolder, renderReference } from '../../../scripts/reference/pages.ts';
 import { homeFiles } from '../../../src-main/hosts/home-folder.ts';
 import { swarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
 
@@ -20,7 +20,10 @@ function findInSource(pattern: RegExp): readonly string[] {
 it('docs/reference is up to date', { timeout: 60_000 }, async () => {
   const pages = await renderReference();
   const advice = 'is out of date: run `npm run reference`';
-  expect((await readdir(referenceFolder)).sort(), `docs/reference ${advice}`).toEqual([...pages.keys()].sort());
+  expect(
+    (await readdir(referenceFolder)).sort(),
+    'docs/reference must have exactly the pages in scripts/reference/pages.ts',
+  ).toEqual([...pages.keys(), ...handWrittenNames].sort());
   for (const [name, text] of pages) {
     const checkedIn = await readFile(join(referenceFolder, name), 'utf8');
     expect(checkedIn.replaceAll('\r\n', '\n'), `docs/reference/${name} ${advice}`).toBe(text);

@@ -72,7 +72,7 @@ describe('files that a command names', () => {
     [['echo', 'cat f.h', 'x'.repeat(5_000), `sub/${'x'.repeat(5_000)}`, 'f.h/x'], []],
     [
       ['sh', '-c', 'cat f.h|wc <in.txt >out.txt 2>> make'],
-      ['f.h', 'in.txt'],
+      ['f.h', 'in.txt', 'make'],
     ],
     [
       ['bash', '-ec', `make && X=1 ./build.sh "a b.txt" # f.h`],

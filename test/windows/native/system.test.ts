@@ -6,6 +6,7 @@ import { isOnBattery } from '../../../src-main/adapters/process/battery.ts';
 import { inhibitIdleSleep } from '../../../src-main/adapters/process/sleep-inhibitor.ts';
 import { programPath } from '../../../src-main/adapters/system/executable-search.ts';
 import { win32 } from '../../../src-main/windows/win32.ts';
+import { testPrograms } from '../../programs-registry.ts';
 
 it('the power source is known', async () => {
   expect(await isOnBattery()).toBeTypeOf('boolean');
@@ -37,5 +38,5 @@ it.each([
   }
   const path = `${root}\\System32;${root}\\ImageMagick`;
   vi.stubEnv('SystemRoot', root).stubEnv('ProgramFiles', root).stubEnv('PATH', path);
-  expect((await programPath(program, path)).file).toBe(join(root, file));
+  expect((await programPath(program, path, testPrograms.installationOf(program)?.folders)).file).toBe(join(root, file));
 });

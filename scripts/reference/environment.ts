@@ -19,8 +19,7 @@ export const variableGroups: readonly VariableGroup[] = [
       LOCALAPPDATA: 'the parent of the default home folder on Windows',
       XDG_CONFIG_HOME: 'on Linux, where the systemd unit is written and the Downloads folder is looked up',
       PATH: 'where the node looks for the programs of tasks',
-      CUDA_VISIBLE_DEVICES:
-        'like its relatives, [the graphics cards that tasks may use](../unattended.md#use-graphics-cards)',
+      CUDA_VISIBLE_DEVICES: 'like its relatives, [the graphics cards that tasks may use](sharing.md#graphics-cards)',
       TZ: 'the local time zone',
       NO_COLOR: 'turns colour off, if not empty',
       FORCE_COLOR: 'turns colour on, unless empty or `0`; `NO_COLOR` takes precedence',

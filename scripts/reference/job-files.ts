@@ -14,7 +14,7 @@ import { blocks, code, table } from './markdown.ts';
 /** The value and description of each key that is not a flag. */
 const structureKeys: Readonly<Record<string, readonly [string, string]>> = {
   command: ['text or list', 'a command line, a list of arguments, or a multi-line shell script'],
-  steps: ['map', 'the jobs of a [workflow](../jobs.md#dependencies-and-workflows) by name; replaces `command`'],
+  steps: ['map', 'the jobs of a [workflow](../workflows.md#workflows) by name; replaces `command`'],
   fields: ['map', 'parameters by name, each with an optional `default`, `about` and `choices`; used as `{name}`'],
   'each-result': ['text', 'in a step: one task per result of this earlier step, as soon as it exists'],
   title: ['text', 'the heading of the job’s card in the window'],

@@ -1,5 +1,5 @@
 /** `npm run reference`: regenerates docs/reference, docs/protocols/wire.proto and examples/python/skein.py from the code. */
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeAsProto } from '../../src-main/wire/composite-codecs.ts';
 import { journalRecord } from '../../src-main/wire/journal-records.ts';
@@ -8,8 +8,6 @@ import { referenceFolder, renderReference } from './pages.ts';
 import { pythonSingleFile, renderPythonSingleFile } from './python-single-file.ts';
 
 const pages = await renderReference();
-await rm(referenceFolder, { recursive: true, force: true });
-await mkdir(referenceFolder);
 for (const [name, text] of pages) await writeFile(join(referenceFolder, name), text);
 await writeFile(join(referenceFolder, '..', 'protocols', 'wire.proto'), describeAsProto(nodeMessage, journalRecord));
 await writeFile(pythonSingleFile, renderPythonSingleFile());

@@ -9,10 +9,14 @@ export interface Example {
 
 const pages = [
   'README.md',
-  ...readdirSync(join(root, 'docs'))
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => `docs/${name}`),
-].map((page) => ({ page, text: readFileSync(join(root, page), 'utf8') }));
+  ...['docs', 'docs/reference'].flatMap((folder) =>
+    readdirSync(join(root, folder))
+      .filter((name) => name.endsWith('.md'))
+      .map((name) => `${folder}/${name}`),
+  ),
+]
+  .map((page) => ({ page, text: readFileSync(join(root, page), 'utf8') }))
+  .filter(({ text }) => !text.startsWith('<!-- Generated'));
 
 /** Matches one shell command, which continues over quoted or escaped line breaks and ends at a comment. */
 const shellCommand = /^[ \t]*((?:'[^']*'|"[^"]*"|\\[^]|[^'"\\\n#]|(?<=\S)#)*).*$/gm;
@@ -36,7 +40,7 @@ export const roomScripts: readonly string[] = pages.flatMap(
   ({ text }) => roomSection.exec(text)?.[0].match(/(?<=```sh\n).*?(?=```)/gs) ?? [],
 );
 
-/** Every other distinct command shown in the README and the user guide. */
+/** Every other distinct command shown in the README, the user guide and the hand-written reference. */
 export const examples: readonly Example[] = pages
   .flatMap(({ page, text }) => commandsIn(text.replace(roomSection, '')).map((command) => ({ page, command })))
   .filter(({ command }, at, all) => all.findIndex((other) => other.command === command) === at);

@@ -2,6 +2,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { readKernelFile } from '../../../src-main/adapters/process/machine-memory.ts';
 import { readProcessUsage } from '../resource-usage.ts';
+import { globSync } from 'node:fs';
 
 export interface Overhead {
   /** Processor time of the nodes, their helper processes and the command line, without the programs that they start. */
@@ -13,9 +14,9 @@ export interface Overhead {
 const sampleMs = { atFirst: 50, later: 1_000 };
 
 const descendantsOf = (pid: number): number[] =>
-  (readKernelFile(`/proc/${pid}/task/${pid}/children`).match(/\d+/g) ?? [])
-    .map(Number)
-    .flatMap((child) => [child, ...descendantsOf(child)]);
+  globSync(`/proc/${pid}/task/*/children`)
+    .flatMap((list) => readKernelFile(list).match(/\d+/g) ?? [])
+    .flatMap((child) => [Number(child), ...descendantsOf(Number(child))]);
 
 /** Watches the descendants of this process until the work that `start` begins has ended. `marker` is an argument that only the job's command has. */
 export async function measureOverhead<Result extends object>(

@@ -24,6 +24,7 @@ it.each([
   `mkdir logs; cp log logs/2; each 'echo x >> logs/{index}'; run --overwrite 'sh nightly.sh'`,
   `run --overwrite 'echo a >> "\${LOG:-log}"'; run --overwrite 'if false; then rm log; fi; for f in lo; do echo b >> \${f}g; done'`,
   `echo 1 > s.csv; run --overwrite 'echo x >> $(echo new).csv; echo 2 > s.csv'`,
+  `echo 'D=$(dirname "$0"); L="\${L:-$D/log}"' > conf; run --overwrite '. ./conf; echo a >> "$L"; echo b >> $PWD/log'`,
   `here 'echo a >> log'; here --output log 'echo b >> log'`,
   `mkdir -p out/deep bin 3; echo old > out/x; each 'echo {index} > out/deep/{index}'; run --output out/y 'sort -o out/y log; test -d out'; run 'cp log bin; cp log out/'`,
   `mkdir -p d/{1..5}; touch d/1/old; each --output 'd/{index}/x' 'cp log d/{index}/x'`,
@@ -41,6 +42,11 @@ it('neither sends nor replaces a secret or ignored file that is appended to', as
   expect(await sh('cat .env .env?* a.log a\\ * | xargs')).toBe('old new old new newer');
 });
 
+it('keeps a log that a program appends to by itself', async () => {
+  const { sh } = await folder({ 'a.log': 'old\n', 'p.awk': 'BEGIN { print "new" >> "a.log" }' });
+  expect(await sh('skein run --overwrite -- awk -f p.awk; cat a.log a\\ *')).toBe('old\nnew');
+});
+
 it('adds no line twice with --new-only or retry', async () => {
   const { sh, cwd } = await folder({ 'a.in': 'a\n', 'b.in': 'b\n', log: '' });
   const submit = `skein submit --wait --new-only --each-file '*.in' -- sh -c 'cat {} >> log; test {} = a.in -o -e ${cwd}/go' >&2`;
@@ -54,7 +60,9 @@ it('follows a corrected row with --new-only, ignores a rotated log, and gathers 
   expect(await sh(`for v in a b a; do printf "id,v\\n1,$v\\n2,x\\n" > x.csv; ${submit}; cat 1.out; done | xargs`)).toBe(
     'a b a',
   );
-  expect(await sh(`skein submit --wait --gather last -- sh -c 'cat {results} > all' >&2; xargs < all`)).toBe('a x');
+  expect(await sh(`${submit}; skein submit --wait --gather last -- sh -c 'cat {results} > all' >&2; xargs < all`)).toBe(
+    'a x',
+  );
   await sh(`rm r.log; ${submit}; test ! -e r.log`);
 });
 

@@ -10,6 +10,7 @@ import { jobFields } from '../../../../shared/domain/job-fields.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { describePlanTrigger } from '../../../../shared/domain/plan.ts';
 import { english } from '../../../../shared/language/message.ts';
+import { localTimeZone } from '../../../os/local-time-zone.ts';
 import { usage, warnIfStale, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { describeFailures } from '../describe-failures.ts';
@@ -128,6 +129,8 @@ async function submit(
   const { later, isFollowing } = requested;
   const { submission } = requested.first;
   if (later?.when.type === 'watch') submission.each ??= { type: 'files', globs: [later.when.text] };
+  if (flags.dryRun === true && later !== null && later.when.type !== 'watch')
+    await (await context.node()).client.plans.times({ ...later.when, timeZone: localTimeZone(context.world.env) });
   if (flags.dryRun === true) return dryRun(context, [requested.first, ...requested.others]);
   if ((later !== null || isFollowing) && (flags.keepOrder ?? flags.joblog) !== undefined)
     throw usage(

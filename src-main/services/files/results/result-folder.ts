@@ -49,6 +49,8 @@ export interface ResultSource {
   /** The folder of `--state`, whose files are meant to change. */
   readonly state?: string | undefined;
   readonly appends?: (AppendJournal & { readonly files: AppendedFiles }) | undefined;
+  /** Whether the job names no log, so that one among its results may be a program's own, which it has appended to. */
+  readonly hasUnknownLogs?: boolean;
   /** Submission time by this machine's clock. */
   readonly submittedAt: number;
   readonly umask: number;
@@ -392,6 +394,8 @@ export class ResultFolder {
   async #mayReplace(path: string, name: string, before: StagedEntry | undefined): Promise<boolean> {
     const { overwrite, isUnnamed, store, project, state } = this.#source;
     if ((await lstat(toFsPath(path))).isDirectory()) return false;
+    const mayBeHistory = this.#source.hasUnknownLogs === true && before === undefined && name.endsWith('.log');
+    if (mayBeHistory && (await this.#source.broughtBy(path)) === null) return false;
     const isState = state !== undefined && name.startsWith(`${state}/`);
     if (overwrite || (isUnnamed && project === undefined && !isState)) return overwrite;
     if (before === undefined) return project?.namedOutputs.has(name) === true;

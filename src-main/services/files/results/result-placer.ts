@@ -114,6 +114,7 @@ export class ResultPlacer {
       umask: job.record.umask ?? ownUmask,
       platform: process.platform,
       kept: task.kept,
+      hasUnknownLogs: job.spec.outputs.length === 0 && !job.spec.argv.some((word) => word.includes('.log')),
       // A retry would add the lines of a failed task again.
       appends:
         job.record.appended === undefined || (task.failed && own !== null)

@@ -1,5 +1,6 @@
 import { lstat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { submissionSchema, type CheckedSubmission } from '../../../../shared/contract/tasks.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
@@ -7,8 +8,10 @@ import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { identityOf, isSameJob } from '../../files/ledger/runs.ts';
+import { pathWithin } from '../../files/paths/path-matching.ts';
 import { appendRuleFor } from '../../files/results/appended-results.ts';
 import { stdinStagingPath } from '../inputs/task-stdin.ts';
+import { withListFileRead } from './parse/read-task-list.ts';
 import { differences } from './plan/planned-files.ts';
 import { filesOfItem } from './plan/submission-plan.ts';
 import { ResultIndex } from './record/result-index.ts';
@@ -46,6 +49,10 @@ export async function changedInputs(
   const sent = [...manifest.shared.filter(({ path }) => path !== stdinStagingPath), ...own];
   const plan = await planFor(peer, forComparison(submission), null).catch(() => null);
   const paths = new Set<string>();
+  const { list } = submission.origin ?? {};
+  const current = await withListFileRead({ ...submission, list }).catch(() => null);
+  if (list !== undefined && !isDeepStrictEqual(current?.each, submission.each))
+    paths.add(pathWithin(submission.cwd, list.path) ?? list.path);
   if (plan === null) for (const path of await missingFiles(submission, sent)) paths.add(path);
   else {
     const ownPaths = new Set(own.map(({ path }) => path));

@@ -25,7 +25,7 @@ export const normalizePath = (path: string): string =>
   posix.normalize(path.replaceAll('\\', '/')).replace(/(?<=.)\/$/, '');
 
 export function writtenPathsOf(words: readonly CommandWord[], env: Readonly<Record<string, string>>): WrittenPaths {
-  const variables = new Map(Object.entries(env).map(([name, value]) => [name, [value]]));
+  const variables = new Map(Object.entries({ PWD: '.', ...env }).map(([name, value]) => [name, [value]]));
   const paths = new Map<Use, string[]>();
   const [mentioned, replaced] = [new Set<string>(), new Set<string>()];
   // A subshell may undo a `cd`, so paths count in both folders.
@@ -83,11 +83,11 @@ const valuesMax = 64;
 
 /** The values that a word may have. */
 function withVariables(text: string, variables: ReadonlyMap<string, readonly string[]>): string[] {
-  const match = /\$\{(\w+)(?::?[-=]([^${}]*))?\}|\$(\w+)/.exec(text);
+  const match = /\$\{(\w+)(?::?[-=]([^{}]*))?\}|\$(\w+)/.exec(text);
   if (match === null) return [text.replace(unknownPart, '*')];
   const [[whole, braced, otherwise, bare], { index }] = [match, match];
   const known = variables.get(braced ?? bare ?? '') ?? [];
-  const values = known.length > 0 ? known : [otherwise ?? '*'];
+  const values = known.length > 0 ? known : withVariables(otherwise ?? '*', variables);
   const ends = withVariables(text.slice(index + whole.length), variables);
   return values
     .flatMap((value) => ends.map((end) => (text.slice(0, index) + value + end).replace(unknownPart, '*')))

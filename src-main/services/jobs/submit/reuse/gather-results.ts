@@ -6,11 +6,10 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import type { TaskResult } from '../../../files/ledger/runs.ts';
+import { isUnmodifiedResult, type TaskResult } from '../../../files/ledger/runs.ts';
 import { sortedNaturally } from '../../../files/paths/natural-order.ts';
 import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
-import { withoutRenameSuffix } from '../record/result-index.ts';
 import { requireFetched, type UpstreamStep } from './upstream-steps.ts';
 
 /**
@@ -84,10 +83,16 @@ export async function withoutSharedLogs(
   upstream: readonly UpstreamStep[],
   files: readonly SelectedFile[],
 ): Promise<readonly SelectedFile[]> {
-  const jobs = upstream.flatMap(({ job }) => peer.replica.state().tasks.job(jobId(job ?? 0)) ?? []);
-  const records = await Promise.all(jobs.map(({ manifest }) => peer.submissions.read(manifest)));
-  const isLog = (path: string): boolean =>
-    path.endsWith('.log') && records.some((record) => appendRuleFor(record?.appended, path) !== null);
-  const others = files.filter(({ path }) => !isLog(withoutRenameSuffix(path)));
+  const logs = new Set<string>();
+  for (const step of files.some(({ path }) => path.endsWith('.log')) ? upstream : [])
+    for (const { result, file } of (await step.results()).files) {
+      if (file === null || !file.path.endsWith('.log')) continue;
+      const job = peer.replica.state().tasks.job(jobId(result.run.job));
+      const record = job && (await peer.submissions.read(job.manifest));
+      // Without the job's record, a log shows by having grown.
+      if (record ? appendRuleFor(record.appended, file.path) !== null : !isUnmodifiedResult(result, file))
+        logs.add(file.absolute);
+    }
+  const others = files.filter(({ absolute }) => !logs.has(absolute));
   return others.length > 0 ? others : files;
 }

@@ -51,7 +51,7 @@ export async function findWrittenFiles(job: Job, options: InputOptions): Promise
   const inProject = (path: string): string =>
     project === undefined || /^([/~]|\w:)/.test(path) ? path : posix.join(project.workdir, path);
   const own = tokenizeWithTargets(argv);
-  const words = [...own, ...(await wordsOfScripts(own, inProject, options))];
+  const words = await withScriptFiles(own, inProject, new CommandPathResolver(options, []));
   const all = mapPaths(writtenPathsOf(words, env), (paths) => paths.map(inProject));
   const paths = {
     ...all,
@@ -97,30 +97,42 @@ const mapPaths = (paths: WrittenPaths, change: (some: readonly string[]) => read
   created: change(paths.created),
 });
 
-/** The words of the shell scripts that the command runs from this folder. */
-async function wordsOfScripts(
+/** The usual ways in which a script names its own folder. */
+const ownFolder =
+  /\$\((?:cd "?\$\(dirname "?\$0"?\)"? *(?:&&|;) *pwd|dirname "?\$(?:0|\{?BASH_SOURCE(?:\[0\])?\}?)"?)\)/g;
+
+/** Inserts the words of the shell scripts that the command runs or sources from this folder, each once. */
+async function withScriptFiles(
   words: readonly CommandWord[],
   inProject: (path: string) => string,
-  options: InputOptions,
+  paths: CommandPathResolver,
+  seen = new Set<string>(),
 ): Promise<readonly CommandWord[]> {
-  const paths = new CommandPathResolver(options, []);
-  const scripts: (readonly CommandWord[])[] = [];
+  const all: CommandWord[] = [];
+  const inner: CommandWord[] = [];
   let program = '';
-  for (const { text, role } of words) {
+  for (const word of words) {
+    const { text, role } = word;
     if (role === 'program') program = text;
-    const isRun = role === 'program' ? text.includes('/') : role === 'argument' && isPosixShell(program);
+    // A script follows its arguments.
+    if (role === 'program' || /^\w+=/.test(text)) all.push(...inner.splice(0));
+    all.push(word);
+    const isSourced = role === 'argument' && /^(\.|source)$/.test(program);
     const isMake = role === 'program' && text === 'make';
-    const file = isRun || isMake ? await paths.find(inProject(isMake ? 'Makefile' : text), undefined, true) : null;
-    if (file === null || 'reason' in file || file.bytes > scriptBytesMax) continue;
+    const isRun = role === 'program' ? text.includes('/') : role === 'argument' && isPosixShell(program);
+    const file =
+      isRun || isSourced || isMake ? await paths.find(inProject(isMake ? 'Makefile' : text), undefined, true) : null;
+    if (file === null || 'reason' in file || file.bytes > scriptBytesMax || seen.has(file.path)) continue;
     // A file that cannot be read is reported when it is sent.
     const script = await readFile(toFsPath(file.absolute), 'utf8').catch(() => '');
+    if (!(isMake || isSourced || /^#!.*\b(ba|da|k|z)?sh\b/.test(script) || file.path.endsWith('.sh'))) continue;
+    const own = tokenizeScript(
+      script.replace(ownFolder, () => posix.dirname(text)),
+      'posix',
+    );
     // Make would take any other file that it is sent for a target that is up to date.
-    if (isMake)
-      scripts.push(
-        tokenizeScript(script, 'posix').filter((word) => word.role === 'appended' && word.text.endsWith('.log')),
-      );
-    else if (/^#!.*\b(ba|da|k|z)?sh\b/.test(script) || file.path.endsWith('.sh'))
-      scripts.push(tokenizeScript(script, 'posix'));
+    if (isMake) inner.push(...own.filter((each) => each.role === 'appended' && each.text.endsWith('.log')));
+    else inner.push(...(await withScriptFiles(own, inProject, paths, seen.add(file.path))));
   }
-  return scripts.flat();
+  return [...all, ...inner];
 }

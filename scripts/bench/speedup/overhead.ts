@@ -11,7 +11,7 @@ export interface Overhead {
   readonly firstStartSeconds: number;
 }
 
-const sampleMs = { atFirst: 50, later: 1_000 };
+const sampleMs = { atFirst: 200, later: 3_000 };
 
 const descendantsOf = (pid: number): number[] =>
   globSync(`/proc/${pid}/task/*/children`)

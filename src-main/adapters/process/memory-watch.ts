@@ -7,6 +7,8 @@ import { treeMeter, type TreeMemory, type TreeMeter } from './tree-memory.ts';
 const pollMs = 250;
 /** The machine's memory is read this often, and a fall by `fallShare` brings the next poll forward. macOS needs a process for it. */
 const glanceMs = process.platform === 'darwin' ? pollMs : 50;
+/** With this much available, nothing fills it between two polls. Trees without a limit are then polled less once they have shown their size. */
+const ample = { bytes: 4 * 1_024 ** 3, afterMs: 2_000, pollMs: 750 };
 const fallShare = 0.15;
 /** Polling may use at most this fraction of one CPU. */
 const pollCpuShare = 0.05;
@@ -112,12 +114,16 @@ class MemoryWatch {
   }
 
   #glance(): void {
-    this.#timer = this.#all.size === 0 ? null : setTimeout(() => this.#glance(), glanceMs);
+    const isAmple = this.#availableBytes > ample.bytes;
+    const nextMs = isAmple ? pollMs : glanceMs;
+    this.#timer = this.#all.size === 0 ? null : setTimeout(() => this.#glance(), nextMs);
     const fromMs = performance.now();
     const oldEnough = [...this.#all].filter(({ sinceMs }) => fromMs - sinceMs >= ageMsMin);
     if (oldEnough.length === 0) return;
-    if (fromMs < this.#nextPollMs && this.#readMachine().availableBytes >= (1 - fallShare) * this.#availableBytes)
-      return;
+    const isSettled = ({ sinceMs, limits }: Watched): boolean =>
+      fromMs - sinceMs > ample.afterMs && Math.min(limits.bytes, limits.sharedBytes) === Infinity;
+    const dueMs = this.#nextPollMs + (isAmple && oldEnough.every(isSettled) ? ample.pollMs - pollMs : 0);
+    if (fromMs < dueMs && this.#readMachine().availableBytes >= (1 - fallShare) * this.#availableBytes) return;
     // Processor time counts, because on a busy machine a poll takes long just when it matters.
     const before = process.cpuUsage();
     this.#poll(oldEnough);

@@ -117,7 +117,7 @@ export function liveProcesses(): readonly LiveProcess[] {
  * The cache of unrelated processes is discarded if scans are further apart than this, because pids may have been
  * reused.
  */
-const unrelatedCacheMs = 500;
+const unrelatedCacheMs = 1_000;
 /** A process shows no environment during exec, so it is skipped only after this many scans have found it unrelated. */
 const unrelatedScansMin = 2;
 

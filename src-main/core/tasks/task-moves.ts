@@ -73,3 +73,10 @@ export function hasLostTurn(view: PlacementView, job: MutableJob, node: NodeId):
   if (worker === undefined || !traitsOf(job.spec).mayPrefetch) return false;
   return job.arranged?.held === true || worker.slots === 0 || mustYield(view, job, worker, schedulableJobs(view));
 }
+
+/** Whether some machine runs fewer processes than it has slots. */
+export const hasIdleSlot = ({ workers, tasks }: Pick<PlacementView, 'workers' | 'tasks'>): boolean =>
+  workers.some(
+    ({ node, slots }) =>
+      tasks.runningOn(node).reduce((sum, attempt) => sum + (isUnstarted(attempt) ? 0 : attempt.takes.slots), 0) < slots,
+  );

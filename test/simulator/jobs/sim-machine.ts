@@ -137,6 +137,7 @@ export class SimMachine {
       changed: () => slotPool.admit(),
     });
     const unstarted = new UnstartedTasks({
+      stores,
       self,
       clock,
       view: jobs.view,

@@ -30,6 +30,7 @@ beforeAll(async () => {
       }),
     },
     plans: {
+      times: async () => ({ next: [noon] }),
       add: async (input) => {
         submitted = input;
         return { plan: samplePlan, warnings: [] };

@@ -5,22 +5,23 @@ import type { Command } from '../../../core/state-machine/command.ts';
 import type { Assignment } from '../../../core/tasks/commands.ts';
 import { planPrefetch } from '../../../core/tasks/input-prefetch.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
-import { planRaces } from '../../../core/tasks/races.ts';
 import { isRacing, liveCount, type Job } from '../../../core/tasks/job.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
-import { PrefetchDepth } from '../../../core/tasks/prefetch-depth.ts';
 import { placeTasks, schedulableJobs, type PlacementView } from '../../../core/tasks/placement.ts';
+import { PrefetchDepth } from '../../../core/tasks/prefetch-depth.ts';
+import { planRaces } from '../../../core/tasks/races.ts';
+import { hasIdleSlot } from '../../../core/tasks/task-moves.ts';
 import type { Reservation } from '../../../core/tasks/worker-choosers.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import type { JobStore, JobStores, StoreEvent } from '../log/job-store.ts';
-import type { CatchUpGuard } from './catch-up-guard.ts';
 import { strategyOf } from './assignment-strategies.ts';
+import type { CatchUpGuard } from './catch-up-guard.ts';
 import { LockQueuePlanner } from './lock-queue-planner.ts';
 import type { SchedulingView } from './scheduling-view.ts';
 
 const tickMs = 1_000;
-/** While jobs are in progress, estimates change without any log entry. */
+/** Estimates change without any log entry, and an idle slot may be waiting for that. */
 const busyTickMs = 250;
 /** How long planning waits for a proposal's result before it continues without that log. */
 const proposalWaitMs = 500;
@@ -102,8 +103,10 @@ export class Scheduler {
     this.#isShared =
       own.length > 0 && (own.length < jobs.length || new Set(jobs.map(({ spec }) => strategyOf(spec))).size > 1);
     if (own.length === 0) return;
-    if (own.some(({ spec, counts }) => liveCount(counts) > 0 && (spec.race === true || traitsOf(spec).mayPrefetch)))
-      this.#timer.within(busyTickMs);
+    const usesEstimates = own.some(
+      ({ spec, counts }) => liveCount(counts) > 0 && (spec.race === true || traitsOf(spec).mayPrefetch),
+    );
+    if (usesEstimates && hasIdleSlot(this.#options.view.placement())) this.#timer.within(busyTickMs);
     const planned = this.#planWithOthers(jobs, own);
     const byJob = Map.groupBy(planned, ({ job }) => job);
     for (const [store, ofStore] of Map.groupBy(own, ({ id }) => stores.of(id))) {

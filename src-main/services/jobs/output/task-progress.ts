@@ -14,6 +14,7 @@ export const progressTopic = 'skein/progress/1';
 const pollMs = 1_000;
 /** A report that is not repeated within this time is dropped: its task has ended or its machine has gone. */
 const staleMs = 8_000;
+const repeatMs = 3_000;
 const lineBytesMax = 1_024;
 const pollsPerOutputScan = 3;
 /** How much is read from the start and from the end of each output stream. */
@@ -38,7 +39,6 @@ interface LocalTask {
 
 /** The polling state of one local task. */
 interface PollState {
-  polls: number;
   /** The start of each stream by path, cached once the stream is long enough. */
   readonly begins: Map<string, string>;
   printed: ProgressReport | null;
@@ -58,6 +58,8 @@ export class TaskProgress {
   readonly #options: TaskProgressOptions;
   readonly #local = new Map<LocalTask, PollState>();
   readonly #reports = new Map<string, ProgressReport & { readonly at: number }>();
+  #polls = 0;
+  #sent = { text: '', at: 0 };
   #cancel: (() => void) | null = null;
 
   constructor(options: TaskProgressOptions) {
@@ -67,7 +69,7 @@ export class TaskProgress {
 
   /** Starts polling a task's progress. Returns a function that stops it. */
   follow(task: LocalTask): () => void {
-    this.#local.set(task, { polls: 0, begins: new Map(), printed: null });
+    this.#local.set(task, { begins: new Map(), printed: null });
     this.#cancel ??= this.#options.clock.setTimer(pollMs, () => void this.#poll());
     return () => void this.#local.delete(task);
   }
@@ -87,6 +89,7 @@ export class TaskProgress {
   async #poll(): Promise<void> {
     const { clock, broadcast } = this.#options;
     this.#pruneStale();
+    this.#polls += 1;
     const entries: unknown[] = [];
     for (const [task, state] of this.#local) {
       const written = await this.#readTail(task.folder.progress, lineBytesMax);
@@ -99,8 +102,10 @@ export class TaskProgress {
       if (entries.length < progressRowsMax)
         entries.push([job, index, report.percent, task.isPrivate ? '' : report.text]);
     }
-    if (entries.length > 0) {
-      broadcast.publish(progressTopic, Buffer.from(JSON.stringify(entries)));
+    const text = JSON.stringify(entries);
+    if (entries.length > 0 && (text !== this.#sent.text || clock.now() - this.#sent.at >= repeatMs)) {
+      this.#sent = { text, at: clock.now() };
+      broadcast.publish(progressTopic, Buffer.from(text));
       this.#options.changed();
     }
     this.#cancel = this.#local.size === 0 ? null : clock.setTimer(pollMs, () => void this.#poll());
@@ -111,7 +116,8 @@ export class TaskProgress {
    * found stays until there is a new one.
    */
   async #scanOutput({ folder, argv }: LocalTask, state: PollState): Promise<ProgressReport | null> {
-    if (++state.polls % pollsPerOutputScan !== 0) return state.printed;
+    // All tasks are scanned in the same poll, which then needs one broadcast.
+    if (this.#polls % pollsPerOutputScan !== 0) return state.printed;
     for (const path of [folder.stderr, folder.stdout]) {
       const end = await this.#readTail(path, tailBytes);
       if (end === '') continue;

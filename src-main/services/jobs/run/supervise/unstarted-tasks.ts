@@ -3,21 +3,24 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import type { Instant } from '../../../../core/machine/time.ts';
 import type { AttemptKey } from '../../../../core/tasks/commands.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
-import { hasLostTurn, planMoves } from '../../../../core/tasks/task-moves.ts';
+import { hasIdleSlot, hasLostTurn, planMoves } from '../../../../core/tasks/task-moves.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import { EarliestTimer } from '../../../common/earliest-timer.ts';
 import type { SchedulingView } from '../../assign/scheduling-view.ts';
+import type { JobStores } from '../../log/job-store.ts';
 import { mayHandBackLegacy } from '../../log/legacy-jobs.ts';
-import type { SupervisedAttempt } from './attempt-supervisor.ts';
 import { PlannedMove } from '../attempt/planned-move.ts';
+import type { SupervisedAttempt } from './attempt-supervisor.ts';
 
 /** Until a task has been here this long, little more is known than when it was assigned. */
 const settleMs = 1_000;
-const pollMs = 200;
+/** Estimates also change without any event, but that is urgent only while a slot is idle somewhere. */
+const reviewMs = { soon: 200, otherwise: 2_000 };
 
 interface UnstartedTasksOptions {
   readonly self: NodeId;
   readonly clock: Clock;
+  readonly stores: Pick<JobStores, 'onEvent'>;
   readonly view: Pick<SchedulingView, 'placement' | 'startableTasks'>;
   /** The slots of this machine in which no process runs. */
   readonly freeSlots: () => number;
@@ -31,15 +34,19 @@ export class UnstartedTasks {
   /** In the order of their arrival. */
   readonly #since = new Map<Attempt, Instant>();
   readonly #timer: EarliestTimer;
+  readonly #unsubscribe: () => void;
 
   constructor(options: UnstartedTasksOptions) {
     this.#options = options;
     this.#timer = new EarliestTimer(options.clock, () => this.#poll());
+    this.#unsubscribe = options.stores.onEvent(() => {
+      if (this.#since.size > 0) this.#timer.within(reviewMs.soon);
+    });
   }
 
   add(attempt: Attempt): void {
     this.#since.set(attempt, this.#options.clock.now());
-    this.#timer.within(pollMs);
+    this.#timer.within(settleMs);
   }
 
   delete(attempt: Attempt): void {
@@ -64,6 +71,7 @@ export class UnstartedTasks {
   }
 
   stop(): void {
+    this.#unsubscribe();
     this.#timer.stop();
   }
 
@@ -73,8 +81,10 @@ export class UnstartedTasks {
   }
 
   #poll(): void {
-    if (this.#since.size > 0) this.#timer.within(pollMs);
+    if (this.#since.size === 0) return;
     const movable = [...this.#since.keys()].filter((attempt) => this.#mayMove(attempt));
+    const isUrgent = movable.length < this.#since.size || hasIdleSlot(this.#options.view.placement());
+    this.#timer.within(isUrgent ? reviewMs.soon : reviewMs.otherwise);
     for (const [job, attempts] of Map.groupBy(movable, ({ work }) => work.key.job)) this.#review(job, attempts);
   }
 

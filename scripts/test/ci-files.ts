@@ -54,7 +54,6 @@ const filesBySubject = {
   'values and client libraries': [
     'integration/client',
     'integration/conformance/nothing-ignored',
-    'integration/conformance/outages',
     'integration/python-module',
   ],
   'queues, topics and mail': ['integration/queues', 'integration/topics', 'integration/mail'],

@@ -170,6 +170,8 @@ export const submissionSchema = z.object({
   isFollowed: z.optional(z.boolean()),
   /** Acts like `noCopy` if this machine is short of space for a copy of the inputs. */
   mayReadInPlace: z.optional(z.boolean()),
+  /** Cuts files before any task starts, so that the tasks are exactly their pieces, in order. */
+  cutFirst: z.optional(z.boolean()),
   /** The input is one piece of a larger one, which the caller has cut itself. */
   isPiece: z.optional(z.boolean()),
   /**

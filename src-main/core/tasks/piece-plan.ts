@@ -41,8 +41,7 @@ export function planPieces(machines: readonly PlannedMachine[], least: number): 
 /** Divides one slot's work: a small piece that arrives at once, then larger ones, and then halves of what is left. */
 function fractionsOf(least: number): readonly { readonly from: number; readonly length: number }[] {
   const pieces = [];
-  // Each piece costs a start of its program, so only the first is as small as it can be.
-  const last = Math.max(2 * least, pieceShare.last);
+  const last = Math.max(least, pieceShare.last);
   let [from, limit] = [0, least];
   for (; 1 - from >= 2 * last; limit *= growth) {
     const length = Math.min(limit, Math.max(last, Math.min(pieceShare.most, (1 - from) / 2)));

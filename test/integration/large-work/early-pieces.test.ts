@@ -21,8 +21,8 @@ afterAll(() => {
 const { folder, machine, tasksOf } = household(['ada', 'bob'], { slots: 1 });
 const ffmpeg = 'ffmpeg -nostdin -v error -y';
 /** Padded, because a small file is cut first. */
-const film = (picture: string) =>
-  `${ffmpeg} -f lavfi -i ${picture}=s=64x48 -f lavfi -i sine -t 6 -g 25 in.mp4; { printf '\\0\\220\\0\\10free'; head -c 9M /dev/zero; } >> in.mp4`;
+const film = (picture: string, options = '-t 6 -g 25') =>
+  `${ffmpeg} -f lavfi -i ${picture}=s=64x48 -f lavfi -i sine ${options} in.mp4; { printf '\\0\\220\\0\\10free'; head -c 9M /dev/zero; } >> in.mp4`;
 const submit = (flags = '', script = 'cp {file} out.mp4') =>
   `skein submit --each-file in.mp4 --split 2s --output out.mp4 ${flags} -- sh -c "${script}; echo >>$PWD/ran"`;
 const until = (condition: string) => `until ${condition}; do sleep .1; done`;
@@ -68,6 +68,31 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
     await done;
     expect(await sh(content('out.mp4'))).toBe(await sh(content('in.mp4')));
     expect(await sh(`touch slow; timeout 3 ${submit('--once')} || rm slow; wc -l < ran`)).toBe('3');
+  });
+
+  it('are cut again for a schedule whose node was stopped meanwhile', async () => {
+    const { sh } = await folder({ slow: '', ran: '' });
+    const asked = sh(`${film('testsrc')}; skein plan now $(${submit("--every '30 days'")}) || true`);
+    await sh(twoRan);
+    await machine().stop();
+    await sh('rm slow');
+    await machine().start();
+    await asked;
+    expect(await sh(`${until('test -e out.mp4')}; ${content('out.mp4')}`)).toBe(await sh(content('in.mp4')));
+  });
+
+  it('print in their order with --keep-order', async () => {
+    const { sh } = await folder();
+    const hashes = (file: string) => `${ffmpeg} -i ${file} -an -f framemd5 - | grep -v ^# | cut -d, -f6`;
+    await sh(film('testsrc'));
+    expect(await sh(submit('--keep-order', `${hashes('{file}')}; cp {file} out.mp4`))).toBe(await sh(hashes('in.mp4')));
+  });
+
+  it('may end with a single frame', async () => {
+    const { sh } = await folder();
+    const encode = `${ffmpeg} -i {file} -crf 0 -c:a copy out.mp4`;
+    await sh(`${film('testsrc', '-t 6.04 -force_key_frames 0,1,2,3,6')}; ${submit('--wait', encode)}`);
+    expect(await sh(content('out.mp4'))).toBe(await sh(content('in.mp4')));
   });
 
   it('are never joined if the submitter dies during the scan', async () => {

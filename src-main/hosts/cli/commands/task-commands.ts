@@ -146,6 +146,7 @@ async function submit(
   }
   if (waitsForJob(flags))
     for (const step of [requested.first, ...requested.others]) step.submission.mayReadInPlace = true;
+  if (flags.keepOrder === true && submission.split !== undefined) submission.cutFirst = true;
   if (isFollowing) return submitWorkflow(context, requested, flags);
   const submitted = await (passesInput(flags)
     ? withInputFile(context, async (stdin) => {
@@ -174,6 +175,7 @@ async function again(
     ...submission,
     skipOwnResults: true,
     ...(waitsForJob(flags) && { mayReadInPlace: true }),
+    ...(flags.keepOrder === true && submission.split !== undefined && { cutFirst: true }),
     ...(flags.newOnly === true ? { newOnly: true } : {}),
     ...(memoryBytes === undefined ? {} : { memoryBytes }),
   };

@@ -52,6 +52,8 @@ export const textFormat: FileFormat = {
       const length = Math.ceil(bytes / amount);
       checkPieceCount(length);
       await release.outlined({ sizes: Array.from({ length }, (_, at) => Math.min(amount, bytes - at * amount)) });
+      // That has waited for the cuts of earlier files.
+      if ((await stat(toFsPath(source))).size !== bytes) return uncut(msg('disk.changedWhileRead', { path: name }));
     }
     const file = createReadStream(toFsPath(source), { highWaterMark, signal, ...(release && { end: bytes - 1 }) });
     const counted = { lines: 0 };

@@ -122,11 +122,12 @@ const sampleSchema = z.object({
 /** Like `probeMedia`, and reads the picture's first packets too. */
 export async function probeStart(
   path: string,
-  { run }: FormatContext,
+  context: FormatContext,
+  count = sampledPackets,
 ): Promise<{ readonly media: Media; readonly sample: readonly Packet[] }> {
   const entries = ['-show_entries', 'packet=stream_index,pts_time,duration_time,size,flags'];
   const json: unknown = JSON.parse(
-    await run(probeCommand(path).toSpliced(-1, 0, ...entries, '-read_intervals', `%+#${sampledPackets}`)),
+    await context.run(probeCommand(path).toSpliced(-1, 0, ...entries, '-read_intervals', `%+#${count}`)),
   );
   const media = mediaSchema.parse(json);
   const picture = media.streams.find(isPicture)?.index;
@@ -134,7 +135,10 @@ export async function probeStart(
     .parse(json)
     .packets.filter((packet) => packet.stream_index === picture)
     .map((packet) => toPacket(path, [packet.pts_time, packet.duration_time, packet.size, packet.flags]));
-  return { media, sample };
+  // Several sound tracks leave too few packets for the picture.
+  const isTooShort =
+    count === sampledPackets && media.streams.length > 2 && sample.filter(({ isKey }) => isKey).length < 2;
+  return isTooShort ? probeStart(path, context, count * media.streams.length) : { media, sample };
 }
 
 const toPacket = (path: string, [seconds, duration, bytes, flags = '']: readonly (string | undefined)[]): Packet => ({

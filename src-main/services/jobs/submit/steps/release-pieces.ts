@@ -60,9 +60,11 @@ async function storeWhole(store: ContentStore, file: SelectedFile, options: Stag
 
 /** Restarts the tasks that work on a discarded piece or have failed on one, which makes them surplus. */
 async function withdrawPieces({ replica }: SubmitDependencies, job: JobId, tasks: readonly number[]): Promise<void> {
-  const begun = tasks.filter(
-    (index) => !['waiting', 'succeeded', 'cancelled'].includes(replica.state().tasks.task(job, index)?.state ?? ''),
-  );
+  const begun = tasks.filter((index) => {
+    const task = replica.state().tasks.task(job, index);
+    // A failure that is not final yet leaves its task waiting.
+    return task?.doubt !== undefined || !['waiting', 'succeeded', 'cancelled'].includes(task?.state ?? '');
+  });
   if (replica.state().tasks.job(job)?.endedAt !== null) return;
   const reason = english(msg('split.pieceDiscarded'));
   for (const indices of Map.groupBy(begun, (_, at) => Math.floor(at / tasksPerCommandMax)).values()) {

@@ -39,7 +39,7 @@ export async function splitJob(peer: SubmitDependencies, request: SubmitRequest,
 
 async function cutFiles(
   peer: SubmitDependencies,
-  { hold, signal }: SubmitRequest,
+  { asked, hold, signal }: SubmitRequest,
   { plan, storage, outlook }: PreparedJob,
   split: string,
 ): Promise<SplitPlan> {
@@ -59,7 +59,11 @@ async function cutFiles(
       isInPlace: storage.own === 'in-place',
       // A surplus task must not count as a first success.
       mayStartEarly:
-        isSupported && traitsOf(spec).mayRepeat && plan.resultsTo === undefined && spec.stopAfter === undefined,
+        isSupported &&
+        asked.cutFirst !== true &&
+        traitsOf(spec).mayRepeat &&
+        plan.resultsTo === undefined &&
+        spec.stopAfter === undefined,
       mayPlan:
         isSupported &&
         spec.policy === 'fastest' &&

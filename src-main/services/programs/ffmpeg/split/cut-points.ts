@@ -3,7 +3,7 @@ import { isPicture, lengthToleranceSeconds, parseClock, spanOf, type Media, type
 
 /** Shorter pieces cost more to start than they gain. */
 const partSecondsMin = 5;
-/** For a machine's first piece, which should arrive at once. */
+/** For a machine's first piece, which should arrive at once, and for its last. */
 const plannedSecondsMin = 2;
 /** No cut is made this close to the end. */
 const tailSeconds = 0.5;

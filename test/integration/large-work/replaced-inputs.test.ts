@@ -3,13 +3,16 @@ import { household } from './household.ts';
 
 const { folder } = household(['ada'], { slots: 2 });
 
-it.runIf(process.platform === 'linux')('a replaced input keeps its extended attributes', async () => {
-  const { sh } = await folder({ list: 'a\n' });
-  const said = await sh(`python3 -c 'import os; os.setxattr("list", "user.rating", b"5")'
-    skein submit --wait --input list --output list -- sh -c 'echo b >>list; chmod 444 list' >&2
+it.runIf(process.platform === 'linux').each(['echo b >>list', 'sed -i 1ab list'])(
+  'an input keeps its extended attributes after %s',
+  async (edit) => {
+    const { sh } = await folder({ list: 'a\n' });
+    const said = await sh(`python3 -c 'import os; os.setxattr("list", "user.rating", b"5")'
+    skein submit --wait --input list --output list -- sh -c '${edit}; chmod 444 list' >&2
     cat list; python3 -c 'import os; print(os.getxattr("list", "user.rating"))'; ls -l list`);
-  expect(said).toMatch(/^a\nb\nb'5'\n-r--r--r--/);
-});
+    expect(said).toMatch(/^a\nb\nb'5'\n-r--r--r--/);
+  },
+);
 
 it.each([
   ['does not return, and its result is kept', '', 'echo b >>list', /^\.\/list \(from job \d+\)$/],

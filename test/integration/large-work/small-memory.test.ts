@@ -57,7 +57,7 @@ describe.runIf(spawnSync('unshare', ['-rm', 'perl', '-e', '1']).status === 0)('1
         `skein submit --wait ${flags} -- sh -c 'echo "\${OMP_NUM_THREADS:-$MKL_NUM_THREADS}."; sleep 1' >/dev/null; skein logs last.0`,
       );
     expect(await threads('--array 1-2')).toBe(`${Math.max(1, availableParallelism() >> 1)}.\n`);
-    expect([await threads(''), await threads('--array 1-2 --env MKL_NUM_THREADS=3')]).toEqual(['.\n', '.\n']);
+    expect([await threads(''), await threads('--array 1-2 --env MKL_NUM_THREADS=3')]).toEqual(['.\n', '3.\n']);
   });
 
   it('give the figures for a task that does not fit', async () => {

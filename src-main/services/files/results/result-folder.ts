@@ -198,10 +198,14 @@ export class ResultFolder {
       await mutex.runAll([join(this.#root, file.path).toLowerCase()], async () => {
         const found = await lstat(toFsPath(wanted)).catch(nullIfNotFound(wanted));
         if (isTaken || found?.isFile() === false) return;
+        // The result of a deleted input is kept whole, under another name.
+        if (found === null && this.#originals.has(file.path)) return;
         // In another folder, the file begins as a copy of the user's.
-        if (found === null && sent?.type === 'file' && this.#source.heldInputs !== true)
+        if (found === null && sent?.type === 'file')
           unwrapResult(await store.placeTogether(sent.hash, [{ ...sent, to: wanted }]));
         await appendOnce({ ...added, mode: file.mode & ~umask }, wanted, appends, store);
+        if (sent?.type === 'file' && sent.mode !== file.mode)
+          await chmod(toFsPath(wanted), resultMode(file.mode, { umask, replaced: found, wasInput: true }));
         placed.add(file);
       });
     }

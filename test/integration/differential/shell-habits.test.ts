@@ -25,6 +25,7 @@ it.each([
   `run --overwrite 'echo a >> "\${LOG:-log}"'; run --overwrite 'if false; then rm log; fi; for f in lo; do echo b >> \${f}g; done'`,
   `echo 1 > s.csv; run --overwrite 'echo x >> $(echo new).csv; echo 2 > s.csv'`,
   `echo 'D=$(dirname "$0"); L="\${L:-$D/log}"' > conf; run --overwrite '. ./conf; echo a >> "$L"; echo b >> $PWD/log'`,
+  `echo 'print(1, file=open("log", "a"))' > p.py; each --overwrite 'python3 p.py {index}'`,
   `here 'echo a >> log'; here --output log 'echo b >> log'`,
   `mkdir -p out/deep bin 3; echo old > out/x; each 'echo {index} > out/deep/{index}'; run --output out/y 'sort -o out/y log; test -d out'; run 'cp log bin; cp log out/'`,
   `mkdir -p d/{1..5}; touch d/1/old; each --output 'd/{index}/x' 'cp log d/{index}/x'`,
@@ -45,6 +46,24 @@ it('neither sends nor replaces a secret or ignored file that is appended to', as
 it('keeps a log that a program appends to by itself', async () => {
   const { sh } = await folder({ 'a.log': 'old\n', 'p.awk': 'BEGIN { print "new" >> "a.log" }' });
   expect(await sh('skein run --overwrite -- awk -f p.awk; cat a.log a\\ *')).toBe('old\nnew');
+});
+
+it('keeps a table that a Makefile appends to', async () => {
+  const { sh } = await folder({ 't.csv': 'old\n', Makefile: 'all:\n\t@echo new >> t.csv\n' });
+  expect(await sh('skein run --overwrite --input Makefile -- make; cat t.csv t\\ *')).toBe('old\nnew');
+});
+
+it.each([
+  ['ignored', '--overwrite', 'echo {index} >> ignored', 'sort -o ignored ignored', 'only a part'],
+  ['table', '--array 1-2', 'echo {index} | dd of=t$(echo able) oflag=append conv=notrunc', 'sort table', 'only a part'],
+  ['table', '', 'echo head > table', 'echo row >> table', 'beside the old one'],
+])('gives a later step no incomplete file: %s %s', async (file, flags, first, second, reason) => {
+  const { sh } = await folder({ [file]: 'old\n', '.gitignore': 'ignored\n' });
+  await sh(`git init -q; skein submit --wait ${flags} -- sh -c '${first}'`);
+  expect(
+    await sh(`! skein submit --wait --overwrite --after last --input ${file} -- sh -c '${second}' 2>&1`),
+  ).toContain(reason);
+  expect(await sh(`cat ${file}`)).toBe('old');
 });
 
 it('adds no line twice with --new-only or retry', async () => {

@@ -185,4 +185,10 @@ export const submit = {
   'submit.noArgumentLists':
     '{separator} and what follows it are passed to the command as they are. For one task per value, use --each x=a,b,c with {placeholder}, --each-file or --each-line.',
   'submit.appendsUnreturned': 'What the command appends to {names} is not returned, because --output does not name it.',
+  'submit.upstreamScattered':
+    'An earlier step left the content of {path} in several files, so this step would get only a part of it.',
+  'submit.collectLines':
+    'Give each task a file of its own and gather them. Or create {path} first, name it as an input of that step, and append with >>.',
+  'submit.upstreamBeside':
+    'An earlier step saved its {path} beside the old one, to which this step would append. Move the old one away, or use --overwrite.',
 } as const;

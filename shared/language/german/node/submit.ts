@@ -206,4 +206,10 @@ export const submit: Record<keyof typeof english, string> = {
     '{separator} und alles danach geht unverändert an den Befehl. Für eine Aufgabe je Wert gib eine Liste wie x=a,b,c an und schreibe {placeholder}.',
   'submit.appendsUnreturned':
     'Was der Befehl an {names} anhängt, kommt nicht zurück, weil es nicht als Ergebnis genannt ist.',
+  'submit.upstreamScattered':
+    'Ein früherer Schritt hat den Inhalt von {path} auf mehrere Dateien verteilt; dieser Schritt bekäme nur einen Teil.',
+  'submit.collectLines':
+    'Gib jeder Aufgabe eine eigene Datei und sammle sie mit gather. Oder lege {path} vorher an, nenne die Datei als Eingabe jenes Schritts und hänge mit >> an.',
+  'submit.upstreamBeside':
+    'Ein früherer Schritt hat {path} neben der alten Datei gespeichert, an die dieser Schritt anhängen würde. Verschiebe die alte Datei oder nutze --overwrite.',
 };

@@ -68,8 +68,12 @@ export async function withCurrentInputs(
   const current = (file: SelectedFile, isElement = false): readonly SelectedFile[] => {
     const result = gatheredByPath.get(file.path);
     if (result !== undefined) return [result];
-    if (!isElement && appendRuleFor(plan.appended, file.path) === 'merged') return [file];
+    if (!isElement && appendRuleFor(plan.appended, file.path) === 'merged') {
+      if (!file.path.endsWith('.log')) overlay.requireInPlace(file);
+      return [file];
+    }
     const selectedBy = selectionOf(file, named);
+    if (selectedBy === 'path' || plan.namedPaths.has(file.path)) overlay.requireWhole(file);
     const resolved = overlay.resolve(file, selectedBy);
     if (typeof resolved === 'object') return [resolved];
     if (resolved === 'duplicate') return [];

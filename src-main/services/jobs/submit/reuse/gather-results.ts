@@ -87,12 +87,20 @@ export async function withoutSharedLogs(
   for (const step of files.some(({ path }) => path.endsWith('.log')) ? upstream : [])
     for (const { result, file } of (await step.results()).files) {
       if (file === null || !file.path.endsWith('.log')) continue;
-      const job = peer.replica.state().tasks.job(jobId(result.run.job));
-      const record = job && (await peer.submissions.read(job.manifest));
+      const record = await submissionOf(peer, result);
       // Without the job's record, a log shows by having grown.
       if (record ? appendRuleFor(record.appended, file.path) !== null : !isUnmodifiedResult(result, file))
         logs.add(file.absolute);
     }
   const others = files.filter(({ absolute }) => !logs.has(absolute));
   return others.length > 0 ? others : files;
+}
+
+/** Null once the result's job has left the log. */
+export async function submissionOf(
+  peer: ResultsPeer,
+  { run }: TaskResult,
+): ReturnType<ResultsPeer['submissions']['read']> {
+  const job = peer.replica.state().tasks.job(jobId(run.job));
+  return job && peer.submissions.read(job.manifest);
 }

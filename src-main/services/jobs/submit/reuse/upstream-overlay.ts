@@ -7,8 +7,9 @@ import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
 import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { isSameJob, pathKey, targetOf } from '../../../files/ledger/runs.ts';
+import { appendRuleFor } from '../../../files/results/appended-results.ts';
 import { hasWildcard } from '../record/expected-outputs.ts';
-import { refuseForgotten, refuseGone } from './gather-results.ts';
+import { refuseForgotten, refuseGone, submissionOf } from './gather-results.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
 import { ResultIndex, withoutRenameSuffix } from '../record/result-index.ts';
 import type { Producer as StepProducer, StepResults } from './step-results.ts';
@@ -29,6 +30,8 @@ export type SelectedBy = 'path' | 'folder' | 'match';
 export class UpstreamOverlay {
   readonly #byTarget = new Map<string, StepResult>();
   readonly #byCurrentPath = new Map<string, StepResult>();
+  /** Files whose content is spread over several: their new lines are beside them, or each task has its own version. */
+  readonly #scattered = new Map<string, 'appended' | 'versions'>();
   readonly #producers: Producer[] = [];
   /** Jobs with results that are not on record, and that cannot be told from older files. */
   readonly #forgotten = new Set<number>();
@@ -73,6 +76,7 @@ export class UpstreamOverlay {
     const made = this.#byTarget.get(pathKey(file.absolute));
     const awaited = this.#producers.find((producer) => producer.isPending && this.#mayMake(producer, file));
     if (awaited !== undefined) refuseEarly(file, awaited.run.job);
+    if (this.#scattered.get(pathKey(withoutRenameSuffix(file.absolute))) === 'appended') return file;
     if (made !== undefined) return { ...(made.file ?? refuseGone(made.result)), path: file.path };
     if (this.#byTarget.has(pathKey(withoutRenameSuffix(file.absolute))))
       return selectedBy === 'path' || this.#isSibling(file) ? file : 'duplicate';
@@ -86,6 +90,24 @@ export class UpstreamOverlay {
         msg('submit.staleUpstreamFile', { job, path: readableName(file.path) }),
         msg('submit.showJob', { job }),
       ).failure,
+    );
+  }
+
+  /** Throws `precondition-failed` if no single file has all that upstream steps wrote to this one. */
+  requireWhole({ absolute, path }: SelectedFile): void {
+    if (!this.#scattered.has(pathKey(absolute))) return;
+    const values = { path: readableName(path) };
+    throw new FailureError(
+      fail('precondition-failed', msg('submit.upstreamScattered', values), msg('submit.collectLines', values)).failure,
+    );
+  }
+
+  /** Throws `precondition-failed` if lines would be added to an old file, because its new version was saved beside it. */
+  requireInPlace({ absolute, path }: SelectedFile): void {
+    const key = pathKey(absolute);
+    if (this.#scattered.has(key) || pathKey(this.#byTarget.get(key)?.file?.absolute ?? absolute) === key) return;
+    throw new FailureError(
+      fail('precondition-failed', msg('submit.upstreamBeside', { path: readableName(path) })).failure,
     );
   }
 
@@ -121,14 +143,20 @@ export class UpstreamOverlay {
     return expected.isLikely(name) || (earlier !== undefined && isSameJob(earlier.run, run));
   }
 
-  async #add({ store }: ResultsPeer, made: StepResult): Promise<void> {
+  async #add(peer: ResultsPeer, made: StepResult): Promise<void> {
     const { result, file } = made;
     const key = pathKey(targetOf(result));
     const before = this.#byTarget.get(key);
     if (file !== null) this.#byCurrentPath.set(pathKey(file.absolute), made);
+    const isBeside = file !== null && pathKey(file.absolute) !== key;
+    if (isBeside && appendRuleFor((await submissionOf(peer, result))?.appended, result.entry.path) === 'kept')
+      this.#scattered.set(key, 'appended');
+    else if (before === undefined || !areSiblings(before, made)) this.#scattered.delete(key);
+    else if (file && before.file && file.absolute !== before.file.absolute && !this.#scattered.has(key))
+      this.#scattered.set(key, 'versions');
     if (before?.file && areSiblings(before, made) && pathKey(before.file.absolute) === key) return;
     // A step that returned its input unchanged wrote no second copy of it.
-    if (file === null && before?.file && (await isSameFile(before.file.absolute, result.entry, store))) return;
+    if (file === null && before?.file && (await isSameFile(before.file.absolute, result.entry, peer.store))) return;
     this.#byTarget.set(key, made);
   }
 }

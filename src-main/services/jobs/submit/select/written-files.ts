@@ -1,26 +1,23 @@
 /** What tasks need in order to write where the command would write locally. */
-import { readFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import type { StagedFolder } from '../../../../../shared/domain/task.ts';
-import { toFsPath } from '../../../../os/fs-path.ts';
 import {
   expandPlaceholders,
   placeholdersIn,
   replaceBraces,
   type PlaceholderValues,
 } from '../../../common/placeholders.ts';
-import { isPosixShell } from '../../../common/shell-scripts.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { expandWords, tokenizeScript, tokenizeWithTargets, type CommandWord } from '../parse/command-tokenizer.ts';
+import { expandWords, tokenizeWithTargets } from '../parse/command-tokenizer.ts';
 import { normalizePath, writtenPathsOf, type WrittenPaths } from '../parse/written-paths.ts';
 import { AppendTargets } from './append-targets.ts';
 import { CommandPathResolver } from './command-path-resolver.ts';
 import type { InputOptions } from './input-files.ts';
 import { OutputFolders } from './output-folders.ts';
+import { withScriptFiles } from './script-words.ts';
 
-const scriptBytesMax = 64 * 1_024;
 const tasksPerTurn = 256;
 
 interface Needed {
@@ -96,43 +93,3 @@ const mapPaths = (paths: WrittenPaths, change: (some: readonly string[]) => read
   read: change(paths.read),
   created: change(paths.created),
 });
-
-/** The usual ways in which a script names its own folder. */
-const ownFolder =
-  /\$\((?:cd "?\$\(dirname "?\$0"?\)"? *(?:&&|;) *pwd|dirname "?\$(?:0|\{?BASH_SOURCE(?:\[0\])?\}?)"?)\)/g;
-
-/** Inserts the words of the shell scripts that the command runs or sources from this folder, each once. */
-async function withScriptFiles(
-  words: readonly CommandWord[],
-  inProject: (path: string) => string,
-  paths: CommandPathResolver,
-  seen = new Set<string>(),
-): Promise<readonly CommandWord[]> {
-  const all: CommandWord[] = [];
-  const inner: CommandWord[] = [];
-  let program = '';
-  for (const word of words) {
-    const { text, role } = word;
-    if (role === 'program') program = text;
-    // A script follows its arguments.
-    if (role === 'program' || /^\w+=/.test(text)) all.push(...inner.splice(0));
-    all.push(word);
-    const isSourced = role === 'argument' && /^(\.|source)$/.test(program);
-    const isMake = role === 'program' && text === 'make';
-    const isRun = role === 'program' ? text.includes('/') : role === 'argument' && isPosixShell(program);
-    const file =
-      isRun || isSourced || isMake ? await paths.find(inProject(isMake ? 'Makefile' : text), undefined, true) : null;
-    if (file === null || 'reason' in file || file.bytes > scriptBytesMax || seen.has(file.path)) continue;
-    // A file that cannot be read is reported when it is sent.
-    const script = await readFile(toFsPath(file.absolute), 'utf8').catch(() => '');
-    if (!(isMake || isSourced || /^#!.*\b(ba|da|k|z)?sh\b/.test(script) || file.path.endsWith('.sh'))) continue;
-    const own = tokenizeScript(
-      script.replace(ownFolder, () => posix.dirname(text)),
-      'posix',
-    );
-    // Make would take any other file that it is sent for a target that is up to date.
-    if (isMake) inner.push(...own.filter((each) => each.role === 'appended' && each.text.endsWith('.log')));
-    else inner.push(...(await withScriptFiles(own, inProject, paths, seen.add(file.path))));
-  }
-  return [...all, ...inner];
-}

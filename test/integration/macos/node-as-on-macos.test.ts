@@ -96,7 +96,7 @@ describe.skipIf(!canRun)('a node that takes the branches for macOS', { timeout: 
 
   it('clones a large input, and copies it if that fails', async () => {
     const job = `head -c 5000000 /dev/urandom >large; sum=$(cksum large)
-      [ "$(skein run --input large -- sh -c 'cksum large; echo >>large')" = "$sum" ]; [ "$(cksum large)" = "$sum" ]`;
+      [ "$(skein run --no-output --input large -- sh -c 'cksum large; echo >>large')" = "$sum" ]; [ "$(cksum large)" = "$sum" ]`;
     await sh(job);
     expect(await read('tool-calls')).toMatch(/^xattr -c .*\/large$/m);
     await sh(`touch ~/xattr-fails; ${job}`);

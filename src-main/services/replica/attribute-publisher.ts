@@ -51,8 +51,8 @@ export class AttributePublisher {
     if (this.#isPublishing || level < level32) return;
     this.#isPublishing = true;
     try {
-      const wake = wakeable();
       const { vram = [], ...surveyed } = await survey();
+      const wake = wakeable();
       const facts = {
         ...surveyed,
         ...(level >= level34 && vram.length > 0 && { vram }),

@@ -39,6 +39,14 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
   });
 
+  it('name the failed items by their cause', async () => {
+    const argv = ['sh', '-c', 'echo "the column total is missing" >&2; test ! -e {file}'];
+    const { job } = await node.api.tasks.submit({ argv, cwd: work, each: { type: 'files', globs: ['*.csv'] } });
+    await window.go(`#/tasks/${job}`);
+    await window.sees('the column total is missing');
+    expect.soft(await window.screenshot('failed-items')).toEqual([]);
+  });
+
   it('show the results of a job, with thumbnails and text previews, and let the browser download them', async () => {
     const { page } = window;
     const script = `mkdir -p out; printf %s ${onePixel} | base64 -d > out/dot.png; echo '<b>5 rows</b>' > out/report.html`;

@@ -190,5 +190,5 @@ export const submit = {
   'submit.collectLines':
     'Give each task a file of its own and gather them. Or create {path} first, name it as an input of that step, and append with >>.',
   'submit.upstreamBeside':
-    'An earlier step saved its {path} beside the old one, to which this step would append. Move the old one away, or use --overwrite.',
+    'An earlier step saved its {path} beside the old one, to which this step would append. Move the old one away, or let the steps replace existing files.',
 } as const;

@@ -211,5 +211,5 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.collectLines':
     'Gib jeder Aufgabe eine eigene Datei und sammle sie mit gather. Oder lege {path} vorher an, nenne die Datei als Eingabe jenes Schritts und hänge mit >> an.',
   'submit.upstreamBeside':
-    'Ein früherer Schritt hat {path} neben der alten Datei gespeichert, an die dieser Schritt anhängen würde. Verschiebe die alte Datei oder nutze --overwrite.',
+    'Ein früherer Schritt hat {path} neben der alten Datei gespeichert, an die dieser Schritt anhängen würde. Verschiebe die alte Datei oder lass die Schritte vorhandene Dateien ersetzen.',
 };

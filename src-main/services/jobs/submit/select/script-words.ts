@@ -64,6 +64,10 @@ function appendsOfMakefile(words: readonly CommandWord[]): readonly CommandWord[
 
 /** `open("name", "a")` in a shell's words. The test stands for a header, which the program may write into a new file. */
 const appendsOfPython = (script: string): readonly CommandWord[] =>
-  [...script.matchAll(/\bopen\(["']([^"'{}\\\n]+)["'], *(?:mode *= *)?["']a/g)].flatMap(([, path]) =>
-    tokenizeScript(`test -e '${path}' >> '${path}'`, 'posix'),
+  [...script.matchAll(/\bopen\(["']([^"'{}\\\n]+)["'], *(?:mode *= *)?["']a/g)].flatMap(
+    ([, text = '']): CommandWord[] => [
+      { role: 'program', text: 'test' },
+      { role: 'argument', text },
+      { role: 'appended', text },
+    ],
   );

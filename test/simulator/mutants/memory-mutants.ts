@@ -8,7 +8,7 @@ export const memoryMutants: readonly Mutant[] = [
     ...inBudget,
     name: 'memory-ignores-growth',
     fault: 'running tasks count with what they use now, not with what they will use',
-    original: 'return Math.max(expected, neededBytes, peakBytes);',
+    original: 'return this.settledBytes(claim) ?? this.#plannedBytes(claim, budgetBytes);',
     mutated: 'return bytes;',
   },
   {

@@ -44,11 +44,7 @@ const filesBySubject = {
   packages: ['integration/differential/environment-isolation'],
   recipes: ['integration/added-program', 'integration/docs/recipes', 'integration/differential/blender-reading'],
   'splitting large files': ['integration/large-work/split'],
-  'workflows, schedules and watched folders': [
-    'integration/workflow-steps',
-    'integration/differential/shell-habits',
-    'integration/large-work/watch',
-  ],
+  'workflows, schedules and watched folders': ['integration/workflow-steps', 'integration/large-work/watch'],
   'long-running programs': ['integration/large-work/long-running'],
   'managing other machines': ['integration/large-work/management'],
   'values and client libraries': [

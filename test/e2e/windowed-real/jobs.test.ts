@@ -43,7 +43,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     const argv = ['sh', '-c', 'echo "the column total is missing" >&2; test ! -e {file}'];
     const { job } = await node.api.tasks.submit({ argv, cwd: work, each: { type: 'files', globs: ['*.csv'] } });
     await window.go(`#/tasks/${job}`);
-    await window.sees('the column total is missing');
+    await window.sees('Failed: a.csv and b.csv');
     expect.soft(await window.screenshot('failed-items')).toEqual([]);
   });
 

@@ -108,6 +108,17 @@ describe.skipIf(!isUsable('ffmpeg'))('the pieces of a film', () => {
     );
   });
 
+  it('are not retried once their cut has been interrupted', async () => {
+    const { sh } = await folder({ slow: '', ran: '' });
+    const submitted = sh(`${film('testsrc')}; ! ${submit('', 'echo >>$PWD/ran; exit 1')}`);
+    await sh(twoRan);
+    await machine().kill();
+    await submitted;
+    await machine().start();
+    await sh('rm slow; skein wait last || : >ran');
+    expect(await sh('skein retry last >&2; skein wait last >&2 || wc -l <ran')).toBe('0');
+  });
+
   it('are verified while others run', async () => {
     const { sh } = await folder();
     const script = `if mkdir $PWD/once; then cp $PWD/short.mp4 out.mp4; else ${until('test -e $PWD/go')}; cp {file} out.mp4; fi`;

@@ -125,25 +125,40 @@ describe('pieces that are released early', { timeout: 120_000 }, () => {
     );
   });
 
-  it.skipIf(!isUsable('ffmpeg')).each([
-    ['mov', 30, 0],
-    ['mkv', 250, 1],
-  ])('of a .%s file with groups of %i frames are those of a cut beforehand', async (ending, group, surplus) => {
-    const tools = await cutter();
-    const ffmpeg = async (words: string) =>
-      unwrapResult(await runTool(`ffmpeg -v error ${words}`.split(' '), { cwd: tools.root }));
-    await ffmpeg(
-      `-f lavfi -i testsrc=s=32x32:r=30000/1001 -f lavfi -i sine=r=8000 -t 80 -c:a aac -g ${group} in.${ending}`,
-    );
-    const request = {
-      size: { unit: 'seconds', amount: 26 },
-      hasHeader: false,
-      results: ['out.mp4'],
-      command: [],
-      isInPlace: false,
-    } as const;
-    const packets = (piece: Buffer) =>
-      tools.select('piece', piece).then(() => ffmpeg('-i piece -c copy -f framecrc -'));
-    expect(await expectSamePieces(tools, await tools.select(`in.${ending}`), request, packets)).toBe(surplus);
+  it('give way to the whole text if it grows while it waits for its cut', async () => {
+    const { pieces, operation, select } = await cutter();
+    const size = { unit: 'bytes', amount: 2 } as const;
+    const request = { size, hasHeader: false, results: [], command: [], isInPlace: false };
+    const cut = await pieces.cut(await select('in.txt', 'a\nb\n'), request, operation, {
+      outlined: () => select('in.txt', 'a\nb\nc\n'),
+      closed: () => undefined,
+    });
+    expect(cut.pieces).toEqual([]);
   });
+
+  it.skipIf(!isUsable('ffmpeg')).each([
+    ['mov', 30, 1, 0],
+    ['mp4', 250, 4, 1],
+    ['mkv', 250, 1, 1],
+  ])(
+    'of a .%s file with groups of %i frames and %i sound tracks equal a cut beforehand',
+    async (ending, group, tracks, surplus) => {
+      const tools = await cutter();
+      const ffmpeg = async (words: string) =>
+        unwrapResult(await runTool(`ffmpeg -v error ${words}`.split(' '), { cwd: tools.root }));
+      await ffmpeg(
+        `-f lavfi -i testsrc=s=32x32:r=30000/1001 -f lavfi -i anullsrc=r=48000:cl=mono -map 0${' -map 1'.repeat(tracks)} -t 80 -c:a aac -g ${group} in.${ending}`,
+      );
+      const request = {
+        size: { unit: 'seconds', amount: 26 },
+        hasHeader: false,
+        results: ['out.mp4'],
+        command: [],
+        isInPlace: false,
+      } as const;
+      const packets = (piece: Buffer) =>
+        tools.select('piece', piece).then(() => ffmpeg('-i piece -c copy -f framecrc -'));
+      expect(await expectSamePieces(tools, await tools.select(`in.${ending}`), request, packets)).toBe(surplus);
+    },
+  );
 });

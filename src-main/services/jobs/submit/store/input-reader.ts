@@ -23,6 +23,7 @@ import {
 import { signPart, type PartedJob } from '../../../files/manifests/manifest-parts.ts';
 import { filesOfPart } from '../../../files/manifests/part-store.ts';
 import { waitForEntriesToSettle } from '../../../files/manifests/store-entries.ts';
+import { splitFileOf } from '../../../files/pieces/file-format.ts';
 import type { Pieces } from '../../../files/pieces/pieces.ts';
 import type { SubmissionRecords } from '../../../files/results/submission-records.ts';
 import type { Replica } from '../../../replica/replica.ts';
@@ -116,9 +117,16 @@ export class InputReader {
     const { isCut = false, isPredicted = false } = (await this.#open(of).sources) ?? {};
     if (task === null || !(isCut || isPredicted)) return this.#read(of, task);
     await this.#publication(of.manifest, task)?.promise;
-    const part = isPredicted ? null : await this.#options.records.parts.get(of.manifest, task);
+    const isAbandoned = isPredicted || (await this.#wasCutInterrupted(of.manifest, task));
+    const part = isAbandoned ? null : await this.#options.records.parts.get(of.manifest, task);
     if (part === null) throw new UnreadableInputError(msg('split.notScanned'), false);
     return part;
+  }
+
+  /** The pieces of such a file are not worth running, because their results can never be joined. */
+  async #wasCutInterrupted(manifest: ContentHash, task: number): Promise<boolean> {
+    if (this.#cuts.has(manifest)) return false;
+    return splitFileOf((await this.#options.records.read(manifest))?.splits, task)?.isBeingCut === true;
   }
 
   #publication(manifest: ContentHash, task: number): PromiseWithResolvers<void> | undefined {

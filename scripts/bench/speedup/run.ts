@@ -127,7 +127,12 @@ async function measureRow(
   const keep = join(bench.folder, `${name}-${megabits}`);
   await rm(keep, { recursive: true, force: true });
   await using lan = await Lan.create({ keep });
-  const version = options.checkout === undefined ? { program: await builtNode() } : { checkout: options.checkout };
+  const { checkout } = options;
+  // `npm ci` has built another checkout's node.
+  const version = {
+    checkout,
+    program: checkout === undefined ? await builtNode() : join(checkout, 'out/node/main.js'),
+  };
   const add = (machine: MachineName) => lan.add(machine, { ...version, flags: [], inside: quotas[machine] });
   const [laptop, desktop] = [await add('laptop'), await add('desktop'), await add('old')];
   for (const { host } of lan.machines) host.throttle(megabits);

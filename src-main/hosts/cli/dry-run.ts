@@ -29,6 +29,8 @@ export async function dryRun(context: CliContext, steps: readonly Step[]): Promi
       context.out(formatArgv(step.submission.argv));
       context.note(`Its tasks and files depend on ${predecessorsOf(step).join(', ')}.`);
     }
+    if (step.submission.split !== undefined)
+      context.note('A dry run cuts no files. A file that is split gets one task for each piece.');
   }
   context.note('This was a dry run: nothing was sent or submitted.');
   return exitCodes.done;

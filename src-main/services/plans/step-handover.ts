@@ -27,7 +27,7 @@ export function handOnOf({ name, submission }: Step, steps: readonly Step[]): Jo
 export function checkStepInputs(steps: readonly NewStep[]): void {
   for (const step of steps) {
     const { name, after, submission } = step;
-    const { eachResult, gather = [], each, list, argv, newOnly } = submission;
+    const { eachResult, gather = [], each, list, argv, newOnly, split = 'auto' } = submission;
     if (eachResult !== undefined) {
       if (!steps.some((other) => other.name === eachResult))
         throw usageError(
@@ -45,8 +45,10 @@ export function checkStepInputs(steps: readonly NewStep[]): void {
           msg('schedule.nameResultsApart', { example: '{stem}' }),
         );
     }
-    if (eachResult !== undefined || handOnOf(step, steps) !== undefined)
+    if (eachResult !== undefined || handOnOf(step, steps) !== undefined) {
       refuseTogether('each-result', { 'new-only': newOnly === true });
+      if (split !== 'auto') throw usageError(msg('split.notWithEachResult', { step: name }));
+    }
     if (name !== '' && gather.length === 0 && placeholdersIn(argv).includes('results') && each.type !== 'rows')
       throw usageError(
         msg('schedule.resultsWithoutGather', { step: name, placeholder: '{results}' }),

@@ -142,3 +142,14 @@ it('runs no command for a task that the cut leaves without a piece', async () =>
     skein submit --wait --each-file in.txt --split 2M --stdout out.txt -- wc -l`);
   expect([(await tasksOf('last')).length, await sh('xargs <out.txt')]).toEqual([5, '1 1 1']);
 });
+
+it('says at once what cannot be split', async () => {
+  const { sh } = await folder({
+    'in.ts': 'G',
+    'job.yaml': `steps:
+  cut: { each-file: in.ts, split: 2M, stdout: out.txt, command: cat }
+  count: { each-result: cut, command: 'wc {}' }`,
+  });
+  expect(await sh('! skein split in.ts --by 4s --to out.txt -- cat 2>&1')).toContain('extension .mts');
+  expect(await sh('! skein submit -f job.yaml 2>&1')).toContain('Use gather instead');
+});

@@ -2,6 +2,10 @@ export const split = {
   'split.invalidSize': '“{text}” is not a size for pieces.',
   'split.sizeExamples': 'Use 30s for video and audio, 20pages for PDFs, 10000lines for text, or 100M for any of them.',
   'split.wrongUnit': '{name} cannot be cut by that unit.',
+  'split.readAsText': '{name} is read as text because of its extension, so it can be cut only by lines or size.',
+  'split.renameStream': 'If it is an MPEG transport stream, give it the extension .mts.',
+  'split.notWithEachResult':
+    'The step {step} splits its files, so it cannot use or feed each-result. Use gather instead.',
   'split.headerTooLong': 'The header of the table does not end.',
   'split.checkLineEnds': 'Check its quotes, and save it with LF or CRLF line endings.',
   'split.tooManyPieces': 'A file can have at most {max} pieces.',

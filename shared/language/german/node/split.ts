@@ -4,6 +4,11 @@ export const split: Record<keyof typeof english, string> = {
   'split.invalidSize': '„{text}“ ist keine Größe für Stücke.',
   'split.sizeExamples': 'Nimm 30s für Video und Ton, 20pages für PDFs, 10000lines für Text oder 100M für alle.',
   'split.wrongUnit': '{name} lässt sich nicht in dieser Einheit zerlegen.',
+  'split.readAsText':
+    '{name} wird wegen der Endung als Text gelesen und lässt sich nur nach Zeilen oder Größe zerlegen.',
+  'split.renameStream': 'Falls es ein MPEG-Transportstrom ist, gib der Datei die Endung .mts.',
+  'split.notWithEachResult':
+    'Der Schritt {step} zerlegt seine Dateien und verträgt sich daher nicht mit each-result. Nimm stattdessen gather.',
   'split.headerTooLong': 'Die Kopfzeile der Tabelle endet nicht.',
   'split.checkLineEnds': 'Prüfe ihre Anführungszeichen und speichere sie mit LF- oder CRLF-Zeilenenden.',
   'split.tooManyPieces': 'Eine Datei kann höchstens {max} Stücke haben.',

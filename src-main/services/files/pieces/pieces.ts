@@ -81,7 +81,10 @@ export class Pieces {
   ): Promise<Cut<StoredFile | PlannedPiece>> {
     const format = this.#formatOf(file.path);
     if (!format.units.includes(request.size.unit))
-      throw usageError(msg('split.wrongUnit', { name: readableName(file.path) }), msg('split.sizeExamples'));
+      throw usageError(
+        msg(format === textFormat ? 'split.readAsText' : 'split.wrongUnit', { name: readableName(file.path) }),
+        msg(/\.ts$/i.test(file.path) ? 'split.renameStream' : 'split.sizeExamples'),
+      );
     const name = unjoinableResult(format, request);
     if (name !== undefined) return uncut(msg('split.notJoinable', { name }));
     return this.#inFolder(request.isInPlace ? 0 : file.bytes, operation, async (context) => {

@@ -29,7 +29,9 @@ import type { SubmissionRecords } from '../../../files/results/submission-record
 import type { Replica } from '../../../replica/replica.ts';
 import type { AbsentInputs } from '../../inputs/absent-inputs.ts';
 
-const pollMs = 500;
+const diskPollMs = 500;
+/** A worker may ask for its inputs this long before its attempt appears in this machine's log. */
+const releaseDelayMs = 500;
 /** More reads at once make a hard disk seek, and delay the first task. */
 const concurrentReads = 3;
 /** A piece is cut when there is room for it, for a task that uses it here, and for results. */
@@ -37,7 +39,7 @@ const roomPerPiece = 4;
 
 export interface InputReaderOptions {
   readonly signer: Signer;
-  readonly replica: Pick<Replica, 'state'>;
+  readonly replica: Pick<Replica, 'state' | 'onJobEvent'>;
   readonly store: ContentStore;
   readonly records: SubmissionRecords;
   readonly pieces: Pick<Pieces, 'extract'>;
@@ -73,13 +75,16 @@ export class InputReader {
   readonly #reads = new KeyedLimiter(concurrentReads);
   readonly #awaited = new Set<Promise<unknown>>();
   readonly #timer: EarliestTimer;
+  readonly #unsubscribe: () => void;
 
   constructor(options: InputReaderOptions) {
     this.#options = options;
     this.#timer = new EarliestTimer(options.clock, () => this.#releaseUnused());
+    this.#unsubscribe = options.replica.onJobEvent(() => this.#releaseSoon());
   }
 
   stop(): void {
+    this.#unsubscribe();
     this.#timer.stop();
     for (const job of this.#jobs.values()) this.#close(job);
   }
@@ -146,6 +151,7 @@ export class InputReader {
       job.stop.signal.throwIfAborted();
       job.pins.get(task)?.pin.release();
       job.pins.set(task, { pin, since: clock.now() });
+      this.#releaseSoon();
       return part;
     } catch (error) {
       pin.release();
@@ -191,6 +197,7 @@ export class InputReader {
     } finally {
       job.copying = null;
       job.bytesToCopy = 0;
+      this.#releaseSoon();
     }
   }
 
@@ -235,7 +242,7 @@ export class InputReader {
     const { copy } = (await job.sources) ?? {};
     if (piece !== undefined && piece.type !== 'range') {
       while (job.pins.size > Number(job.pins.has(null)) && !(await takes(roomPerPiece * piece.bytes)))
-        await pause(clock, pollMs, options.signal);
+        await pause(clock, diskPollMs, options.signal);
       const file = await findUnchangedSource(source, store, options);
       const stored = await pieces
         .extract(file, piece, options)
@@ -290,8 +297,12 @@ export class InputReader {
       bytesToCopy: 0,
     };
     this.#jobs.set(manifest, job);
-    this.#timer.within(pollMs);
+    this.#releaseSoon();
     return job;
+  }
+
+  #releaseSoon(): void {
+    if (this.#jobs.size > 0) this.#timer.within(releaseDelayMs);
   }
 
   #releaseUnused(): void {
@@ -304,11 +315,12 @@ export class InputReader {
         const isWaiting =
           task === null ||
           tasks.task(job.id, task)?.attempts.some(({ state }) => state === 'assigned' || state === 'fetching') === true;
-        if (isWaiting || clock.now() - since < pollMs) continue;
+        const isNew = clock.now() - since < releaseDelayMs;
+        if (isNew) this.#releaseSoon();
+        if (isWaiting || isNew) continue;
         pin.release();
         job.pins.delete(task);
       }
-      this.#timer.within(pollMs);
     }
   }
 

@@ -47,7 +47,7 @@ export function checkStepInputs(steps: readonly NewStep[]): void {
     }
     if (eachResult !== undefined || handOnOf(step, steps) !== undefined) {
       refuseTogether('each-result', { 'new-only': newOnly === true });
-      if (split !== 'auto') throw usageError(msg('split.notWithEachResult', { step: name }));
+      if (split !== 'auto') throw usageError(msg('split.notWithEachResult', { step: name }), msg('split.useGather'));
     }
     if (name !== '' && gather.length === 0 && placeholdersIn(argv).includes('results') && each.type !== 'rows')
       throw usageError(

@@ -4,8 +4,8 @@ export const split = {
   'split.wrongUnit': '{name} cannot be cut by that unit.',
   'split.readAsText': '{name} is read as text because of its extension, so it can be cut only by lines or size.',
   'split.renameStream': 'If it is an MPEG transport stream, give it the extension .mts.',
-  'split.notWithEachResult':
-    'The step {step} splits its files, so it cannot use or feed each-result. Use gather instead.',
+  'split.notWithEachResult': 'The step {step} splits its files, so it cannot use or feed each-result.',
+  'split.useGather': 'Use gather instead.',
   'split.headerTooLong': 'The header of the table does not end.',
   'split.checkLineEnds': 'Check its quotes, and save it with LF or CRLF line endings.',
   'split.tooManyPieces': 'A file can have at most {max} pieces.',

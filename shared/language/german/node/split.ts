@@ -7,8 +7,8 @@ export const split: Record<keyof typeof english, string> = {
   'split.readAsText':
     '{name} wird wegen der Endung als Text gelesen und lässt sich nur nach Zeilen oder Größe zerlegen.',
   'split.renameStream': 'Falls es ein MPEG-Transportstrom ist, gib der Datei die Endung .mts.',
-  'split.notWithEachResult':
-    'Der Schritt {step} zerlegt seine Dateien und verträgt sich daher nicht mit each-result. Nimm stattdessen gather.',
+  'split.notWithEachResult': 'Der Schritt {step} zerlegt seine Dateien und verträgt sich daher nicht mit each-result.',
+  'split.useGather': 'Nimm stattdessen gather.',
   'split.headerTooLong': 'Die Kopfzeile der Tabelle endet nicht.',
   'split.checkLineEnds': 'Prüfe ihre Anführungszeichen und speichere sie mit LF- oder CRLF-Zeilenenden.',
   'split.tooManyPieces': 'Eine Datei kann höchstens {max} Stücke haben.',

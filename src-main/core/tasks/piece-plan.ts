@@ -22,33 +22,47 @@ const growth = 3;
 /** Of a slot's work. A machine that goes loses no more, and a wrong estimate can still be corrected. */
 const pieceShare = { most: 0.3, last: 0.04 };
 
-/** The pieces in the order in which they start. None is smaller than the fraction `least`. */
-export function planPieces(machines: readonly PlannedMachine[], least: number): readonly PlannedShare[] {
-  const slots = machines
-    .flatMap((machine) => Array.from({ length: machine.slots }, () => machine))
-    .sort((one, other) => other.speed - one.speed);
-  let total = slots.reduce((sum, { speed }) => sum + speed, 0);
-  // A slot whose share is less than a piece would only delay the end.
-  while (slots.length > 1 && (slots.at(-1)?.speed ?? 0) / total < least) total -= slots.pop()?.speed ?? 0;
-  const pieces = slots.flatMap(({ node, speed }) => {
-    const own = speed / total;
-    return fractionsOf(least / own).map(({ from, length }) => ({ node, from, share: own * length }));
-  });
-  if (pieces.length > listedSizesMax) return planPieces(machines, 1.25 * least);
-  return pieces.sort((one, other) => one.from - other.from).map(({ node, share }) => ({ node, share }));
+/**
+ * The pieces in the order in which they start. Each is a multiple of the fraction `unit`, so that it ends where the file can
+ * be cut. The last one also has the remainder.
+ */
+export function planPieces(machines: readonly PlannedMachine[], unit: number): readonly PlannedShare[] {
+  const unitCount = Math.max(1, Math.round(1 / unit));
+  const pieces = apportion(machines, unitCount).flatMap(({ node, speed, units }) =>
+    divide(units).map(({ from, length }) => ({ node, start: from / speed, share: length * unit })),
+  );
+  if (pieces.length > listedSizesMax) return planPieces(machines, 2 * unit);
+  const remainder = 1 - unitCount * unit;
+  return pieces
+    .sort((one, other) => one.start - other.start)
+    .map(({ node, share }, at) => ({ node, share: at === pieces.length - 1 ? share + remainder : share }));
 }
 
-/** Divides one slot's work: a small piece that arrives at once, then larger ones, and then halves of what is left. */
-function fractionsOf(least: number): readonly { readonly from: number; readonly length: number }[] {
+/** D'Hondt's method: each unit goes to the slot that would finish it first, so a very slow one gets none. Fastest first. */
+function apportion(machines: readonly PlannedMachine[], unitCount: number) {
+  const total = machines.reduce((sum, { slots, speed }) => sum + slots * speed, 0);
+  const slots = machines
+    .toSorted((one, other) => other.speed - one.speed)
+    .flatMap(({ node, slots: length, speed }) =>
+      Array.from({ length }, () => ({ node, speed, units: Math.floor((unitCount * speed) / total) })),
+    );
+  const nextEnd = ({ units, speed }: (typeof slots)[number]): number => (units + 1) / speed;
+  for (let given = slots.reduce((sum, { units }) => sum + units, 0); given < unitCount; given++)
+    slots.reduce((best, slot) => (nextEnd(slot) < nextEnd(best) ? slot : best)).units++;
+  return slots;
+}
+
+/** Divides one slot's units: a small piece that arrives at once, then larger ones, and then halves of what is left. */
+function divide(units: number): readonly { readonly from: number; readonly length: number }[] {
   const pieces = [];
-  const last = Math.max(least, pieceShare.last);
-  let [from, limit] = [0, least];
-  for (; 1 - from >= 2 * last; limit *= growth) {
-    const length = Math.min(limit, Math.max(last, Math.min(pieceShare.most, (1 - from) / 2)));
+  const [most, last] = [Math.ceil(pieceShare.most * units), Math.ceil(pieceShare.last * units)];
+  for (let [from, limit] = [0, 1]; from < units; limit *= growth) {
+    const left = units - from;
+    const length = left < 2 * last ? left : Math.min(limit, most, Math.ceil(left / 2));
     pieces.push({ from, length });
     from += length;
   }
-  return [...pieces, { from, length: 1 - from }];
+  return pieces;
 }
 
 /** Gives the tasks from `first` on, which have these sizes, the machines that were planned for their parts of the file. */

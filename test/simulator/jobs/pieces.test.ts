@@ -54,3 +54,12 @@ it.each([
   }
   expect(means.planned).toBeLessThan(Math.min(most, means.equal));
 });
+
+it('plans whole units, and rounds in favour of the slow machines', () => {
+  const machines = [0.9, 0.6, 0.25, 0.01].map((speed, at) => ({ node: simMachineNames[at] as never, slots: 1, speed }));
+  const plan = planPieces(machines, 2 / 32.5);
+  const seconds = machines.map(({ node }) =>
+    plan.filter((piece) => piece.node === node).map(({ share }) => Number((32.5 * share).toFixed(3))),
+  );
+  expect(seconds).toEqual([[2, 6, 6, 2, 2.5], [2, 4, 2, 2], [2, 2], []]);
+});

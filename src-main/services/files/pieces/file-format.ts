@@ -48,8 +48,8 @@ export interface FormatContext {
 export interface PartsSize {
   readonly unit: 'parts';
   readonly amount: number;
-  /** Replaces the equal parts: the fraction of the file for each task, given the least that is worth one. */
-  readonly shares?: ((least: number) => readonly number[]) | undefined;
+  /** Replaces the equal parts: the fraction of the file for each task, in multiples of `unit`. */
+  readonly shares?: ((unit: number) => readonly number[]) | undefined;
 }
 
 export interface CutRequest {

@@ -92,7 +92,7 @@ export async function withPieces(
     new Array<Text>(),
   ];
   let planned: readonly PlannedShare[] = [];
-  const shares = (least: number): number[] => (planned = planPieces(machines, least)).map(({ share }) => share);
+  const shares = (unit: number): number[] => (planned = planPieces(machines, unit)).map(({ share }) => share);
   for (const item of plan.items) {
     const { file } = item;
     if (

@@ -36,7 +36,7 @@ const plannedShares = (
   groupSeconds: number,
 ): readonly number[] | undefined =>
   size.unit === 'parts' && seconds > 2 * partSecondsMin
-    ? size.shares?.(Math.max(plannedSecondsMin, groupSeconds) / seconds)
+    ? size.shares?.((Math.max(1, Math.round(plannedSecondsMin / groupSeconds)) * groupSeconds) / seconds)
     : undefined;
 
 /** Where each share but the last ends. */

@@ -157,9 +157,9 @@ export const setups: readonly Setup[] = [
   { for: /^skein sandbox on/, after: 'skein sandbox off' },
   { for: /^skein pause/, after: 'skein resume' },
   {
-    for: / --machine render-box$/,
-    before: 'on render-box skein accept management',
-    after: 'on render-box skein refuse management',
+    for: / --machine laptop$/,
+    before: 'on laptop skein accept management',
+    after: 'on laptop skein refuse management',
   },
   { for: /^skein peer unplug /, keepsRunning: true, after: 'eventually on render-box skein peer plug' },
 

@@ -21,6 +21,10 @@ export const describeFileFailure = (name: string, lastError: string): string =>
 
 /** The program's last error line if it has failed by itself, without ImageMagick's source position; else Skein's reason. */
 export const failureCause = (task: Task, lastError: string): string =>
-  task.attempts.at(-1)?.exitCode && lastError !== ''
+  isExplainedBy(task, lastError)
     ? lastError.replace(/ @ \w+\/\S+$/, '')
     : translated(storedText(taskStatusOf(task).text));
+
+/** Whether a task's last line of error output is the cause of its failure. */
+export const isExplainedBy = (task: Task, lastError: string): boolean =>
+  Boolean(task.attempts.at(-1)?.exitCode) && lastError !== '';

@@ -4,7 +4,7 @@
   import type { JobDetail } from '../../../shared/contract/tasks.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
-  import { describeFileFailure, failureCause } from '../../../shared/contract/job-title.ts';
+  import { describeFileFailure, failureCause, isExplainedBy } from '../../../shared/contract/job-title.ts';
   import { failedTasksOf, groupFailures, type FailureGroup } from '../../../shared/contract/failure-groups.ts';
   import { formatNameSummary } from '../../format/names.ts';
 
@@ -31,7 +31,8 @@
   <p class="flex flex-wrap items-center gap-x-2">
     <CircleX size={17} class="shrink-0 text-(--bad-ink)" />
     <span class="wrap-anywhere">{headingOf(group)}</span>
-    <span class="hint wrap-anywhere">{group.cause}</span>
+    <span class="hint wrap-anywhere" class:mono={isExplainedBy(group.first, errors.of(group.first))}>{group.cause}</span
+    >
     <button type="button" class="link" onclick={() => onopen(group.first.index)}>{t('jobs.showOutput')}</button>
   </p>
 {/each}

@@ -31,8 +31,9 @@
   <p class="flex flex-wrap items-center gap-x-2">
     <CircleX size={17} class="shrink-0 text-(--bad-ink)" />
     <span class="wrap-anywhere">{headingOf(group)}</span>
-    <span class="hint wrap-anywhere" class:mono={isExplainedBy(group.first, errors.of(group.first))}>{group.cause}</span
-    >
+    <span class="hint wrap-anywhere">
+      {#if isExplainedBy(group.first, errors.of(group.first))}<code>{group.cause}</code>{:else}{group.cause}{/if}
+    </span>
     <button type="button" class="link" onclick={() => onopen(group.first.index)}>{t('jobs.showOutput')}</button>
   </p>
 {/each}

@@ -178,5 +178,15 @@ END
   await machine().start();
   await expect.poll(runs, { timeout: 120_000 }).toEqual(['succeeded', 'succeeded', 'succeeded']);
   expect(await sh('skein plan pause nightly; cat history.log')).toBe('101\n101 102\n105 102');
+  const local = await folder({ 'orders.csv': 'id,amount\na,1\n' });
+  await local.sh(`mkdir out
+    nightly() {
+      tail -n +2 orders.csv | while IFS=, read id amount; do expr $amount + 100 > out/$id.txt; done
+      cat out/*.txt > total.txt
+      xargs < total.txt >> history.log
+    }
+    nightly; echo b,2 >> orders.csv; nightly; sed -i s/a,1/a,5/ orders.csv; nightly`);
+  const results = 'grep -r "" . --exclude=nightly.yaml | sort';
+  expect(await sh(results)).toBe(await local.sh(results));
   expect(await sh('skein plans | grep -c "^[0-9]* *nightly/"')).toBe('4');
 });

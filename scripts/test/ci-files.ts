@@ -43,7 +43,7 @@ const filesBySubject = {
   projects: ['integration/differential/project-parts'],
   packages: ['integration/differential/environment-isolation'],
   recipes: ['integration/added-program', 'integration/docs/recipes', 'integration/differential/blender-reading'],
-  'splitting large files': ['integration/large-work/split'],
+  'splitting large files': ['integration/large-work/early-pieces'],
   'workflows, schedules and watched folders': ['integration/workflow-steps', 'integration/large-work/watch'],
   'long-running programs': ['integration/large-work/long-running'],
   'managing other machines': ['integration/large-work/management'],

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../shared/domain/ids.ts';
-import { level35, level36, lowestLevel, supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
+import { level35, level36, level37, lowestLevel, supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import { chance, pick } from './random-streams.ts';
 import type { SimNode } from './sim-node.ts';
@@ -25,7 +25,7 @@ export class MixedVersions {
   constructor(world: World) {
     this.#world = world;
     this.#random = world.forks.named('versions');
-    const released = pick(world.forks.named('older release'), [level35, level36]);
+    const released = pick(world.forks.named('older release'), [level35, level36, level37]);
     this.#olderLevel = pick(world.forks.named('older version'), [lowestLevel, released]);
   }
 

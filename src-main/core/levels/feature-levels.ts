@@ -28,8 +28,11 @@ export const level35 = 35;
  */
 export const level36 = 36;
 
+/** Skein 0.6: pieces that are sized for particular machines, and that start while their file is still being cut. */
+export const level37 = 37;
+
 /** Gates everything that the next release adds. */
-export const upcomingLevel = 37;
+export const upcomingLevel = 38;
 
 /** The highest level that this version supports. @alias */
 export const supportedLevel = upcomingLevel;

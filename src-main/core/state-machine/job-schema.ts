@@ -21,15 +21,7 @@ import {
   type TaskSize,
 } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import {
-  firstJobLogLevel,
-  level3,
-  level32,
-  level34,
-  level35,
-  level36,
-  upcomingLevel,
-} from '../levels/feature-levels.ts';
+import { firstJobLogLevel, level3, level32, level34, level35, level36, level37 } from '../levels/feature-levels.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
 import { listedSizesMax } from '../tasks/task-sizes.ts';
 import {
@@ -77,7 +69,7 @@ const jobFiles = record<JobFiles>('JobFiles', {
   ownBytes: required(3, count),
   gathered: added(4, boxedList('Gathered', count as Schema<JobId>, jobDependenciesMax), null),
   sizes: added(5, boxedList('TaskSizes', taskSize, listedSizesMax), level35),
-  places: added(6, boxedList('PlannedPlaces', plannedPlace, membersMax), upcomingLevel),
+  places: added(6, boxedList('PlannedPlaces', plannedPlace, membersMax), level37),
 });
 
 const jobEnvironment = record<JobEnvironment>('JobEnvironment', {

@@ -1,4 +1,4 @@
-import { upcomingLevel } from '../../../../core/levels/feature-levels.ts';
+import { level37 } from '../../../../core/levels/feature-levels.ts';
 import { relativeSpeeds } from '../../../../core/tasks/cost-model.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
@@ -50,7 +50,7 @@ async function cutFiles(
   const machines = view.workers
     .filter((worker) => whyIneligible(found, worker) === null)
     .map(({ node, slots }) => ({ node, slots, speed: speeds.get(node) ?? 1 }));
-  const isSupported = peer.replica.state().levels.level >= upcomingLevel;
+  const isSupported = peer.replica.state().levels.level >= level37;
   return withPieces(
     peer,
     { ...plan, isPerTask: needsFolderPerTask(plan) },

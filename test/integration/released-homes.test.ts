@@ -151,7 +151,7 @@ it('a home of Skein 0.3 opens with every kind of copy, and each reaches its dest
   await poll(async () => (await readdir(join(work, 'deferred'))).length).toBe(10_001);
 }, 120_000);
 
-/** Checks what the homes of 0.4 and 0.5 have in common. Each is the only member, paused, with a job that waits. */
+/** Checks what the homes of 0.4 to 0.6 have in common. Each is the only member, paused, with a job that waits. */
 async function expectPermissionsPlansAndMessages(client: SkeinClient, work: string): Promise<void> {
   expect(await client.policy.get()).toMatchObject({ accepts: { from: 'everyone' }, management: true });
   await client.policy.resume();
@@ -185,14 +185,19 @@ async function renameLedgerFiles(ledger: string): Promise<void> {
   }
 }
 
+/** Runs a command and returns what it prints. `words` are split at spaces, and `rest` are passed as they are. */
+const commandLine =
+  (home: string, cwd: string) =>
+  (words: string, ...rest: string[]): string =>
+    execFileSync(process.execPath, [launcher, '--home', home, ...words.split(' '), ...rest], { cwd, stdio: 'pipe' })
+      .toString()
+      .trim();
+
 it('a home of Skein 0.5 opens with all that, its ledger, a saved secret, and a job that waits for a held lock', async () => {
   const work = await unpack('5993bd88', processes.folder);
   await renameLedgerFiles(join(processes.folder, 'ada', '.skein-ledger'));
   const { home, connection } = await processes.start('ada');
-  const skein = (args: string): string =>
-    execFileSync(process.execPath, [launcher, '--home', home, ...args.split(' ')], { cwd: work, stdio: 'pipe' })
-      .toString()
-      .trim();
+  const skein = commandLine(home, work);
   await expectPermissionsPlansAndMessages(connection.client, work);
 
   await writeFile(join(work, 'in', 'c.txt'), 'gamma\n');
@@ -206,12 +211,39 @@ it('a home of Skein 0.5 opens with all that, its ledger, a saved secret, and a j
   await poll(() => readFile(join(work, 'locked', 'copy'), 'utf8')).toBe('beta\n');
 }, 120_000);
 
+// Jobs 1 to 3 have finished: `copies`, `appended`, and one of `skein here`. The first step of the workflow `chain` waits.
+it('a home of Skein 0.6 opens with its workflows, a project, and jobs whose results and appended lines are not repeated', async () => {
+  const work = await unpack('6396d61f', processes.folder);
+  await renameLedgerFiles(join(processes.folder, 'ada', '.skein-ledger'));
+  const { home, connection } = await processes.start('ada');
+  const skein = commandLine(home, work);
+  const read = (path: string) => readFile(join(work, path), 'utf8');
+  await expectPermissionsPlansAndMessages(connection.client, work);
+  await poll(() => read('joined')).toBe('ALPHA\nBETA\n');
+  skein('plan now 3 --wait');
+  expect((await read('report')).trim()).toBe('1');
+
+  await writeFile(join(work, 'in', 'c.txt'), 'gamma\n');
+  const selector = skein('again 1 --new-only --wait');
+  expect((await connection.client.tasks.show({ selector })).view.job.taskCount).toBe(1);
+  expect(await readdir(join(work, 'copies'))).toEqual(['a.out', 'b.out', 'c.out']);
+  expect(await read('seen.log')).toBe('start\nalpha\nbeta\n');
+  skein('submit --each-file in/*.txt --new-only --wait -- sh -c', 'cat {file} >> seen.log');
+  expect(await read('seen.log')).toBe('start\nalpha\nbeta\ngamma\n');
+
+  expect(skein('logs 3')).toBe('built');
+  await writeFile(join(work, 'project', 'main.txt'), 'edited\n');
+  commandLine(home, join(work, 'project'))('here -- cp main.txt built.txt');
+  expect(await read('project/built.txt')).toBe('edited\n');
+}, 120_000);
+
 it.each([
   ['format-1', 'home', []],
   ['3e81837d', 'ada', []],
   ['39d9cd5d', 'bob', []],
   ['d7492182', 'ada', ['left/1798728304715/mail/letter.txt', 'left/1798728304715/plans/house.txt']],
   ['5993bd88', 'ada', []],
+  ['6396d61f', 'ada', []],
 ])(
   'in the home %s, an update and an uninstall tell every file of Skein from the user’s',
   async (release, name, moved) => {

@@ -31,7 +31,7 @@ import { appendRuleFor } from '../files/results/appended-results.ts';
 import type { ResultsPeer } from '../jobs/submit/record/recorded-results.ts';
 import { findSuperseded, ResultIndex } from '../jobs/submit/record/result-index.ts';
 import { findEarlierResults } from '../jobs/submit/select/earlier-results.ts';
-import { findWrittenFiles } from '../jobs/submit/select/written-files.ts';
+import { findWrittenFiles } from '../jobs/submit/guess/written-files.ts';
 import type { Feed } from './feeds.ts';
 import { isRunUnfinished } from './run-state.ts';
 

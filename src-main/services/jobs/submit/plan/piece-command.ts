@@ -1,7 +1,7 @@
 import { msg } from '../../../../../shared/language/msg.ts';
 import { level35 } from '../../../../core/levels/feature-levels.ts';
 import { programName } from '../../../common/shell-scripts.ts';
-import { tokenizeCommand } from '../parse/command-tokenizer.ts';
+import { tokenizeCommand } from '../guess/command-tokenizer.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
 /** These exit with 1 if nothing matches. */

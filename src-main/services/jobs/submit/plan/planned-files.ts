@@ -4,7 +4,7 @@ import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { sentRemark } from '../select/files-named-in-command.ts';
+import { sentRemark } from '../guess/files-named-in-command.ts';
 import { filesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 export const filesOfPlan = ({ shared, items }: Pick<SubmissionPlan, 'shared' | 'items'>): readonly SelectedFile[] => [

@@ -15,7 +15,7 @@ import { splitFileOf, type CutRequest } from '../../../files/pieces/file-format.
 import type { Pieces } from '../../../files/pieces/pieces.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { asStdinFile, stdinStagingPath } from '../../inputs/task-stdin.ts';
-import { tokenizeCommand } from '../parse/command-tokenizer.ts';
+import { tokenizeCommand } from '../guess/command-tokenizer.ts';
 import { bytesOfItem } from './planned-files.ts';
 import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 

@@ -38,9 +38,9 @@ import { habitWarnings } from '../parse/habit-warnings.ts';
 import { parsePlacementConstraints } from '../parse/placement-constraints.ts';
 import { hasSpacesAround, spacesRemark } from '../parse/row-warnings.ts';
 import { readTable, type ParsedTable } from '../parse/table-parser.ts';
-import { unreturnedAppends } from '../select/append-targets.ts';
+import { unreturnedAppends } from '../guess/append-targets.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
-import { findNamedFiles, noNamedFiles } from '../select/files-named-in-command.ts';
+import { findNamedFiles, noNamedFiles } from '../guess/files-named-in-command.ts';
 import { handedFiles } from '../select/handed-files.ts';
 import {
   selectInputs,
@@ -49,7 +49,7 @@ import {
   type InputOptions,
   type ResultFinder,
 } from '../select/input-files.ts';
-import { findWrittenFiles } from '../select/written-files.ts';
+import { findWrittenFiles } from '../guess/written-files.ts';
 import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
 

@@ -17,7 +17,7 @@ import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import { isSecretName } from '../../../files/inputs/secret-files.ts';
 import { isInGitFolder, parentsOf } from '../../../files/workspaces/scan-tree.ts';
 import type { OutlookDependencies, PlacementOutlook } from '../../views/executable-probe.ts';
-import { findNamedFiles } from '../select/files-named-in-command.ts';
+import { findNamedFiles } from '../guess/files-named-in-command.ts';
 import { selectGitFolders } from '../select/git-folders.ts';
 import { selectInputs } from '../select/input-files.ts';
 import { selectProjectFiles } from '../select/project-files.ts';

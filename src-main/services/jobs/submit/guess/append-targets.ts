@@ -7,10 +7,10 @@ import { replaceBraces } from '../../../common/placeholders.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { isMissing } from '../../../files/paths/existence.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
-import { normalizePath, type WrittenPaths } from '../parse/written-paths.ts';
+import { normalizePath, type WrittenPaths } from './written-paths.ts';
 import { CommandPathResolver } from './command-path-resolver.ts';
-import type { InputOptions } from './input-files.ts';
-import { gitIgnoredIn } from './input-warnings.ts';
+import type { InputOptions } from '../select/input-files.ts';
+import { gitIgnoredIn } from '../select/input-warnings.ts';
 
 /** Each task gets the whole file and returns it. Beyond this for all tasks together, it is not sent. */
 const sentBytesMax = 256 * 1_024 ** 2;

@@ -7,15 +7,9 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { expandPattern, expandPlaceholders, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { compileGlobMatcher } from '../../../files/paths/glob-matcher.ts';
-import {
-  candidatePaths,
-  expandWords,
-  isTarget,
-  tokenizeCommand,
-  type CommandWord,
-} from '../parse/command-tokenizer.ts';
+import { candidatePaths, expandWords, isTarget, tokenizeCommand, type CommandWord } from './command-tokenizer.ts';
 import { CommandPathResolver, type WithheldReason } from './command-path-resolver.ts';
-import type { InputOptions } from './input-files.ts';
+import type { InputOptions } from '../select/input-files.ts';
 import type { WrittenFiles } from './written-files.ts';
 
 /** The files that are sent because the command names them. */

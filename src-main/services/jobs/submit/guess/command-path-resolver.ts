@@ -8,7 +8,7 @@ import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../
 import { containsPrivateKey, looksSecret } from '../../../files/inputs/secret-files.ts';
 import { globMatches, pathWithin } from '../../../files/paths/path-matching.ts';
 import { realPath } from '../../../files/paths/real-path.ts';
-import type { InputOptions } from './input-files.ts';
+import type { InputOptions } from '../select/input-files.ts';
 
 /** The reason why a path mentioned in a command is not sent. */
 export type WithheldReason = 'folder' | 'secret' | 'excluded' | 'link' | 'outside' | 'absolute';

@@ -4,8 +4,8 @@ import type { StagedFolder } from '../../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import { toStagedFolder } from '../../../files/inputs/folder-walk.ts';
 import { realPath } from '../../../files/paths/real-path.ts';
-import type { WrittenPaths } from '../parse/written-paths.ts';
-import type { InputOptions } from './input-files.ts';
+import type { WrittenPaths } from './written-paths.ts';
+import type { InputOptions } from '../select/input-files.ts';
 
 interface Found {
   readonly folder: StagedFolder;

@@ -10,11 +10,11 @@ import {
   type PlaceholderValues,
 } from '../../../common/placeholders.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { expandWords, tokenizeWithTargets } from '../parse/command-tokenizer.ts';
-import { normalizePath, writtenPathsOf, type WrittenPaths } from '../parse/written-paths.ts';
+import { expandWords, tokenizeWithTargets } from './command-tokenizer.ts';
+import { normalizePath, writtenPathsOf, type WrittenPaths } from './written-paths.ts';
 import { AppendTargets } from './append-targets.ts';
 import { CommandPathResolver } from './command-path-resolver.ts';
-import type { InputOptions } from './input-files.ts';
+import type { InputOptions } from '../select/input-files.ts';
 import { OutputFolders } from './output-folders.ts';
 import { withScriptFiles } from './script-words.ts';
 

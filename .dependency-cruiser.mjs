@@ -225,6 +225,7 @@ const subfolderOrders = {
     'ledger',
     'task-folders',
     'workspaces',
+    'changes',
     'results',
     'copies',
   ],

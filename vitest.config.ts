@@ -25,7 +25,7 @@ const heavy = [
   'test/unit/core/tasks/long-jobs.test.ts',
   'test/unit/services/**/{blob-exchange,changed-outputs,job-log-storage,manifest-parts}.test.ts',
   'test/unit/services/**/{glob-matcher,input-copies,ledger,retention}.test.ts',
-  'test/unit/services/**/{replicator,sending,shell-quoting,skip-up-to-date,staging,task-executor}.test.ts',
+  'test/unit/services/**/{replicator,sending,shell-quoting,skip-up-to-date,staging,task-executor,undo-changes}.test.ts',
 ];
 
 /** These encode or render. They run one at a time, because they would starve the timers of other tests' swarms. */

@@ -18,7 +18,7 @@ OVER = {"succeeded", "failed", "cancelled", "timed-out"}
 
 class Commands(Client):
     def submit(self, command: Iterable[object], files: Iterable[object] | None = None, lines: Iterable[object] | None = None, cwd: str | os.PathLike[str] = ".", **more: Any) -> Job:
-        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`."""
+        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`, such as `project=True`."""
         if files is not None:
             more["each"] = {"type": "files", "globs": [files] if isinstance(files, str) else [str(one) for one in files]}
         elif lines is not None:

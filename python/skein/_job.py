@@ -13,7 +13,7 @@ from . import _worker
 
 # Those of `tasks/submit`, which ignores any others.
 FIELDS = """
-    after allowDamaged argv assign atOnce batch cores createdFiles cutFirst cwd download each eachResult env exclude
+    after allowDamaged apply argv assign atOnce batch cores createdFiles cutFirst cwd download each eachResult env exclude
     expectSmaller firstOnly gather gitignore gpus inputs interactive isFollowed isPiece keepRunning list listSkipped
     lock matrix mayReadInPlace memoryBytes name namedFiles needs newOnly noCopy noOutput notOn on onEnd once origin
     outputFolder outputs overwrite policy port prefer priority private project race recipe repeatable replicas resultsTo
@@ -36,11 +36,13 @@ def job_fields(options: dict[str, Any]) -> dict[str, Any]:
     return fields
 
 
-def worker_job(python: str | None, options: dict[str, Any]) -> dict[str, Any]:
+def worker_job(python: str | None, options: dict[str, Any], root: str | None = None) -> dict[str, Any]:
+    """`root` is the top of the project, if the job sends one."""
     cwd = pathlib.Path(options.get("cwd", ".")).resolve()
     program = pathlib.Path(_worker.__file__).resolve()
     # An input keeps its relative path if it is below the job's folder, and otherwise only its name.
-    sent = program.relative_to(cwd).as_posix() if cwd in program.parents else program.name
+    is_inside = pathlib.Path(root or cwd) in program.parents
+    sent = pathlib.Path(os.path.relpath(program, cwd)).as_posix() if is_inside else program.name
     usual = ["python" if os.name == "nt" else "python3", sent, _worker.VERSION, sys.executable]
     if "with" in options and python is None:
         # Functions travel as bytecode, which only the same minor version understands.

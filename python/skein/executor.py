@@ -35,7 +35,7 @@ class Executor(concurrent.futures.Executor):
 
     `python` is the interpreter on the workers. With `packages`, such as `["numpy"]` or `"environment.yml"`, they need none: they get
     this version of Python and the packages. `options` are fields of a job, such as `needs="ram>=8G"`, `on="desk"`, `gpus=1`,
-    `inputs=["data"]` or `setup="uv sync"`. A call whose machine is lost runs again on another, unless `once=True`. The other
+    `inputs=["data"]`, `project=True` or `setup="uv sync"`. A call whose machine is lost runs again on another, unless `once=True`. The other
     arguments are those of `ProcessPoolExecutor`.
     """
 
@@ -65,7 +65,9 @@ class Executor(concurrent.futures.Executor):
         outputs = [] if fields.get("noOutput") else ["*" if pattern == "." else pattern for pattern in outputs]
         self._skein, self.pid = Skein(home), os.getpid()
         self._max_workers = min(max_workers or WORKERS_MAX, WORKERS_MAX)
-        self._job = worker_job(python, {**fields, "createdFiles": False})
+        cwd = os.path.realpath(fields.get("cwd", "."))
+        root = self._skein.ask("tasks/findProject", cwd=cwd)["root"] if fields.get("project") is True else None
+        self._job = worker_job(python, {**fields, "createdFiles": False, **({"noOutput": True} if root else {})}, root)
         self._notices: set[str] = set()
         self._queue = CallQueue()
         self._workers: list[RemoteWorker] = []

@@ -4,6 +4,7 @@ import { format, resolveConfig } from 'prettier';
 import { commandsPage, loadProgram } from './commands.ts';
 import { environmentPage } from './environment.ts';
 import { exitCodesPage } from './exit-codes.ts';
+import { fileFatesPage } from './file-fates.ts';
 import { filesPage } from './files.ts';
 import { jobFilesPage } from './job-files.ts';
 import { logCommandsPage } from './log-commands.ts';
@@ -38,6 +39,12 @@ export async function renderReference(): Promise<ReadonlyMap<string, string>> {
     ['commands.md', 'Commands and flags', 'every command, alias, argument and flag', await commandsPage(program)],
     ['exit-codes.md', 'Exit codes and errors', 'exit codes, error codes and HTTP statuses', exitCodesPage()],
     ['job-files.md', 'Job file keys', 'keys of job and workflow files, and their values', jobFilesPage(program)],
+    [
+      'file-fates.md',
+      'What happens to each file',
+      'when a result replaces a file, and when an input is deleted',
+      fileFatesPage(),
+    ],
     ['settings.md', 'Settings', 'machine settings and node flags, with defaults', settingsPage(program)],
     ['environment.md', 'Environment variables', 'what Skein reads, and sets for your commands', environmentPage()],
     ['ports.md', 'Ports', 'TCP and UDP ports, and when they are open', portsPage()],

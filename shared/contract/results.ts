@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { nodeRefSchema, procedure } from './common-schemas.ts';
+import { nodeRefSchema, procedure, textSchema } from './common-schemas.ts';
 import { taskStates } from '../domain/task.ts';
 import { taskStatusSchema } from './task-status.ts';
 
@@ -56,6 +56,28 @@ export type InputFile = z.infer<typeof inputFileSchema>;
 export const resultSelectionSchema = z.union([resultRefSchema, z.strictObject({ selector })]);
 export type ResultSelection = z.infer<typeof resultSelectionSchema>;
 
+const changeRequestSchema = z.object({
+  selector,
+  /** Only reports what would be done. */ dryRun: z.optional(z.boolean()),
+});
+
+/** The most files that each list of a report has. */
+export const reportedFilesMax = 1_000;
+
+export const changeActions = ['create', 'replace', 'delete', 'rename'] as const;
+
+const changeReportSchema = z.object({
+  job: z.number(),
+  folder: z.string(),
+  /** What was done, by path within the folder. The path of a folder ends with a slash. */
+  files: z.array(z.object({ path: z.string(), action: z.enum(changeActions) })),
+  fileCount: z.number(),
+  /** What was left as it is. `reason` is a code such as `changed` or `expired`. */
+  left: z.array(z.object({ path: z.string(), reason: z.string(), why: textSchema })),
+  leftCount: z.number(),
+});
+export type ChangeReportView = z.infer<typeof changeReportSchema>;
+
 /** The result files of jobs, whether they were delivered to this machine or to another member. */
 export const results = {
   /** Lists result files. `from` is an offset into the tasks that produced results. */
@@ -87,6 +109,10 @@ export const results = {
     .output(z.object({ base64: z.string(), totalBytes: z.number() })),
   /** Starts downloading the results in `delivery.deferred` of a job of this machine. Follow the job to see them arrive. */
   fetch: procedure.input(z.object({ selector })).output(z.object({ job: z.number(), tasks: z.number() })),
+  /** Carries out the edits, renames and deletions of a finished job of this machine, or takes back `undo`. Safe to repeat. */
+  apply: procedure.input(changeRequestSchema).output(changeReportSchema),
+  /** Puts the folder of a finished job of this machine back as it was, except for files that have changed since. Safe to repeat. */
+  undo: procedure.input(changeRequestSchema).output(changeReportSchema),
   /** Opens the folder with a job's results in this machine's file manager. */
   reveal: procedure.input(z.object({ selector })).output(z.object({})),
   /** Returns a ticket for `resultPath` that works without authentication for a few minutes. */

@@ -27,6 +27,13 @@ const listFileSchema = z.object({
   null: z.optional(z.boolean()),
 });
 
+const projectSchema = z.object({
+  workdir: text(4_096),
+  setupDir: z.optional(text(4_096)),
+  isFiltered: z.optional(z.boolean()),
+});
+export type Project = z.infer<typeof projectSchema>;
+
 /** A job submission, as built by the submit form and `skein submit`. Paths refer to the submitting machine. */
 export const submissionSchema = z.object({
   name: z.optional(text(120)),
@@ -162,8 +169,12 @@ export const submissionSchema = z.object({
       z.object({ type: z.literal('fed') }),
     ]),
   ),
-  /** Sends `cwd` as a project, like `skein here`. The command and the set-up run in these folders within it. */
-  project: z.optional(z.object({ workdir: text(4_096), setupDir: z.optional(text(4_096)) })),
+  /**
+   * `true` sends the repository that contains `cwd`, or else that folder, and runs the command in `cwd`. An object sends `cwd` itself, and
+   * names the folders within it in which the command and the set-up run; all other paths are relative to `cwd`. `true` implies
+   * `isFiltered`, which leaves out secrets and large items, and makes `{file}` relative to `workdir`.
+   */
+  project: z.optional(z.union([z.boolean(), projectSchema])),
   /** Connects each task's standard input and output to a client, which must attach to it. */
   interactive: z.optional(z.enum(interactiveModes)),
   /** The caller will read the job's output from the first byte, with `hold`. */
@@ -205,6 +216,10 @@ export type JobTemplate = z.infer<typeof jobTemplateSchema>;
 
 /** A submission with its defaults filled in. */
 export type CheckedSubmission = z.output<typeof submissionSchema>;
+
+/** The node turns `true` into an object before it plans a job. */
+export const projectOf = ({ project }: Pick<Submission, 'project'>): Project | undefined =>
+  typeof project === 'object' ? project : undefined;
 
 /** Progress of a file transfer. The rate is 0 until it is known. */
 const transferSchema = z.object({ bytes: z.number(), total: z.number(), bytesPerSecond: z.number() });
@@ -520,6 +535,8 @@ const submittedSchema = z.object({
   warnings: warningsSchema,
   /** For a project: the topmost paths that were not sent. */
   unsent: z.optional(z.array(z.string())),
+  /** Says that the folder has files which the tasks do not get. */
+  unseen: z.optional(textSchema),
   /** The tasks search pieces of one input, and succeed if theirs has no match. */
   isSearch: z.optional(z.boolean()),
   /** Whether `stdin` is forwarded. False while a machine in the swarm runs a version that does not support it. */
@@ -591,6 +608,7 @@ export const tasks = {
       taskCount: z.number(),
       inputBytes: z.number(),
       warnings: warningsSchema,
+      unseen: submittedSchema.shape.unseen,
       first: z.array(z.object({ label: z.string(), argv: z.array(z.string()) })),
       machines: z.array(
         z.object({

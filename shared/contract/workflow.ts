@@ -37,6 +37,8 @@ export const workflowSchema = z.object({
     z.object({ job: z.optional(z.int()), reused: z.optional(reusedTasksSchema), isGathered: z.boolean() }),
   ),
   handOn: z.optional(z.enum(handOnModes)),
+  /** When this run of the workflow began. The results of the latest run keep the plain names. */
+  startedAt: z.optional(z.number()),
   /** Results of earlier steps that are on their workers: those that get a task each, and those that every task gets. */
   each: handedFilesSchema,
   gathered: handedFilesSchema,

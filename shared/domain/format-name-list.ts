@@ -4,13 +4,13 @@ import { quoteShellArgument } from './shell-quote.ts';
 
 const shownMax = 5;
 
-/** A short list for a message: `a, b, c, d, e (+12)`. */
-export function formatNameList(names: readonly Text[]): Text {
+/** A short list for a message: `a, b, c, d, e (+12)`. `count` is the length of the whole list. */
+export function formatNameList(names: readonly Text[], count = names.length): Text {
   const shown = joined(
     names.slice(0, shownMax).map((name) => (typeof name === 'string' ? readableName(name) : name)),
     ', ',
   );
-  return names.length > shownMax ? phrase`${shown} (+${names.length - shownMax})` : shown;
+  return count > shownMax ? phrase`${shown} (+${count - shownMax})` : shown;
 }
 
 /** Repeats the flag for each name that `formatNameList` shows, ready to paste. */

@@ -35,6 +35,11 @@ export const jobFields = {
     help: 'file or folder to send to every task. It keeps its path, except that one outside this folder keeps only its name (/data/a.csv becomes a.csv); repeatable',
     kind: { type: 'texts' },
   },
+  project: {
+    flag: '--project',
+    help: 'send this folder to every task, or the repository that it is in, without ignored files and secrets; edits come back',
+    kind: { type: 'switch' },
+  },
   exclude: {
     flag: '--exclude <pattern>',
     help: 'skip matching files in folders and globs, in .gitignore syntax; repeatable. A .skeinignore file works the same way',
@@ -52,6 +57,12 @@ export const jobFields = {
     flag: '--overwrite',
     help: 'let outputs replace existing files',
     kind: { type: 'switch' },
+  },
+  apply: {
+    flag: '--apply',
+    help: 'carry out the tasks’ edits, renames and deletions here too; skein undo takes them back',
+    kind: { type: 'switch' },
+    copied: 'submission',
   },
   noCopy: {
     flag: '--no-copy',

@@ -195,6 +195,18 @@ export interface StagedFolder {
 /** An entry that is placed in an attempt's folder before the process starts, or returned from it afterwards. */
 export type StagedEntry = StagedFile | StagedLink | StagedFolder;
 
+/**
+ * A change that a task made, and for which it returns no content: an input that it `deleted`, or a file that it wrote and that
+ * is `withheld`, because it is ignored or no output pattern names it. From feature level 38.
+ */
+export interface AbsentEntry {
+  readonly type: 'deleted' | 'withheld';
+  readonly path: string;
+}
+
+/** An entry of the difference between what a task was given and what it left. */
+export type ResultEntry = StagedEntry | AbsentEntry;
+
 /** One element of a job: the values of its placeholders and its own input files. */
 export interface TaskItem {
   readonly file?: string | undefined;
@@ -248,6 +260,10 @@ export interface JobManifest {
   readonly stdin?: 'file' | 'fed' | undefined;
   /** A client follows the output of the job's only task from the first byte. Older versions ignore this. */
   readonly isFollowed?: boolean | undefined;
+  /** The tasks return their edits of inputs, also those that no output pattern names. From feature level 38. */
+  readonly returnsEdits?: boolean | undefined;
+  /** The tasks are a list in a project. What earlier ones have left in a workspace is no result of later ones. */
+  readonly isProjectList?: boolean | undefined;
   readonly workspace?: WorkspaceDetails | undefined;
   readonly environment?: EnvironmentDetails | undefined;
   /** The submitter has no copy of the inputs, and reads them when a task needs them. Supported from feature level 35. */

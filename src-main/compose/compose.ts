@@ -43,6 +43,7 @@ import { version } from '../services/common/version.ts';
 import { BlobQuota } from '../services/disk/blob-quota.ts';
 import { DiskMonitor } from '../services/disk/disk-monitor.ts';
 import { Retention } from '../services/disk/retention.ts';
+import { UndoStore } from '../services/files/changes/undo-store.ts';
 import { CopyStore } from '../services/files/copies/copy-store.ts';
 import { createTakeUpload } from '../services/files/inputs/browser-uploads.ts';
 import { RecentFolders } from '../services/files/inputs/recent-folders.ts';
@@ -158,7 +159,16 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       keepBytes: () => policy.current.keepBytes,
     });
     await copies.load();
+    const undo = new UndoStore({
+      ...{ home: home.root, store, clock: systemClock, logger },
+      limitBytes: () => kept.limitBytes,
+      makeRoom: async (bytes) => {
+        void kept.ensureSpaceFor(0);
+        return bytes === 0 || disk.canAccept(bytes);
+      },
+    });
     const kept: BlobQuota = new BlobQuota({
+      undo,
       copies,
       workspaces,
       folder: home.content,
@@ -176,7 +186,8 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       changed: () => changes.changed(),
       clean: async (bytes) => {
         const freed = await copies.makeRoom(bytes, (rest) => retention.freeSpace(rest));
-        return freed + (await workspaces.evict(bytes - freed));
+        const cached = freed + (await workspaces.evict(bytes - freed));
+        return cached + (await undo.evict(bytes - cached));
       },
       evictBlobs: (bytes) =>
         bytes > store.bytes ? Promise.resolve(0) : copies.makeRoom(bytes, (rest) => retention.evictBlobs(rest)),
@@ -212,6 +223,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       sharing,
       changes,
       name,
+      undo,
       workspaces,
       runner: new ChildProcessRunner({ stateDir: home.root, logger }),
       confinement,

@@ -31,6 +31,7 @@ import { openUptimeEvidence, type UptimeEvidenceFile } from '../services/consens
 import type { DiskMonitor, DiskState } from '../services/disk/disk-monitor.ts';
 import type { Retention } from '../services/disk/retention.ts';
 import { DiskTiming, timedJournal } from '../services/disk/sync-latency.ts';
+import type { UndoStore } from '../services/files/changes/undo-store.ts';
 import type { CopyStore } from '../services/files/copies/copy-store.ts';
 import { blobServices } from '../services/files/transfer/blob-exchange.ts';
 import { transferTopic } from '../services/files/transfer/transfer-progress.ts';
@@ -107,6 +108,7 @@ export interface MachineContext {
   readonly changes: ChangeNotifier;
   readonly name: string;
   readonly workspaces: Workspaces;
+  readonly undo: UndoStore;
   readonly runner: ChildProcessRunner;
   readonly confinement: SandboxPolicy;
   readonly load: LoadHistory;

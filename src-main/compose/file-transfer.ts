@@ -151,6 +151,7 @@ export function createFileParts(
     owed: () => jobsWithPendingResults({ delivery, jobs }),
   });
   const delivery = new ResultDelivery({
+    undo: machine.undo,
     ledger,
     pieces,
     ...common,

@@ -7,6 +7,7 @@ import { reusedTasksSchema } from '../../shared/contract/workflow.ts';
 import { handOnModes } from '../../shared/domain/task.ts';
 import { byName, flag, hashField, ifValid, orElse, textField, timeField, validElements } from './fields.ts';
 import { splitFileSchema } from './job-inputs.ts';
+import { appendedTextsSchema } from './ledger.ts';
 import { withTexts } from './texts.ts';
 
 const optionalFlag = ifValid(z.boolean());
@@ -44,6 +45,20 @@ export const submissionRecordSchema = z.object({
   appended: ifValid(appendedFilesSchema),
   /** Whether every input file was at its own path in the folder. */
   heldInputs: optionalFlag,
+  /** Where the inputs were read: at their paths in `folder`, except for these. Absent in the records of releases up to 0.6. */
+  sentFrom: ifValid(z.object({ folder: z.string(), except: z.array(z.tuple([z.string(), z.string()])) })),
+  /** Whether the tasks' edits, renames and deletions are carried out in the folder. */
+  apply: optionalFlag,
+  /** Whether earlier results were too large to be sent with the project. */
+  resultsStayed: optionalFlag,
+  /** The files of a project that `newOnly` does not compare, because they are items or results. */
+  uncompared: ifValid(z.array(z.string())),
+  /** What earlier runs of these tasks have appended, by task. It is removed when they have succeeded again. */
+  superseded: ifValid(z.array(z.tuple([z.int(), appendedTextsSchema]))),
+  /** The first of the folder's files that the tasks do not get. */
+  unseen: ifValid(z.array(z.string())),
+  /** When the run of the workflow began that this job is a step of. */
+  workflowStartedAt: ifValid(z.number()),
   /** The links through which results may be written, each with the folder that it led to. */
   linkedInputs: z.optional(z.array(z.tuple([z.string(), z.string()]))),
   /** By this machine's clock, unlike the time in the log. */
@@ -62,7 +77,7 @@ export const submissionRecordSchema = z.object({
   listsResults: optionalFlag,
   /** Whether short result lists are stored in this record: a list blob costs as much as a small result. */
   listsFew: optionalFlag,
-  /** Whether the folder is a project, which also gets the results of failed tasks directly. */
+  /** Whether the folder is a project that gets the results of failed tasks directly. That of a list of tasks does not. */
   isProject: optionalFlag,
   /** Whether this replaces a record that was lost, as when the home was restored from a backup. */
   isRecovered: optionalFlag,

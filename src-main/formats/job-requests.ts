@@ -17,8 +17,9 @@ import {
   ifValid,
   remarksField,
   hashField,
+  parsedBy,
 } from './fields.ts';
-import { outputListBytesMax, entriesField, outputFilesMax, serializeEntries } from './staged-entries.ts';
+import { outputListBytesMax, serializeEntries, parseResultEntries } from './staged-entries.ts';
 import { tailSchema, tailMessageBytesMax } from './tails.ts';
 
 /** The most raw bytes of a task's input or output that follow one response. */
@@ -121,7 +122,7 @@ export const jobRequests = {
       outputListBytesMax,
       z.object({
         key: attemptKeyField,
-        files: entriesField(outputFilesMax),
+        files: parsedBy(parseResultEntries),
         remarks: remarksField,
         enclosed: ifValid(z.string()),
       }),

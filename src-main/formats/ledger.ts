@@ -1,5 +1,6 @@
 /** The entries of the ledger, which records the tasks that have succeeded and the files that they have delivered. */
 import * as z from 'zod/mini';
+import { addedTextSchema } from './change-log.ts';
 import { count } from './fields.ts';
 import { entriesField } from './staged-entries.ts';
 
@@ -16,6 +17,8 @@ export const ledgerRunSchema = z.object({
   taskCount: count,
   /** By the clock of this machine, where that is known. */
   submittedAt: z.number(),
+  /** For a step of a workflow: when its run began. */
+  workflowStartedAt: z.optional(z.number()),
   /** The results folder with symbolic links resolved, like the paths of selected files. */
   folder: z.string(),
   /** Only a hash, because commands and their variables may contain secrets. */
@@ -36,12 +39,16 @@ export const ledgerFileSchema = z.object({
       file: entriesField(1),
       /** Whether the file's hash is that of a blob with other files, which was gone when the entry was made. */
       isPacked: z.optional(z.boolean()),
+      isAppended: z.optional(z.boolean()),
       wasInput: z.boolean(),
       argv: z.string(),
       hasElement: z.boolean(),
     }),
   ),
 });
+
+export const appendedTextsSchema = z.array(z.extend(addedTextSchema, { path: z.string() }));
+export type AppendedTexts = z.infer<typeof appendedTextsSchema>;
 
 /** The latest success of a command for one element. */
 export const ledgerTaskSchema = z.object({
@@ -56,5 +63,7 @@ export const ledgerTaskSchema = z.object({
   results: z.union([z.enum(['pending', 'discarded', 'unknown']), entriesField(Infinity)]),
   /** The outputs that the task declared by name, and did not create. */
   missing: z.optional(z.readonly(z.array(z.string()))),
+  /** The text that the task added to files. */
+  appended: z.optional(appendedTextsSchema),
 });
 export type LedgerTask = Readonly<z.infer<typeof ledgerTaskSchema>>;

@@ -42,6 +42,8 @@ export const manifestSchema = z.object({
   sharedIn: z.optional(hashField),
   stdin: z.optional(z.enum(['file', 'fed'])),
   isFollowed: flag,
+  returnsEdits: ifValid(z.boolean()),
+  isProjectList: ifValid(z.boolean()),
   workspace: z.optional(
     z.object({
       root: z.string(),

@@ -372,11 +372,16 @@ export const lineLogs = {
     file: '.skein-ledger/*',
     about: 'which tasks have succeeded and which files are their results, for `--new-only`',
   },
+  changes: {
+    file: '.skein-undo/*',
+    about: 'what each job changed in your folders, and copies of the files that it replaced or removed, for seven days',
+  },
 } satisfies Record<string, HomeEntry>;
 
 export const machineEntries: readonly HomeEntry[] = [
   ...Object.values(machineRecords),
   lineLogs.ledger,
+  lineLogs.changes,
   {
     file: 'workspaces/',
     about:

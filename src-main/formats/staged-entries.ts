@@ -1,6 +1,6 @@
 import type { ContentHash } from '../../shared/domain/ids.ts';
 import { isObject } from '../../shared/domain/json.ts';
-import type { StagedEntry, StagedFile } from '../../shared/domain/task.ts';
+import type { StagedEntry, StagedFile, AbsentEntry, ResultEntry } from '../../shared/domain/task.ts';
 import type { StoredBlob, StoredFile } from '../ports/content-store.ts';
 import { parsedBy } from './fields.ts';
 
@@ -17,7 +17,7 @@ const pathCharsMax = 4_096;
  * Converts entries to their JSON form. Nodes below feature level 32 read `path`, `hash`, `bytes` and `executable` of
  * each, and reject a list that contains a symlink or a folder.
  */
-export function serializeEntries(entries: readonly StagedEntry[]): readonly object[] {
+export function serializeEntries(entries: readonly ResultEntry[]): readonly object[] {
   return entries.map((entry) => {
     if (entry.type !== 'file') return entry;
     const { path, hash, at, bytes, mode, modifiedMs, version, leftover, isWhole } = entry;
@@ -41,11 +41,26 @@ export function serializeEntries(entries: readonly StagedEntry[]): readonly obje
  * Validates a list of entries from another machine; no path may lead outside the target folder. Returns null if the
  * list is invalid. Written by hand, because a schema takes too long for 100,000 entries.
  */
-export function parseStagedEntries(value: unknown, entriesMax: number): readonly StagedEntry[] | null {
+export const parseStagedEntries = (value: unknown, entriesMax: number): readonly StagedEntry[] | null =>
+  parseList(value, entriesMax, parseEntry);
+
+/** The same for a task's results. It may also have deleted each of its inputs. */
+export const parseResultEntries = (value: unknown): readonly ResultEntry[] | null =>
+  parseList(value, 3 * outputFilesMax, (entry) => {
+    const { type, path } = entry;
+    if (type !== 'deleted' && type !== 'withheld') return parseEntry(entry);
+    return typeof path === 'string' && isSafeRelativePath(path) ? { type, path } : null;
+  });
+
+function parseList<Entry>(
+  value: unknown,
+  entriesMax: number,
+  parse: (entry: Readonly<Record<string, unknown>>) => Entry | null,
+): readonly Entry[] | null {
   if (!Array.isArray(value) || value.length > entriesMax) return null;
-  const entries: StagedEntry[] = [];
+  const entries: Entry[] = [];
   for (const each of value as readonly unknown[]) {
-    const entry = isObject(each) ? parseEntry(each) : null;
+    const entry = isObject(each) ? parse(each) : null;
     if (entry === null) return null;
     entries.push(entry);
   }
@@ -70,10 +85,16 @@ export const stagedFile = (
   { hash, bytes, at = 0 }: StoredBlob & Partial<StoredFile>,
 ): StagedFile => ({ type: 'file', path, hash, at, bytes, mode, modifiedMs });
 
-export const filesOf = (entries: readonly StagedEntry[]): readonly StagedFile[] =>
+export const isAbsent = (entry: ResultEntry): entry is AbsentEntry =>
+  entry.type === 'deleted' || entry.type === 'withheld';
+
+export const presentEntries = (entries: readonly ResultEntry[]): readonly StagedEntry[] =>
+  entries.filter((entry): entry is StagedEntry => !isAbsent(entry));
+
+export const filesOf = (entries: readonly ResultEntry[]): readonly StagedFile[] =>
   entries.filter((entry) => entry.type === 'file');
 
-export const totalFileBytes = (entries: readonly StagedEntry[]): number =>
+export const totalFileBytes = (entries: readonly ResultEntry[]): number =>
   filesOf(entries).reduce((sum, file) => sum + file.bytes, 0);
 
 export const isExecutable = ({ mode }: Pick<StagedFile, 'mode'>): boolean => (mode & 0o111) !== 0;
@@ -132,8 +153,11 @@ const isCount = (value: unknown): value is number =>
 
 /** The size of a task's results, as the log records it. */
 export const summarizeEntries = (
-  entries: readonly StagedEntry[],
+  entries: readonly ResultEntry[],
 ): { readonly fileCount: number; readonly bytes: number } => ({
-  fileCount: entries.length,
+  fileCount: presentEntries(entries).length,
   bytes: totalFileBytes(entries),
 });
+
+/** The path under which the standard input file is sent among the job's input files. */
+export const stdinStagingPath = '.skein-stdin';

@@ -1,5 +1,6 @@
 /** The tags and the access control list of a file. Best effort, and only on Linux: Node has no calls for them. */
-import { chmod } from 'node:fs/promises';
+import type { Stats } from 'node:fs';
+import { chmod, lchown } from 'node:fs/promises';
 import { toFsPath } from './fs-path.ts';
 import { loadLibc, type Libc } from './libc.ts';
 
@@ -47,4 +48,11 @@ export async function writeAttributes(path: string, attributes: Attributes, mode
   await chmod(toFsPath(path), mode | 0o200);
   for (const [name, value] of attributes) await call('lsetxattr', path, toCName(name), value, value.length, 0);
   await chmod(toFsPath(path), mode);
+}
+
+/** Gives a file the owner and group of the one that it replaced. Only root may change the owner; others keep at least the group. */
+export async function keepOwnership(path: string, { uid, gid }: Stats): Promise<void> {
+  await lchown(toFsPath(path), uid, gid)
+    .catch(() => lchown(toFsPath(path), -1, gid))
+    .catch(() => undefined);
 }

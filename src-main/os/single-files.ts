@@ -1,6 +1,10 @@
 /** Deletes and renames that cannot affect the contents of a folder. Those that can are in `own-folders.ts`. */
+import { randomBytes } from 'node:crypto';
 import { lstatSync, renameSync, rmdirSync, rmSync } from 'node:fs';
-import { lstat, rename, rm, rmdir } from 'node:fs/promises';
+import { lstat, rename, rm, rmdir, readdir, open } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { assert } from '../../shared/assert.ts';
+import { toFsPath } from './fs-path.ts';
 import { renameWithRetry, renameWithRetrySync } from './rename-with-retry.ts';
 
 type Path = string | Buffer;
@@ -25,3 +29,25 @@ export function renameFileSync(from: Path, to: Path, { retry = false } = {}): vo
 
 const isFolder = (path: Path): Error =>
   Object.assign(new Error(`EISDIR: ${path.toString()}`), { code: 'EISDIR', path: path.toString() });
+
+/** Changes the letter case of a file's or folder's name on a disk that ignores it. Nothing moves. */
+export async function respell(from: string, to: string): Promise<void> {
+  assert(from.normalize().toLowerCase() === to.normalize().toLowerCase(), 'only the spelling differs');
+  await rename(toFsPath(from), toFsPath(to));
+  if ((await readdir(toFsPath(dirname(to)))).includes(basename(to))) return;
+  // Linux takes both names for the same file, and does nothing.
+  const between = `${to}.${randomBytes(4).toString('hex')}`;
+  await rename(toFsPath(from), toFsPath(between));
+  await rename(toFsPath(between), toFsPath(to));
+}
+
+/** Syncs a folder's entries. Windows has no such call; its file systems journal names themselves. */
+export async function syncFolder(path: string): Promise<void> {
+  if (process.platform === 'win32') return;
+  const folder = await open(toFsPath(path), 'r');
+  try {
+    await folder.sync();
+  } finally {
+    await folder.close();
+  }
+}

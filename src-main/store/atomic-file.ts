@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { fail, ok } from '../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../shared/domain/failure.ts';
 import { msg } from '../../shared/language/msg.ts';
-import { removeFile, renameFile } from '../os/single-files.ts';
+import { removeFile, renameFile, syncFolder } from '../os/single-files.ts';
 
 /** A file that is being written. Offsets are bytes. */
 interface WritableFile {
@@ -99,17 +99,6 @@ export async function readSmallFile(path: string, bytesMax: number): Promise<Res
     const code = errorCode(cause);
     if (code === 'ENOENT') return ok(null);
     return fail('disk-failed', msg('files.unreadable', { path, code }), msg('files.checkReadPermission'));
-  }
-}
-
-/** Makes the rename itself durable. Windows cannot open folders and needs no such step. */
-async function syncFolder(path: string): Promise<void> {
-  if (process.platform === 'win32') return;
-  const folder = await open(path, 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
   }
 }
 

@@ -51,6 +51,7 @@ export class SubmitDraft {
   /** As on the command line, such as `1-100` or `1,3,5`. */
   numbers = $state('1-10');
   inputs = $state('');
+  project = $state.raw<Submission['project']>(undefined);
   exclude = $state('');
   gitignore = $state(false);
   outputs = $state('');
@@ -121,6 +122,7 @@ export class SubmitDraft {
     this.inputs = (submission.inputs ?? []).join('\n');
     this.exclude = (submission.exclude ?? []).join('\n');
     this.gitignore = submission.gitignore === true;
+    this.project = submission.project;
     this.outputs = (submission.outputs ?? []).join('\n');
     this.noOutput = submission.noOutput === true;
     this.outputFolder = submission.outputFolder ?? '';
@@ -245,6 +247,7 @@ export class SubmitDraft {
     this.policy = 'fastest';
     this.priority = '';
     this.newOnly = this.firstOnly = this.overwrite = this.gitignore = this.noOutput = false;
+    this.project = undefined;
     this.retries = 0;
     this.slots = 1;
     this.copied = {};
@@ -353,6 +356,7 @@ function toSubmission(draft: SubmitDraft): Submission {
     inputs: splitLines(draft.inputs),
     ...fileDefaults,
     ...(splitLines(draft.exclude).length === 0 ? {} : { exclude: splitLines(draft.exclude) }),
+    ...(draft.project ? { project: draft.project } : {}),
     ...(draft.gitignore ? { gitignore: true } : {}),
     each: draft.when === 'watch' ? { type: 'files', globs: [draft.time.trim()] } : eachOf(draft),
     outputs: draft.noOutput ? [] : splitLines(draft.outputs),

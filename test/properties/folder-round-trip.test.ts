@@ -33,6 +33,7 @@ import {
   settled,
   silentLogger,
   emptyTable,
+  undoStoreIn,
 } from '../unit/services/fakes.ts';
 import { StreamSwitch } from '../unit/services/paired-streams.ts';
 import { describeTree, growTree, randomTree } from './random-trees.ts';
@@ -84,6 +85,7 @@ beforeAll(async () => {
     ...unlimitedDiskSpace,
   });
   delivery = new ResultDelivery({
+    undo: undoStoreIn(root, here.store),
     pieces: {
       join: () => expect.unreachable('nothing is split'),
       check: () => Promise.resolve(),

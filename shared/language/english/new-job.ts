@@ -268,4 +268,6 @@ export const newJob = {
   'newJob.copyNeedsList': 'The original job’s list is on {name}. Enter the list for this one under “More”.',
   'newJob.copyIsPartial': 'Not all settings could be read from {name}. Check the files, numbers and packages.',
   'newJob.stepsScheduled': 'Runs {when}.',
+  'newJob.apply': 'Carry out edits, renames and deletions here too',
+  'newJob.sendAsProject': 'Send the whole folder, without ignored files and secrets',
 };

@@ -278,4 +278,6 @@ export const newJob: Record<keyof typeof english, string> = {
     'Die Liste des ursprünglichen Auftrags liegt auf {name}. Gib die Liste für diesen unter „Mehr“ ein.',
   'newJob.copyIsPartial': 'Nicht alle Einstellungen ließen sich von {name} lesen. Prüfe Dateien, Zahlen und Pakete.',
   'newJob.stepsScheduled': 'Läuft {when}.',
+  'newJob.apply': 'Änderungen, Umbenennungen und Löschungen auch hier ausführen',
+  'newJob.sendAsProject': 'Den ganzen Ordner senden, ohne ignorierte Dateien und Geheimnisse',
 };

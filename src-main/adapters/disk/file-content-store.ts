@@ -25,6 +25,7 @@ import {
 } from '../../ports/content-store.ts';
 import type { CloneFile } from '../../ports/file-clone.ts';
 import type { FlushFileSystem } from '../../ports/file-system-flush.ts';
+import { absentBlob, damagedBlob, unexpectedBlob } from './blobs/blob-failures.ts';
 import { FileReferences } from './blobs/file-references.ts';
 import { MovedInputs } from './blobs/moved-inputs.ts';
 import { PartialDownloads, isResumable } from './blobs/partial-downloads.ts';
@@ -35,6 +36,7 @@ import {
   syncFileData,
   fileMatchesHash,
   blobStoreFailure,
+  hashOfFile,
 } from './blobs/verified-copy.ts';
 import { batchPerTick } from './blobs/batch-per-tick.ts';
 import { HardLinkExports } from './blobs/hard-link-exports.ts';
@@ -56,10 +58,9 @@ import { ThreadedStat } from './blobs/threaded-stat.ts';
 import { FileWorkerPool } from './blobs/file-worker-pool.ts';
 import { unpackEntries } from './blobs/unpacking.ts';
 import { placingFailure, diskFailure, unreadableFailure } from './disk-failure.ts';
-import { syncFolder } from './journal-file-system.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
 import { toFsPath } from '../../os/fs-path.ts';
-import { removeFile, renameFile, renameFileSync } from '../../os/single-files.ts';
+import { removeFile, renameFile, renameFileSync, syncFolder } from '../../os/single-files.ts';
 
 const temporaryFolder = 'incoming';
 /** Suffix of the file next to a large blob that holds the digests of its pieces. */
@@ -211,7 +212,7 @@ class FileContentStore implements ContentStore {
       return this.#store([bytes], wanted, msg('disk.dataIn', { folder: this.#dir }), bytes.length, hold);
     const content = { hash: contentHash(createHash('sha256').update(bytes).digest('hex')), bytes: bytes.length };
     if (wanted !== null && wanted.hash !== content.hash)
-      return unexpected(msg('disk.storedFile', { hash: wanted.hash }), content);
+      return unexpectedBlob(msg('disk.storedFile', { hash: wanted.hash }), content);
     const temporary = this.#temporary();
     hold?.keep([content.hash]);
     try {
@@ -302,7 +303,7 @@ class FileContentStore implements ContentStore {
   }
 
   async read(hash: ContentHash, bytesMax: number): Promise<Result<Uint8Array>> {
-    if (!hashPattern.test(hash)) return absent(hash);
+    if (!hashPattern.test(hash)) return absentBlob(hash);
     const path = this.#blobPath(hash);
     try {
       const read =
@@ -312,7 +313,7 @@ class FileContentStore implements ContentStore {
           'limit-reached',
           msg('disk.storedFileTooLarge', { hash, read: String(read), max: String(bytesMax) }),
         );
-      return read === null ? absent(hash) : ok(Buffer.from(read.buffer, read.byteOffset, read.byteLength));
+      return read === null ? absentBlob(hash) : ok(Buffer.from(read.buffer, read.byteOffset, read.byteLength));
     } catch (error) {
       return { ok: false, failure: diskFailure(error, 'reading', path) };
     }
@@ -326,7 +327,7 @@ class FileContentStore implements ContentStore {
     const { hash, at, bytes } = file;
     if (bytes <= pieceBytes) return this.placeTogether(hash, [{ at, bytes, to: path, mode, modifiedMs, needsFolder }]);
     const stored = (await this.pathOf(hash)) ?? this.#exports.pathOf(hash) ?? this.#references.get(hash);
-    if (stored === null) return absent(hash);
+    if (stored === null) return absentBlob(hash);
     const temporary = this.#temporaryBeside(path);
     try {
       if (needsFolder !== true) await mkdir(toFsPath(dirname(path)), { recursive: true });
@@ -343,7 +344,7 @@ class FileContentStore implements ContentStore {
         }))
       ) {
         await removeFile(toFsPath(temporary));
-        return damaged(file.hash);
+        return damagedBlob(file.hash);
       }
       if (modifiedMs !== null) await utimes(toFsPath(temporary), toFileTime(modifiedMs), toFileTime(modifiedMs));
       await chmod(toFsPath(temporary), mode);
@@ -358,13 +359,13 @@ class FileContentStore implements ContentStore {
 
   async placeTogether(hash: ContentHash, files: readonly PlacedPart[]): Promise<Result<null>> {
     const source = (await this.pathOf(hash)) ?? this.#exports.pathOf(hash);
-    if (source === null) return absent(hash);
+    if (source === null) return absentBlob(hash);
     const placed = files.map((file) => ({ ...file, temporary: this.#temporaryBeside(file.to) }));
     const folder = dirname(files[0]?.to ?? this.#dir);
     const isBulkFlush = files.length >= bulkFlushFilesMin && this.#flush.isWorthTrying(folder);
     try {
       const order = { source, hash, files: placed };
-      if (!(await this.#pool.run({ type: 'take-out', ...order, flush: !isBulkFlush }))) return damaged(hash);
+      if (!(await this.#pool.run({ type: 'take-out', ...order, flush: !isBulkFlush }))) return damagedBlob(hash);
       if (isBulkFlush)
         await this.#pool.run({ type: 'name', files: placed, flush: !(await this.#flush.tryFlush(folder)) });
       return ok(null);
@@ -435,6 +436,10 @@ class FileContentStore implements ContentStore {
     return fileMatchesHash(path, hash, this.#pool).catch(() => false);
   }
 
+  hashOf(path: string, bytes: number): Promise<ContentHash> {
+    return hashOfFile(path, bytes, this.#pool);
+  }
+
   async age(hashes: Iterable<ContentHash>, byMs: number): Promise<void> {
     const used = new Date(Date.now() - byMs);
     for (const hash of new Set(hashes)) await utimes(this.#blobPath(hash), used, used).catch(() => undefined);
@@ -497,7 +502,7 @@ class FileContentStore implements ContentStore {
         const copied = await writeAndHash(chunks, temporary, expected?.bytes);
         if (expected !== null && (copied.hash !== expected.hash || copied.bytes !== expected.bytes)) {
           await removeFile(temporary);
-          return unexpected(what, copied);
+          return unexpectedBlob(what, copied);
         }
         hold?.keep([copied.hash]);
         await this.#commit(temporary, copied, null);
@@ -572,14 +577,6 @@ class FileContentStore implements ContentStore {
     });
   }
 }
-
-const absent = (hash: ContentHash): Result<never> => fail('not-found', msg('disk.notStoredHere', { hash }));
-
-const unexpected = (what: Text, { bytes }: StoredBlob): Result<never> =>
-  fail('corrupt', msg('disk.receivedBytesMismatch', { what, bytes: String(bytes) }), msg('disk.fetchElsewhere'));
-
-const damaged = (hash: ContentHash): Result<never> =>
-  fail('corrupt', msg('disk.storedFileCorrupt', { hash }), msg('disk.fetchAgain'));
 
 const errorPath = (error: unknown): string | null =>
   error instanceof Error && 'path' in error && typeof error.path === 'string' && error.path !== '' ? error.path : null;

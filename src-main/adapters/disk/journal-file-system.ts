@@ -1,8 +1,7 @@
 import { writeSync } from 'node:fs';
 import { open, mkdir, readdir, readFile, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { toFsPath } from '../../os/fs-path.ts';
-import { renameFile } from '../../os/single-files.ts';
+import { renameFile, syncFolder } from '../../os/single-files.ts';
 
 /** An open journal file. Offsets and lengths are in bytes; a write either completes or rejects. */
 export interface JournalFile {
@@ -27,17 +26,6 @@ export interface JournalFileSystem {
   remove(path: string): Promise<void>;
   /** Makes names created, renamed or removed in this folder durable. */
   syncFolder(path: string): Promise<void>;
-}
-
-/** Syncs a folder's entries. Windows has no such call; its file systems journal names themselves. */
-export async function syncFolder(path: string): Promise<void> {
-  if (process.platform === 'win32') return;
-  const folder = await open(toFsPath(path), 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
 }
 
 /**

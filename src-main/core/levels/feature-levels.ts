@@ -31,7 +31,7 @@ export const level36 = 36;
 /** Skein 0.6: pieces that are sized for particular machines, and that start while their file is still being cut. */
 export const level37 = 37;
 
-/** Gates everything that the next release adds. */
+/** Gates everything that the next release adds: so far, results that list what a task deleted. */
 export const upcomingLevel = 38;
 
 /** The highest level that this version supports. @alias */

@@ -38,8 +38,9 @@ export async function runAttached(context: CliContext, submission: Submission): 
   // A cancelled task returns no files, which would lose the notebooks of a server that is always ended with Ctrl+C.
   // Detaching does not withdraw the request: a terminal that is closed sends several signals at once.
   const interrupt = async (reason: string): Promise<unknown> =>
-    (
-      project && (await (await attachment()).attachTo(context, id, 'interrupt', AbortSignal.timeout(interruptMs)))
+    (project === undefined
+      ? undefined
+      : await (await attachment()).attachTo(context, id, 'interrupt', AbortSignal.timeout(interruptMs))
     )?.destroy() ?? cancel(reason);
   let interrupts = 0;
   let readerGoneCancel: Promise<unknown> | null = null;
@@ -108,7 +109,8 @@ export async function runAttached(context: CliContext, submission: Submission): 
       detach.signal.throwIfAborted();
       const code = finish(context, detail, interrupts > 0, submission.outputFolder ?? submission.cwd);
       if (code !== exitCodes.done) await hintAtUnsentFiles(context, submitted, submission);
-      for (const notice of detail.notices ?? []) context.note(notice);
+      const unseen = code !== exitCodes.done || context.world.stderr.isTTY === true ? submitted.unseen : undefined;
+      for (const notice of new Set([...(detail.notices ?? []), unseen ?? []].flat())) context.note(notice);
       return whole || code !== exitCodes.done
         ? code
         : reportFailure(context, job, 'has output that is missing here', exitCodes.runBroken);

@@ -20,6 +20,7 @@ const groups: readonly CommandGroup[] = [
   { names: ['split'], load: async () => (await import('./commands/split-command.ts')).addSplitCommand },
   { names: ['remove'], load: async () => (await import('./commands/remove-command.ts')).addRemoveCommand },
   { names: ['uninstall'], load: async () => (await import('./commands/uninstall-command.ts')).addUninstallCommand },
+  { names: ['apply', 'undo'], load: async () => (await import('./commands/change-commands.ts')).addChangeCommands },
   { names: ['fetch'], load: async () => (await import('./commands/fetch-command.ts')).addFetchCommand },
   {
     names: ['plans', 'schedules', 'plan'],

@@ -5,7 +5,7 @@ type HelpGroups = Readonly<Record<string, string>>;
 
 const commandGroups: HelpGroups = {
   'Get started:': 'init invite join status open',
-  'Run jobs:': 'run here submit split ps show logs wait cancel retry again explain fetch',
+  'Run jobs:': 'run here submit split ps show logs wait cancel retry again explain fetch apply undo',
   'Manage jobs:': 'hold release priority remove handover plans plan save saved unsave progress',
   'Send files:': 'send inbox',
   'Manage the swarm:': 'peer nearby requests approve deny invitations uninvite wake leave',
@@ -21,10 +21,10 @@ const jobFlagGroups: HelpGroups = {
   'General:': '--name --tty --shards --wait --dry-run --env --cwd --no-stdin --private',
   'Many tasks:':
     '--each-file --each-line --each-row --array --each --batch --split --null --each-machine --each-message --no-header --encoding --first-only --new-only',
-  'Input files:': '--input --exclude --gitignore --list-skipped --skip-results --no-copy',
+  'Input files:': '--project --input --exclude --gitignore --list-skipped --skip-results --no-copy',
   'Programs:': '--with --solve-again --uses --download --setup --setup-files',
   'Results:':
-    '--output --no-output --stdout --keep-order --joblog --into --overwrite --expect-smaller --verify --allow-damaged --results-to',
+    '--output --no-output --stdout --keep-order --joblog --into --apply --overwrite --expect-smaller --verify --allow-damaged --results-to',
   'Where to run:': '--on --not-on --needs --prefer --policy --assign --race --no-race',
   'Resources:': '--cores --memory --gpus --slots --at-once --priority',
   'Failures and time limits:': '--retries --timeout --timeout-usual --stop-after --once',

@@ -15,9 +15,8 @@ export interface RunFlags extends SubmissionFlags {
 /** Adds the flags that `run` and `here` have in common. */
 export const addRunFlags = (command: Command, without: readonly JobFieldName[] = []): Command =>
   addTaskFlags(command, [
+    'project',
     'split',
-    'matrix',
-    'batch',
     'replicas',
     'race',
     'listSkipped',
@@ -33,7 +32,7 @@ export async function runSubmission(context: CliContext, submission: Submission,
   if (flags.dryRun === true) return dryRun(context, [{ name: '', submission, after: [] }]);
   const hasInput = context.world.stdinKind !== 'none' && passesInput(flags);
   try {
-    if (submission.project === undefined) await requireFilterSupport(context, submission);
+    await requireFilterSupport(context, submission);
     return await runAttached(context, {
       ...submission,
       isFollowed: true,

@@ -4,6 +4,7 @@ import type { Submission } from '../../../shared/contract/tasks.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { projectProgramOf } from '../../../shared/domain/program-use.ts';
+import { english } from '../../../shared/language/message.ts';
 import type { CliContext } from './cli-context.ts';
 import { formatTransferProgress, ProgressLine } from './progress-line.ts';
 import { WaitNotice, warnIfNoMajority } from './wait-notice.ts';
@@ -104,5 +105,17 @@ export async function reportHandover(context: CliContext, job: number): Promise<
     if (handover === undefined) return;
     if (handover.state !== 'copying' || handover.bytesLeft !== undefined || performance.now() > until)
       return context.note(handover.words + (handover.state === 'copying' ? ' To copy first: skein handover' : ''));
+  }
+}
+
+/** Submits a job. Returns null if `--new-only` left no work to do, which is not an error. */
+export async function submitNew(context: CliContext, submission: Submission): Promise<Submitted | null> {
+  try {
+    return await submitWithProgress(context, submission);
+  } catch (error) {
+    const { code, message } = context.failureOf(error);
+    if (submission.newOnly !== true || code !== 'already-exists') throw error;
+    context.note(english(message));
+    return null;
   }
 }

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import { type Submission, projectOf } from '../../../shared/contract/tasks.ts';
 import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
 import type { CliContext } from './cli-context.ts';
 import type { Submitted } from './submit-job.ts';
@@ -12,7 +12,7 @@ const saysMissing =
 export async function hintAtUnsentFiles(
   context: CliContext,
   { job, unsent = [] }: Submitted,
-  { project }: Submission,
+  submission: Submission,
 ): Promise<void> {
   if (unsent.length === 0) return;
   const { client } = await context.node();
@@ -32,7 +32,7 @@ export async function hintAtUnsentFiles(
     (/^\.(py|[jt]s)$/.test(ext) && words.has(name)) ||
     (base.includes(' ') && errors.some((line) => line.includes(base)));
   for (const path of unsent.filter((each) => isMentioned(posix.parse(each))).slice(0, 3)) {
-    const typed = quoteShellArgument(posix.relative(`/${project?.workdir ?? ''}`, `/${path}`));
+    const typed = quoteShellArgument(posix.relative(`/${projectOf(submission)?.workdir ?? ''}`, `/${path}`));
     context.note(`skein: ${typed} was not sent. If the command needs it, add: --input ${typed}`);
   }
 }

@@ -5,6 +5,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { DiskSpace } from '../../ports/space-reserve.ts';
+import type { UndoStore } from '../files/changes/undo-store.ts';
 import { retainAllWantedBlobs, classifyRetainedBlobs, type RetentionReasons } from './retained-blobs.ts';
 import { formatRetentionReasons } from './format-retention-reasons.ts';
 import type { CopyStore } from '../files/copies/copy-store.ts';
@@ -27,6 +28,7 @@ export interface BlobQuotaOptions {
   readonly keepBytes: () => number | null;
   readonly store: ContentStore;
   readonly workspaces: Workspaces;
+  readonly undo: Pick<UndoStore, 'bytes' | 'tidy'>;
   readonly copies: Pick<CopyStore, 'all'>;
   readonly reasons: () => Promise<RetentionReasons>;
   readonly space: () => Promise<Result<DiskSpace>>;
@@ -98,6 +100,7 @@ export class BlobQuota {
     const { workspaces } = this.#options;
     await workspaces.tidy();
     await this.enforce();
+    await this.#tidyUndo();
     return { ...this.summary, workspaces: workspaces.list(), ...(await this.#measureUsage()) };
   }
 
@@ -150,16 +153,26 @@ export class BlobQuota {
       messagesBytes: bytes.messages,
       again: { bytes: bytes.again, jobs: again.jobs },
       inUseBytes: bytes.inUse,
+      undoBytes: this.#options.undo.bytes,
     });
     return { freeableBytes: bytes.freeable, stays };
   }
 
   get #bytes(): number {
-    return this.#options.store.bytes + this.#options.workspaces.bytes;
+    return this.#options.store.bytes + this.#options.workspaces.bytes + this.#options.undo.bytes;
   }
 
   #excessBytes(incomingBytes: number): number {
     return this.#bytes + incomingBytes - this.limitBytes;
+  }
+
+  /** The copies for undo go only after all caches. */
+  #tidyUndo(): Promise<void> {
+    return this.#options.undo
+      .tidy()
+      .catch((error: unknown) =>
+        this.#options.logger.warn('could not delete old copies for undo', { reason: String(error) }),
+      );
   }
 
   async #poll(): Promise<void> {
@@ -168,6 +181,7 @@ export class BlobQuota {
     const found = await space();
     if (found.ok) this.#availableBytes = found.value.freeBytes + this.#bytes;
     await this.enforce();
+    void this.#tidyUndo();
     if (!this.#stopped) this.#cancel = clock.setTimer(pollMs, () => void this.#poll());
   }
 }

@@ -1,6 +1,7 @@
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { undoDays } from '../files/changes/undo-store.ts';
 
 /** Retained bytes by reason, with the number of jobs they belong to. */
 export interface RetainedBytes {
@@ -9,6 +10,7 @@ export interface RetainedBytes {
   readonly again: JobUsage;
   readonly messagesBytes: number;
   readonly inUseBytes: number;
+  readonly undoBytes: number;
 }
 
 interface JobUsage {
@@ -23,6 +25,7 @@ export function formatRetentionReasons({
   messagesBytes,
   again,
   inUseBytes,
+  undoBytes,
 }: RetainedBytes): Text[] {
   const sentence = (bytes: number, format: (size: Text) => Text): Text[] =>
     bytes === 0 ? [] : [format(byteAmount(bytes))];
@@ -35,6 +38,7 @@ export function formatRetentionReasons({
     ),
     ...sentence(messagesBytes, (size) => msg('disk.queuedMessages', { size })),
     ...sentence(inUseBytes, (size) => msg('disk.inUse', { size })),
+    ...sentence(undoBytes, (size) => msg('changes.copiesStay', { size, days: undoDays })),
     ...sentence(again.bytes, (size) =>
       msg('disk.keptForRetry', { size, jobs: formatJobCount('failedJob', again.jobs) }),
     ),

@@ -13,6 +13,7 @@ import { requireReadable } from '../common/job-read-access.ts';
 import { nodeRef, parseJobSelector } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { fetchDeferredResults } from './copies/fetch-deferred-results.ts';
+import { changeFolder } from './results/change-requests.ts';
 import type { JobInfo } from './results/job-info.ts';
 import type { ResultForwarder } from './copies/result-forwarder.ts';
 import { createLocalResultsReader, wholeFile, type ResultsReader } from './results/results-reader.ts';
@@ -61,6 +62,8 @@ export function createResultsService(
       const peer = requirePeer(holder);
       return peer.jobInfo.inputsOf((await locateResults(peer, selector)).job, from);
     },
+    apply: (asked) => changeFolder(requirePeer(holder), 'apply', asked),
+    undo: (asked) => changeFolder(requirePeer(holder), 'undo', asked),
     reveal: async ({ selector }) => {
       const { folder } = await locateResults(requirePeer(holder), selector);
       if (folder !== null && (await fileManager?.show(folder)) === true) return {};

@@ -1,5 +1,6 @@
+import { isAbsolute, join, posix } from 'node:path';
 import { stringify } from 'yaml';
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../shared/contract/tasks.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
 import { jobFields, type JobField } from '../../../shared/domain/job-fields.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
@@ -7,7 +8,8 @@ import { formatArrayOption, formatFieldValue } from '../../../shared/domain/job-
 import { jobFileKeyOf } from './job-file-keys.ts';
 
 /** Formats a job as YAML, omitting defaults. */
-export function formatJobFile(submission: CheckedSubmission, later: JobSchedule | undefined): string {
+export function formatJobFile(given: CheckedSubmission, later: JobSchedule | undefined): string {
+  const submission = fromWorkdir(given);
   const { argv, each } = submission;
   const fields = Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
     const value = valueOf(field, Reflect.get(submission, name));
@@ -23,6 +25,23 @@ export function formatJobFile(submission: CheckedSubmission, later: JobSchedule 
     ...(later === undefined ? {} : scheduleEntries(later)),
   };
   return stringify(document, { lineWidth: 0, singleQuote: true });
+}
+
+/** A job file has `project: true`, with paths relative to the folder in which the command runs. */
+function fromWorkdir(submission: CheckedSubmission): CheckedSubmission {
+  const { workdir = '.' } = projectOf(submission) ?? {};
+  if (workdir === '.') return submission;
+  const { cwd, outputs, stdoutTo, each, inputs } = submission;
+  const relative = (path: string): string =>
+    isAbsolute(path) ? path : posix.relative(`/${workdir}`, `/${path}`) || '.';
+  return {
+    ...submission,
+    cwd: join(cwd, workdir),
+    inputs: inputs.map(relative),
+    outputs: outputs.map(relative),
+    stdoutTo: stdoutTo && relative(stdoutTo),
+    each: each.type === 'files' ? { ...each, globs: each.globs.map(relative) } : each,
+  };
 }
 
 function valueOf({ kind }: JobField, value: unknown): unknown {

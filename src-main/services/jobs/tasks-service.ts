@@ -59,6 +59,7 @@ import { jobDetail, jobsView, jobView, workersOf, type JobViewDependencies, type
 import { memoryNotices } from './views/memory-notices.ts';
 import { findUnmetRequirements } from './views/unmet-requirements.ts';
 import { unreturnedNotices } from './views/unreturned-notices.ts';
+import { describeUnseen } from './views/unseen-notice.ts';
 
 const previewTasks = 5;
 const briefFrameMs = 1_000;
@@ -122,7 +123,12 @@ export function createTasksService(
     const detail = jobDetail(peer, job, page, await peer.manifests.read(job.manifest));
     const checkpoints = asksPeers ? await checkpointNotices(peer, job, detail.tasks, clock.wall()) : [];
     const record = peer.replica.state().tasks.record(job.id);
+    const unseen =
+      job.submitter === peer.self && job.counts.failed > 0
+        ? (await peer.submissions.read(job.manifest))?.unseen
+        : undefined;
     const notices = [
+      ...(unseen === undefined ? [] : [describeUnseen(unseen)]),
       ...peer.hooks.failuresOf(job.manifest),
       ...unreturnedNotices(job, detail.tasks),
       ...memoryNotices(record),
@@ -387,6 +393,7 @@ async function preview(
     taskCount: plan.taskCount,
     inputBytes: plan.inputBytes,
     warnings: [...planWarnings(plan), ...(unschedulable === null ? outlookWarnings(peer, job) : [])],
+    ...(plan.unseen && { unseen: describeUnseen(plan.unseen) }),
     first: taskPlaceholderValues(plan)
       .slice(0, previewTasks)
       .map((values) => ({

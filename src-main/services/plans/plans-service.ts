@@ -129,8 +129,12 @@ async function previewWarnings(
   if (submission.stdin?.type === 'fed')
     throw new FailureError(fail('bad-input', msg('schedule.cannotReadPipe'), msg('schedule.giveStdinFile')).failure);
   try {
-    const { obstacle, warnings = [] } = await preview(submission, call);
-    return [...(obstacle === undefined ? [] : [msg('schedule.wouldWait', { reason: obstacle })]), ...warnings];
+    const { obstacle, warnings = [], unseen } = await preview(submission, call);
+    return [
+      ...(obstacle === undefined ? [] : [msg('schedule.wouldWait', { reason: obstacle })]),
+      ...warnings,
+      ...(unseen === undefined ? [] : [unseen]),
+    ];
   } catch (error) {
     const failure = toFailure(error);
     if (isNow && failure.code === 'already-exists') return [];

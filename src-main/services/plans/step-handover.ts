@@ -8,7 +8,7 @@ import type { NewStep } from './step-dependencies.ts';
 type Step = Pick<NewStep, 'name' | 'submission'>;
 
 /**
- * Whether later steps take a step's results from its workers: `only` from there, or `also` because the step has an `into`.
+ * Whether later steps take a step's results from its workers: `only` from there, or `also` because the step has an `into` or changes its folder.
  * That is so before a step with `each-result`, and between such a step and one that gathers it.
  */
 export function handOnOf({ name, submission }: Step, steps: readonly Step[]): JobSpec['handOn'] {
@@ -20,7 +20,8 @@ export function handOnOf({ name, submission }: Step, steps: readonly Step[]): Jo
   const hasOwnFolder =
     submission.outputFolder !== undefined &&
     steps.some((step) => step.submission.outputFolder !== submission.outputFolder);
-  return !isTaken ? undefined : hasOwnFolder ? 'also' : 'only';
+  const changesFolder = submission.apply === true || submission.project === true;
+  return !isTaken ? undefined : hasOwnFolder || changesFolder ? 'also' : 'only';
 }
 
 /** Throws `bad-input` for a step that would not get the inputs that it seems to ask for. */

@@ -194,6 +194,7 @@ export class WorkflowSteps {
       ...submission.workflow,
       ...(handOn && { handOn }),
       ...(handed && { gathered: handed }),
+      startedAt: Math.min(...group.map(({ since }) => since)),
       jobNames: group.flatMap((plan) => plan.submission.name ?? []),
       upstream: [...(submission.workflow?.upstream ?? []), ...this.#upstream(links, gatheredCount, new Set())],
     };

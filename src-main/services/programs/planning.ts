@@ -10,6 +10,8 @@ import type { GitRules } from '../files/inputs/ignore-rules.ts';
 /** One task. `file` is its own input file, if it has one. */
 export interface PlannedItem {
   readonly file: SelectedFile | null;
+  /** The file's path in a project, if the command runs in a subfolder and `file` has the path from there. */
+  readonly sentAs?: string | undefined;
   readonly line: string | null;
   readonly index: number;
   readonly named?: TaskItem['named'];

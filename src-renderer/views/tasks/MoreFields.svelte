@@ -170,6 +170,11 @@
       >
     </div>
     <div class="two">
+      <CheckBox
+        checked={Boolean(draft.project)}
+        text={t('newJob.sendAsProject')}
+        onchange={(on) => (draft.project = on ? { workdir: '.', isFiltered: true } : undefined)}
+      />
       <CheckBox checked={draft.gitignore} text={t('newJob.useGitignore')} onchange={(on) => (draft.gitignore = on)} />
       <CheckBox checked={draft.noOutput} text={t('newJob.noOutputs')} onchange={(on) => (draft.noOutput = on)} />
     </div>
@@ -194,6 +199,11 @@
       /></label
     >
     <CheckBox checked={draft.overwrite} text={t('newJob.overwrite')} onchange={(on) => (draft.overwrite = on)} />
+    <CheckBox
+      checked={draft.copied.apply === true}
+      text={t('newJob.apply')}
+      onchange={(on) => (draft.copied.apply = on)}
+    />
     <label
       ><span class="label">{t('newJob.notifyQueue')} <span class="hint">{t('newJob.optional')}</span></span><input
         class="field"

@@ -293,7 +293,7 @@ describe('the submit form', () => {
           ];
         }),
       ),
-      ...{ memoryBytes: 1_500_000_000, exclude: ['*.log'], gitignore: true, ...fileDefaults },
+      ...{ memoryBytes: 1_500_000_000, exclude: ['*.log'], gitignore: true, project: true, ...fileDefaults },
     } as const;
     // These two fields are left out above because they are alternatives to `outputs` and `policy`.
     expect(Object.keys(jobFields).filter((field) => !(field in said))).toEqual(['noOutput', 'assign']);

@@ -393,6 +393,8 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       read: notStubbed('results.read'),
       download: notStubbed('results.download'),
       fetch: notStubbed('results.fetch'),
+      apply: notStubbed('results.apply'),
+      undo: notStubbed('results.undo'),
       ...fakes.results,
     },
     locks: {

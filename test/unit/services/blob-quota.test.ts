@@ -9,7 +9,7 @@ import { openContentStore } from '../../../src-main/adapters/disk/file-content-s
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import type { RetentionReasons } from '../../../src-main/services/disk/retained-blobs.ts';
 import { BlobQuota } from '../../../src-main/services/disk/blob-quota.ts';
-import { ManualClock, silentLogger } from './fakes.ts';
+import { ManualClock, silentLogger, undoStoreIn } from './fakes.ts';
 import { Workspaces } from '../../../src-main/services/files/workspaces/workspaces.ts';
 
 const contentBytes = 100_000;
@@ -32,6 +32,7 @@ describe('the blobs on a disk', () => {
     store = unwrapResult(await openContentStore(root, (_bytes, contentBytes) => kept.ensureSpaceFor(contentBytes)));
     const group = () => ({ jobs: 0, contents: new Set<ContentHash>() });
     kept = new BlobQuota({
+      undo: undoStoreIn(root, store),
       workspaces: new Workspaces('unused', store, silentLogger),
       copies: { all: () => [] },
       folder: root,

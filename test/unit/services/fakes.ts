@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { UndoStore } from '../../../src-main/services/files/changes/undo-store.ts';
 import type { BlobProvidersOptions } from '../../../src-main/services/files/transfer/blob-providers.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { LinkScheduler } from '../../../src-main/services/files/transfer/link-scheduler.ts';
@@ -14,7 +15,7 @@ import { createState, type SwarmState } from '../../../src-main/core/state-machi
 import { ThreadedStat } from '../../../src-main/adapters/disk/blobs/threaded-stat.ts';
 import { FileWorkerPool } from '../../../src-main/adapters/disk/blobs/file-worker-pool.ts';
 import type { Clock } from '../../../src-main/ports/clock.ts';
-import type { FileToStore, RetainedBlobs } from '../../../src-main/ports/content-store.ts';
+import type { FileToStore, RetainedBlobs, ContentStore } from '../../../src-main/ports/content-store.ts';
 import type { Logger } from '../../../src-main/ports/logger.ts';
 import type { PeerHolder } from '../../../src-main/services/common/peer-holder.ts';
 import type { ProposeOptions, Replica, ReplicaStatus } from '../../../src-main/services/replica/replica.ts';
@@ -232,3 +233,12 @@ export const quietTransfers = (clock: Clock): TransferProgressTracker =>
     isMember: () => true,
     changed: () => undefined,
   });
+
+/** Copies for undo in `home`, with room for `limitBytes` of them. */
+export const undoStoreIn = (
+  home: string,
+  store: ContentStore,
+  limitBytes = Infinity,
+  clock: Clock = systemClock,
+): UndoStore =>
+  new UndoStore({ home, store, limitBytes: () => limitBytes, makeRoom: async () => true, clock, logger: silentLogger });

@@ -29,7 +29,7 @@ import { recordReceivedResults } from '../../../src-main/services/files/results/
 import { wholeFile } from '../../../src-main/services/files/results/results-reader.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 import { testPrograms } from '../../programs-registry.ts';
-import { LocalReplica, ManualClock, nothingRetained, plainJob, settled, silentLogger } from './fakes.ts';
+import { LocalReplica, ManualClock, nothingRetained, plainJob, settled, silentLogger, undoStoreIn } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 const session = sessionId('self#aa.1');
@@ -60,6 +60,7 @@ describe('results', () => {
 
   const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery =>
     new ResultDelivery({
+      undo: undoStoreIn(root, store),
       pieces: {
         join: () => expect.unreachable('nothing is split'),
         check: () => Promise.resolve(),

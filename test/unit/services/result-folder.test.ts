@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
+import { contentHash, jobId } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
@@ -10,7 +11,8 @@ import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { KeyedMutex } from '../../../src-main/services/common/concurrency.ts';
 import { ResultFolder } from '../../../src-main/services/files/results/result-folder.ts';
 import { stagedFile } from '../../../src-main/formats/staged-entries.ts';
-import { nothingRetained } from './fakes.ts';
+import { JobChangeLog, TaskChanges } from '../../../src-main/services/files/results/task-changes.ts';
+import { nothingRetained, undoStoreIn } from './fakes.ts';
 
 describe('results', () => {
   let root: string;
@@ -31,17 +33,24 @@ describe('results', () => {
 
   const readResult = (path: string): Promise<string> => readFile(join(folder, path), 'utf8');
 
-  const firstResults = {
+  const firstResults = async () => ({
     ...{ isUnnamed: false, submittedAt: Infinity, umask: 0o022 },
-    sent: async () => new Map(),
-    broughtBy: async () => null,
-  };
+    given: () => undefined,
+    isSentFrom: () => false,
+    producerOf: async () => null,
+    changes: new TaskChanges({
+      job: await JobChangeLog.open(undoStoreIn(root, store).logOf(jobId(7), contentHash('7'.repeat(64)), folder)),
+      ...{ store, task: 0, attempt: '0#1', linkedInputs: [], hashed: new Map() },
+      sources: () => ({ paths: [], isShared: true }),
+      onNotable: async () => undefined,
+    }),
+  });
 
   it('that no pattern named never become configuration files in the home folder of the user', async () => {
     vi.stubEnv(process.platform === 'win32' ? 'USERPROFILE' : 'HOME', folder);
     const results = new ResultFolder(folder, {
       ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'linux', kept: nothingRetained },
-      ...{ ...firstResults, isUnnamed: true },
+      ...{ ...(await firstResults()), isUnnamed: true },
     });
     const paths = ['.profile', '.ssh/config', 'Library/agent', 'plain', 'sub/.done'];
     await results.place(await Promise.all(paths.map((path) => file(path, path))), null);
@@ -58,7 +67,7 @@ describe('results', () => {
     await writeFile(join(folder, '5'), 'mine');
     const results = new ResultFolder(folder, {
       ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: false, platform: 'linux', kept: nothingRetained },
-      ...firstResults,
+      ...(await firstResults()),
     });
     await results.place(
       names.map((path, at) => ({ ...common, path, at: 20 * at })),
@@ -81,7 +90,7 @@ describe('results', () => {
       const place = async (from: string) => {
         const results = new ResultFolder(folder, {
           ...{ store, mutex: new KeyedMutex(), from, overwrite: false, platform: 'linux', kept: nothingRetained },
-          ...firstResults,
+          ...(await firstResults()),
         });
         await results.place(entries, null);
         return english(results.remarks);
@@ -105,7 +114,7 @@ describe('results', () => {
     for (let time = 0; time < 2; time++) {
       const windows = new ResultFolder(folder, {
         ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'win32', kept: nothingRetained },
-        ...firstResults,
+        ...(await firstResults()),
       });
       await windows.place(entries, null);
       expect(english(windows.remarks)).toContain('nul.txt is called _nul.txt here.');

@@ -18,7 +18,7 @@ import { JobRecorder } from '../../../src-main/services/jobs/submit/record/job-r
 import { jobsMax } from '../../../src-main/core/machine/limits.ts';
 import { skipUpToDateTasks } from '../../../src-main/services/jobs/submit/reuse/skip-up-to-date.ts';
 import type { SubmissionPlan } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
-import { LocalReplica, ManualClock, plainJob, silentLogger } from './fakes.ts';
+import { LocalReplica, ManualClock, plainJob, silentLogger, undoStoreIn } from './fakes.ts';
 
 const session = sessionId('self#aa.1');
 const range = (count: number): CompactElementList => ({ type: 'range', from: 10, step: 2, count });
@@ -42,6 +42,7 @@ beforeEach(async () => {
   submissions = new SubmissionRecords(join(home, 'submissions'));
   ledger = openLedger({ home, store, logger: silentLogger });
   delivery = new ResultDelivery({
+    undo: undoStoreIn(home, store),
     ledger,
     pieces: {
       join: () => expect.unreachable('nothing is split'),
@@ -104,6 +105,7 @@ const remainingPlan = (about: Partial<SubmissionPlan>): Promise<SubmissionPlan> 
     {
       ...{ spec: plainJob, inputBytes: 0, folder: home, overwrite: false, resultsTo: undefined, shared: [] },
       ...{ stdin: undefined, isFollowed: false, items: [], remarks: [], namedPaths: new Set(), awaitsWriters: false },
+      ...{ apply: false, sources: { cwd: home, inputs: [] }, workflowStartedAt: undefined },
       taskCount: about.long?.count ?? about.items?.length ?? 0,
       ...about,
     },

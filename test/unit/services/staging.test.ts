@@ -45,6 +45,7 @@ import {
   settled,
   silentLogger,
   unlimitedDiskSpace,
+  undoStoreIn,
 } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 import { StreamReader, writeMessage } from './raw-messages.ts';
@@ -236,6 +237,7 @@ describe('files between submitter and worker', () => {
     await records.write(work.manifest, { folder, perTask: false });
     const deliveryOf = (): ResultDelivery =>
       new ResultDelivery({
+        undo: undoStoreIn(root, own),
         pieces: {
           join: () => expect.unreachable('nothing is split'),
           check: () => Promise.resolve(),

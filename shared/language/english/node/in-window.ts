@@ -182,4 +182,18 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'submit.notSentPattern': 'Not sent, because it is a pattern: {names}. To send it, enter it under --input.',
   'submit.notSentLink':
     'Not sent, because a link leads out of this folder: {names}. To send it, enter it under --input.',
+  'changes.toEdit': 'Changed by the command, but not here yet: {names}.',
+  'changes.toDelete': 'Deleted by the command, but kept here: {names}.',
+  'changes.deleted': 'Deleted here too: {names}.',
+  'changes.unseen': 'Replaced, although the command was not given your version: {names}.',
+  'changes.ignored': 'Ignored files changed and stayed on the other machine: {names}.',
+  'changes.unnamed': 'Changed by the command, but not returned, because they are not named as results: {names}.',
+  'changes.superseded':
+    'The lines that these tasks had added in an earlier run were replaced by their new ones: {names}.',
+  'changes.undone': 'This job was undone.',
+  'changes.becauseNoRoom': 'There is no room for a copy. Free disk space, or raise the limit in Settings.',
+  'changes.waitOrCancel': 'Wait for it, or cancel it.',
+  'changes.fetchFirst': 'Fetch them first.',
+  'submit.unseenFiles':
+    'Tasks get only the files that are named, and do not see {names}. If they need those, send the folder as a project.',
 };

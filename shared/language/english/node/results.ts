@@ -72,4 +72,49 @@ export const results = {
   'results.sameNotice': '{count} files ({names}): {notice}',
   'results.similarNotices': '{count} files ({names}) have a notice like this: {notice}',
   'results.appendedBeside': '{path} was not sent, so it was kept; the new lines are in {other}.',
+  'changes.toEdit': 'Changed by the command, but not here: {names}. To change them: skein apply {job}',
+  'changes.toDelete': 'Deleted by the command, but kept here: {names}. To delete them: skein apply {job}',
+  'changes.deleted': 'Deleted here too: {names}. To take the job back: skein undo {job}',
+  'changes.notDeleted': 'Deleted by the command, but kept here: {names}. {why}',
+  'changes.notEdited': 'Changed by the command, but not here: {names}. {why}',
+  'changes.unseen':
+    'Replaced, although the command was not given your version: {names}. To get it back: skein undo {job}',
+  'changes.conflict':
+    'Several tasks changed the same file, and did not see each other’s changes: {names}. All versions were kept.',
+  'changes.same': 'Several tasks created the same file with the same content, which is here once: {names}.',
+  'changes.ignored':
+    'Ignored files changed and stayed on the other machine: {names}. To get them next time, add {flags}',
+  'changes.unnamed':
+    'Changed by the command, but not returned, because --output does not name them: {names}. To get such edits, add --apply.',
+  'changes.superseded':
+    'The lines that these tasks had added in an earlier run were replaced by their new ones: {names}. To take the job back: skein undo {job}',
+  'changes.undone': 'This job was undone. To have its changes again: skein apply {job}',
+  'changes.taskConflicts': 'another task changed the same file: {names}',
+  'changes.becauseChanged': 'The file here has changed since.',
+  'changes.becauseConflict': 'Several tasks changed it in different ways.',
+  'changes.becauseTaskFailed': 'The task failed.',
+  'changes.becauseNotFromHere':
+    'Skein deletes only whole files that it sent from the results folder, and none behind a link.',
+  'changes.becauseResultsMissing':
+    'It may be the only copy, because the task also wrote files that are not here under their own name: {causes}.',
+  'changes.becauseStillNeeded': 'Other tasks were given it too, and not all of them have succeeded.',
+  'changes.becauseNotEmpty': 'The folder has other files here.',
+  'changes.becauseSourceGone': 'It may have been made from a file that is gone: {causes}.',
+  'changes.becauseNoRoom':
+    'There is no room for a copy. Free disk space or raise the limit of skein keep, and try again.',
+  'changes.becauseNotKept': 'No copy was kept: it was an earlier result of the same command, or there was no room.',
+  'changes.becauseExpired': 'Its copy has expired. Copies are kept for {days} days, if there is room.',
+  'changes.becauseUnwritable': 'It could not be read or written.',
+  'changes.runThere': 'Run this there.',
+  'changes.notFinished': 'Job {job} is still running, or its results are still arriving.',
+  'changes.waitOrCancel': 'Wait for it with skein wait {job}, or stop it with skein cancel {job}.',
+  'changes.notFetched': 'Some results of job {job} are still on other machines.',
+  'changes.fetchFirst': 'Get them first: skein fetch {job}',
+  'changes.notOnRecord': 'This machine has no record of what job {job} changed, or it has expired.',
+  'changes.keptFor': 'Skein keeps changes for {days} days, on the machine that submitted the job.',
+  'changes.wholeJobsOnly': '{selector} is one task, but changes are applied and undone for a whole job.',
+  'changes.nameTheJob': 'Name the job: {job}',
+  'changes.copiesStay': '{size} are copies of files that jobs replaced or removed; they stay for {days} days.',
+  'results.replacedWithoutCopy': '{path} was replaced, and there was no room to keep a copy of it.',
+  'results.noRoomToReplace': '{path} was kept, because there is no room for a copy of it; the result is {other}.',
 } as const;

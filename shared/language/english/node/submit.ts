@@ -191,4 +191,10 @@ export const submit = {
     'Give each task a file of its own and gather them. Or create {path} first, name it as an input of that step, and append with >>.',
   'submit.upstreamBeside':
     'An earlier step saved its {path} beside the old one, to which this step would append. Move the old one away, or let the steps replace existing files.',
+  'submit.sendingFolder': 'Sending the folder {folder} ({count} files, {size}).',
+  'submit.itemsStayApart': 'The items are large or many, so each task gets only its own.',
+  'submit.resultsStay':
+    'Earlier results are large or many, and are not sent: {names}. If the tasks need one, add it with --input.',
+  'submit.unseenFiles':
+    'Tasks get only the files that are named, and do not see {names}. To send the whole folder, use skein here or submit --project.',
 } as const;

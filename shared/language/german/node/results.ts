@@ -78,4 +78,49 @@ export const results: Record<keyof typeof english, string> = {
   'results.sameNotice': '{count} Dateien ({names}): {notice}',
   'results.similarNotices': '{count} Dateien ({names}) haben einen Hinweis wie diesen: {notice}',
   'results.appendedBeside': '{path} wurde nicht gesendet und bleibt; die neuen Zeilen stehen in {other}.',
+  'changes.toEdit': 'Vom Befehl geändert, hier aber noch nicht: {names}.',
+  'changes.toDelete': 'Vom Befehl gelöscht, hier aber behalten: {names}.',
+  'changes.deleted': 'Auch hier gelöscht: {names}.',
+  'changes.notDeleted': 'Vom Befehl gelöscht, hier aber behalten: {names}. <t>{why}</t>',
+  'changes.notEdited': 'Vom Befehl geändert, hier aber nicht: {names}. <t>{why}</t>',
+  'changes.unseen': 'Ersetzt, obwohl der Befehl deine Fassung nicht bekommen hat: {names}.',
+  'changes.conflict':
+    'Mehrere Aufgaben haben dieselbe Datei geändert, ohne die Änderungen der anderen zu sehen: {names}. Alle Fassungen bleiben erhalten.',
+  'changes.same': 'Mehrere Aufgaben haben dieselbe Datei mit demselben Inhalt angelegt; er ist einmal hier: {names}.',
+  'changes.ignored': 'Ignorierte Dateien haben sich geändert und bleiben auf dem anderen Rechner: {names}.',
+  'changes.unnamed':
+    'Vom Befehl geändert, aber nicht zurückgeschickt, weil sie nicht als Ergebnis genannt sind: {names}.',
+  'changes.superseded':
+    'Die Zeilen, die diese Aufgaben früher angehängt hatten, wurden durch ihre neuen ersetzt: {names}.',
+  'changes.undone': 'Dieser Auftrag wurde rückgängig gemacht.',
+  'changes.taskConflicts': 'eine andere Aufgabe hat dieselbe Datei geändert: {names}',
+  'changes.becauseChanged': 'Die Datei hier hat sich inzwischen geändert.',
+  'changes.becauseConflict': 'Mehrere Aufgaben haben sie verschieden geändert.',
+  'changes.becauseTaskFailed': 'Die Aufgabe ist fehlgeschlagen.',
+  'changes.becauseNotFromHere':
+    'Skein löscht nur ganze Dateien, die es aus dem Ergebnisordner gesendet hat, und keine hinter einem Link.',
+  'changes.becauseResultsMissing':
+    'Es kann die einzige Kopie sein, denn die Aufgabe hat auch Dateien geschrieben, die hier nicht unter ihrem Namen liegen: {causes}.',
+  'changes.becauseStillNeeded': 'Andere Aufgaben haben sie auch bekommen, und nicht alle sind gelungen.',
+  'changes.becauseNotEmpty': 'Der Ordner enthält hier noch andere Dateien.',
+  'changes.becauseSourceGone': 'Sie kann aus einer Datei entstanden sein, die es nicht mehr gibt: {causes}.',
+  'changes.becauseNoRoom': 'Für eine Kopie ist kein Platz. Schaffe Platz oder erhöhe die Grenze in den Einstellungen.',
+  'changes.becauseNotKept':
+    'Es gibt keine Kopie: Sie war ein früheres Ergebnis desselben Befehls, oder es war kein Platz.',
+  'changes.becauseExpired': 'Ihre Kopie ist abgelaufen. Kopien bleiben {days} Tage, wenn Platz ist.',
+  'changes.becauseUnwritable': 'Sie ließ sich nicht lesen oder schreiben.',
+  'changes.runThere': 'Versuche es dort.',
+  'changes.notFinished': 'Auftrag {job} läuft noch, oder seine Ergebnisse sind noch unterwegs.',
+  'changes.waitOrCancel': 'Warte darauf, oder brich ihn ab.',
+  'changes.notFetched': 'Einige Ergebnisse von Auftrag {job} liegen noch auf anderen Rechnern.',
+  'changes.fetchFirst': 'Hole sie zuerst.',
+  'changes.notOnRecord':
+    'Dieser Rechner hat keine Aufzeichnung darüber, was Auftrag {job} geändert hat, oder sie ist abgelaufen.',
+  'changes.keptFor': 'Skein bewahrt Änderungen {days} Tage auf, und zwar auf dem Rechner, von dem der Auftrag stammt.',
+  'changes.wholeJobsOnly': '{selector} ist eine einzelne Aufgabe; Änderungen gelten aber für den ganzen Auftrag.',
+  'changes.nameTheJob': 'Nenne den Auftrag: {job}',
+  'changes.copiesStay':
+    '{size} sind Kopien von Dateien, die Aufträge ersetzt oder entfernt haben; sie bleiben {days} Tage.',
+  'results.replacedWithoutCopy': '{path} wurde ersetzt; für eine Kopie war kein Platz.',
+  'results.noRoomToReplace': '{path} bleibt, weil für eine Kopie kein Platz ist; das Ergebnis ist {other}.',
 };

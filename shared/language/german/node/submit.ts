@@ -212,4 +212,10 @@ export const submit: Record<keyof typeof english, string> = {
     'Gib jeder Aufgabe eine eigene Datei und sammle sie mit gather. Oder lege {path} vorher an, nenne die Datei als Eingabe jenes Schritts und hänge mit >> an.',
   'submit.upstreamBeside':
     'Ein früherer Schritt hat {path} neben der alten Datei gespeichert, an die dieser Schritt anhängen würde. Verschiebe die alte Datei oder lass die Schritte vorhandene Dateien ersetzen.',
+  'submit.sendingFolder': 'Der Ordner {folder} wird gesendet ({count} Dateien, <t>{size}</t>).',
+  'submit.itemsStayApart': 'Die Elemente sind groß oder zahlreich, daher bekommt jede Aufgabe nur ihr eigenes.',
+  'submit.resultsStay':
+    'Frühere Ergebnisse sind groß oder zahlreich und werden nicht gesendet: {names}. Was die Aufgaben davon brauchen, gehört unter --input.',
+  'submit.unseenFiles':
+    'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Sende den Ordner als Projekt, wenn sie sie brauchen.',
 };

@@ -78,6 +78,18 @@ export async function fileMatchesHash(path: string, name: ContentHash, workers: 
   return hash.digest('hex') === name;
 }
 
+/** The hash of a file's first `bytes` as a blob. */
+export async function hashOfFile(path: string, bytes: number, workers: FileWorkerPool): Promise<ContentHash> {
+  await using file = await open(toFsPath(path), 'r');
+  const digests = bytes > pieceBytes ? await digestPieces(file, null, bytes, { workers }) : null;
+  if (digests !== null) return hashOfDigests(digests);
+  const { buffer, bytesRead } = await file.read({
+    buffer: Buffer.allocUnsafe(Math.min(bytes, pieceBytes)),
+    position: 0,
+  });
+  return contentHash(createHash('sha256').update(buffer.subarray(0, bytesRead)).digest('hex'));
+}
+
 interface CopyOut {
   readonly clone: CloneFile;
   readonly workers: FileWorkerPool;

@@ -27,6 +27,7 @@ Examples:
   tail -f log | skein run -- grep error`,
       )
       .summary('run a command in the swarm and show its output'),
+    ['matrix', 'batch'],
   )
     .usage('[options] -- COMMAND…')
     .addHelpText('after', inputHelp)

@@ -29,7 +29,7 @@ import { reportSubmission, waitsForJob, type WaitFlags } from '../report-submiss
 import { resolveRequestedJobs } from '../requested-jobs.ts';
 import { stdinUnsupportedMessage, withInputFile } from '../standard-input.ts';
 import { addTaskFlags, passesInput, type SubmissionFlags } from '../submission-flags.ts';
-import { submitWithProgress, warnOnce, type Submitted } from '../submit-job.ts';
+import { warnOnce, submitNew } from '../submit-job.ts';
 import { submitWorkflow } from '../submit-workflow.ts';
 import { outputRetentionHelp } from '../task-output-reader.ts';
 import { formatTaskState } from '../terminal-colours.ts';
@@ -194,18 +194,6 @@ async function originalSubmission(context: CliContext, selector: string): Promis
       `Run this on the machine that submitted it, or see its command: skein show ${selector}`,
     ).failure,
   );
-}
-
-/** Submits a job. Returns null if `--new-only` left no work to do, which is not an error. */
-async function submitNew(context: CliContext, submission: Submission): Promise<Submitted | null> {
-  try {
-    return await submitWithProgress(context, submission);
-  } catch (error) {
-    const { code, message } = context.failureOf(error);
-    if (submission.newOnly !== true || code !== 'already-exists') throw error;
-    context.note(english(message));
-    return null;
-  }
 }
 
 async function listJobs(context: CliContext): Promise<number> {

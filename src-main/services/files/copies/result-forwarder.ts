@@ -11,7 +11,7 @@ import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
 import { resultsIdPrefix, type KeptResults } from '../../../formats/kept-set.ts';
 import type { Replicator, ReplicatorOptions } from './replicator.ts';
-import { readOutputList } from '../manifests/manifest-codec.ts';
+import { readDifference } from '../manifests/manifest-codec.ts';
 import { summarizeEntries } from '../../../formats/staged-entries.ts';
 import type { StoredOutputs } from '../task-folders/attempt-folder.ts';
 import { asReceived, storeResultList, type ResultUploader } from '../results/result-uploader.ts';
@@ -132,7 +132,7 @@ export class ResultForwarder {
   async #deliver(set: KeptResults): Promise<boolean> {
     const { store, offer } = this.#options;
     try {
-      const outputs = { entries: await readOutputList(store, set.list), remarks: set.remarks };
+      const outputs = { entries: await readDifference(store, set.list), remarks: set.remarks };
       if ((await offer(set, outputs, this.#stopping.signal)) === null) return false;
     } catch (error) {
       const { code, message } = toFailure(error);

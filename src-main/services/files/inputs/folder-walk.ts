@@ -213,3 +213,13 @@ export const isBelow = (path: string, folder: string, slash: string): boolean =>
   folder === ''
     ? path !== '..' && !path.startsWith(`..${slash}`)
     : path === folder || path.startsWith(folder.endsWith(slash) ? folder : `${folder}${slash}`);
+
+/** Turns scanned paths into entries that can be stored. Sockets and other special files are left out. */
+export async function toEntries(root: string, found: Iterable<readonly [string, FileStat]>): Promise<SelectedEntry[]> {
+  const entries: SelectedEntry[] = [];
+  for (const [path, stat] of found)
+    if (stat.type === 'file') entries.push(toSelectedFile(path, `${root}/${path}`, stat));
+    else if (stat.type === 'folder') entries.push(toStagedFolder(path, stat));
+    else if (stat.type === 'link') entries.push({ type: 'link', path, target: await readLinkTarget(join(root, path)) });
+  return entries;
+}

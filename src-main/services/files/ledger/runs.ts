@@ -12,7 +12,7 @@ import type { SubmissionRecord } from '../../../formats/job-records.ts';
 import type { Run } from '../../../formats/ledger.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import { expandPlaceholders, type PlaceholderValues } from '../../common/placeholders.ts';
-import { inputPathsOf, taskItemAt } from '../manifests/long-list.ts';
+import { inputPathsOf, taskItemAt, sharedByPath } from '../manifests/long-list.ts';
 import { foldPath, sanitizePath } from '../manifests/portable-paths.ts';
 import { realFolder } from '../paths/real-path.ts';
 
@@ -32,6 +32,8 @@ export interface PlacedResult extends TaskResult {
   /** Whether the task was for a file, a line or a row. */
   readonly hasElement: boolean;
   readonly isPacked?: boolean | undefined;
+  /** Whether only the task's new lines were added to the file. */
+  readonly isAppended?: boolean | undefined;
 }
 
 export type JobIdentity = Pick<Run, 'command' | 'name' | 'outputs'>;
@@ -82,10 +84,15 @@ export async function runOf(
   record: SubmissionRecord,
 ): Promise<Run> {
   const own = { submittedAt: record.submittedAt ?? submittedAt, folder: await realFolder(record.folder) };
-  return { id: runIdOf(manifest), job: id, taskCount, ...own, ...identityOf(spec) };
+  return {
+    id: runIdOf(manifest),
+    job: id,
+    taskCount,
+    ...own,
+    workflowStartedAt: record.workflowStartedAt,
+    ...identityOf(spec),
+  };
 }
-
-const sharedPaths = new WeakMap<JobManifest['shared'], ReadonlySet<string>>();
 
 /** The files among the entries that a task returned into the run's folder, or into its subfolder `own`. */
 export function placedResults(
@@ -95,9 +102,7 @@ export function placedResults(
   entries: readonly StagedEntry[],
 ): readonly PlacedResult[] {
   const item = manifest === null ? undefined : taskItemAt(manifest, task);
-  const { shared = [] } = manifest ?? {};
-  const ofAll = sharedPaths.get(shared) ?? new Set(shared.map(({ path }) => path));
-  sharedPaths.set(shared, ofAll);
+  const ofAll = sharedByPath(manifest ?? { shared: [] });
   const ofTask = new Set(item && inputPathsOf(item));
   const argv = item === undefined ? '' : hashOfArgv(spec, item);
   const hasElement = (item?.file ?? item?.line ?? item?.named) !== undefined;

@@ -1,4 +1,10 @@
-import type { JobManifest, CompactElementList, TaskItem, FullElementList } from '../../../../shared/domain/task.ts';
+import type {
+  JobManifest,
+  CompactElementList,
+  TaskItem,
+  FullElementList,
+  StagedEntry,
+} from '../../../../shared/domain/task.ts';
 import { paddedIndex } from '../../common/placeholders.ts';
 
 /**
@@ -71,3 +77,12 @@ function endOf(text: string, from: number): number {
 /** The paths of a task's own inputs, whether or not they have been read. */
 export const inputPathsOf = ({ inputs, unread = [] }: TaskItem): readonly string[] =>
   [...inputs, ...unread].map(({ path }) => path);
+
+const sharedInputs = new WeakMap<JobManifest['shared'], ReadonlyMap<string, StagedEntry>>();
+
+/** Built once for all tasks of a job. */
+export function sharedByPath({ shared }: Pick<JobManifest, 'shared'>): ReadonlyMap<string, StagedEntry> {
+  const byPath = sharedInputs.get(shared) ?? new Map(shared.map((entry) => [entry.path, entry]));
+  sharedInputs.set(shared, byPath);
+  return byPath;
+}

@@ -1,14 +1,14 @@
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { isObject, parseJson } from '../../../../shared/domain/json.ts';
-import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
+import type { JobManifest, StagedEntry, ResultEntry } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { manifestSchema } from '../../../formats/manifest.ts';
 import {
-  outputFilesMax,
   outputListBytesMax,
-  parseStagedEntries,
   serializeEntries,
+  parseResultEntries,
+  presentEntries,
 } from '../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { encodePrivateList } from '../transfer/private-lists.ts';
@@ -43,19 +43,20 @@ export async function readManifest(
   return manifest.sharedIn === undefined ? manifest : { ...manifest, shared: await listOf(manifest.sharedIn) };
 }
 
-/**
- * Returns an attempt's output entries, reading them from the store if `listed` is a hash. Throws `corrupt` or the
- * store's failure.
- */
-export async function readOutputList(store: ContentStore, listed: ResultList): Promise<readonly StagedEntry[]> {
+/** The files, links and folders that an attempt returned. Throws like `readDifference`. */
+export const readOutputList = async (store: ContentStore, listed: ResultList): Promise<readonly StagedEntry[]> =>
+  presentEntries(await readDifference(store, listed));
+
+/** All entries of an attempt's results, read from the store if `listed` is a hash. Throws `corrupt` or the store's failure. */
+export async function readDifference(store: ContentStore, listed: ResultList): Promise<readonly ResultEntry[]> {
   if (typeof listed !== 'string') return listed;
   const bytes = await store.read(listed, outputListBytesMax);
   if (!bytes.ok) throw new FailureError(bytes.failure);
   const list = parseJson(Buffer.from(bytes.value).toString('utf8'));
-  const files = parseStagedEntries(isObject(list) ? list['files'] : list, outputFilesMax);
+  const files = parseResultEntries(isObject(list) ? list['files'] : list);
   if (files === null) throw new FailureError(fail('corrupt', msg('files.outputListDamaged')).failure);
   return files;
 }
 
 /** An attempt's results: the hash of the blob that lists them, or the list itself. */
-export type ResultList = ContentHash | readonly StagedEntry[];
+export type ResultList = ContentHash | readonly ResultEntry[];

@@ -5,9 +5,12 @@ import { posix } from 'node:path';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import type { AddedText } from '../../../formats/change-log.ts';
 import type { AppendedFiles } from '../../../formats/job-records.ts';
+import type { AppendedTexts } from '../../../formats/ledger.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
+import type { PlacedResult } from '../ledger/runs.ts';
 import { isSameContent, sameBytes } from '../manifests/compare-files.ts';
 import { compileGlobMatcher } from '../paths/glob-matcher.ts';
 
@@ -41,16 +44,26 @@ function compileRules(files: AppendedFiles): (path: string) => Rule {
 export interface AppendJournal {
   offsetOf(path: string): number | undefined;
   /** On disk when it resolves. */
-  record(path: string, offset: number): Promise<void>;
+  record(path: string, offset: number, text?: AddedText): Promise<void>;
 }
 
 /** The offsets of one job's appends. */
 export class AppendOffsets {
   readonly #byTask = new Map<string, number>();
   readonly #latest = new Map<string, string>();
+  readonly #texts = new Map<number, AppendedTexts>();
 
   of(task: number, path: string): number | undefined {
     return this.#byTask.get(`${task} ${path}`);
+  }
+
+  /** Empty for the records of releases up to 0.6. */
+  textsOf(task: number): AppendedTexts {
+    return this.#texts.get(task) ?? [];
+  }
+
+  addText(task: number, added: AppendedTexts[number]): void {
+    this.#texts.set(task, [...this.textsOf(task).filter(({ path }) => path !== added.path), added]);
   }
 
   add(task: number, path: string, offset: number): void {
@@ -98,3 +111,11 @@ export async function appendOnce(
   }
   await target.datasync();
 }
+
+export const withAppendMarks = (
+  results: readonly PlacedResult[],
+  { appendOffsets }: { readonly appendOffsets: Pick<AppendOffsets, 'of'> },
+): readonly PlacedResult[] =>
+  results.map((result) =>
+    appendOffsets.of(result.task, result.entry.path) === undefined ? result : { ...result, isAppended: true },
+  );

@@ -17,6 +17,7 @@ import { readOutputList } from '../manifests/manifest-codec.ts';
 import { runsWindows } from '../manifests/windows-modes.ts';
 import { taskEndedBy } from './attempt-names.ts';
 import { absenceOf, createFolder, freeBytesAt, knownPartOf } from './destination.ts';
+import { FolderChanges } from './folder-changes.ts';
 import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
 import { PieceResults, type PieceResultsOptions } from './piece-results.ts';
 import { ResultPlacer, type ResultPlacerOptions, type ResultsJob } from './result-placer.ts';
@@ -45,6 +46,7 @@ export interface DeliveryIoOptions extends PieceResultsOptions, ResultPlacerOpti
 export class DeliveryIo {
   readonly placer: ResultPlacer;
   readonly pieces: PieceResults;
+  readonly changes: FolderChanges;
   readonly #options: DeliveryIoOptions;
   readonly #stopping: AbortSignal;
   readonly #gate = new ConcurrencyLimiter(concurrentPlacementsMax);
@@ -56,6 +58,7 @@ export class DeliveryIo {
     this.#stopping = stopping;
     this.pieces = new PieceResults(options, onJoined);
     this.placer = new ResultPlacer(options);
+    this.changes = new FolderChanges(options, this.placer.locks);
   }
 
   /** A lost record is replaced when results arrive. An unreadable one is waited for, since only it tells what has been delivered. */

@@ -7,6 +7,8 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
 import type { TaskTableView } from '../../../core/tasks/task-table.ts';
 import { mayHaveResults } from './attempt-names.ts';
+import { describeChanges } from './change-notices.ts';
+import { needsSettling } from './folder-changes.ts';
 import type { DeliveryProblem, OwnJob } from './own-job.ts';
 import { remarksMax } from './result-notices.ts';
 
@@ -51,7 +53,8 @@ export function describeDelivery(
   deferred: readonly Task[],
   tasks: TaskTableView,
 ): ResultDeliveryState | null {
-  const { pending } = machine;
+  const logged = tasks.job(id);
+  const pending = machine.pending || Number(logged !== null && record !== null && needsSettling(logged, record));
   const delivered = record?.delivered.size ?? 0;
   const error =
     (machine.reasonFor('no-space') ?? machine.reasonFor('unwritable'))?.reason ??
@@ -62,7 +65,10 @@ export function describeDelivery(
     pending,
     folder: record?.folder ?? '',
     error,
-    remarks: firstRemarks([...joinFailures(tasks, { id, record }), ...(record?.notices.shown ?? [])]),
+    remarks: [
+      ...firstRemarks([...joinFailures(tasks, { id, record }), ...(record?.notices.shown ?? [])]),
+      ...describeChanges(id, record?.settlement),
+    ],
     ...(deferred.length === 0 ? {} : { deferred: summarizeDeferred(deferred) }),
   };
 }

@@ -64,7 +64,9 @@ export function filesInOrder(
   for (const [first, { file, named, inputs, unread = [] }] of manifest.items.entries()) {
     if (first < next || file === undefined) continue;
     const split = splitAt.get(first);
-    const own = split?.source ?? [...filesOf(inputs), ...unread].find(({ path }) => path === file);
+    // In a project, `file` is relative to the folder in which the command runs.
+    const own =
+      split?.source ?? [...filesOf(inputs), ...unread].find(({ path }) => path === file || path.endsWith(`/${file}`));
     next = first + (split?.count ?? 1);
     files.push({ name: named?.['_label'] ?? readableName(file), bytes: own?.bytes ?? 0, first, count: next - first });
   }

@@ -134,7 +134,11 @@ export class JobResults {
     const { index, number } = parseAttemptName(name);
     const { id, taskCount, manifest } = this.#job;
     const task = this.#dependencies.replica.state().tasks.task(id, index);
-    const failed = task?.state !== 'succeeded' || decidingNumber(task) !== number;
+    // An attempt whose results were rejected has still succeeded, and its files are not in a folder of their own.
+    const failed =
+      task === null ||
+      decidingNumber(task) !== number ||
+      (task.state !== 'succeeded' && task.attempts.at(-1)?.state !== 'succeeded');
     const job = { id, taskCount, manifest, record: this.#history };
     const own = await this.#dependencies.delivery.ownFolder(job, { index, failed });
     return { name, index, folder: join(this.folder, own ?? '') };

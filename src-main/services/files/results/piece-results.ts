@@ -5,14 +5,14 @@ import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Task } from '../../../core/tasks/job.ts';
 import type { SplitFile } from '../../../formats/job-inputs.ts';
-import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
+import { filesOf, totalFileBytes, isAbsent } from '../../../formats/staged-entries.ts';
 import { removeTree } from '../../../os/own-folders.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 import { expireSoon } from '../../common/retention-periods.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { readOutputList } from '../manifests/manifest-codec.ts';
+import { readOutputList, readDifference } from '../manifests/manifest-codec.ts';
 import { inPieceOrder, splitFileOf } from '../pieces/file-format.ts';
 import type { Pieces } from '../pieces/pieces.ts';
 import { decidingAttemptName, taskEndedBy } from './attempt-names.ts';
@@ -153,7 +153,10 @@ export class PieceResults {
         isOutside ? spillFolder(job, split) : undefined,
       );
       await records.recordRemarks(manifest, remarks);
-      await records.recordJoined(manifest, decidingAttemptName(first), joined);
+      // What one piece's task did to its input stands for all.
+      const list = (await records.listOf(manifest, decidingAttemptName(first))) ?? [];
+      const absent = (await readDifference(store, list)).filter(isAbsent);
+      await records.recordJoined(manifest, decidingAttemptName(first), [...joined, ...absent]);
     } catch (error) {
       // A folder that vanishes under a tool causes all kinds of errors.
       if (!isPermanent(error) || signal.aborted || (await absenceOf(record)) !== null) throw error;

@@ -22,6 +22,8 @@ import { succeeds } from '../../common/succeeds.ts';
 import { decidingAttemptName, deliveredStates, mayHaveResults, taskEndedBy } from './attempt-names.ts';
 import { DeliveryIo, type DeliveryIoOptions } from './delivery-io.ts';
 import { describeDelivery, describeFolderWait, expiryOfDeferred, type ResultDeliveryState } from './delivery-view.ts';
+import type { FolderChanges } from './folder-changes.ts';
+import { needsSettling, progressOf } from './folder-changes.ts';
 import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
 import { rejectResults } from './reject-results.ts';
 import type { ResultPlacer } from './result-placer.ts';
@@ -94,6 +96,7 @@ export class ResultDelivery {
     const job = this.#jobs.get(id);
     if (job === undefined) return null;
     this.#catchUp(job);
+    this.#settle(job);
     return describeDelivery(job, [...this.#tasksIn(id, 'deferred')], this.#tasks);
   }
 
@@ -142,6 +145,16 @@ export class ResultDelivery {
   undelivered(job: JobId): number {
     const state = this.stateOf(job);
     return (state?.pending ?? 0) + (state?.deferred?.tasks ?? 0);
+  }
+
+  /** Carries out or takes back what a job has changed in its folder. See `FolderChanges.run`. */
+  async change(...asked: Parameters<FolderChanges['run']>): ReturnType<FolderChanges['run']> {
+    const [id, , , isPreview] = asked;
+    const outcome = await this.#io.changes.run(...asked);
+    if (isPreview) return outcome;
+    this.#options.delivered?.(id);
+    this.#options.changed();
+    return outcome;
   }
 
   /** Gives up the undelivered results of a deleted job. */
@@ -288,8 +301,30 @@ export class ResultDelivery {
   }
 
   #reportIfComplete(id: JobId): void {
-    if (this.#jobs.get(id)?.machine.pending === 0 && this.#tasks.job(id)?.endedAt !== null)
-      this.#options.completed?.(id);
+    const job = this.#jobs.get(id);
+    if (job?.machine.pending !== 0 || this.#tasks.job(id)?.endedAt === null) return;
+    if (hasRecord(job)) this.#io.placer.forget(job.record);
+    if (!this.#settle(job)) this.#options.completed?.(id);
+  }
+
+  /** Starts what follows the last delivery, if that is due. Returns whether it is under way. */
+  #settle(job: OwnJob): boolean {
+    const logged = this.#tasks.job(job.id);
+    if (logged === null || !hasRecord(job) || job.machine.pending > 0 || !needsSettling(logged, job.record))
+      return false;
+    const progress = progressOf(logged, job.record);
+    if (job.settling === progress || this.#stopping.signal.aborted) return true;
+    job.settling = progress;
+    const settling = this.#io.changes.settle(job);
+    this.#track(
+      job.id,
+      settling.then(() => {
+        this.#options.delivered?.(job.id);
+        this.#reportIfComplete(job.id);
+        this.#options.changed();
+      }),
+    );
+    return true;
   }
 
   #arranged({ job: id, by, held, priority }: CommandOf<'job-arranged'>): void {
@@ -405,6 +440,7 @@ export class ResultDelivery {
     const opening = this.#io.findRecord(job).then(() => {
       if (isLongJob(job)) this.#scanLong(job, this.#tasks.job(id) ?? logged);
       this.#step(job, { type: 'opened', ownsHold: job.record?.ownsHold === true });
+      this.stateOf(id);
       this.#options.changed();
     });
     this.#track(id, opening);

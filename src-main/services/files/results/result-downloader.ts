@@ -3,7 +3,7 @@ import { outputPatterns } from '../../../../shared/domain/created-files.ts';
 import { fallbackOnFailure, toFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import type { StagedEntry, StagedFile, TaskItem } from '../../../../shared/domain/task.ts';
+import type { StagedFile, TaskItem, ResultEntry } from '../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { attemptName } from '../../../core/delivery/attempt-map.ts';
@@ -28,7 +28,7 @@ import { DiskReservations } from '../transfer/disk-reservations.ts';
 import type { RateLimit } from '../transfer/rate-limit.ts';
 import type { TransferProgressTracker } from '../transfer/transfer-progress.ts';
 import { mayHaveResults, storedAttemptNumber } from './attempt-names.ts';
-import { partitionRequestedOutputs } from './requested-outputs.ts';
+import { partitionRequestedOutputs, type EditedInputs, editedInputsOf } from './requested-outputs.ts';
 import { inlineResultBytesMax, recordReceivedResults, resultListHash, singleBlobOf } from './result-uploader.ts';
 import type { SubmissionRecords } from './submission-records.ts';
 import type { TailStore } from './tail-store.ts';
@@ -100,13 +100,13 @@ export class ResultDownloader {
     const verdict = await this.#withItem(validated, key, exchange.peer);
     if (verdict.type !== 'ours')
       return verdict.type === 'again' ? { again: true } : { refused: english(verdict.reason) };
-    const { manifest, spec, item, list } = verdict;
+    const { manifest, spec, item, edited, list } = verdict;
     const name = attemptName(key.index, storedAttemptNumber(this.#options.replica.state().tasks, key));
     if (list !== null && (await this.#options.records.read(manifest))?.received.has(name) === true) {
       await exchange.send(requests.offerResults.response, { wanted: [] });
       return exchange.send(messages.resultReceipt, { manifest: list, ...summarizeEntries(offered) });
     }
-    const { asked: files, strange } = partitionRequestedOutputs(offered, outputPatterns(spec), item);
+    const { asked: files, strange } = partitionRequestedOutputs(offered, outputPatterns(spec), item, edited);
     const remarks = [...formatUnrequestedOutputs(key, strange), ...offer.remarks];
     const hold = this.#options.store.hold();
     try {
@@ -141,7 +141,7 @@ export class ResultDownloader {
    * Several machines may hold the results of a task that ended while this machine was offline. Accepts them only if
    * they match the hash that the worker recorded in the log.
    */
-  #verifyListHash(verdict: Verdict, offered: readonly StagedEntry[]): Verdict {
+  #verifyListHash(verdict: Verdict, offered: readonly ResultEntry[]): Verdict {
     if (verdict.type !== 'ours' || verdict.list === null) return verdict;
     const list = resultListHash(offered, verdict.spec.private === true ? this.#options.self : null);
     return list === verdict.list ? verdict : { type: 'refused', reason: msg('results.differentOutputs') };
@@ -155,7 +155,10 @@ export class ResultDownloader {
     verdict: Verdict,
     { index }: AttemptKey,
     worker: NodeId,
-  ): Promise<(Verdict & { readonly type: 'ours'; readonly item: TaskItem }) | Exclude<Verdict, { type: 'ours' }>> {
+  ): Promise<
+    | (Verdict & { readonly type: 'ours'; readonly item: TaskItem; readonly edited: EditedInputs })
+    | Exclude<Verdict, { type: 'ours' }>
+  > {
     if (verdict.type !== 'ours') return verdict;
     const { manifests, exchange } = this.#options;
     const { manifest } = verdict;
@@ -164,14 +167,16 @@ export class ResultDownloader {
       (await manifests.read(manifest)) ??
       (await manifests.fetch(manifest, exchange, fetching()).catch(fallbackOnFailure(null)));
     const item = list === null ? undefined : taskItemAt(list, index);
-    return item === undefined ? { type: 'refused', reason: msg('results.manifestMissing') } : { ...verdict, item };
+    return list === null || item === undefined
+      ? { type: 'refused', reason: msg('results.manifestMissing') }
+      : { ...verdict, item, edited: editedInputsOf(list, item) };
   }
 
   /**
    * Stores the blob sent inline with the offer. Returns false if there is none or it is not the blob holding `files`;
    * they must then be fetched.
    */
-  async #storeInlineBlob(enclosed: string | undefined, files: readonly StagedEntry[]): Promise<boolean> {
+  async #storeInlineBlob(enclosed: string | undefined, files: readonly ResultEntry[]): Promise<boolean> {
     const hash = singleBlobOf(files);
     if (hash === null || enclosed === undefined) return false;
     const { store, limit } = this.#options;
@@ -185,7 +190,7 @@ export class ResultDownloader {
   async #fetch(
     exchange: Exchange,
     key: AttemptKey,
-    files: readonly StagedEntry[],
+    files: readonly ResultEntry[],
     onProgress: (bytes: number) => void,
   ): Promise<void> {
     const { exchange: blobs, clock, transfers } = this.#options;
@@ -207,14 +212,14 @@ export class ResultDownloader {
   }
 
   /** Below feature level 32, the bytes arrive on the offer's own stream. */
-  async #receiveLegacy(exchange: Exchange, files: readonly StagedEntry[]): Promise<void> {
+  async #receiveLegacy(exchange: Exchange, files: readonly ResultEntry[]): Promise<void> {
     const wanted = await this.#missing(files);
     await exchange.send(requests.offerResults.response, { wanted: wanted.map((file) => file.hash) });
     for (const { hash, bytes } of wanted)
       unwrapResult(await this.#options.store.putStream({ hash, bytes }, exchange.bytes(bytes)));
   }
 
-  async #missing(files: readonly StagedEntry[]): Promise<readonly StagedFile[]> {
+  async #missing(files: readonly ResultEntry[]): Promise<readonly StagedFile[]> {
     const byHash = new Map(filesOf(files).map((file) => [file.hash, file]));
     return [...(await this.#options.store.missing(byHash.keys()))].flatMap((hash) => byHash.get(hash) ?? []);
   }
@@ -269,7 +274,7 @@ export class ResultDownloader {
 }
 
 /** The submitter writes this remark itself, so that a worker cannot return unrequested files unnoticed. */
-function formatUnrequestedOutputs({ job, index }: AttemptKey, strange: readonly StagedEntry[]): readonly Text[] {
+function formatUnrequestedOutputs({ job, index }: AttemptKey, strange: readonly ResultEntry[]): readonly Text[] {
   if (strange.length === 0) return [];
   const names = strange
     .slice(0, unrequestedNamesMax)
@@ -279,5 +284,5 @@ function formatUnrequestedOutputs({ job, index }: AttemptKey, strange: readonly 
   return [msg('results.unrequestedFiles', { job, index, names: names.join(', '), more })];
 }
 
-const formatDiskSpaceNeeded = ({ job, index }: AttemptKey, files: readonly StagedEntry[]): Text =>
+const formatDiskSpaceNeeded = ({ job, index }: AttemptKey, files: readonly ResultEntry[]): Text =>
   msg('results.needSpace', { job, index, size: byteAmount(totalFileBytes(files)) });

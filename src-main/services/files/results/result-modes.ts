@@ -1,6 +1,4 @@
 import type { Stats } from 'node:fs';
-import { lchown } from 'node:fs/promises';
-import { toFsPath } from '../../../os/fs-path.ts';
 
 /** The permission bits of a result, as close as possible to what the same command would have left locally. */
 export function resultMode(
@@ -18,11 +16,4 @@ export function resultMode(
   // Overwriting a file keeps its permissions, but a result that the process made private stays private.
   const executable = made & 0o111 & (old >> 2);
   return ((old & 0o666) | executable) & ((made & 0o077) === 0 ? 0o700 : 0o777);
-}
-
-/** Gives a file the owner and group of the one that it replaced. Only root may change the owner; others keep at least the group. */
-export async function keepOwnership(path: string, { uid, gid }: Stats): Promise<void> {
-  await lchown(toFsPath(path), uid, gid)
-    .catch(() => lchown(toFsPath(path), -1, gid))
-    .catch(() => undefined);
 }

@@ -26,8 +26,7 @@ import {
   serializeEntries,
   filesOf,
   summarizeEntries,
-  parseStagedEntries,
-  outputFilesMax,
+  parseResultEntries,
 } from '../../../formats/staged-entries.ts';
 import type { Exchange } from '../../common/exchange.ts';
 import { malformed } from '../../common/exchange.ts';
@@ -201,4 +200,4 @@ export const resultListHash = (entries: StoredOutputs['entries'], owner: NodeId 
 
 /** The entries as the submitter parses them, so that both sides compute the same list hash. */
 export const asReceived = (entries: StoredOutputs['entries']): StoredOutputs['entries'] =>
-  parseStagedEntries(JSON.parse(JSON.stringify(serializeEntries(entries))), outputFilesMax) ?? [];
+  parseResultEntries(JSON.parse(JSON.stringify(serializeEntries(entries)))) ?? [];

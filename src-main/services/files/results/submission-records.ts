@@ -1,18 +1,21 @@
 import { join } from 'node:path';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
 import { parseJson } from '../../../../shared/domain/json.ts';
-import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
+import type { JobManifest, ResultEntry } from '../../../../shared/domain/task.ts';
 import { english, storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { AttemptNumberMap } from '../../../core/delivery/attempt-map.ts';
 import type { Job } from '../../../core/tasks/job.ts';
+import { type AddedText, type Settlement, settlementSchema } from '../../../formats/change-log.ts';
 import { splitFileSchema, type JobSources, type SplitFile } from '../../../formats/job-inputs.ts';
 import { submissionRecordSchema, type SubmissionRecord } from '../../../formats/job-records.ts';
+import { appendedTextsSchema } from '../../../formats/ledger.ts';
 import { lineLogs, records } from '../../../formats/records.ts';
-import { isHash, outputFilesMax, parseStagedEntries, serializeEntries } from '../../../formats/staged-entries.ts';
+import { isHash, serializeEntries, parseResultEntries } from '../../../formats/staged-entries.ts';
 import { LineLog } from '../../../store/line-log.ts';
 import { listKeys, StoredRecord, type RecordType } from '../../../store/record.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
+import { succeeds } from '../../common/succeeds.ts';
 import { absentInputSchema, type AbsentInput } from '../inputs/source-files.ts';
 import type { ResultList } from '../manifests/manifest-codec.ts';
 import { PartStore } from '../manifests/part-store.ts';
@@ -38,7 +41,10 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly joined: ReadonlySet<string>;
   /** The attempts whose results wait to be joined in the results folder instead of the store. */
   readonly spilled: ReadonlySet<string>;
-  readonly appendOffsets: Pick<AppendOffsets, 'of'>;
+  readonly appendOffsets: Pick<AppendOffsets, 'of' | 'textsOf'>;
+  /** Whether the job's change log has anything that its summary may have to mention. */
+  readonly hasChanges?: boolean;
+  readonly settlement?: Settlement | undefined;
   /** Whether Skein holds the job because its results cannot be placed. */
   readonly ownsHold?: boolean;
   /** The missing input for which Skein holds the job. */
@@ -80,6 +86,8 @@ interface LiveHistory extends SubmissionRecord {
   splits?: SubmissionRecord['splits'];
   existing?: string | undefined;
   readonly existingAtFirst: string | undefined;
+  hasChanges?: boolean;
+  settlement?: Settlement | undefined;
   ownsHold?: boolean;
   ended: boolean;
   inLedger?: string;
@@ -91,6 +99,7 @@ const publishedPrefix = 'told ';
 const spilledPrefix = 'spilled ';
 const cutPrefix = 'cut ';
 const absentPrefix = 'absent ';
+const settledPrefix = 'settled ';
 
 /** One file per submission of this machine, named by its manifest hash: the record, followed by one line per event. */
 export class SubmissionRecords {
@@ -195,7 +204,7 @@ export class SubmissionRecords {
   }
 
   /** Replaces the results of a piece's attempt for good. Throws on disk errors. */
-  async recordJoined(manifest: ContentHash, name: string, list: readonly StagedEntry[]): Promise<void> {
+  async recordJoined(manifest: ContentHash, name: string, list: readonly ResultEntry[]): Promise<void> {
     const event = ['joined', name, JSON.stringify(serializeEntries(list))].join(' ');
     await this.#record(manifest, event, list.length > 0);
   }
@@ -209,8 +218,29 @@ export class SubmissionRecords {
     return this.#record(manifest, spilledPrefix + name, true);
   }
 
-  recordAppend(manifest: ContentHash, task: number, path: string, offset: number): Promise<void> {
-    return this.#record(manifest, ['append', task, offset, JSON.stringify(path)].join(' '), true);
+  async recordAppend(
+    manifest: ContentHash,
+    task: number,
+    path: string,
+    offset: number,
+    text?: AddedText,
+  ): Promise<void> {
+    const { bytes, digest, head } = text ?? {};
+    await Promise.all([
+      this.#record(manifest, ['append', task, offset, JSON.stringify(path)].join(' '), true),
+      this.#record(manifest, ['added', task, JSON.stringify([{ path, bytes, digest, head }])].join(' '), false),
+    ]);
+  }
+
+  async recordHasChanges(manifest: ContentHash): Promise<void> {
+    if ((await this.#historyOf(manifest))?.hasChanges !== true) await this.#record(manifest, 'has-changes', true);
+  }
+
+  /** Holds in memory even if it cannot be written, so that nobody waits for it. */
+  async recordSettled(manifest: ContentHash, settlement: Settlement): Promise<void> {
+    await succeeds(this.#append(manifest, settledPrefix + JSON.stringify(settlement), true));
+    const history = await this.#historyOf(manifest);
+    if (history !== null) history.settlement = settlement;
   }
 
   recordAbsent(manifest: ContentHash, absent: AbsentInput | null): Promise<void> {
@@ -369,6 +399,13 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
   if (event.startsWith(spilledPrefix)) history.spilled.add(event.slice(spilledPrefix.length));
   const [, task, offset, path = ''] = /^append (\S+) (\d+) (".*")$/s.exec(event) ?? [];
   if (task !== undefined) history.appendOffsets.add(Number(task), String(parseJson(path)), Number(offset));
+  const [, adder, texts = ''] = /^added (\d+) (.+)$/s.exec(event) ?? [];
+  if (adder !== undefined)
+    for (const text of appendedTextsSchema.safeParse(parseJson(texts)).data ?? [])
+      history.appendOffsets.addText(Number(adder), text);
+  if (event === 'has-changes') history.hasChanges = true;
+  if (event.startsWith(settledPrefix))
+    history.settlement = settlementSchema.safeParse(parseJson(event.slice(settledPrefix.length))).data;
   if (event.startsWith(absentPrefix))
     history.absent = absentInputSchema.safeParse(parseJson(event.slice(absentPrefix.length))).data;
   const cut = event.startsWith(cutPrefix)
@@ -386,6 +423,6 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
 function parseReceivedEvent(event: string): { readonly name: string; readonly list: ResultList } | null {
   const [, name, text = ''] = /^(?:received|joined) (\d+#\d+) (.+)$/s.exec(event) ?? [];
   if (name === undefined) return null;
-  const list = isHash(text) ? text : parseStagedEntries(parseJson(text), outputFilesMax);
+  const list = isHash(text) ? text : parseResultEntries(parseJson(text));
   return list === null ? null : { name, list };
 }

@@ -3,13 +3,13 @@ import { access, chmod } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { fail, ok, type Result } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import type { StagedEntry, ResultEntry } from '../../../../shared/domain/task.ts';
 import { type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { level32 } from '../../../core/levels/feature-levels.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { records } from '../../../formats/records.ts';
-import { outputFilesMax } from '../../../formats/staged-entries.ts';
+import { outputFilesMax, stdinStagingPath } from '../../../formats/staged-entries.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -26,6 +26,7 @@ import { restoreInputModes } from '../manifests/windows-modes.ts';
 import { removeEmptyFolder } from '../../../os/single-files.ts';
 import { removeTree, isOwnPath } from '../../../os/own-folders.ts';
 import { attemptEntry, attemptMarker } from '../../../os/own-layout.ts';
+import { type DifferenceOptions, findUnselectedChanges } from './unselected-changes.ts';
 
 const legacyOutputFilesMax = 10_000;
 
@@ -62,11 +63,13 @@ export interface StoreOutputsOptions {
   readonly isConfined?: boolean;
   /** Wall-clock time at which the process started. */
   readonly startedAt?: number;
+  /** Present if the changes that the patterns do not select are to be reported. */
+  readonly reports?: Pick<DifferenceOptions, 'returnsEdits' | 'unreported'> | undefined;
 }
 
 /** The output files of an attempt. */
 export interface StoredOutputs {
-  readonly entries: readonly StagedEntry[];
+  readonly entries: readonly ResultEntry[];
   /** Sentences for the user about files that were skipped. */
   readonly remarks: readonly Text[];
 }
@@ -78,7 +81,7 @@ export interface StoredOutputs {
 export async function storeOutputs(
   folder: AttemptFolder,
   patterns: readonly string[],
-  { store, hold, level, inputs, complete, isConfined = false, startedAt }: StoreOutputsOptions,
+  { store, hold, level, inputs, complete, isConfined = false, startedAt, reports }: StoreOutputsOptions,
 ): Promise<Result<StoredOutputs>> {
   const limit = level >= level32 ? outputFilesMax : legacyOutputFilesMax;
   const closed: string[] = [];
@@ -109,7 +112,14 @@ export async function storeOutputs(
       msg('files.packResults'),
     );
   const { readable, remarks } = await filterReadable(changed);
-  const entries = await storeEntries(readable, store, { hold, level, filesMax: limit, mayMove: true });
+  const isWhole = patterns.includes('.') && readable.length === changed.length;
+  const { edits, absent } =
+    reports === undefined || inputs.length === 0 || (isWhole && hasAll(found, inputs))
+      ? { edits: [], absent: [] }
+      : await findUnselectedChanges(folder.work, readable, { ...reports, inputs, store, statReader, startedAt });
+  const stored = await storeEntries([...readable, ...edits], store, { hold, level, filesMax: limit, mayMove: true });
+  // What is in a folder that cannot be read only seems to be deleted.
+  const entries = [...stored, ...(closed.length === 0 ? absent : [])];
   const unreadableFolders = closed.map((path) =>
     msg('files.folderUnreadable', { path: readableName(relative(folder.work, path)) }),
   );
@@ -226,4 +236,9 @@ export async function recordDroppedOutput(
 /** Returns the bytes dropped from each stream; zero if nothing was recorded. */
 export async function readDroppedOutput(folder: AttemptFolder): Promise<DroppedOutput> {
   return (await new StoredRecord(records.droppedOutput, folder.root).read()) ?? { stdout: 0, stderr: 0 };
+}
+
+function hasAll(found: readonly SelectedEntry[], inputs: readonly StagedEntry[]): boolean {
+  const paths = new Set(found.map(({ path }) => path));
+  return inputs.every(({ path }) => paths.has(path) || path === stdinStagingPath);
 }

@@ -27,12 +27,20 @@ export async function filterChangedOutputs(
       before === undefined ||
       (entry.type === 'file' && named.has(entry.path)) ||
       isRewritten(entry, before, startedAt ?? Infinity) ||
-      (!isUntouched(entry, before, startedAt ?? 0) && (await differs(entry, before, store)))
+      (await hasChanged(entry, before, store, startedAt))
     )
       changed.push(entry);
   }
   return changed;
 }
+
+/** Whether an input has other content or permissions than it was given. */
+export const hasChanged = async (
+  entry: SelectedEntry,
+  before: StagedEntry | null,
+  store: ContentStore,
+  startedAt = 0,
+): Promise<boolean> => !isUntouched(entry, before, startedAt) && (await differs(entry, before, store));
 
 interface ChangeOptions {
   readonly patterns: readonly string[];

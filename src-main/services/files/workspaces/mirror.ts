@@ -4,11 +4,11 @@ import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stam
 import type { IgnorePatterns, StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileStat } from '../../../ports/file-stats.ts';
-import type { SelectedEntry } from '../inputs/folder-walk.ts';
+import { type SelectedEntry, toEntries } from '../inputs/folder-walk.ts';
 import { isSameEntry } from '../../../formats/staged-entries.ts';
 import { isSameContent } from '../manifests/compare-files.ts';
 import { isInstalled, isPackageFolder } from './installed-files.ts';
-import { parentsOf, scanTree, toEntries, type TreeScan } from './scan-tree.ts';
+import { parentsOf, scanTree, type TreeScan } from './scan-tree.ts';
 import { removeIfEmpty, removeTree } from '../../../os/own-folders.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -82,13 +82,16 @@ export async function changesIn(
   root: string,
   mirrored: Mirrored,
   options: MirrorOptions,
-): Promise<{ readonly changed: readonly SelectedEntry[]; readonly deleted: readonly string[] }> {
-  const { found } = await scan(root, options, (path) => mirrored.has(path));
+): Promise<
+  { readonly changed: readonly SelectedEntry[]; readonly deleted: readonly string[] } & Pick<TreeScan, 'ignored'>
+> {
+  const { found, ignored } = await scan(root, options, (path) => mirrored.has(path));
   const changed = [...found].filter(([path, stamp]) => {
     const before = mirrored.get(path);
     return before === undefined || !isCurrent(before.entry, stamp, before);
   });
-  return { changed: await toEntries(root, changed), deleted: [...mirrored.keys()].filter((path) => !found.has(path)) };
+  const deleted = [...mirrored.keys()].filter((path) => !found.has(path));
+  return { changed: await toEntries(root, changed), deleted, ignored };
 }
 
 /** What is in the kept paths, apart from packages, ignored files and the project's own. */

@@ -5,7 +5,6 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { FileStat, FileStatReader, FolderListing } from '../../../ports/file-stats.ts';
 import { readFailure } from '../../common/file-failure.ts';
-import { readLinkTarget, toSelectedFile, toStagedFolder, type SelectedEntry } from '../inputs/folder-walk.ts';
 import { IgnoreRules, type GitRules } from '../inputs/ignore-rules.ts';
 
 export interface ScanOptions {
@@ -74,16 +73,6 @@ export const tooManyFiles = (): FailureError =>
   new FailureError(
     fail('limit-reached', msg('files.tooManyMatches', { max: tasksPerJobMax }), msg('files.excludeSome')).failure,
   );
-
-/** Turns scanned paths into entries that can be stored. Sockets and other special files are left out. */
-export async function toEntries(root: string, found: Iterable<readonly [string, FileStat]>): Promise<SelectedEntry[]> {
-  const entries: SelectedEntry[] = [];
-  for (const [path, stat] of found)
-    if (stat.type === 'file') entries.push(toSelectedFile(path, `${root}/${path}`, stat));
-    else if (stat.type === 'folder') entries.push(toStagedFolder(path, stat));
-    else if (stat.type === 'link') entries.push({ type: 'link', path, target: await readLinkTarget(join(root, path)) });
-  return entries;
-}
 
 /** All folders above these paths. */
 export function parentsOf(paths: Iterable<string>): Set<string> {

@@ -2,15 +2,13 @@ import { basename, dirname, join } from 'node:path';
 import { FailureError, fail, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { JobManifest, StagedFile } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { stdinStagingPath } from '../../../formats/staged-entries.ts';
 import type { StoredFile } from '../../../ports/content-store.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
 import type { AttemptFolder } from '../../files/task-folders/attempt-folder.ts';
 import { selectFiles } from '../../files/inputs/file-selection.ts';
 import type { SelectedFile } from '../../files/inputs/folder-walk.ts';
 import { renameFile } from '../../../os/single-files.ts';
-
-/** The path under which the standard input file is sent among the job's input files. */
-export const stdinStagingPath = '.skein-stdin';
 
 /** A stored blob as the standard input of one task. */
 export const asStdinFile = ({ hash, at, bytes }: StoredFile): StagedFile => ({

@@ -5,12 +5,12 @@ import { submissionSchema, type CheckedSubmission } from '../../../../shared/con
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import { stdinStagingPath } from '../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { identityOf, isSameJob } from '../../files/ledger/runs.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import { appendRuleFor } from '../../files/results/appended-results.ts';
-import { stdinStagingPath } from '../inputs/task-stdin.ts';
 import { withListFileRead } from './parse/read-task-list.ts';
 import { differences } from './plan/planned-files.ts';
 import { filesOfItem } from './plan/submission-plan.ts';

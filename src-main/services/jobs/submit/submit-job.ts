@@ -4,6 +4,7 @@ import type { Text } from '../../../../shared/language/message.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
 import { outlookWarnings } from '../views/executable-probe.ts';
+import { describeUnseen } from '../views/unseen-notice.ts';
 import { withListFileRead } from './parse/read-task-list.ts';
 import { checkFirstOnly } from './plan/first-task-only.ts';
 import { warningsShown } from './plan/plan-warnings.ts';
@@ -65,6 +66,7 @@ async function answerFor(
     inputBytes: plan.inputBytes,
     stdin: submission.stdin !== undefined,
     ...(plan.unsent && { unsent: plan.unsent }),
+    ...(plan.unseen && { unseen: describeUnseen(plan.unseen) }),
     ...(plan.spec.isSearch && { isSearch: true }),
     warnings: [
       ...warnings,

@@ -54,7 +54,7 @@ export async function finishAttempt(
   if (wasDiskFull && hasFailed && manifest.isFollowed !== true) return diskFilledUp(context);
   const end = await returnOutputs(
     work,
-    { item, inputs, exit, lostOutput, wasDiskFull, hold, startedAt, workspace },
+    { manifest, item, inputs, exit, lostOutput, wasDiskFull, hold, startedAt, workspace },
     context,
     signal,
   );

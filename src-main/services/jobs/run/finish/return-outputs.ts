@@ -1,8 +1,9 @@
 import { isDeferred, returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { FailureError, ok, type Failure } from '../../../../../shared/domain/failure.ts';
-import type { StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
+import type { StagedEntry, TaskItem, JobManifest } from '../../../../../shared/domain/task.ts';
+import { upcomingLevel } from '../../../../core/levels/feature-levels.ts';
 import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
-import { summarizeEntries, totalFileBytes } from '../../../../formats/staged-entries.ts';
+import { summarizeEntries, totalFileBytes, presentEntries } from '../../../../formats/staged-entries.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { isDiskFailure } from '../../../common/file-failure.ts';
@@ -19,6 +20,7 @@ import { diskFilledUp } from './full-disk.ts';
 const partialUploadTimeoutMs = 60_000;
 
 interface EndedProcess {
+  readonly manifest: JobManifest;
   readonly item: TaskItem;
   readonly inputs: readonly StagedEntry[];
   readonly exit: VerifiedExit;
@@ -68,7 +70,7 @@ export async function returnOutputs(
   }
   context.diskSpace.produced(work, totalFileBytes(outputs.value.entries));
   if (handOn !== undefined) {
-    const { entries } = outputs.value;
+    const entries = presentEntries(outputs.value.entries);
     const list = await context.held.put(work, entries, {
       kind: 'intermediate',
       workMs: 0,
@@ -118,16 +120,26 @@ async function returnPartialOutputs(
 
 const collectOutputs = (
   { spec }: AttemptWork,
-  { item, inputs, exit, hold, startedAt, workspace }: EndedProcess,
+  { manifest, item, inputs, exit, hold, startedAt, workspace }: EndedProcess,
   { folder, store, level, isConfined }: FinishContext,
   complete: boolean,
 ): ReturnType<typeof storeOutputs> => {
   if (exit.hasNoResult === true) return Promise.resolve(ok({ entries: [], remarks: [] }));
-  const options = { store, hold, level: level(), inputs, startedAt };
+  const reports = { returnsEdits: manifest.returnsEdits === true, unreported: workspace?.editedInputs ?? [] };
+  // The files of a failed task go to a folder of their own, so what it deleted does not matter.
+  const options = {
+    store,
+    hold,
+    level: level(),
+    inputs,
+    startedAt,
+    ...(complete && level() >= upcomingLevel && { reports }),
+  };
   const patterns = elementsOf(item).flatMap((element) =>
     spec.outputs.map((pattern) => expandPattern(pattern, element)),
   );
-  if (workspace !== undefined && spec.workdir !== undefined) return workspace.storeChanges(patterns, hold);
+  if (workspace !== undefined && spec.workdir !== undefined)
+    return workspace.storeChanges(patterns, hold, { isList: manifest.isProjectList === true, complete });
   if (spec.createdFiles === true) return storeCreatedFiles(folder, options);
   return storeOutputs(folder, patterns, { ...options, complete, isConfined });
 };

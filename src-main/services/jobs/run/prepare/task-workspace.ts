@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, win32 } from 'node:path';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
-import { ok, unwrapResult, type Result } from '../../../../../shared/domain/failure.ts';
+import { ok, unwrapResult, type Result, fail } from '../../../../../shared/domain/failure.ts';
 import { hasSameStat } from '../../../../../shared/domain/file-stamp.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { JobSpec, StagedEntry, StagedFile, WorkspaceDetails } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level34, level35, level36 } from '../../../../core/levels/feature-levels.ts';
+import { level34, level35, level36, upcomingLevel } from '../../../../core/levels/feature-levels.ts';
 import { filesOf, outputFilesMax } from '../../../../formats/staged-entries.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { FileStat } from '../../../../ports/file-stats.ts';
@@ -16,17 +16,19 @@ import { chainCmdLines } from '../../../../windows/cmd-quoting.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { setUpWithCleanPackages } from '../../../environments/setup-packages.ts';
 import { selectFiles } from '../../../files/inputs/file-selection.ts';
-import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { type SelectedEntry, toEntries } from '../../../files/inputs/folder-walk.ts';
 import { sanitizePath } from '../../../files/manifests/portable-paths.ts';
 import { storeEntries } from '../../../files/manifests/store-entries.ts';
 import { restoreInputModes, withPosixModes } from '../../../files/manifests/windows-modes.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import type { StoredOutputs } from '../../../files/task-folders/attempt-folder.ts';
 import { createFolderInside } from '../../../files/task-folders/paths-inside.ts';
+import { absentEntries } from '../../../files/task-folders/unselected-changes.ts';
 import type { TaskInputs } from '../../../files/task-folders/work-folders.ts';
+import { changedIgnoredPaths } from '../../../files/workspaces/ignored-changes.ts';
 import { InstalledLinks } from '../../../files/workspaces/installed-files.ts';
 import { changesIn, scanKept, type Mirrored, type MirrorOptions } from '../../../files/workspaces/mirror.ts';
-import { isInGitFolder, toEntries, type TreeScan } from '../../../files/workspaces/scan-tree.ts';
+import { isInGitFolder, type TreeScan } from '../../../files/workspaces/scan-tree.ts';
 import { UnreturnedFiles } from '../../../files/workspaces/unreturned-files.ts';
 import type { WorkspaceLease } from '../../../files/workspaces/workspaces.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
@@ -86,6 +88,11 @@ export class TaskWorkspace {
   /** The folder with the task's files. */
   get folder(): string {
     return this.runsInPlace && this.#lease !== null ? this.#lease.workspace.folder : this.#context.folder.work;
+  }
+
+  /** The inputs that the set-up has replaced in the task's own folder. */
+  get editedInputs(): readonly string[] {
+    return this.#lease?.workspace.editedInputs ?? [];
   }
 
   /** Chooses a copy of the workspace, once. It is shared only with tasks of the same job. */
@@ -194,26 +201,42 @@ export class TaskWorkspace {
     });
   }
 
-  /** Stores what the command changed in the project, and the ignored files that `patterns` name. */
-  async storeChanges(patterns: readonly string[], hold: BlobPin): Promise<Result<StoredOutputs>> {
-    const { store } = this.#context;
-    const { changed, deleted } = await changesIn(this.folder, this.#mirrored, this.#mirrorOptions);
+  /**
+   * Stores what the command changed in the project, and the ignored files that `patterns` name. In a list of tasks, a `complete` one
+   * fails if a pattern matches nothing.
+   */
+  async storeChanges(
+    patterns: readonly string[],
+    hold: BlobPin,
+    { isList, complete }: { readonly isList: boolean; readonly complete: boolean },
+  ): Promise<Result<StoredOutputs>> {
+    const { store, level } = this.#context;
+    const { changed, deleted, ignored } = await changesIn(this.folder, this.#mirrored, this.#mirrorOptions);
     const rescued = (await this.#unreturned?.list()) ?? [];
     const selected = new Map(
       [...changed, ...(await this.#changesInInstalled()), ...rescued].map((entry) => [entry.path, entry]),
     );
     const gone = deleted.filter((path) => !isInGitFolder(path));
+    const reportsDifference = level() >= upcomingLevel;
     const remarks = [
-      ...(gone.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(gone) })]),
+      ...(gone.length === 0 || reportsDifference
+        ? []
+        : [msg('results.deletedOnWorker', { names: formatNameList(gone) })]),
       ...(changed.some(({ path }) => /(^|\/)\.git\/(HEAD|refs\/)/.test(path)) ? [msg('results.gitChangesStay')] : []),
       ...rescued.flatMap(({ path }) => (path.includes('/') ? [] : msg('results.rescued', { folder: path }))),
     ];
-
     for (const pattern of patterns) {
       const named = await this.#select([pattern]);
       if (!named.ok) return named;
-      if (named.value.entries.length === 0) remarks.push(msg('results.outputNotMade', { pattern }));
-      for (const entry of named.value.entries) if (!this.#mirrored.has(entry.path)) selected.set(entry.path, entry);
+      const { entries } = named.value;
+      // What a wildcard matches may be the work of the job's other tasks.
+      const own = entries.filter(
+        (entry) => !isList || entries.length === 1 || this.#leftoverKind(entry) !== 'untouched',
+      );
+      if (entries.length === 0 && isList && complete)
+        return fail('not-found', msg('results.outputNotMade', { pattern }));
+      if (entries.length === 0) remarks.push(msg('results.outputNotMade', { pattern }));
+      for (const entry of own) if (!this.#mirrored.has(entry.path)) selected.set(entry.path, entry);
     }
     if (selected.size > outputFilesMax)
       return ok({ entries: [], remarks: [msg('files.tooManyCreatedFiles', { max: outputFilesMax })] });
@@ -229,7 +252,14 @@ export class TaskWorkspace {
     const marked = stored.map((entry) =>
       entry.type === 'file' ? { ...entry, leftover: this.#leftoverKind(selected.get(entry.path)) } : entry,
     );
-    return ok({ entries: marked, remarks });
+    if (!reportsDifference) return ok({ entries: marked, remarks });
+    const inGit = gone.length > 0 && changed.some(({ path }) => isInGitFolder(path)) ? ['.git'] : [];
+    const withheld = await changedIgnoredPaths(this.folder, ignored, {
+      ...{ statReader: store.statReader, since: this.#startedAt },
+      isReturned: (path) => selected.has(path),
+      depth: gone.length > 0 ? 'all' : isList && this.#work.key.index > 0 ? 'quick' : 'outputs',
+    });
+    return ok({ entries: [...marked, ...absentEntries(gone, [...withheld, ...inGit])], remarks });
   }
 
   #select(patterns: readonly string[]): ReturnType<typeof selectFiles> {

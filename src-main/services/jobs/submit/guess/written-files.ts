@@ -1,7 +1,7 @@
 /** What tasks need in order to write where the command would write locally. */
 import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
 import type { StagedFolder } from '../../../../../shared/domain/task.ts';
 import {
   expandPlaceholders,
@@ -43,7 +43,8 @@ interface Job extends Pick<CheckedSubmission, 'env' | 'namedFiles' | 'project'> 
 
 /** Throws a FailureError for an unreadable ignore file. */
 export async function findWrittenFiles(job: Job, options: InputOptions): Promise<WrittenFiles> {
-  const { argv, outputs, env, tasks, namedFiles = false, project } = job;
+  const { argv, outputs, env, tasks, namedFiles = false } = job;
+  const project = projectOf(job);
   const [appended, folders] = [new AppendTargets(options), new OutputFolders(options)];
   const inProject = (path: string): string =>
     project === undefined || /^([/~]|\w:)/.test(path) ? path : posix.join(project.workdir, path);

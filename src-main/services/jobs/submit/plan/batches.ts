@@ -19,7 +19,7 @@ export function inBatches(
     const [first, ...others] = isNumbered ? elements : elements.map((element) => ({ ...element, index }));
     if (first === undefined) return [];
     const files = new Map(elements.flatMap(filesOfItem).map((file) => [file.path, file]));
-    files.delete(first.file?.path ?? '');
+    files.delete(first.sentAs ?? first.file?.path ?? '');
     const folders = [...new Set(elements.flatMap((element) => element.folders ?? []))];
     return { ...first, folders, namedFiles: [...files.values()], more: others.map(valuesOfItem) };
   });

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { serviceNameSchema } from '../../../../../shared/contract/services.ts';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isPlainRelativePath } from '../../../files/manifests/portable-paths.ts';
@@ -22,7 +22,7 @@ export function withLongRunningOptions(submission: CheckedSubmission): CheckedSu
   const start =
     state === undefined
       ? []
-      : [join(submission.cwd, submission.project?.workdir ?? '', state)].filter((path) => existsSync(path));
+      : [join(submission.cwd, projectOf(submission)?.workdir ?? '', state)].filter((path) => existsSync(path));
   const checked = state === undefined ? submission : { ...submission, state, inputs: [...submission.inputs, ...start] };
   if (keepRunning !== true) {
     if (replicas !== undefined) throw usageError(msg('submit.replicasNeedKeepRunning'), msg('submit.useArray'));
@@ -30,6 +30,7 @@ export function withLongRunningOptions(submission: CheckedSubmission): CheckedSu
   }
   refuseTogether('--keep-running', {
     '--once': once === true,
+    '--apply': submission.apply === true,
     '--each-message': each.type === 'messages',
     '--output': submission.outputs.length > 0,
   });

@@ -1,5 +1,5 @@
 import { isAbsolute, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import type { EnvironmentDetails } from '../../../../../shared/domain/environment.ts';
 import { fail, FailureError, type Result } from '../../../../../shared/domain/failure.ts';
@@ -21,6 +21,7 @@ import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../../../..
 import { mayBeLongJob } from '../../../../core/tasks/long-jobs.ts';
 import type { SplitFile } from '../../../../formats/job-inputs.ts';
 import type { AppendedFiles } from '../../../../formats/job-records.ts';
+import type { AppendedTexts } from '../../../../formats/ledger.ts';
 import type { FileStatReader } from '../../../../ports/file-stats.ts';
 import { paddedIndex, placeholdersIn, type PlaceholderValues } from '../../../common/placeholders.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
@@ -50,6 +51,7 @@ import {
   type ResultFinder,
 } from '../select/input-files.ts';
 import { findWrittenFiles } from '../guess/written-files.ts';
+import { fromWorkdir, placerOfOutsiders } from '../select/project-files.ts';
 import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
 
@@ -77,6 +79,20 @@ export interface SubmissionPlan extends TaskPlan {
   readonly workspace?: WorkspaceDetails;
   /** The topmost paths of a project that its ignore rules leave out. */
   readonly unsent?: string[];
+  /** Present for a list of tasks in a project: the paths that `--input` names, and the files that `newOnly` does not compare. */
+  readonly projectList?: {
+    readonly named: ReadonlySet<string>;
+    readonly uncompared?: readonly string[];
+    readonly resultsStayed?: boolean;
+  };
+  /** The first of the folder's files that the tasks do not get. */
+  readonly unseen?: readonly string[] | undefined;
+  /** What earlier runs of the tasks have appended, by task. */
+  readonly superseded?: readonly (readonly [number, AppendedTexts])[];
+  readonly apply: boolean;
+  /** The folder that the inputs' paths are relative to, and the patterns of `--input`. */
+  readonly sources: Pick<CheckedSubmission, 'cwd' | 'inputs'>;
+  readonly workflowStartedAt: number | undefined;
   readonly appended?: AppendedFiles | undefined;
   /** The folders that all tasks write into. Those that no input brings along are sent empty. */
   readonly folders?: readonly StagedFolder[];
@@ -128,7 +144,10 @@ export async function planSubmission(
   const folder = resolve(cwd, submission.outputFolder ?? '.');
   const folderFailure = submission.outputs.length === 0 ? null : await checkResultsFolder(folder);
   if (folderFailure !== null) throw new FailureError(folderFailure);
-  const selecting = { statReader: statCache, cwd, exclude: submission.exclude, gitignore };
+  const withoutSecrets = projectOf(submission)?.isFiltered === true;
+  // A project has all its files, so none is guessed from the command.
+  const guessesFiles = submission.namedFiles === true && !withoutSecrets;
+  const selecting = { statReader: statCache, cwd, exclude: submission.exclude, gitignore, withoutSecrets };
   const shared = await selectInputs(submission.inputs, 'shared', selecting);
   const long = longListOf(submission.each);
   const { items: listed, remarks } =
@@ -149,13 +168,12 @@ export async function planSubmission(
   const taskCount = long?.count ?? elements.length;
   // The results of pieces are joined, so the old lines would be repeated.
   const written = await findWrittenFiles(
-    { ...submission, ...command, taskCount: submission.split ? 0 : taskCount },
+    { ...submission, ...command, namedFiles: guessesFiles, taskCount: submission.split ? 0 : taskCount },
     selecting,
   );
-  const named =
-    submission.namedFiles === true
-      ? await findNamedFiles({ ...command, entries: requested, written }, selecting)
-      : noNamedFiles;
+  const named = guessesFiles
+    ? await findNamedFiles({ ...command, entries: requested, written }, selecting)
+    : noNamedFiles;
   const items = elements.map((item, at) => {
     const [namedFiles = [], folders = []] = [named.perTask[at], written.perTask[at]?.folders];
     return { ...item, ...(namedFiles.length > 0 && { namedFiles }), ...(folders.length > 0 && { folders }) };
@@ -163,7 +181,7 @@ export async function planSubmission(
   const namedFiles = new Map([...named.shared, ...named.perTask.flat()].map((file) => [file.path, file]));
   const entries = [...requested, ...named.shared, ...input];
   const results = gathered.filter((entry) => entry.type === 'file');
-  const others = [...input, ...namedFiles.values(), ...listed.flatMap(({ file }) => file ?? [])];
+  const others = [...input, ...namedFiles.values(), ...listed.flatMap(filesOfItem)];
   const files = [...shared.entries.filter((entry) => entry.type === 'file'), ...others];
   // The shared files were already checked for conflicts when they were selected.
   if (others.length > 0) checkPathConflicts(files);
@@ -186,6 +204,9 @@ export async function planSubmission(
     ),
     folder,
     overwrite: submission.overwrite === true,
+    apply: submission.apply === true,
+    sources: { cwd, inputs: submission.inputs },
+    workflowStartedAt: submission.workflow?.startedAt,
     resultsTo: submission.resultsTo,
     shared: entries,
     namedPaths: new Set(namedFiles.keys()),
@@ -208,8 +229,8 @@ export async function planSubmission(
 }
 
 /** The input files of one task, with the task's own file first. */
-export const filesOfItem = ({ file, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
-  file === null ? namedFiles : [file, ...namedFiles];
+export const filesOfItem = ({ file, sentAs, namedFiles = [] }: PlannedItem): readonly SelectedFile[] =>
+  file === null ? namedFiles : [sentAs === undefined ? file : { ...file, path: sentAs }, ...namedFiles];
 
 export const valuesOfItem = ({ index, file, line, named, more }: PlannedItem): PlaceholderValues => ({
   ...(more && { more }),
@@ -288,12 +309,13 @@ export const rangeLength = ({
 }): number => Math.floor((to - from) / step) + 1;
 
 async function planItems(
-  { each, workflow, listSkipped }: CheckedSubmission,
+  submission: CheckedSubmission,
   selecting: InputOptions,
   template: CommandTemplate,
   table: ParsedTable | null,
   { findResults, placeholders = [] }: PlanSources,
 ): Promise<Pick<SubmissionPlan, 'items' | 'remarks'>> {
+  const { each, workflow, listSkipped } = submission;
   if (each.type === 'messages') refuse(fail('internal', msg('submit.messagesNotTaken')));
   // `forEachMachine` fills in the items later, since the machines are not known here.
   if (each.type === 'machines') return { items: [], remarks: [] };
@@ -304,12 +326,15 @@ async function planItems(
       : { entries: handedFiles(workflow.each), remarks: [] };
   const files = selected.entries.filter((entry) => entry.type === 'file');
   const { originals, remarks } = await selectOriginals(files, each.globs, findResults);
-  const items = originals.map((file, index) => ({
-    file,
-    line: null,
-    index,
-    named: template.named({ file: file.path }),
-  }));
+  const project = projectOf(submission);
+  const place =
+    project?.isFiltered === true && project.workdir !== '.' ? await placerOfOutsiders(selecting.cwd, project) : null;
+  const items = originals.map((original, index) => {
+    const sentAs = place?.(original).path;
+    const file =
+      project === undefined || sentAs === undefined ? original : { ...original, path: fromWorkdir(project, sentAs) };
+    return { file, sentAs, line: null, index, named: template.named({ file: file.path }) };
+  });
   const skipped =
     listSkipped === true && workflow?.each === undefined ? await skippedFilesRemarks(each.globs, files, selecting) : [];
   const mapped = await withFilePlaceholders(withUniqueNames(items), template.argv, placeholders);

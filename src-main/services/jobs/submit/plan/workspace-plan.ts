@@ -2,27 +2,30 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Job } from '../../../../core/tasks/job.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import type { Worker } from '../../../../core/tasks/worker-choosers.ts';
+import { stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
+import { refuseTogether } from '../../../common/refuse-together.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
-import { isSecretName } from '../../../files/inputs/secret-files.ts';
+import { isSecretName, looksSecret } from '../../../files/inputs/secret-files.ts';
 import { isInGitFolder, parentsOf } from '../../../files/workspaces/scan-tree.ts';
 import type { OutlookDependencies, PlacementOutlook } from '../../views/executable-probe.ts';
 import { findNamedFiles } from '../guess/files-named-in-command.ts';
 import { selectGitFolders } from '../select/git-folders.ts';
-import { selectInputs } from '../select/input-files.ts';
-import { selectProjectFiles } from '../select/project-files.ts';
+import { selectInputs, secretsLeftOut } from '../select/input-files.ts';
+import { selectProjectFiles, fromWorkdir, placerOfOutsiders } from '../select/project-files.ts';
 import { withLinkedFolders, withPortableLinks } from '../select/project-links.ts';
-import type { SubmissionPlan } from './submission-plan.ts';
+import { withFiles } from './planned-files.ts';
+import { type SubmissionPlan, filesOfItem } from './submission-plan.ts';
 
 /** The files in which package managers list dependencies. */
 const dependencyList =
@@ -41,12 +44,13 @@ export async function withWorkspace(
   plan: SubmissionPlan,
   submission: CheckedSubmission,
 ): Promise<SubmissionPlan> {
-  const { cwd, project, noOutput } = submission;
+  const { cwd, noOutput } = submission;
+  const project = projectOf(submission);
   const { setup } = plan.spec;
   if (project === undefined && setup === undefined) return plan;
-  const { entries, ignore, ignored, warnings } =
+  const { entries, ignore, ignored, leftOut, warnings } =
     project === undefined
-      ? { entries: [], ignore: { exclude: [], git: [] }, ignored: [], warnings: [] }
+      ? { entries: [], ignore: { exclude: [], git: [] }, ignored: [], leftOut: [], warnings: [] }
       : await selectProjectFiles(peer, submission);
   const { workdir, setupDir = workdir ?? '.' } = project ?? {};
   const needed =
@@ -56,8 +60,15 @@ export async function withWorkspace(
   // `--input .git` asks for the history, with that of submodules.
   const asked = plan.shared.flatMap(({ path }) => /^(.*\/)?\.git(?=$|\/objects\/)/.exec(path)?.[0] ?? []);
   const dotGits = ignored.filter((path) => isInGitFolder(path) && (asked.includes('.git') || asked.includes(path)));
-  const inputs = plan.shared.filter(({ path }) => !dotGits.some((dotGit) => `${path}/`.startsWith(`${dotGit}/`)));
-  const extra = [...needed, ...inputs, ...(await selectGitFolders(cwd, dotGits, peer.store))];
+  const isFiltered = project?.isFiltered === true;
+  const isList = isFiltered && (submission.each.type !== 'once' || plan.taskCount > 1);
+  if (isFiltered) refuseTogether('--project', { '--split': submission.split !== undefined });
+  const place = isFiltered && project.workdir !== '.' ? await placerOfOutsiders(cwd, project) : undefined;
+  const inputs = plan.shared
+    .filter(({ path }) => !dotGits.some((dotGit) => `${path}/`.startsWith(`${dotGit}/`)))
+    .map((entry) => (place === undefined || entry.path === stdinStagingPath ? entry : place(entry)));
+  const items = isList ? plan.items.flatMap(filesOfItem).filter((file) => !looksSecret(file)) : [];
+  const extra = [...items, ...needed, ...inputs, ...(await selectGitFolders(cwd, dotGits, peer.store))];
   const added = parentsOf(extra.map(({ path }) => `${path}/`));
   const all =
     extra.length === 0 ? entries : [...new Map([...entries, ...extra].map((entry) => [entry.path, entry])).values()];
@@ -75,14 +86,20 @@ export async function withWorkspace(
     .filter((entry) => entry.type === 'file' && entry.changedMs >= warnedAt && isSecretName(entry.path))
     .map(({ path }) => path);
   // The lines that are appended to an ignored file come back too.
-  const logs = (noOutput === true ? [] : (plan.appended?.kept ?? [])).filter((path) =>
+  const logs = (noOutput === true || isList ? [] : (plan.appended?.kept ?? [])).filter((path) =>
     ignored.some((top) => `${path}/`.startsWith(`${top}/`)),
   );
   return {
     ...plan,
     shared,
-    ...(project && { isPerTask: false, unsent: ignored.filter((path) => !added.has(path)).slice(0, unsentMax) }),
-    inputBytes: plan.inputBytes + bytesOf(shared) - bytesOf(plan.shared),
+    ...(project && {
+      isPerTask: false,
+      unsent: [...leftOut, ...ignored].filter((path) => !added.has(path)).slice(0, unsentMax),
+    }),
+    ...(isList && { projectList: { named: new Set([...needed, ...inputs].map(({ path }) => path)) } }),
+    inputBytes: isList
+      ? withFiles(plan, { shared }).inputBytes
+      : plan.inputBytes + bytesOf(shared) - bytesOf(plan.shared),
     workspace: {
       root: cwd,
       ignore: project ? await withLinkedFolders(cwd, ignore, inputs) : ignore,
@@ -101,6 +118,9 @@ export async function withWorkspace(
     remarks: [
       ...plan.remarks,
       ...warnings,
+      ...secretsLeftOut(
+        leftOut.flatMap((path) => (project === undefined || added.has(path) ? [] : fromWorkdir(project, path))),
+      ),
       ...remarks,
       ...(secrets.length > 0
         ? [msg('submit.sendingSecrets', { secrets: formatNameList(secrets), remedy: '.skeinignore' })]

@@ -135,7 +135,13 @@ export class JobRecorder {
       const job = this.#jobs.get(id);
       const record = job === undefined || signal.aborted ? null : await submissions.read(job.manifest);
       if (job === undefined || record === null) return;
-      const progressOf = (): string => [job.counts.succeeded, record.delivered.size, job.extraAttempts].join();
+      const progressOf = (): string =>
+        [
+          job.counts.succeeded,
+          record.delivered.size,
+          job.extraAttempts,
+          ...(record.settlement?.isUndone === true ? ['undone'] : []),
+        ].join();
       const progress = progressOf();
       if (progress !== (record.inLedger ?? '0,0,0')) {
         // A single command that left no files is of no interest later, unless `newOnly` asks for it while it is in the log.

@@ -67,7 +67,11 @@ export async function recordJob(peer: ResultsPeer, recorded: RecordedResults, si
 async function taskDescriber({ store, submissions }: ResultsPeer, recorded: RecordedResults, manifest: JobManifest) {
   const { job, run, record, spec } = recorded;
   const keyOf = elementKeys(spec);
-  const shared = sharedInputs(store, manifest);
+  const uncompared = new Set(record.uncompared);
+  const shared = sharedInputs(
+    store,
+    manifest.shared.filter(({ path }) => !uncompared.has(path)),
+  );
   const isDiscarded = !returnsFiles(spec) && (await submissions.readRequest(job.manifest))?.['noOutput'] === true;
   // Earlier releases did not note whether a job ran with `newOnly`. It is assumed for those with a list.
   const mayExpire = !(record.newOnly ?? (job.taskCount > 1 || manifest.items[0]?.file !== undefined));
@@ -80,12 +84,13 @@ async function taskDescriber({ store, submissions }: ResultsPeer, recorded: Reco
       (split !== undefined && (index !== split.first || !record.joined.has(decidingAttemptName(task))))
     )
       return null;
-    // A success that the user has had repeated no longer counts.
-    if (task.state !== 'succeeded')
+    // A success that the user has undone, or has had repeated, no longer counts.
+    if (task.state !== 'succeeded' || record.settlement?.isUndone === true)
       return task.attempts.some(({ state }) => state === 'succeeded')
         ? [keyOf(item), { run, index, mayExpire, results: 'unknown' }]
         : null;
     const inputs = split === undefined ? await submissions.parts.inputsOf(job.manifest, index, item) : [];
+    const appended = record.appendOffsets.textsOf(index);
     const made = new Set(typeof results === 'string' ? [] : results.map(({ path }) => path));
     const missing = literalOutputs(spec.outputs, item).filter((name) => !made.has(name));
     return [
@@ -96,12 +101,13 @@ async function taskDescriber({ store, submissions }: ResultsPeer, recorded: Reco
         ...(split && { source: { bytes: split.source.bytes, modifiedMs: split.source.modifiedMs } }),
         ...(inputs.length > 0 && { inputs }),
         ...(missing.length > 0 && { missing }),
+        ...(appended.length > 0 && { appended }),
       },
     ];
   };
 }
 
-function sharedInputs(store: ContentStore, { shared }: JobManifest): SharedInputs | undefined {
+function sharedInputs(store: ContentStore, shared: readonly StagedEntry[]): SharedInputs | undefined {
   if (shared.length === 0) return undefined;
   const read = async (): Promise<readonly StagedEntry[]> => {
     const hashed = await ownHashes(store, shared);

@@ -23,6 +23,7 @@ import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import { readOutputList } from '../../../files/manifests/manifest-codec.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
 import { statEach } from '../../../files/paths/existence.ts';
+import { withAppendMarks } from '../../../files/results/appended-results.ts';
 import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
 import type { ResultDelivery } from '../../../files/results/result-delivery.ts';
 import type { SubmissionHistory, SubmissionRecords } from '../../../files/results/submission-records.ts';
@@ -88,12 +89,8 @@ export class RecordedResults {
     const list = (await submissions.listOf(job.manifest, name)) ?? task.outputs?.manifest;
     const entries = list === undefined ? null : await readOutputList(store, list).catch(fallbackOnFailure(null));
     if (entries === null) return 'unknown';
-    return placedResults(
-      this,
-      task.index,
-      await delivery.ownFolder({ ...job, record }, { index: task.index, failed }),
-      entries,
-    );
+    const own = await delivery.ownFolder({ ...job, record }, { index: task.index, failed });
+    return withAppendMarks(placedResults(this, task.index, own, entries), record);
   }
 }
 

@@ -45,6 +45,15 @@ export class ResultIndex {
     return (this.#byPath.get(file.absolute)?.length ?? 0) > 0;
   }
 
+  /** Whether a job has made the file without having been sent one of that name. */
+  wasCreated(file: SelectedFile): boolean {
+    return this.#byPath.get(file.absolute)?.some(({ wasInput }) => !wasInput) === true;
+  }
+
+  wasAppended(file: SelectedFile): boolean {
+    return this.#byPath.get(file.absolute)?.some(({ isAppended }) => isAppended === true) === true;
+  }
+
   /** Whether a job that wrote to the file's path was also sent a file of that name. */
   wasInput(file: SelectedFile): boolean {
     return this.#byPath.get(file.absolute)?.some(({ wasInput }) => wasInput) === true;

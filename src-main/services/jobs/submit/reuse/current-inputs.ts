@@ -1,5 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
 import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -57,6 +57,7 @@ export async function withCurrentInputs(
   );
   const gatheredByPath = new Map(gathered.map((file) => [file.path, file]));
   const skipped = new Set<string>();
+  const isWholeFolder = projectOf(submission)?.isFiltered === true;
 
   /** A result may be state that the next run builds on, if the submission names it or a folder that contains it. */
   const isStateFile = (file: SelectedFile): boolean => {
@@ -72,6 +73,8 @@ export async function withCurrentInputs(
       if (!file.path.endsWith('.log')) overlay.requireInPlace(file);
       return [file];
     }
+    // A project is sent as it is, with the results of earlier runs.
+    if (isWholeFolder && !isElement) return [overlay.currentVersionOf(file)];
     const selectedBy = selectionOf(file, named);
     if (selectedBy === 'path' || plan.namedPaths.has(file.path)) overlay.requireWhole(file);
     const resolved = overlay.resolve(file, selectedBy);

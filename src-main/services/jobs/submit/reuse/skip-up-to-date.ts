@@ -9,7 +9,7 @@ import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isDeleted } from '../../../../core/tasks/job.ts';
-import type { Run } from '../../../../formats/ledger.ts';
+import type { Run, AppendedTexts } from '../../../../formats/ledger.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { elementKeys, type DoneTask, type ElementKey, type Work } from '../../../files/ledger/done-tasks.ts';
@@ -81,15 +81,22 @@ export async function skipUpToDateTasks(peer: UpToDateDependencies, plan: Submis
     await setImmediate();
   }
   const { reused } = check;
+  const superseded = positions.flatMap((position, at) => {
+    const texts = check.appendedBy.get(position);
+    return texts === undefined ? [] : [[at, texts] as const];
+  });
   const done = plan.taskCount - positions.length;
-  if (done === 0) return plan;
+  if (done === 0) return { ...plan, superseded };
   if (positions.length === 0) throw new AllUpToDateError(done, reused);
   const long = plan.long === undefined ? undefined : selectFromLongList(plan.long, positions);
   const items = positions.flatMap((at) => plan.items[at] ?? []);
   const names =
     plan.isPerTask === true && long === undefined ? taskFolderNames(plan.items.map(valuesOfItem)) : undefined;
   const taskFolders = names && positions.flatMap((at) => names[at] ?? []);
-  return withFiles({ ...plan, long, reused, taskFolders, remarks: [...plan.remarks, skippedRemark(done)] }, { items });
+  return withFiles(
+    { ...plan, long, reused, superseded, taskFolders, remarks: [...plan.remarks, skippedRemark(done)] },
+    { items },
+  );
 }
 
 const skippedRemark = (done: number): Text =>
@@ -97,6 +104,8 @@ const skippedRemark = (done: number): Text =>
 
 /** Compares the tasks of a plan with those in the ledger. */
 class UpToDateCheck {
+  /** The rows that the outdated tasks have appended before, by position. */
+  readonly appendedBy = new Map<number, AppendedTexts>();
   readonly #peer: ResultsPeer;
   readonly #plan: SubmissionPlan;
   readonly #work: Work;
@@ -141,6 +150,13 @@ class UpToDateCheck {
       if (mayExpire) lasting.push([element, { ...task, mayExpire: false }]);
     }
     await tasks.add(this.#work, lasting);
+    for (const [at, position] of positions.entries()) {
+      // A log is a record of runs, and keeps its lines.
+      const rows = known[at]
+        ?.find(({ run }) => run.folder === this.#work.folder)
+        ?.appended?.filter(({ path }) => !path.endsWith('.log'));
+      if (valid[at] === undefined && rows !== undefined && rows.length > 0) this.appendedBy.set(position, rows);
+    }
     return positions.filter((_, at) => valid[at] === undefined);
   }
 
@@ -161,15 +177,13 @@ class UpToDateCheck {
   }
 
   async #isUpToDate(
-    { run, index, shared, inputs = [], source, results }: DoneTask,
+    { run, index, shared, inputs = [], source, results, appended = [] }: DoneTask,
     planned: PlannedItem | undefined,
   ): Promise<boolean> {
     if (!this.#isSharedSame.has(shared?.hash))
       this.#isSharedSame.set(
         shared?.hash,
-        (shared?.read() ?? Promise.resolve([])).then(
-          (sent) => sent !== null && this.#isSame(this.#plan.shared, sent, run),
-        ),
+        (shared?.read() ?? Promise.resolve([])).then((sent) => sent !== null && this.#hasSameShared(sent, run)),
       );
     if ((await this.#isSharedSame.get(shared?.hash)) !== true) return false;
     if (source !== undefined) {
@@ -177,10 +191,30 @@ class UpToDateCheck {
     } else if (planned !== undefined && !(await this.#isSame(filesOfItem(planned), inputs, run))) return false;
     if (typeof results === 'string') return results !== 'unknown';
     // A log may have been rotated.
-    const own = filesOf(results).filter(({ path }) => appendRuleFor(this.#plan.appended, path) === null);
+    const own = filesOf(results).filter(
+      ({ path }) => appendRuleFor(this.#plan.appended, path) === null && !appended.some((text) => text.path === path),
+    );
     for (const entry of own.length > 0 ? own : filesOf(results))
       if (!(await this.#isStillThere({ run, task: index, entry }))) return false;
     return true;
+  }
+
+  /** In a project, other tasks' items do not count, nor do results that have appeared since. */
+  async #hasSameShared(sent: readonly StagedEntry[], run: Run): Promise<boolean> {
+    const { shared, projectList, items } = this.#plan;
+    if (projectList === undefined) return this.#isSame(shared, sent, run);
+    const skipped = new Set([
+      ...(projectList.uncompared ?? []),
+      ...items.flatMap(filesOfItem).flatMap(({ path }) => (projectList.named.has(path) ? [] : path)),
+    ]);
+    const known = new Set(sent.map(({ path }) => path));
+    const added = shared
+      .filter((entry) => entry.type === 'file')
+      .filter(({ path }) => !known.has(path) && !projectList.named.has(path));
+    const results = await ResultIndex.of(this.#peer, added, () => true);
+    for (const file of added) if (results.find(file) !== undefined) skipped.add(file.path);
+    const isCompared = ({ path }: { readonly path: string }): boolean => !skipped.has(path);
+    return this.#isSame(shared.filter(isCompared), sent.filter(isCompared), run);
   }
 
   /**
@@ -194,7 +228,11 @@ class UpToDateCheck {
       if (appendRuleFor(appended, path) === 'merged' && appended?.read.includes(path) === false) continue;
       const file = now ?? (await this.#fileAt(path));
       if (file?.type !== 'file') return false;
-      if (!(await ResultIndex.of(peer, [file], ({ command }) => command === this.#work.command)).has(file))
+      const own = await ResultIndex.of(peer, [file], ({ command }) => command === this.#work.command);
+      if (
+        !own.has(file) &&
+        !(own.wasAppended(file) && appendRuleFor(appended, path) !== 'merged' && appended?.read.includes(path) !== true)
+      )
         return false;
     }
     return true;

@@ -93,6 +93,13 @@ export class UpstreamOverlay {
     );
   }
 
+  /** The result of this run that belongs at the file's path and was saved beside it, or else the file itself. */
+  currentVersionOf(file: SelectedFile): SelectedFile {
+    const key = pathKey(file.absolute);
+    const made = this.#scattered.has(key) ? null : this.#byTarget.get(key)?.file;
+    return made ? { ...made, path: file.path } : file;
+  }
+
   /** Throws `precondition-failed` if no single file has all that upstream steps wrote to this one. */
   requireWhole({ absolute, path }: SelectedFile): void {
     if (!this.#scattered.has(pathKey(absolute))) return;

@@ -3,9 +3,9 @@ import { dirname, join } from 'node:path';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
-import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
+import { type SelectedEntry, type SelectedFile, toEntries } from '../../../files/inputs/folder-walk.ts';
 import { gitFoldersOf } from '../../../files/inputs/ignore-rules.ts';
-import { scanTree, toEntries } from '../../../files/workspaces/scan-tree.ts';
+import { scanTree } from '../../../files/workspaces/scan-tree.ts';
 
 /** What belongs to other work trees, or only points to them. */
 const foreign = /^(modules|worktrees|commondir|gitdir|locked)(\/|$)/;

@@ -66,7 +66,7 @@ export function inputWarnings(entries: readonly SelectedEntry[], request: Reques
 }
 
 /** Whether the user named the file, by its path or by a glob that itself asks for secrets, such as `*.pem`. */
-function isNamed({ path, absolute }: SelectedFile, { cwd, patterns, literal }: Request): boolean {
+export function isNamed({ path, absolute }: SelectedFile, { cwd, patterns, literal }: Request): boolean {
   if (literal.has(absolute) || literal.has(join(cwd, path))) return true;
   return patterns.some((pattern) => isSecretName(pattern) && matchesGlob(join(cwd, path), resolve(cwd, pattern)));
 }

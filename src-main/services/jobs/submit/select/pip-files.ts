@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, posix, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
 import { FailureError, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -42,15 +42,18 @@ export class PipFiles {
   constructor(store: ContentStore, submission: CheckedSubmission) {
     this.#store = store;
     this.#submission = submission;
-    this.#setupDir = submission.project?.setupDir ?? submission.project?.workdir ?? '.';
+    this.#setupDir = projectOf(submission)?.setupDir ?? projectOf(submission)?.workdir ?? '.';
   }
 
   /** Returns the set-up command, which needs no quoting in any shell; undefined if there is nothing to install. */
   async select(sources: PackageRequest['pip']): Promise<string | undefined> {
-    const { cwd, project } = this.#submission;
+    const { cwd } = this.#submission;
     for (const { file, text } of sources) {
       // Conda starts pip in the folder of the environment file.
-      const bases = [...(/\.ya?ml$/i.test(file) ? [] : [resolve(cwd, project?.workdir ?? '.')]), dirname(file)];
+      const bases = [
+        ...(/\.ya?ml$/i.test(file) ? [] : [resolve(cwd, projectOf(this.#submission)?.workdir ?? '.')]),
+        dirname(file),
+      ];
       await this.#read('requirements', file, text, bases);
     }
     if (this.#lists.requirements.length === 0) return undefined;

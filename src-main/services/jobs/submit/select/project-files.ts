@@ -1,44 +1,56 @@
 import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { dirname, join, resolve, extname, posix } from 'node:path';
+import { type CheckedSubmission, type Project, projectOf } from '../../../../../shared/contract/tasks.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import type { IgnorePatterns } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
+import { lossyName, toFsPath } from '../../../../os/fs-path.ts';
+import { inProject } from '../../../../os/project-paths.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import { asIgnorePattern } from '../../../files/inputs/exclusions.ts';
-import type { SelectedEntry } from '../../../files/inputs/folder-walk.ts';
+import { type SelectedEntry, toEntries } from '../../../files/inputs/folder-walk.ts';
 import { readGitRules } from '../../../files/inputs/git-rules.ts';
 import { patternsOutside } from '../../../files/inputs/ignore-rules.ts';
+import { containsPrivateKey, looksSecret } from '../../../files/inputs/secret-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
-import { scanTree, toEntries, tooManyFiles } from '../../../files/workspaces/scan-tree.ts';
+import { scanTree, tooManyFiles } from '../../../files/workspaces/scan-tree.ts';
 
 /** The repository that contains `cwd`, or else that folder. Throws `bad-input` if that would send a whole home folder. */
 export async function findProjectRoot(cwd: string): Promise<string> {
-  const home = await realFolder(homedir());
-  const holdsHome = (folder: string): boolean =>
-    folder === home || folder === dirname(folder) || pathWithin(folder, home) !== null;
-  if (holdsHome(await realFolder(cwd)))
-    throw usageError(msg('submit.notAProject', { folder: cwd }), msg('submit.changeToProject'));
-  for (let folder = cwd; !holdsHome(await realFolder(folder)); folder = dirname(folder))
+  if (await holdsHome(cwd)) throw usageError(msg('submit.notAProject', { folder: cwd }), msg('submit.changeToProject'));
+  for (let folder = cwd; !(await holdsHome(folder)); folder = dirname(folder))
     if (existsSync(join(folder, '.git'))) return folder;
   return cwd;
+}
+
+/** Whether a folder is the user's home, lies above it, or is the top of a disk. */
+export async function holdsHome(path: string): Promise<boolean> {
+  const [folder, home] = [await realFolder(path), await realFolder(homedir())];
+  return folder === home || folder === dirname(folder) || pathWithin(folder, home) !== null;
 }
 
 /** The files of a project as git sees them, and the ignore patterns that a worker will not find among them. */
 export async function selectProjectFiles(
   { store, runTool }: { readonly store: ContentStore; readonly runTool: RunTool },
-  { cwd, exclude = [] }: Pick<CheckedSubmission, 'cwd' | 'exclude'>,
+  submission: Pick<CheckedSubmission, 'cwd' | 'exclude' | 'project'>,
 ): Promise<{
   readonly entries: readonly SelectedEntry[];
   readonly ignore: IgnorePatterns;
   readonly ignored: readonly string[];
+  /** The files that look like secrets. */
+  readonly leftOut: readonly string[];
   readonly warnings: readonly Text[];
 }> {
+  const isFiltered = projectOf(submission)?.isFiltered === true;
+  const { cwd } = submission;
+  // Every task would return its own version of Python's bytecode.
+  const exclude = [...(isFiltered ? ['__pycache__/'] : []), ...(submission.exclude ?? [])];
   // Without a repository, the ignore files alone decide.
   const git = existsSync(join(cwd, '.git')) ? await readGitRules(runTool, [resolve(cwd)]) : undefined;
   const outer = {
@@ -51,5 +63,43 @@ export async function selectProjectFiles(
     .flatMap((path) => /^(.+)\/\.git$/.exec(path)?.[1] ?? [])
     .map((path) => ({ path, git: patternsOutside(join(cwd, path), git) }));
   const ignore = nested.length === 0 ? outer : { ...outer, nested };
-  return { entries: await toEntries(cwd, found), ignore, ignored: [...ignored.keys()], warnings: git?.warnings ?? [] };
+  const all = await toEntries(cwd, found);
+  const secrets = new Set<SelectedEntry>();
+  for (const entry of isFiltered ? all : [])
+    // Keys often have no extension, and reading all other files would take long.
+    if (
+      entry.type === 'file' &&
+      (looksSecret(entry) || (extname(entry.path) === '' && (await containsPrivateKey(entry))))
+    )
+      secrets.add(entry);
+  const [entries, leftOut] = [all.filter((entry) => !secrets.has(entry)), [...secrets].map(({ path }) => path)];
+  return { entries, ignore, ignored: [...ignored.keys()], leftOut, warnings: git?.warnings ?? [] };
+}
+
+/** Turns `project: true` into the object that it stands for. Throws like `findProjectRoot`. */
+export async function withProjectRoot(submission: CheckedSubmission): Promise<CheckedSubmission> {
+  const { project, cwd } = submission;
+  if (project !== true) return { ...submission, project: projectOf(submission) };
+  const root = await findProjectRoot(resolve(cwd));
+  const { paths, workdir } = inProject(submission, cwd, root);
+  return { ...submission, ...(paths as Partial<CheckedSubmission>), cwd: root, project: { workdir, isFiltered: true } };
+}
+
+/** Where a file from elsewhere, such as a result of an earlier step, lies in a project: in the command's folder. */
+export const inWorkdir = ({ workdir }: Project, path: string): string =>
+  path.startsWith(`${workdir}/`) ? path : posix.join(workdir, path);
+
+/** The path of a project's file as the command names it. */
+export const fromWorkdir = ({ workdir }: Project, path: string): string => posix.relative(`/${workdir}`, `/${path}`);
+
+/** Returns a function that moves the entries which were selected outside a project into the command's folder. */
+export async function placerOfOutsiders(
+  root: string,
+  project: Project,
+): Promise<<Entry extends SelectedEntry>(entry: Entry) => Entry> {
+  const names = new Set(await readdir(toFsPath(root)));
+  return (entry) =>
+    names.has(lossyName(entry.path.split('/', 1)[0] ?? ''))
+      ? entry
+      : { ...entry, path: inWorkdir(project, entry.path) };
 }

@@ -1,19 +1,23 @@
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
+import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { hasAlternatives } from '../../../../../shared/domain/job-requirements.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level32, level34, level35, level36 } from '../../../../core/levels/feature-levels.ts';
+import { level32, level34, level35, level36, upcomingLevel } from '../../../../core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import { checkFeatureLevel } from '../../../../core/node/level-gate.ts';
 import { levelViewOf } from '../../../common/feature-level-view.ts';
 import { resolveMember } from '../../../common/name-resolution.ts';
+import { refuseTogether } from '../../../common/refuse-together.ts';
 import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import { checkWebhook } from '../../hooks/job-hooks.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
 import { checkOlderWorkers } from '../check/old-worker-compatibility.ts';
 import { withSecretWarnings } from '../check/secret-warnings.ts';
+import { findUnseenFiles } from '../check/unseen-files.ts';
 import { expandResultsPlaceholder } from '../parse/results-placeholder.ts';
 import { inBatches } from '../plan/batches.ts';
 import { withCreatedFiles } from '../plan/created-files.ts';
@@ -22,6 +26,7 @@ import { expandOnAll, forEachMachine, realignMachines, type EachMachineDependenc
 import { planFirstTaskOnly } from '../plan/first-task-only.ts';
 import { withLongRunningOptions } from '../plan/long-running.ts';
 import { withPackages } from '../plan/package-plan.ts';
+import { filesOfPlan } from '../plan/planned-files.ts';
 import {
   plannerOf,
   withProgramPlan,
@@ -37,12 +42,14 @@ import { withCurrentInputs } from '../reuse/current-inputs.ts';
 import { withoutEarlierResults } from '../reuse/exclude-earlier-results.ts';
 import { gatheredFiles, withoutSharedLogs } from '../reuse/gather-results.ts';
 import { withJobDependencies } from '../reuse/job-dependencies.ts';
+import { withProjectList } from '../reuse/project-list.ts';
 import { skipUpToDateTasks, type UpToDateDependencies } from '../reuse/skip-up-to-date.ts';
 import { withStableNames } from '../reuse/stable-names.ts';
 import { findUpstreamSteps } from '../reuse/upstream-steps.ts';
 import type { ClaimedMessages } from '../select/claimed-messages.ts';
 import { findEarlierResults } from '../select/earlier-results.ts';
 import { handedFiles } from '../select/handed-files.ts';
+import { fromWorkdir, inWorkdir, withProjectRoot } from '../select/project-files.ts';
 
 export interface SubmissionPlanDependencies
   extends UpToDateDependencies, EachMachineDependencies, WorkspacePlanDependencies, ProgramPlanningDependencies {}
@@ -66,7 +73,7 @@ export async function planFor(
   const resolved = await resolveSubmission(peer, asked);
   const selected = await selectFiles(peer, resolved, messages);
   const settled = await settleInputs(peer, resolved, selected);
-  const expanded = await expandTasks(peer, resolved, settled, helperJobs);
+  const expanded = await withFolderChecked(peer, resolved, await expandTasks(peer, resolved, settled, helperJobs));
   const wanted = await leaveOutTasks(peer, resolved, expanded);
   const plan = await finishPlan(peer, resolved, wanted);
   checkFeatureLevels(peer, resolved, plan);
@@ -74,15 +81,20 @@ export async function planFor(
 }
 
 async function resolveSubmission(peer: SubmissionPlanDependencies, asked: CheckedSubmission): Promise<Resolved> {
-  const local = await peer.jobUploads.resolveSubmission(withImpliedOptions(withLongRunningOptions(asked)));
+  const local = await peer.jobUploads.resolveSubmission(
+    withImpliedOptions(withLongRunningOptions(await withProjectRoot(asked))),
+  );
+  const project = projectOf(local)?.isFiltered === true ? projectOf(local) : undefined;
   checkSplit(local);
   checkWebhook(local);
   const upstream = await findUpstreamSteps(peer, local);
-  const gathered = [...(await gatheredFiles(peer, upstream)), ...handedFiles(local.workflow?.gathered)];
-  const argv =
-    gathered.length === 0
-      ? local.argv
-      : expandResultsPlaceholder(local, await withoutSharedLogs(peer, upstream, gathered));
+  const gathered = [...(await gatheredFiles(peer, upstream)), ...handedFiles(local.workflow?.gathered)].map((file) =>
+    project ? { ...file, path: inWorkdir(project, file.path) } : file,
+  );
+  const results = (await withoutSharedLogs(peer, upstream, gathered)).map((file) =>
+    project ? { ...file, path: fromWorkdir(project, file.path) } : file,
+  );
+  const argv = gathered.length === 0 ? local.argv : expandResultsPlaceholder(local, results);
   const submission = withDefaultPolicy(peer, expandOnAll(peer, { ...local, argv }));
   const packages = await readPackageRequest(submission.with ?? [], asked.cwd);
   if (packages !== null || submission.download === true)
@@ -121,7 +133,8 @@ async function settleInputs(
   plan: SubmissionPlan,
 ): Promise<SubmissionPlan> {
   const { submission } = resolved;
-  const originals = await withoutEarlierResults(peer, await withCurrentInputs(peer, submission, plan, resolved));
+  const current = await withoutEarlierResults(peer, await withCurrentInputs(peer, submission, plan, resolved));
+  const originals = await withProjectList(peer, current, resolved.upstream);
   return (submission.batch ?? 1) > 1 ? originals : withStableNames(peer, originals);
 }
 
@@ -133,6 +146,23 @@ async function expandTasks(
   helperJobs: HelperJobs | undefined,
 ): Promise<SubmissionPlan> {
   return forEachMachine(peer, submission, await withProgramPlan(peer, plan, submission, helperJobs));
+}
+
+/** Names the folder that a project sends, or finds the files that any other job leaves behind. */
+async function withFolderChecked(
+  { jobUploads }: SubmissionPlanDependencies,
+  { submission }: Resolved,
+  plan: SubmissionPlan,
+): Promise<SubmissionPlan> {
+  if (projectOf(submission)?.isFiltered !== true)
+    return jobUploads.contains(submission.cwd) ? plan : { ...plan, unseen: await findUnseenFiles(plan, submission) };
+  const count = new Set(filesOfPlan(plan).map(({ path }) => path)).size;
+  const sending = msg('submit.sendingFolder', {
+    folder: readableName(submission.cwd),
+    count,
+    size: byteAmount(plan.inputBytes),
+  });
+  return { ...plan, remarks: [sending, ...plan.remarks] };
 }
 
 /** Needs all tasks with all their files, to tell which are up to date and to lay out the results as for the whole job. */
@@ -158,6 +188,7 @@ const finishPlan = (
 
 function checkFeatureLevels(peer: SubmissionPlanDependencies, { submission }: Resolved, plan: SubmissionPlan): void {
   if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', level34);
+  if (plan.apply) requireLevel(peer, '--apply', upcomingLevel);
   if (plan.long !== undefined) requireLevel(peer, msg('feature.longJob', { max: tasksPerJobMax }), level32);
   if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, msg('feature.alternatives'), level32);
   if (plan.items.some((item) => item.named !== undefined))
@@ -187,13 +218,15 @@ function withPlacementHints(
   return withRaceIfPossible(level < level36 ? plan : { ...plan, spec: { ...plan.spec, ...hints } }, level);
 }
 
-/** The file of `--stdout` is the last output, and `each-result` runs over files. */
+/** The file of `--stdout` is the last output, `--apply` needs the files back, and `each-result` runs over files. */
 function withImpliedOptions(submission: CheckedSubmission): CheckedSubmission {
-  const { stdoutTo, outputs, eachResult, workflow, each } = submission;
+  const { stdoutTo, outputs, eachResult, workflow, each, apply, noOutput } = submission;
+  if (apply === true) refuseTogether('--apply', { '--no-output': noOutput === true });
   if (eachResult !== undefined && workflow?.each === undefined)
     throw usageError(msg('submit.eachResultNeedsSteps'), msg('jobFile.seeSubmitHelp'));
   return {
     ...submission,
+    ...(apply === true && { createdFiles: true }),
     outputs: stdoutTo === undefined ? outputs : [...outputs, stdoutTo],
     each: eachResult === undefined ? each : { type: 'files', globs: ['*'] },
   };

@@ -4,9 +4,9 @@ import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { level35 } from '../../../../core/levels/feature-levels.ts';
 import { checkFeatureLevel, type LevelView } from '../../../../core/node/level-gate.ts';
+import { stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import type { BlobPin, ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
-import { stdinStagingPath } from '../../inputs/task-stdin.ts';
 import type { InputReader } from './input-reader.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
@@ -46,7 +46,11 @@ export async function chooseInputStorage(
   };
   if (plan.inputBytes < uncheckedBytes && !noCopy) return copyFirst;
   const shared = await bytesOf(filesOfPlan({ ...plan, items: [] }), false);
-  const own = await bytesOf(filesOfPlan({ ...plan, shared: [] }), split !== undefined && split !== 'auto');
+  const inProject = new Set(plan.projectList === undefined ? [] : plan.shared.map(({ path }) => path));
+  const own = await bytesOf(
+    filesOfPlan({ ...plan, shared: [] }).filter(({ path }) => !inProject.has(path)),
+    split !== undefined && split !== 'auto',
+  );
   // A workspace is updated from the store.
   const canBeInPlace =
     unsupported === null && (!hasWorkspace || (plan.spec.workdir === undefined && (noCopy || own > shared)));

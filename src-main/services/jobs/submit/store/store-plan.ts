@@ -11,11 +11,13 @@ import type {
 } from '../../../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
-import { stagedFile } from '../../../../formats/staged-entries.ts';
+import type { SubmissionRecord } from '../../../../formats/job-records.ts';
+import { stagedFile, stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import { packedFileBytesMax, type ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { checkSources, referenceEntries } from '../../../files/inputs/source-files.ts';
 import { pathKey } from '../../../files/ledger/runs.ts';
+import { sharedByPath } from '../../../files/manifests/long-list.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
 import {
   storeEntries,
@@ -26,7 +28,7 @@ import { realFolder } from '../../../files/paths/real-path.ts';
 import { supportsTrees } from '../../../files/transfer/blob-protocol.ts';
 import { parentsOf } from '../../../files/workspaces/scan-tree.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
-import { stdinStagingPath } from '../../inputs/task-stdin.ts';
+import { filesOfPlan } from '../plan/planned-files.ts';
 import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { outputsOfOthers } from '../reuse/current-inputs.ts';
 import { copyFirst, type InputStorage } from './input-storage.ts';
@@ -80,7 +82,11 @@ export async function storePlan(
     ...lacking(plan.folders),
   ];
 
-  const all = plan.items.flatMap(filesOfItem).filter(({ stored, awaited }) => (stored ?? awaited) === undefined);
+  // An item of a project is among the shared files too, and is read once.
+  const inProject = plan.projectList === undefined ? new Map<string, StagedEntry>() : sharedByPath({ shared });
+  const all = plan.items
+    .flatMap(filesOfItem)
+    .filter(({ path, stored, awaited }) => (stored ?? awaited) === undefined && !inProject.has(path));
   const own = (await settled([...new Map(all.map((file) => [file.path, file])).values()])).filter(
     (entry) => entry.type === 'file',
   );
@@ -102,7 +108,9 @@ export async function storePlan(
   const sentFiles = (item: PlannedItem): readonly SelectedFile[] =>
     filesOfItem(item.input ? { ...item, file: null } : item);
   const inputsOf = (item: PlannedItem): readonly StagedEntry[] =>
-    sentFiles(item).flatMap((file) => (file.awaited ? [] : (asStored(file) ?? ofTasks.get(file.path) ?? [])));
+    sentFiles(item).flatMap((file) =>
+      file.awaited ? [] : (asStored(file) ?? ofTasks.get(file.path) ?? inProject.get(file.path) ?? []),
+    );
   const sourceOf = (file: SelectedFile): SourceFile[] => {
     const unread = file.piece === undefined ? later.get(file.path) : file;
     if (unread === undefined || file.stored !== undefined) return [];
@@ -122,6 +130,8 @@ export async function storePlan(
       : { shared: withVersions(shared, plan.shared), workspace: plan.workspace }),
     ...(plan.stdin === undefined ? {} : { stdin: plan.stdin }),
     isFollowed: plan.isFollowed,
+    ...(plan.apply && { returnsEdits: true }),
+    ...(plan.projectList && { isProjectList: true }),
     ...(plan.environment && { environment: plan.environment }),
     ...(hasUncopied && storage.own !== 'copy-meanwhile' && { inPlace: true }),
     ...(plan.long === undefined ? {} : { long: plan.long }),
@@ -198,4 +208,16 @@ function lackingFolders(
       present ??= parentsOf(shared.map((entry) => `${entry.path}/`));
       return supportsTrees(level) && !present.has(path) && !links.some((link) => path.startsWith(`${link.path}/`));
     });
+}
+
+/** Where the inputs were read. An empty path stands for one that is no file of the user's. */
+export async function sourcesOfInputs(plan: SubmissionPlan): Promise<SubmissionRecord['sentFrom']> {
+  const { cwd } = plan.sources;
+  const folder = await realFolder(cwd);
+  const except = new Map<string, string>();
+  for (const { path, absolute, changedMs } of filesOfPlan(plan))
+    // Results that lie on workers have no time of change.
+    if (path === stdinStagingPath || changedMs === 0) except.set(path, '');
+    else if (absolute !== join(folder, path) && join(absolute) !== join(cwd, path)) except.set(path, absolute);
+  return { folder, except: [...except] };
 }

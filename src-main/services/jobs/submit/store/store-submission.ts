@@ -13,7 +13,7 @@ import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { needsFolderPerTask } from '../plan/task-values.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
 import { jobSourceOf } from './job-source.ts';
-import { holdsInputs, storePlan } from './store-plan.ts';
+import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] & ResultsPeer & { readonly jobUploads: JobUploads };
 
@@ -46,7 +46,14 @@ export async function storeSubmission(
       overwrite,
       appended: plan.appended,
       heldInputs: holdsInputs(plan),
-      linkedInputs: await linkedInputs(asked.cwd, asked.inputs ?? [], plan.shared),
+      linkedInputs: await linkedInputs(plan.sources.cwd, plan.sources.inputs, plan.shared),
+      sentFrom: await sourcesOfInputs(plan),
+      apply: plan.apply,
+      resultsStayed: plan.projectList?.resultsStayed,
+      uncompared: plan.projectList?.uncompared?.slice(),
+      superseded: plan.superseded?.length ? plan.superseded.map(([task, texts]) => [task, texts]) : undefined,
+      unseen: plan.unseen?.slice(),
+      workflowStartedAt: plan.workflowStartedAt,
       submittedAt: Date.now(),
       newOnly,
       isSingle: asked.each.type === 'once' && plan.taskCount === 1,
@@ -58,7 +65,7 @@ export async function storeSubmission(
       expectSmaller: asked.expectSmaller,
       existing,
       mount,
-      ...(asked.project && { isProject: true }),
+      ...(plan.spec.workdir !== undefined && plan.projectList === undefined && { isProject: true }),
       listsResults: isLongJob(plan),
       listsFew: plan.taskCount >= manyTasks && level >= level32,
     }),

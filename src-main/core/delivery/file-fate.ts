@@ -1,0 +1,197 @@
+/**
+ * Decides what happens to one file on the submitter, from what its task was given, what it returned and what is there now. Every
+ * form of job uses these rules, and `docs/reference/file-fates.md` is generated from them.
+ */
+
+export interface FileFacts {
+  /** What the task did. `cached` is an ignored file that an earlier command left on the worker, and `extended` one that has grown. */
+  readonly returned: 'created' | 'edited' | 'unchanged' | 'deleted' | 'cached' | 'extended';
+  /** What is at the path now: the version that the task was `given`, the one that it `returned`, or something else. */
+  readonly here: 'nothing' | 'given' | 'returned' | 'other' | 'folder';
+  /** Which task wrote what is there, if it is an unedited result. A `sibling` is another task of the same job. */
+  readonly producer?: 'this-task' | 'sibling' | 'earlier-run' | 'later-run' | 'other-job' | undefined;
+  /** What is there was written or touched after the job was submitted. */
+  readonly isRecent?: boolean;
+  /** The task was given the file from this very path. */
+  readonly isFromHere?: boolean;
+
+  /** The job has `--apply`, or `skein apply` is run. */
+  readonly applies?: boolean;
+  readonly overwrites?: boolean;
+  /** The job is expected to edit its inputs: it runs in a project, or `--output` or `--state` names them. */
+  readonly editsInputs?: boolean;
+  /** No output pattern limits what the task returns. */
+  readonly isUnnamed?: boolean;
+  /** In a project: `--output` names the file, or it is an earlier result that was too large to send. */
+  readonly isExpected?: boolean;
+
+  /** The task only added lines, which can be added here too. */
+  readonly isAppend?: boolean;
+  /** The task appended to a file of the user's that it was not given. */
+  readonly lacksOldLines?: boolean;
+  /** The file is a log that the command does not name, so its program may have appended to it. */
+  readonly mayBeHistory?: boolean;
+  readonly isHomeSetting?: boolean;
+  /** Another result of this task has a name that this system cannot tell from it. */
+  readonly isNameTaken?: boolean;
+
+  readonly hasTaskFailed?: boolean;
+  /** Other tasks were given the file too, and not all of them have succeeded. */
+  readonly isStillNeeded?: boolean;
+  /** A file that the task created or changed is not here under its own name. */
+  readonly lacksResults?: boolean;
+  /** The task returned the file under a name that differs only in letter case, which this disk ignores. */
+  readonly isRespelled?: boolean;
+  readonly isFolderInUse?: boolean;
+}
+
+/** Why a result is saved beside the file that has its name. */
+export type BesideReason = 'setting' | 'input-gone' | 'old-lines' | 'sibling' | 'existing';
+/** Why a file stays although its task deleted it. */
+export type KeepReason = 'task-failed' | 'not-from-here' | 'changed' | 'results-missing' | 'still-needed' | 'not-empty';
+
+export type Fate =
+  | { readonly action: 'none' | 'write' | 'append' | 'replace' | 'set-aside' | 'delete' | 'rename' | 'discard' }
+  | { readonly action: 'beside'; readonly reason: BesideReason }
+  | { readonly action: 'keep'; readonly reason: KeepReason };
+
+interface Rule {
+  /** The condition in the words of the manual. */
+  readonly when: string;
+  readonly holds: (facts: FileFacts) => boolean | undefined;
+  readonly fate: Fate;
+}
+
+const act = (action: Exclude<Fate, { reason: unknown }>['action']): Fate => ({ action });
+const beside = (reason: BesideReason): Fate => ({ action: 'beside', reason });
+const keep = (reason: KeepReason): Fate => ({ action: 'keep', reason });
+
+/** For a file or link that the task returned. The first rule that holds decides. */
+export const resultRules: readonly Rule[] = [
+  {
+    when: 'it is a hidden file or folder in your home folder, and `--output` does not name it',
+    holds: (f) => f.isHomeSetting,
+    fate: beside('setting'),
+  },
+  {
+    when: 'you have deleted the input, and the task did not change it',
+    holds: (f) => f.here === 'nothing' && f.isFromHere && !f.overwrites && f.returned === 'unchanged',
+    fate: act('none'),
+  },
+  {
+    when: 'you have deleted the input, and the job has no `--overwrite`',
+    holds: (f) => f.here === 'nothing' && f.isFromHere && !f.overwrites,
+    fate: beside('input-gone'),
+  },
+  {
+    when: 'the task [only added lines](inputs-and-results.md#appended-lines)',
+    holds: (f) => f.isAppend && !f.isNameTaken && f.here !== 'folder',
+    fate: act('append'),
+  },
+  {
+    when: 'the task appended to a file that it was not given',
+    holds: (f) => f.lacksOldLines,
+    fate: beside('old-lines'),
+  },
+  {
+    when: 'the name is free, or the file already has this content',
+    holds: (f) => f.here === 'nothing' || f.here === 'returned',
+    fate: act('write'),
+  },
+  {
+    when: 'another result of the task has the same name on this system',
+    holds: (f) => f.isNameTaken,
+    fate: beside('existing'),
+  },
+  {
+    when: 'the task left its input as it was, and yours has changed since',
+    holds: (f) => f.returned === 'unchanged' && f.isRecent && (f.isUnnamed || !f.overwrites),
+    fate: act('none'),
+  },
+  {
+    when: 'another task of the job has written the file, and the job has `--apply` or no `--output`',
+    holds: (f) => f.producer === 'sibling' && (f.applies || f.isUnnamed),
+    fate: beside('sibling'),
+  },
+  {
+    when: 'your file is the version that the task was given, and the job is a project, or has `--apply`, `--overwrite` or an `--output` or `--state` that names it',
+    holds: (f) => f.here === 'given' && (f.applies || f.overwrites || f.editsInputs),
+    fate: act('replace'),
+  },
+  {
+    when: 'a later run of the same job has written the file',
+    holds: (f) => f.producer === 'later-run',
+    fate: beside('existing'),
+  },
+  {
+    when: 'the file has changed since the job was submitted, not by an earlier run, and the job has no `--output`',
+    holds: (f) => f.isRecent && f.isUnnamed && f.producer !== 'earlier-run',
+    fate: beside('existing'),
+  },
+  {
+    when: 'an ignored file of yours is in the way, and the run did not write the worker’s version',
+    holds: (f) => f.returned === 'cached' && f.producer === undefined,
+    fate: act('discard'),
+  },
+  {
+    when: 'an ignored file of yours is in the way, and the run only extended the worker’s version',
+    holds: (f) => f.returned === 'extended' && f.producer === undefined,
+    fate: beside('existing'),
+  },
+  {
+    when: 'a folder or a `.log` file of yours, which the command does not name, is in the way',
+    holds: (f) => f.here === 'folder' || (f.mayBeHistory && f.producer === undefined),
+    fate: beside('existing'),
+  },
+  {
+    when: 'the job has `--overwrite`, or is a project whose `--output` names a file that was not sent',
+    holds: (f) => f.overwrites || f.isExpected,
+    fate: act('replace'),
+  },
+  {
+    when: 'an earlier attempt of the task has written the file',
+    holds: (f) => f.producer === 'this-task',
+    fate: act('replace'),
+  },
+  {
+    when: 'the file is an earlier result that nobody has edited',
+    holds: (f) => f.producer !== undefined,
+    fate: act('set-aside'),
+  },
+  { when: 'the task left its input as it was', holds: (f) => f.returned === 'unchanged', fate: act('none') },
+  { when: 'any other file is in the way', holds: () => true, fate: beside('existing') },
+];
+
+/** For an input that the task deleted or renamed. Without `--apply`, they say what `skein apply` would do. */
+export const deletionRules: readonly Rule[] = [
+  { when: 'the task failed', holds: (f) => f.hasTaskFailed, fate: keep('task-failed') },
+  {
+    when: 'the file was not sent from this path, lies behind a link, or the job has `--into` or `--split`',
+    holds: (f) => !f.isFromHere,
+    fate: keep('not-from-here'),
+  },
+  { when: 'the file is gone here too', holds: (f) => f.here === 'nothing', fate: act('none') },
+  { when: 'only the letter case of its name has changed', holds: (f) => f.isRespelled, fate: act('rename') },
+  {
+    when: 'your file is no longer the version that the task was given',
+    holds: (f) => f.here !== 'given',
+    fate: keep('changed'),
+  },
+  {
+    when: 'a file that the task created or changed, ignored ones included, is not here under its own name',
+    holds: (f) => f.lacksResults,
+    fate: keep('results-missing'),
+  },
+  {
+    when: 'other tasks were given the file too, and the job has not succeeded',
+    holds: (f) => f.isStillNeeded,
+    fate: keep('still-needed'),
+  },
+  { when: 'it is a folder that is not empty here', holds: (f) => f.isFolderInUse, fate: keep('not-empty') },
+  { when: 'otherwise', holds: () => true, fate: act('delete') },
+];
+
+export function fateOf(facts: FileFacts): Fate {
+  const rules = facts.returned === 'deleted' ? deletionRules : resultRules;
+  return rules.find(({ holds }) => holds(facts) === true)?.fate ?? beside('existing');
+}

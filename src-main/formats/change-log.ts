@@ -1,0 +1,134 @@
+/** What a job has changed in its results folder, or would change. `skein undo` and `skein apply` work from these lines. */
+import * as z from 'zod/mini';
+import { count, hashField, validElements } from './fields.ts';
+
+const fileVersionSchema = z.object({
+  type: z.literal('file'),
+  /** As if the file were a blob of its own. A copy of it has this name. */
+  hash: hashField,
+  bytes: count,
+  mode: count,
+  modifiedMs: z.nullable(z.number()),
+});
+export type FileVersion = z.infer<typeof fileVersionSchema>;
+
+const versionSchema = z.discriminatedUnion('type', [
+  fileVersionSchema,
+  z.object({ type: z.literal('link'), target: z.string() }),
+  z.object({ type: z.literal('folder'), mode: count }),
+]);
+/** The content of a path at one time. Null stands for nothing. */
+export type Version = z.infer<typeof versionSchema>;
+
+const orNothing = z.nullable(versionSchema);
+const ofTask = { task: count, path: z.string() };
+
+/** Text that one task has added to a file. `head` is the digest of its first line, by which it can be found again. */
+export const addedTextSchema = z.object({ bytes: count, digest: z.string(), head: z.string() });
+export type AddedText = z.infer<typeof addedTextSchema>;
+
+/** Paths are relative to the folder. A line is written before the change that it describes, which may then not have happened. */
+export const changeLineSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('folder'), path: z.string() }),
+  /** What a task's results were made from; without `task`, what those of every task were. */
+  z.object({ kind: z.literal('sources'), task: z.optional(count), paths: z.array(z.string()) }),
+  z.object({
+    kind: z.literal('placed'),
+    ...ofTask,
+    before: orNothing,
+    after: orNothing,
+    /** `unseen`: the task was not given `before`. `rerun` and `no-room`: there is no copy of it. `applied` and `redone`: by `skein apply`. */
+    note: z.optional(z.enum(['unseen', 'rerun', 'no-room', 'applied', 'redone'])),
+    /** `before` has moved to this path. */
+    movedTo: z.optional(z.string()),
+    /** `before` is what the job's own appends have made of the file. */
+    continues: z.optional(z.boolean()),
+  }),
+  /** Only the job's first line for a path has `before`. */
+  z.object({
+    kind: z.literal('appended'),
+    ...ofTask,
+    offset: count,
+    text: addedTextSchema,
+    before: z.optional(orNothing),
+  }),
+  /** An edit of an input that was saved `beside` it. */
+  z.object({
+    kind: z.literal('edited'),
+    ...ofTask,
+    given: versionSchema,
+    after: versionSchema,
+    beside: z.string(),
+    isAppend: z.boolean(),
+  }),
+  /** The inputs that a task deleted, and the `results` that must be there before they go. */
+  z.object({
+    kind: z.literal('deleted'),
+    task: count,
+    files: z.array(
+      z.object({ path: z.string(), given: versionSchema, isFromHere: z.boolean(), isShared: z.boolean() }),
+    ),
+    /** A result without a version was appended. */
+    results: z.array(z.object({ path: z.string(), version: z.optional(versionSchema) })),
+    withheld: z.array(z.string()),
+    hasFailed: z.boolean(),
+  }),
+  /** The task wrote a file that another had written. It is no conflict if both created the same content. */
+  z.object({ kind: z.literal('collided'), ...ofTask, attempt: z.string(), isConflict: z.boolean() }),
+  z.object({ kind: z.literal('withheld'), paths: z.array(z.string()), isIgnored: z.boolean() }),
+  z.object({ kind: z.literal('respelled'), path: z.string(), to: z.string() }),
+  z.object({ kind: z.literal('undone'), path: z.string(), from: orNothing }),
+  /** For a job that has left the job log. */
+  z.object({ kind: z.literal('succeeded') }),
+  z.object({ kind: z.literal('expired') }),
+]);
+export type ChangeLine = z.infer<typeof changeLineSchema>;
+export type LineOf<Kind extends ChangeLine['kind']> = Extract<ChangeLine, { kind: Kind }>;
+
+/** Why `apply` or `undo` leaves a path as it is. */
+export const leftReasons = [
+  'changed',
+  'conflict',
+  'task-failed',
+  'not-from-here',
+  'results-missing',
+  'still-needed',
+  'not-empty',
+  'source-gone',
+  'no-room',
+  'not-kept',
+  'expired',
+  'unwritable',
+] as const;
+export type LeftReason = (typeof leftReasons)[number];
+
+/** One line of a job's summary, about the first of `count` files. */
+export const changeNoticeSchema = z.object({
+  kind: z.enum([
+    'to-edit',
+    'to-delete',
+    'deleted',
+    'not-deleted',
+    'not-edited',
+    'unseen',
+    'conflict',
+    'same',
+    'ignored',
+    'unnamed',
+    'superseded',
+  ]),
+  names: z.array(z.string()),
+  count,
+  reason: z.optional(z.enum(leftReasons)),
+  /** The files that the reason is about. */
+  causes: z.optional(z.array(z.string())),
+});
+export type ChangeNotice = z.infer<typeof changeNoticeSchema>;
+
+/** How a job's changes stood when it had made this `progress`. */
+export const settlementSchema = z.object({
+  progress: z.string(),
+  notices: validElements(changeNoticeSchema),
+  isUndone: z.optional(z.boolean()),
+});
+export type Settlement = z.infer<typeof settlementSchema>;

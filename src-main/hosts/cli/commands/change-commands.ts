@@ -1,0 +1,92 @@
+import type { Command } from 'commander';
+import type { ChangeReportView } from '../../../../shared/contract/results.ts';
+import { usage, type CliContext } from '../cli-context.ts';
+import type { ActionFactory } from '../command-action.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { isYes, promptUser, requireTerminal } from '../prompt.ts';
+
+type Action = 'apply' | 'undo';
+
+interface ChangeFlags {
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+}
+
+/** A terminal gets this many lines of a list; `--json` has more. */
+const linesMax = 40;
+
+const verbs = {
+  apply: { create: 'create', replace: 'change', delete: 'delete', rename: 'rename' },
+  undo: { create: 'restore', replace: 'restore', delete: 'remove', rename: 'rename' },
+} as const;
+
+export function addChangeCommands(program: Command, run: ActionFactory): void {
+  program
+    .command('apply')
+    .argument('<job>', 'job id, or “last”')
+    .summary('carry out a job’s edits and deletions here')
+    .description(
+      'carry out the edits, renames and deletions of a finished job here, or take back skein undo (exit code 1 if a file had to stay as it is)',
+    )
+    .option('--dry-run', 'list what would be done')
+    .option('-y, --yes', 'accepted for symmetry with undo; apply does not ask')
+    .action(
+      run((context, flags: ChangeFlags, selector: string) =>
+        change(context, 'apply', selector, { ...flags, yes: true }),
+      ),
+    );
+  program
+    .command('undo')
+    .argument('<job>', 'job id, or “last”')
+    .summary('put a job’s folder back as it was')
+    .description(
+      'put back what a job replaced or deleted, and remove what it created, within seven days (exit code 1 if a file had to stay as it is)',
+    )
+    .option('--dry-run', 'list what would be done')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .action(run((context, flags: ChangeFlags, selector: string) => change(context, 'undo', selector, flags)));
+}
+
+async function change(
+  context: CliContext,
+  action: Action,
+  asked: string,
+  { yes = false, dryRun = false }: ChangeFlags,
+): Promise<number> {
+  const { client } = await context.node();
+  const asks = !yes && !dryRun;
+  const preview = asks ? await client.results[action]({ selector: asked, dryRun: true }) : null;
+  if (preview !== null && preview.fileCount > 0) {
+    print(context, action, preview, context.note);
+    requireTerminal(context, `To go ahead: skein undo ${preview.job} --yes`);
+    if (!isYes(await promptUser(context, `Undo job ${preview.job}? [y/N] `)))
+      throw usage('nothing was changed', `See the job: skein show ${preview.job}`);
+  }
+  // Meanwhile, “last” may have become another job.
+  const report = await client.results[action]({ selector: String(preview?.job ?? asked), dryRun });
+  const { job, fileCount, leftCount } = report;
+  if (!context.outJson(action === 'apply' ? 'Applied' : 'Undone', report)) {
+    print(context, action, asks ? { ...report, files: [], fileCount: 0 } : report, context.out);
+    const [done, back] = action === 'apply' ? ['applied', 'undo'] : ['undone', 'apply'];
+    if (dryRun) context.note('This was a dry run: nothing was changed.');
+    else if (fileCount > 0)
+      context.note(`Job ${job} is ${leftCount > 0 ? 'partly ' : ''}${done}. To take this back: skein ${back} ${job}`);
+    else context.note(`Nothing ${leftCount > 0 ? 'was' : 'is left to be'} ${done} of job ${job}.`);
+  }
+  return leftCount > 0 && !dryRun ? exitCodes.error : exitCodes.done;
+}
+
+function print(
+  context: CliContext,
+  action: Action,
+  { folder, files, fileCount, left, leftCount }: ChangeReportView,
+  out: (line: string) => void,
+): void {
+  if (fileCount > 0) context.note(`In ${folder}:`);
+  for (const file of files.slice(0, linesMax)) out(`  ${verbs[action][file.action].padEnd(7)} ${file.path}`);
+  if (fileCount > linesMax) out(`  … and ${fileCount - linesMax} more`);
+  for (const { path, why } of left.slice(0, linesMax))
+    context.note(context.paint('warn', `Left as it is: ${path}. ${why}`));
+  if (leftCount > linesMax)
+    context.note(context.paint('warn', `… and ${leftCount - linesMax} more are left as they are.`));
+}

@@ -1,0 +1,65 @@
+/** Answers `results.apply` and `results.undo`. */
+import { type ChangeReportView, reportedFilesMax } from '../../../../shared/contract/results.ts';
+import { type FailureCode, FailureError } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { type JobId, jobId } from '../../../../shared/domain/ids.ts';
+import type { Text, Unrendered } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import type { MembershipSet } from '../../../swarm/membership-set.ts';
+import { nodeRef, parseJobSelector } from '../../common/name-resolution.ts';
+import { undoDays } from '../changes/undo-store.ts';
+import { describeLeft } from './change-notices.ts';
+import type { ChangeAction } from './folder-changes.ts';
+import type { JobResultsDependencies } from './job-results.ts';
+
+export async function changeFolder(
+  { self, replica, delivery, membership, submissions }: JobResultsDependencies & { readonly membership: MembershipSet },
+  action: ChangeAction,
+  { selector, dryRun = false }: { readonly selector: string; readonly dryRun?: boolean | undefined },
+): Promise<Unrendered<ChangeReportView>> {
+  const state = replica.state();
+  // The copies outlive the job's place in the list.
+  const id = /^\d+$/.test(selector)
+    ? jobId(Number(selector))
+    : wholeJob(parseJobSelector(state, self, selector), selector);
+  const job = state.tasks.job(id);
+  if (job !== null && job.submitter !== self) {
+    const { name } = nodeRef(membership, job.submitter);
+    refuse('precondition-failed', msg('results.goToSubmitter', { id, name }), msg('changes.runThere'));
+  }
+  const { pending = 0, deferred } = delivery.stateOf(id) ?? {};
+  if (job?.endedAt === null || pending > 0)
+    refuse('precondition-failed', msg('changes.notFinished', { job: id }), msg('changes.waitOrCancel', { job: id }));
+  if (action === 'apply' && deferred !== undefined)
+    refuse('precondition-failed', msg('changes.notFetched', { job: id }), msg('changes.fetchFirst', { job: id }));
+  const outcome = await delivery.change(id, job, action, dryRun);
+  if (outcome === null) {
+    const record = job && (await submissions.read(job.manifest));
+    // Releases up to 0.6 kept no log.
+    if (job === null || Date.now() - job.submittedAt > undoDays * 24 * 3_600_000 || record?.sentFrom === undefined)
+      refuse('not-found', msg('changes.notOnRecord', { job: id }), msg('changes.keptFor', { days: undoDays }));
+  }
+  const { folder = '', done = [], left = [] } = outcome ?? {};
+  return {
+    job: id,
+    folder,
+    files: done
+      .slice(0, reportedFilesMax)
+      .map(({ name, action: what, isFolder }) => ({ path: readableName(name) + (isFolder ? '/' : ''), action: what })),
+    fileCount: done.length,
+    left: left
+      .slice(0, reportedFilesMax)
+      .map(({ name, reason, causes }) => ({ path: readableName(name), reason, why: describeLeft(reason, causes) })),
+    leftCount: left.length,
+  };
+}
+
+function wholeJob({ job, index }: ReturnType<typeof parseJobSelector>, selector: string): JobId {
+  return index === null
+    ? job
+    : refuse('bad-input', msg('changes.wholeJobsOnly', { selector }), msg('changes.nameTheJob', { job }));
+}
+
+function refuse(code: FailureCode, message: Text, hint: Text): never {
+  throw new FailureError({ code, message, hint });
+}

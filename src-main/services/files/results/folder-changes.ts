@@ -1,0 +1,197 @@
+/** What follows the delivery of a job's results: its deletions and its summary, and later `apply` and `undo`. */
+import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
+import { type JobId, compareText } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { tasksPerJobMax } from '../../../core/machine/limits.ts';
+import type { Job } from '../../../core/tasks/job.ts';
+import type { ChangeNotice, Settlement } from '../../../formats/change-log.ts';
+import type { AppendedTexts } from '../../../formats/ledger.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import type { Logger } from '../../../ports/logger.ts';
+import { KeyedMutex } from '../../common/concurrency.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import type { Replica } from '../../replica/replica.ts';
+import { applyChanges } from '../changes/apply-changes.ts';
+import { FolderHistory } from '../changes/folder-history.ts';
+import type { ChangeLog } from '../changes/change-log.ts';
+import { type ChangeReport, FolderEditor } from '../changes/folder-editor.ts';
+import { removeSupersededLines } from '../changes/superseded-lines.ts';
+import { undoChanges } from '../changes/undo-changes.ts';
+import type { UndoStore } from '../changes/undo-store.ts';
+import { realFolder } from '../paths/real-path.ts';
+import { taskEndedBy } from './attempt-names.ts';
+import { rejectResults } from './reject-results.ts';
+import type { ResultsJob } from './result-placer.ts';
+import type { SubmissionRecords } from './submission-records.ts';
+import { type SubmissionHistory } from './submission-records.ts';
+
+const namesMax = 5;
+
+export interface FolderChangesOptions {
+  readonly store: ContentStore;
+  readonly records: SubmissionRecords;
+  readonly replica: Replica;
+  readonly undo: UndoStore;
+  readonly logger: Logger;
+}
+
+export type ChangeAction = 'apply' | 'undo';
+
+export interface ChangeOutcome extends ChangeReport {
+  readonly folder: string;
+}
+
+/** A retry or a late result needs another settlement. */
+export const progressOf = ({ counts }: Job, { delivered }: SubmissionHistory): string =>
+  [counts.succeeded, delivered.size].join();
+
+export const needsSettling = (job: Job, record: SubmissionHistory): boolean =>
+  record.hasChanges === true && job.endedAt !== null && record.settlement?.progress !== progressOf(job, record);
+
+export class FolderChanges {
+  readonly #options: FolderChangesOptions;
+  readonly #paths: KeyedMutex;
+  readonly #jobs = new KeyedMutex();
+
+  /** `paths` are the locks that delivery takes. */
+  constructor(options: FolderChangesOptions, paths: KeyedMutex) {
+    this.#options = options;
+    this.#paths = paths;
+  }
+
+  /** Call when the job has ended and its results are delivered. With `--apply`, this deletes files and fails the tasks that conflict. */
+  settle({ id, manifest, record }: ResultsJob): Promise<void> {
+    const { replica, records, store, logger } = this.#options;
+    const current = (): Job | null => replica.state().tasks.job(id);
+    return this.#jobs.run(String(id), async () => {
+      const job = current();
+      if (job === null || !needsSettling(job, record)) return;
+      let [notices, progress] = [new Array<ChangeNotice>(), progressOf(job, record)];
+      try {
+        const log = await this.#logOf(job, record);
+        const editor = await this.#editorFor(log, false);
+        const superseded = await removeSupersededLines(editor, this.#superseded(id, record), store);
+        if (record.apply === true && (await this.#rejectConflicts(id, editor.history)))
+          progress = progressOf(current() ?? job, record);
+        notices = [
+          ...noticesOf('superseded', superseded),
+          ...(await this.#apply(current() ?? job, log, record.apply !== true)),
+        ];
+      } catch (error) {
+        logger.warn('could not carry out the changes of a job', { job: id, reason: String(error) });
+        notices = [{ kind: 'not-edited', names: [record.folder], count: 1, reason: 'unwritable' }];
+      }
+      await records.recordSettled(manifest, { progress, notices });
+    });
+  }
+
+  /** `job` is null if it is no longer listed. Returns null if nothing is on record. Throws on disk errors. */
+  run(id: JobId, job: Job | null, action: ChangeAction, isPreview: boolean): Promise<ChangeOutcome | null> {
+    const { records, undo, store } = this.#options;
+    return this.#jobs.run(String(id), async () => {
+      const record = job && (await records.read(job.manifest));
+      const log = job && record ? await this.#logOf(job, record) : await undo.find(id);
+      const editor = log && (await this.#editorFor(log, isPreview));
+      if (editor === null || editor.history.isEmpty) return null;
+      const settled = (settlement: Omit<Settlement, 'progress'>): Promise<void> | null =>
+        job && record && !isPreview
+          ? records.recordSettled(job.manifest, { ...settlement, progress: progressOf(job, record) })
+          : null;
+      if (action === 'undo') {
+        await settled({ notices: [], isUndone: true });
+        await undoChanges(editor, store);
+      } else {
+        const hasJobSucceeded = job === null ? editor.history.hasSucceeded : hasSucceeded(job);
+        await applyChanges(editor, { hasJobSucceeded, redoes: true, isPreview });
+        await settled({ notices: summarize(editor, false) });
+      }
+      return { ...editor.report, folder: editor.log.folder };
+    });
+  }
+
+  async #apply(job: Job, log: ChangeLog, isPreview: boolean): Promise<readonly ChangeNotice[]> {
+    const editor = await this.#editorFor(log, isPreview);
+    const hasJobSucceeded = hasSucceeded(job);
+    if (hasJobSucceeded && editor.history.deletions.size > 0) await succeeds(log.add([{ kind: 'succeeded' }], false));
+    await applyChanges(editor, { hasJobSucceeded, redoes: false, isPreview });
+    return summarize(editor, isPreview);
+  }
+
+  async #logOf({ id, manifest }: Job, { folder }: SubmissionHistory): Promise<ChangeLog> {
+    return this.#options.undo.logOf(id, manifest, await realFolder(folder));
+  }
+
+  async #editorFor(log: ChangeLog, isPreview: boolean): Promise<FolderEditor> {
+    return new FolderEditor(log, await FolderHistory.of(log), {
+      store: this.#options.store,
+      mutex: this.#paths,
+      isPreview,
+    });
+  }
+
+  /** The earlier lines of the tasks that have added new ones to the same file. */
+  #superseded(id: JobId, { superseded = [], appendOffsets }: SubmissionHistory): AppendedTexts {
+    const { tasks } = this.#options.replica.state();
+    return superseded.flatMap(([index, texts]) =>
+      tasks.task(id, index)?.state === 'succeeded'
+        ? texts.filter(({ path }) => appendOffsets.of(index, path) !== undefined)
+        : [],
+    );
+  }
+
+  /** Returns whether any task has failed by it. */
+  async #rejectConflicts(id: JobId, { collisions }: FolderHistory): Promise<boolean> {
+    const { replica } = this.#options;
+    const conflicts = collisions.filter(({ isConflict }) => isConflict);
+    const tasks = [...new Set(conflicts.map(({ attempt }) => attempt))]
+      .flatMap((attempt) => taskEndedBy(replica.state().tasks, id, attempt) ?? [])
+      .filter(({ state }) => state === 'succeeded');
+    if (tasks.length === 0) return false;
+    const names = formatNameList([...new Set(conflicts.map(({ path }) => path))]);
+    await rejectResults(replica, id, tasks.slice(0, tasksPerJobMax), msg('changes.taskConflicts', { names }));
+    return true;
+  }
+}
+
+const hasSucceeded = ({ counts, taskCount }: Job): boolean => counts.succeeded === taskCount;
+
+const noticesOf = (
+  kind: ChangeNotice['kind'],
+  all: Iterable<string>,
+  more: Partial<ChangeNotice> = {},
+): ChangeNotice[] => {
+  const names = [...new Set(all)];
+  return names.length === 0 ? [] : [{ kind, names: names.slice(0, namesMax), count: names.length, ...more }];
+};
+
+/** What the user should know after `applyChanges`, or after a preview of it. */
+function summarize({ history, report: { done, left } }: FolderEditor, isPreview: boolean): ChangeNotice[] {
+  const deletions = new Set([...history.deletions.values()].flatMap(({ files }) => files.map(({ path }) => path)));
+  const deleted = done.flatMap(({ name }) => (deletions.has(name) ? name : [])).sort(compareText);
+  const conflicts = new Set(history.collisions.flatMap(({ path, isConflict }) => (isConflict ? path : [])));
+  const same = history.collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
+  const kept = Map.groupBy(
+    left.filter(({ name, reason }) => reason !== 'conflict' || !conflicts.has(name)),
+    ({ name, reason }) => `${deletions.has(name)} ${reason}`,
+  );
+  return [
+    ...noticesOf('conflict', conflicts),
+    ...noticesOf('same', same),
+    ...noticesOf(
+      'unseen',
+      [...history.paths].flatMap(([name, { note }]) => (note === 'unseen' ? name : [])),
+    ),
+    ...noticesOf('to-edit', isPreview ? done.flatMap(({ name }) => (history.edits.has(name) ? name : [])) : []),
+    ...noticesOf(isPreview ? 'to-delete' : 'deleted', deleted),
+    ...[...kept.values()].flatMap((group) => {
+      const [{ name = '', reason, causes = [] } = {}] = group;
+      return noticesOf(
+        deletions.has(name) ? 'not-deleted' : 'not-edited',
+        group.map((each) => each.name),
+        { reason, causes: [...causes] },
+      );
+    }),
+    ...noticesOf('ignored', history.withheld.ignored),
+    ...noticesOf('unnamed', history.withheld.unnamed),
+  ];
+}

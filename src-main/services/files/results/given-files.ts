@@ -1,0 +1,50 @@
+/** What one task of this machine's job was given, and where each file was read. */
+import { join } from 'node:path';
+import type { JobManifest, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
+import { totalFileBytes, filesOf } from '../../../formats/staged-entries.ts';
+import { sharedByPath } from '../manifests/long-list.ts';
+import type { SubmissionHistory } from './submission-records.ts';
+
+const exceptions = new WeakMap<SubmissionHistory, ReadonlyMap<string, string>>();
+
+export class GivenFiles {
+  readonly #shared: ReadonlyMap<string, StagedEntry>;
+  readonly #own: ReadonlyMap<string, StagedEntry>;
+  readonly #record: SubmissionHistory;
+  readonly #hasElement: boolean;
+
+  constructor(record: SubmissionHistory, manifest: JobManifest, item: TaskItem, own: readonly StagedEntry[]) {
+    this.#shared = sharedByPath(manifest);
+    this.#own = new Map(own.map((entry) => [entry.path, entry]));
+    this.#record = record;
+    this.#hasElement = item.file !== undefined;
+  }
+
+  get(name: string): StagedEntry | undefined {
+    return this.#own.get(name) ?? this.#shared.get(name);
+  }
+
+  get bytes(): number {
+    return totalFileBytes([...new Map([...this.#shared, ...this.#own]).values()]);
+  }
+
+  isShared(name: string): boolean {
+    return this.#shared.has(name);
+  }
+
+  /** The real path that an input was read from; null if that is not on record, or it is no file of this machine. */
+  sourceOf(name: string): string | null {
+    const { sentFrom } = this.#record;
+    if (sentFrom === undefined) return null;
+    const except = exceptions.get(this.#record) ?? new Map(sentFrom.except);
+    exceptions.set(this.#record, except);
+    return (except.get(name) ?? join(sentFrom.folder, name)) || null;
+  }
+
+  /** A task for a file makes its results from that. Of any other, nobody knows which inputs it has used. */
+  sources(): { readonly paths: readonly string[]; readonly isShared: boolean } {
+    const own = filesOf([...this.#own.values()]);
+    const files = this.#hasElement || own.length > 0 ? own : filesOf([...this.#shared.values()]);
+    return { paths: files.flatMap(({ path }) => this.sourceOf(path) ?? []), isShared: files !== own };
+  }
+}

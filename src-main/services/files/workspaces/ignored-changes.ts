@@ -1,0 +1,41 @@
+/** Finds the ignored files that a command has written in a workspace, and that stay there. */
+import type { FileStat, FileStatReader } from '../../../ports/file-stats.ts';
+import { isBytecode, walkStats, withheldMax } from '../task-folders/unselected-changes.ts';
+import { isPackageFolder } from './installed-files.ts';
+import { type TreeScan, isInGitFolder } from './scan-tree.ts';
+
+export interface IgnoredChangeOptions {
+  readonly statReader: FileStatReader;
+  /** When the command started, on the file system's clock. */
+  readonly since: number;
+  readonly isReturned: (path: string) => boolean;
+  /**
+   * How hard to look. `all` misses nothing. `outputs` skips packages and git's own files, and `quick` also the folders whose
+   * list of entries is unchanged.
+   */
+  readonly depth: 'all' | 'outputs' | 'quick';
+}
+
+/** Returns those of the topmost ignored paths at or below which a file was written. */
+export async function changedIgnoredPaths(
+  root: string,
+  ignored: TreeScan['ignored'],
+  { statReader, since, isReturned, depth }: IgnoredChangeOptions,
+): Promise<readonly string[]> {
+  const isWritten = (path: string, { type, changedMs }: FileStat): boolean =>
+    type !== 'folder' && changedMs >= since && !isReturned(path) && !isBytecode(path);
+  const hasWrittenFile = async (folder: string, { changedMs }: FileStat): Promise<boolean> => {
+    if (depth === 'quick' && changedMs < since) return false;
+    if (depth !== 'all' && (isInGitFolder(folder) || isPackageFolder(root, folder))) return false;
+    for await (const [path, stat] of walkStats(root, folder, statReader)) if (isWritten(path, stat)) return true;
+    return false;
+  };
+  const changed: string[] = [];
+  for (const [path, stat] of ignored)
+    if (
+      changed.length < withheldMax &&
+      (stat.type === 'folder' ? await hasWrittenFile(path, stat).catch(() => true) : isWritten(path, stat))
+    )
+      changed.push(path);
+  return changed;
+}

@@ -1,0 +1,219 @@
+import { describe, expect, it } from 'vitest';
+import { household } from './household.ts';
+
+const { folder, machine } = household(['ada', 'bob'], { slots: 2 });
+const slow = { timeout: 120_000 };
+
+/** `said` runs a command that may fail, and returns its exit code and standard error. */
+async function workIn(files: Record<string, string>) {
+  const { sh, cwd } = await folder(
+    Object.fromEntries(Object.entries(files).map(([path, text]) => [`work/${path}`, text])),
+  );
+  const inWork = (script: string) => sh(`cd work; ${script}`);
+  return {
+    cwd: `${cwd}/work`,
+    sh: inWork,
+    said: (command: string) => inWork(`set +ex; skein ${command} 2>&1 > /dev/null; echo "exit $?"`),
+    list: async () => (await inWork('find . -type f | sort | cut -c3-')).split('\n'),
+  };
+}
+
+describe('a deletion', slow, () => {
+  it('is named without --apply, and carried out later even if the cache is gone', async () => {
+    const { sh, said, list } = await workIn({ 'a.txt': 'a', 'b.txt': 'b' });
+    expect(await said(`submit --each-file '*.txt' --wait -- gzip {file}`)).toMatch(
+      /kept here: a.txt, b.txt\. To delete them: skein apply \d+/,
+    );
+    await sh('skein keep --free; skein apply last');
+    expect(await list()).toEqual(['a.txt.gz', 'b.txt.gz']);
+  });
+
+  it.each([
+    ['the new name is ignored', 'here --apply -- mv a.txt a.bak', /only copy.*a\.bak/],
+    [
+      '--output does not name the new file',
+      `run --apply --output log -- sh -c 'mv a.txt moved; touch log'`,
+      /only copy.*moved/,
+    ],
+    ['the new name is taken', `run --apply -- sh -c 'mv a.txt t$(echo aken)'`, /only copy.*taken/],
+    ['the results go elsewhere', 'run --apply --into out -- gzip a.txt', /only whole files/],
+    [
+      'the file was split',
+      `submit --apply --wait --each-file a.txt --split 1lines --output '{stem}.out' -- mv {file} {stem}.out`,
+      /only whole files/,
+    ],
+    ['the task failed', `here --apply -- sh -c 'rm a.txt; exit 3'`, /task failed/],
+    ['another task failed', `here --apply --array 1-2 -- sh -c 'test {} = 1 && rm a.txt'`, /Other tasks were given it/],
+  ])('keeps the file if %s', async (_, command, why) => {
+    const { sh, said } = await workIn({ 'a.txt': 'one\ntwo\n', taken: 'mine', '.gitignore': '*.bak\n' });
+    expect(await said(command)).toMatch(why);
+    expect(await sh('skein apply last || true; cat a.txt taken')).toBe('one\ntwo\nmine');
+  });
+
+  it('spares a file that has changed, one of the same name, and one behind a link', async () => {
+    const { sh, said } = await workIn({ 'a.txt': 'a', 'x.txt': 'x', '../other/x.txt': 'x', '../other/y.txt': 'y' });
+    await sh('ln -s ../other link; skein run -- rm a.txt; echo new > a.txt');
+    expect(await said('apply last')).toMatch(/a\.txt\. The file here has changed since.*exit 1$/s);
+    await sh(`skein submit --apply --wait --each-file ../other/x.txt link/y.txt -- rm {file}`);
+    expect(await sh('cat a.txt x.txt ../other/*')).toBe('new\nxxy');
+  });
+});
+
+describe('several tasks that change one file', slow, () => {
+  const append = {
+    'add.awk': 'BEGIN { print ARGV[1] ",1" >> "rows.csv" }',
+    'rows.csv': 'head\n',
+    'a.in': '',
+    'b.in': '',
+  };
+  const addRows = `submit --project --new-only --wait --each-file '*.in' -- awk -f add.awk {file}`;
+
+  it('keep one row each when --new-only runs them again', async () => {
+    const { sh, said } = await workIn(append);
+    await sh(`skein ${addRows}; echo mine >> rows.csv; sed -i s/,1/,2/ add.awk`);
+    expect(await said(addRows)).toContain('replaced by their new ones: rows.csv');
+    expect(await said(addRows)).toContain('have succeeded before');
+    expect(await sh('sort rows.csv')).toBe('a.in,2\nb.in,2\nhead\nmine');
+    expect(await sh('skein undo last --yes > /dev/null; sort rows.csv')).toBe('a.in,1\nb.in,1\nhead\nmine');
+    expect(await said(addRows)).toContain('2 of 2 tasks succeeded');
+  });
+
+  it.each([
+    ['in different ways', 's/head/{stem}/', 2],
+    ['in the same way', 's/head/more head/', 1],
+  ])('fail with --apply if they do so %s', async (_, script, versions) => {
+    const { said, list } = await workIn(append);
+    expect(await said(`here --apply --each-file '*.in' -- sh -c 'sed -i "${script}" rows.csv' {file}`)).toMatch(
+      /Several tasks changed the same file.*rows\.csv.*exit 10$/s,
+    );
+    expect((await list()).filter((name) => name.startsWith('rows'))).toHaveLength(versions);
+  });
+});
+
+describe('undo', slow, () => {
+  it('brings back a file that the task never saw, and needs no copy of its own earlier result', async () => {
+    const { sh, said } = await workIn({
+      'out.txt': 'mine',
+      'w.awk': 'BEGIN { srand(); print ENVIRON["SKEIN_TASK_ID"] > "out.txt" }',
+    });
+    expect(await said('run --overwrite -- awk -f w.awk')).toMatch(/not given your version: out.txt.*skein undo \d+/);
+    expect(await said('undo last')).toMatch(/restore out\.txt.*--yes.*exit 2$/s);
+    expect(await sh('skein undo last --yes > /dev/null; cat out.txt')).toBe('mine');
+    await sh('skein apply last');
+    expect(await said('run --overwrite -- awk -f w.awk')).not.toContain('skein undo');
+    expect(await said('undo last --yes')).toMatch(/out\.txt\. No copy was kept.*exit 1$/s);
+  });
+
+  it('leaves what has changed since, and a result whose source is gone', async () => {
+    const { sh, said, list } = await workIn({ 'a.txt': 'a', 'b.txt': 'b', 'c.txt': 'c' });
+    await sh(
+      `skein submit --wait --each-file '*.txt' -- cp {file} {stem}.copy; rm a.txt; echo B | head -c1 > b.copy; touch -r c.copy b.copy`,
+    );
+    expect(await said('undo last --yes')).toMatch(
+      /b\.copy\. The file here has changed.*a\.copy\. It may have been made from a file that is gone: a\.txt/s,
+    );
+    expect(await list()).toEqual(['a.copy', 'b.copy', 'b.txt', 'c.txt']);
+  });
+
+  it('gives an earlier result its name back, also after a restart and for a removed job', async () => {
+    const { sh, list } = await workIn({ keep: '' });
+    const job = await sh(`skein run -- sh -c 'echo 1 > r'; skein submit --wait -- sh -c 'echo 2 > $(echo r)'`);
+    await sh(`skein remove ${job}`);
+    await machine().stop();
+    await machine().start();
+    await sh(`until skein undo ${job} --yes; do sleep 0.2; done`);
+    expect([await list(), await sh('cat r')]).toEqual([['keep', 'r'], '1']);
+  });
+
+  it('is needed for a deletion, but not for a released replacement', async () => {
+    const { sh, said } = await workIn({ 'a.txt': 'a', 'b.txt': 'b' });
+    await sh('for name in a b; do head -c 3000000 /dev/zero >> $name.txt; done; skein keep 1M');
+    try {
+      expect(await said('run --apply -- rm a.txt')).toMatch(/kept here: a.txt\. There is no room/);
+      expect(await said(`run --apply -- sh -c 'echo new > a.txt' a.txt`)).toContain(
+        'a.txt was kept, because there is no room',
+      );
+      expect(await said(`here -- sh -c 'echo new > b.txt'`)).toContain('b.txt was replaced, and there was no room');
+      expect(await sh('wc -c < a.txt; cat b.txt')).toBe('3000001\nnew');
+    } finally {
+      await sh('skein keep auto');
+    }
+  });
+});
+
+describe('a list of tasks in a project', slow, () => {
+  it('runs in the subfolder with the whole repository, but without secrets', async () => {
+    const { sh, said, cwd } = await workIn({
+      '.env': 'A=1',
+      'inc/h': 'h',
+      'src [1]/a.c': 'a',
+      'src [1]/b.c': 'b',
+      'lib/l.c': 'l',
+      '.gitignore': '*.o',
+    });
+    const build = `here --new-only --each-file '*.c' '../lib/*.c' --output '{noext}.o' -- sh -c 'cat {file} ../inc/h b.c ../.env > {noext}.o; true'`;
+    const inSource = (command: string) => sh(`cd 'src [1]'; set +x; skein ${command} 2>&1`);
+    await sh('git init -q');
+    expect(await inSource(build)).toContain(`Sending the folder ${cwd} (5 files`);
+    expect(await sh('cat */*.o')).toBe('lhbahbbhb');
+    await sh('echo more >> "src [1]/a.c"; echo n > "src [1]/new.c"; rm lib/l.o');
+    expect(await inSource(build)).toMatch(/secret: \.\.\/\.env.*3 of 3 tasks succeeded/s);
+    await sh('echo 2 >> inc/h');
+    expect(await inSource(build)).toContain('4 of 4 tasks succeeded');
+    expect(await sh('skein submit -k --project --input .env -- cat .env')).toBe('A=1');
+    expect(await said('submit --wait --project --input . -- cat .env')).toMatch(/exit 10$/);
+  });
+
+  it('gives large items only to their tasks, and leaves large results here', async () => {
+    const { sh, said } = await workIn({ note: '' });
+    await sh('for name in a b; do head -c 40000000 /dev/urandom > $name.raw; done');
+    const copy = `here --each-file '*.raw' -- sh -c 'ls > {stem}.seen; cp {file} {stem}.out'`;
+    expect(await said(copy)).toContain('each task gets only its own');
+    expect(await said(copy.replace('cp {file}', 'echo | cat - {file} >'))).toMatch(/not sent: a\.out, a\.seen, b\.out/);
+    expect(await sh('cat a.seen; ls')).toBe(
+      'a.raw\na.seen\nnote\n' + 'a.out a.raw a.seen b.out b.raw b.seen note'.replaceAll(' ', '\n'),
+    );
+  });
+
+  it('is a key of job files and workflow steps', async () => {
+    const flow = `project: true\nsteps:\n  each:\n    each-file: '*.in'\n    command: sh -c 'cat {file} $(echo ../to)p > {stem}.part'\n  all:\n    gather: each\n    command: sh -c 'cat {results} *.in > all'\n`;
+    const { sh } = await workIn({ top: 't', 'sub/a.in': 'a', 'sub/b.in': 'b', 'sub/flow.yaml': flow });
+    expect(await sh('git init -q; skein submit -f sub/flow.yaml --wait > /dev/null; cat sub/all')).toBe('atbtab');
+  });
+
+  it('is an option of the API and of the Python library', async () => {
+    const { sh, cwd } = await workIn({ top: 't', 'sub/a.in': 'a' });
+    await sh('git init -q');
+    const { job } = await machine().api.tasks.submit({ argv: ['cat', '../top'], cwd: `${cwd}/sub`, project: true });
+    expect(await sh(`skein wait ${job}; skein logs ${job}`)).toBe('t');
+    const script = `import skein\nfor task in skein.Skein().submit(["cat", "{file}", "../top"], files="*.in", project=True).results(): print(task.text())`;
+    expect(
+      await sh(
+        `cd sub; PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=${import.meta.dirname}/../../../python python3 -c '${script}'`,
+      ),
+    ).toBe('at');
+  });
+});
+
+describe('the files that a plain job does not get', slow, () => {
+  it('are named by submit and after a failure, but not by a run that succeeds in a script', async () => {
+    const { said } = await workIn({ 'named.txt': '', 'other.txt': '' });
+    const hint = /do not see other\.txt\. .*skein here/;
+    expect(await said('run -- cat named.txt')).not.toMatch(hint);
+    expect(await said('run -- grep x named.txt')).toMatch(hint);
+    expect(await said('submit -- grep x named.txt')).toMatch(hint);
+    expect(await said('wait last')).toMatch(hint);
+    expect(await said('submit --input named.txt -- true')).not.toMatch(hint);
+    expect(await said(`submit --each-file '*.txt' -- true`)).not.toContain('do not see');
+  });
+
+  it('include ignored ones that a project changed', async () => {
+    const { said } = await workIn({ '.gitignore': 'build\n' });
+    const build = `here --on bob -- sh -c 'mkdir -p build/deep; date +%N > build/deep/app'`;
+    for (const _ of ['new', 'changed'])
+      expect(await said(build)).toContain(
+        'stayed on the other machine: build. To get them next time, add --output build',
+      );
+    expect(await said('here --on bob -- ls build')).not.toContain('stayed');
+  });
+});

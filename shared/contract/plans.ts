@@ -53,7 +53,7 @@ const watchFailureSchema = z.object({ file: z.string(), job: z.number(), task: z
 export type WatchFailure = z.infer<typeof watchFailureSchema>;
 
 export const planSchema = z.object({
-  /** Unique on this machine only. */
+  /** Unique on this machine only. Above 900,000,000, and so never a job's id, unless Skein 0.6 or earlier created the plan. */
   id: z.number(),
   name: z.string(),
   command: z.string(),
@@ -105,7 +105,7 @@ const addedSchema = z.object({
   existing: z.optional(z.boolean()),
 });
 
-/** Selects a plan by id, or by name if the name is unique. */
+/** Selects a plan by id, by its id less 900,000,000, or by name if the name is unique. */
 const selected = z.object({ selector: text(200) });
 
 /** Schedules and workflows: jobs that this machine submits when they are due. */

@@ -141,6 +141,13 @@ const machineRecords = {
     bytesMax: 256 * MiB,
     ifDamaged: 'ignore',
   }),
+  lastPlan: defineRecord({
+    file: 'plans/last-number',
+    about: 'the number of the newest plan, so that none is used twice',
+    format: json(count),
+    bytesMax: 64,
+    ifDamaged: 'ignore',
+  }),
   workspace: defineRecord({
     file: 'workspaces/*/record.json',
     about: 'whose project it is, and the state of its set-up; a copy without this record is deleted',

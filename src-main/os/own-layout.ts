@@ -87,7 +87,10 @@ const swarmFolders = {
     folder(/uploads/, [folder(/[0-9a-fA-F-]{36}/, 'all')]),
     folder(/for-jobs/, [folder(/[0-9a-fA-F]{8}/, 'all')]),
   ],
-  plans: record(/\d+\.json/, contains(/^\{("plans":\[\{)?"(shown|submission)":\{/)),
+  plans: [
+    ...record(/\d+\.json/, contains(/^\{("plans":\[\{)?"(shown|submission)":\{/)),
+    ...record(/last-number/, contains(/^9\d{8}\n$/)),
+  ],
   hooks: record(/[0-9a-f-]{36}/),
   copies: record(/[0-9a-f]{64}\.[0-9a-fA-F-]{36}/),
   held: record(/\d+\.\d+(\.[0-9a-f]{64})?/, contains(/^\{"/)),

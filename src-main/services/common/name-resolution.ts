@@ -1,6 +1,7 @@
-import { FailureError, fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, ok, usageError, type Result } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
+import { isPlanNumber } from '../../../shared/domain/plan-number.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { type Job, isDeleted } from '../../core/tasks/job.ts';
@@ -71,11 +72,14 @@ export function parseJobSelector(
       fail('bad-input', msg('node.invalidSelector', { selector }), msg('node.selectorExamples')).failure,
     );
   const job = match[1] === 'last' ? lastJob(state, self) : state.tasks.job(jobId(Number(match[1])));
+  const [, id = ''] = match;
+  if (job === null && isPlanNumber(id))
+    throw usageError(msg('node.planIsNoJob', { id }), msg('node.findJobOfPlan', { id }));
   if (job === null || (isDeleted(job) && !orDeleted))
     throw new FailureError(
       match[1] === 'last'
         ? fail('not-found', msg('node.noJobsYet'), msg('node.submitAJob')).failure
-        : fail('not-found', msg('node.noSuchJob', { job: match[1] ?? '' }), msg('node.listJobs')).failure,
+        : fail('not-found', msg('node.noSuchJob', { job: id }), msg('node.listJobs')).failure,
     );
   const index = match[2] === undefined ? null : Number(match[2]);
   if (index !== null && index >= job.taskCount) {

@@ -10,6 +10,7 @@ import {
   type FailureCode,
 } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
+import { shortPlanNumber } from '../../../shared/domain/plan-number.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { sentences, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -115,10 +116,10 @@ export class PlanScheduler {
     return this.#options.store.list().map((plan) => this.#currentView(plan));
   }
 
-  /** Finds a plan by id or name. Throws `not-found`, or `bad-input` if the name is ambiguous. */
+  /** Finds a plan by id, short number or name. Throws `not-found`, or `bad-input` if the name is ambiguous. */
   find(selector: string): { readonly plan: Unrendered<Plan>; readonly submission: CheckedSubmission } {
     const all = this.#options.store.list();
-    const numbered = all.filter(({ shown }) => String(shown.id) === selector);
+    const numbered = all.filter(({ shown }) => [shown.id, shortPlanNumber(shown.id)].map(String).includes(selector));
     const [found, second] = numbered.length > 0 ? numbered : all.filter(({ shown }) => shown.name === selector);
     if (found === undefined)
       throw new FailureError(

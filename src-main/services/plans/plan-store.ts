@@ -1,5 +1,6 @@
 import type { Plan } from '../../../shared/contract/plans.ts';
 import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { planNumberBase, shortPlanNumber } from '../../../shared/domain/plan-number.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { StoredPlan } from '../../formats/job-records.ts';
@@ -16,7 +17,7 @@ type UnnumberedPlan = Omit<StoredPlan, 'shown'> & { readonly shown: Omit<Unrende
 export class PlanStore {
   readonly #home: string;
   readonly #plans = new Map<number, StoredPlan>();
-  /** The highest id assigned so far, as far as the existing files show. */
+  /** The highest id assigned so far. It is stored, since a script may still hold the id of a plan that is gone. */
   #lastId = 0;
   #writing: Promise<unknown> = Promise.resolve();
   #isClosed = false;
@@ -28,6 +29,7 @@ export class PlanStore {
   /** Loads all plans. Unreadable files are skipped and left in place. Throws a FailureError on disk errors. */
   static async open(home: string, logger: Logger): Promise<PlanStore> {
     const plans = new PlanStore(home);
+    plans.#lastId = (await new StoredRecord({ ...records.lastPlan, isHint: true }, home, { logger }).read()) ?? 0;
     const files = [...(await readRecords(records.plans, home, logger))].filter(([key]) => /^[1-9]\d{0,8}$/.test(key));
     for (const [key, file] of files.sort(([one], [other]) => Number(one) - Number(other)))
       for (const plan of file !== null && 'plans' in file ? file.plans : [file]) {
@@ -60,16 +62,16 @@ export class PlanStore {
 
   /** Like `add`, for several plans; `make` receives the id that the first of them will get. */
   async addAll(make: (first: number) => readonly UnnumberedPlan[]): Promise<readonly StoredPlan[]> {
-    const first = this.#lastId + 1;
+    const first = planNumberBase + shortPlanNumber(this.#lastId) + 1;
     const added = make(first).map((plan, index) => ({ ...plan, shown: { ...plan.shown, id: first + index } }));
     if (this.#plans.size + added.length > plansMax)
       throw new FailureError(
         fail('limit-reached', msg('schedule.tooManyPlans', { max: plansMax }), msg('schedule.removePlans')).failure,
       );
-    this.#lastId += added.length;
+    this.#lastId = first + added.length - 1;
     for (const plan of added) this.#plans.set(plan.shown.id, plan);
     try {
-      await this.#write(first);
+      await this.#write(first, this.#lastId);
     } catch (error) {
       for (const plan of added) this.#plans.delete(plan.shown.id);
       throw error;
@@ -105,10 +107,11 @@ export class PlanStore {
   }
 
   /** Writes are serialised so that an older state never overwrites a newer one. */
-  #write(file: number): Promise<void> {
+  #write(file: number, lastId?: number): Promise<void> {
     if (this.#isClosed)
       return Promise.reject(new FailureError(fail('cancelled', msg('schedule.shuttingDown')).failure));
     const written = this.#writing.then(async () => {
+      if (lastId !== undefined) await new StoredRecord(records.lastPlan, this.#home).write(lastId);
       const own = this.list().filter((plan) => fileIdOf(plan) === file);
       const [plan] = own;
       const record = new StoredRecord(records.plans, this.#home, { key: String(file) });

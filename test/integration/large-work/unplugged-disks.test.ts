@@ -44,7 +44,7 @@ describe.runIf(spawnSync('unshare', ['-rm', 'true']).status === 0)('an unplugged
 
   it('is waited for by a watch of 0.4, which recorded no disk', async () => {
     const said = await withDisk(`mkdir new; skein submit --watch new --into usb/out ${copy}; skein daemon stop
-      plan=$(find "$SKEIN_HOME" -path '*/plans/1.json'); '${process.execPath}' -e '${asOf04}' "$plan"
+      plan=$(find "$SKEIN_HOME" -path '*/plans/*.json'); '${process.execPath}' -e '${asOf04}' "$plan"
       ${start}; eventually grep -q '"mount"' "$plan"; umount usb; cp in/a new
       eventually sh -c 'skein show 1 2>&1 | grep "is missing"'; test ! -e usb/out
       ${plug}; skein wait 1; cmp in/a usb/out/a.txt`);
@@ -64,7 +64,7 @@ describe.runIf(spawnSync('unshare', ['-rm', 'true']).status === 0)('an unplugged
 
   it('is waited for by a watch of 0.4 although it was unplugged during the update', async () => {
     const said = await withDisk(`skein submit --watch in --into usb/out ${copy}; eventually test -e usb/out/a.txt
-      plan=$(find "$SKEIN_HOME" -path '*/plans/1.json'); skein daemon stop
+      plan=$(find "$SKEIN_HOME" -path '*/plans/*.json'); skein daemon stop
       '${process.execPath}' -e '${asOf04}' "$plan"; find "$SKEIN_HOME" -path '*ledger/*' -type f -delete
       umount usb; ${start}; echo b > in/b; eventually sh -c 'skein show 2 2>&1 | grep "is missing"'; test ! -e usb/out
       ${plug}; skein wait 2; cmp in/b usb/out/b.txt`);

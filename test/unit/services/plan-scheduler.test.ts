@@ -186,9 +186,17 @@ describe('a schedule', () => {
     expect([await add(), await add({ submission: unnamed, when: later })]).toEqual(first);
     const moved = await add({ when: { ...nightly, text: 'day at 03:00' } });
     expect(english(similarScheduleWarnings(moved, plans.list()))).toEqual([
-      'Plan 1 already has this name and was kept. To remove it: skein plan remove 1',
-      'Plan 2 already runs this command and was kept. To remove it: skein plan remove 2',
+      'Plan 900000001 already has this name and was kept. To remove it: skein plan remove 900000001',
+      'Plan 900000002 already runs this command and was kept. To remove it: skein plan remove 900000002',
     ]);
+  });
+
+  it('is found by its short number too, and its number is not used again after a restart', async () => {
+    const { id } = await add();
+    expect(await plans.remove('1')).toMatchObject({ id });
+    await plans.stop();
+    await start();
+    expect(await add()).toMatchObject({ id: id + 1 });
   });
 
   it('waits for the previous run however many runs it has to skip', async () => {

@@ -47,6 +47,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'node.rejoinOrInit': 'Ask for a new invitation, or create a swarm.',
   'node.submitAJob': 'Drop files on this window to start one.',
   'node.listJobs': 'The Tasks page shows all jobs.',
+  'node.findJobOfPlan': 'The Tasks page shows all plans and their jobs.',
   'node.initOrJoin': 'Create one or join one.',
   'node.restartDaemon': 'Restart this computer to finish the update.',
   'restart.byHand':

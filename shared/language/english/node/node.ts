@@ -26,6 +26,8 @@ export const node = {
   'node.submitAJob': 'Submit one with “skein submit”.',
   'node.noSuchJob': 'There is no job {job}.',
   'node.listJobs': 'List the jobs with “skein ps”.',
+  'node.planIsNoJob': '{id} is the number of a schedule or workflow step, not of a job.',
+  'node.findJobOfPlan': 'See its jobs with “skein plan show {id}”, or remove it with “skein plan remove {id}”.',
   'node.noSuchTask': 'Job {id} has no task {index}: it has {taskCount}, counted from 0.',
   'node.moveHomeAside': 'This directory cannot be used as a voter again. Move it aside and join the swarm again.',
   'node.damagedFile': '{path} is damaged.',

@@ -29,6 +29,8 @@ export const node: Record<keyof typeof english, string> = {
   'node.submitAJob': 'Ziehe Dateien in dieses Fenster, um einen zu starten.',
   'node.noSuchJob': 'Es gibt keinen Auftrag {job}.',
   'node.listJobs': 'Die Seite „Aufgaben“ zeigt alle Aufträge.',
+  'node.planIsNoJob': '{id} ist die Nummer eines Zeitplans oder eines Schritts, nicht die eines Auftrags.',
+  'node.findJobOfPlan': 'Die Seite „Aufgaben“ zeigt alle Pläne und ihre Aufträge.',
   'node.noSuchTask': 'Auftrag {id} hat keine Aufgabe {index}: Es sind <t>{taskCount}</t>, gezählt ab 0.',
   'node.moveHomeAside':
     'Dieser Ordner kann nicht mehr zum Abstimmen dienen. Schieb ihn beiseite und tritt dem Schwarm neu bei.',

@@ -8,6 +8,7 @@ import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { jobFields } from '../../../../shared/domain/job-fields.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
+import { isPlanNumber } from '../../../../shared/domain/plan-number.ts';
 import { describePlanTrigger } from '../../../../shared/domain/plan.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { localTimeZone } from '../../../os/local-time-zone.ts';
@@ -34,6 +35,7 @@ import { submitWorkflow } from '../submit-workflow.ts';
 import { outputRetentionHelp } from '../task-output-reader.ts';
 import { formatTaskState } from '../terminal-colours.ts';
 import { reportJobOutcome, resultRemarks, waitForJob } from '../wait-for-job.ts';
+import { waitForPlans } from '../wait-for-plans.ts';
 import { addLogsCommand } from './logs-command.ts';
 import { addPlanFlags, scheduleJob } from './plan-commands.ts';
 
@@ -113,11 +115,11 @@ Examples:
     .action(run((context, _flags, id: string) => explain(context, id)));
   program
     .command('wait')
-    .argument('<id>', 'job or task id')
+    .argument('<id...>', 'job or task id, or the ids that submit printed for workflow steps or with --at')
     .description('wait for a job or task to finish (exit code 10 if it failed, 11 if cancelled, 12 if lost)')
     .summary('wait for a job or task to finish')
     .option('--timeout <duration>', 'give up after this long (exit code 8)')
-    .action(run((context, flags: { timeout?: string }, id: string) => wait(context, flags.timeout, id)));
+    .action(run((context, flags: { timeout?: string }, ids: string[]) => wait(context, flags.timeout, ids.join(' '))));
 }
 
 async function submit(
@@ -383,7 +385,7 @@ async function retry(context: CliContext, selector: string): Promise<number> {
 
 async function explain(context: CliContext, selector: string): Promise<number> {
   const { client } = await context.node();
-  if (!/^(last|\d+)(\.|$)/.test(selector)) {
+  if (isPlanNumber(selector) || !/^(last|\d+)(\.|$)/.test(selector)) {
     const { plan } = await client.plans.show({ selector });
     const [run] = plan.runs;
     const sentence = plan.step?.waits || run?.reason || `It runs ${english(describePlanTrigger(plan.when))}.`;
@@ -408,6 +410,8 @@ async function explain(context: CliContext, selector: string): Promise<number> {
 
 async function wait(context: CliContext, timeout: string | undefined, selector: string): Promise<number> {
   const timeoutMs = timeout === undefined ? null : parseDuration(timeout, '--timeout');
+  const ids = selector.split(/\s+/);
+  if (ids.every(isPlanNumber)) return waitForPlans(context, ids, timeoutMs);
   const detail = await waitForJob(context, selector, timeoutMs);
   if (!context.outJson('Job', detail.job)) await reportJobOutcome(context, detail);
   return outcomeExitCode(detail, selectsOneTask(selector));

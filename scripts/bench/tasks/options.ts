@@ -11,7 +11,7 @@ export const taskRowNames = [
   'small-files',
 ] as const;
 export const splitRowNames = ['film', 'pipe'] as const;
-export const hereRowNames = ['changed-file', 'echo', 'python'] as const;
+export const hereRowNames = ['changed-file', 'full-folder', 'large-folder', 'echo', 'python'] as const;
 export type TaskRow = (typeof taskRowNames | typeof splitRowNames | typeof hereRowNames)[number];
 
 export interface TasksOptions {

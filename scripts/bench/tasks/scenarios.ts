@@ -52,6 +52,11 @@ const newText = 'head -c 768M /dev/urandom | base64 | head -c 1G > in';
 const untilStart = (line: string): string =>
   `from=$(date +%s.%N); to=$(${line} date +%s.%N) && awk "BEGIN { print $to - $from }" > seconds`;
 
+const folderOf = (count: number): string =>
+  `for d in $(seq ${count / 50}); do mkdir -p ${count}/$d; seq $d 9000 | split -n r/50 - ${count}/$d/; done`;
+const inProject = (folder: number, tasks: number): string =>
+  `cd ${folder} && "$1" submit -n --project --array 1-${tasks} --wait -- true`;
+
 export const taskScenarios: Readonly<Record<TaskRow, TaskScenario>> = {
   version: { label: 'skein version', isCommand: true, skein: '"$1" version', rivals: connection, aim: { most: 0.15 } },
   status: { label: 'skein status', isCommand: true, skein: '"$1" status', rivals: connection, aim: { most: 0.25 } },
@@ -130,6 +135,24 @@ export const taskScenarios: Readonly<Record<TaskRow, TaskScenario>> = {
     rivals: { ssh: untilStart('rsync -a --delete --exclude .git -e "ssh -F $1" p/ "rival:$2" && ssh -F "$1" rival') },
     check: 'date >> p/1/1/aa',
     aim: { most: 1, than: 'ssh' },
+  },
+  'full-folder': {
+    label: `${taskCount} x true in a project of 1,000 files, against an empty one`,
+    isCommand: false,
+    prepare: `mkdir 0; ${folderOf(1_000)}`,
+    skein: inProject(1_000, taskCount),
+    singleMachineName: inProject(0, taskCount),
+    rivals: {},
+    aim: { most: 2, than: singleMachineName },
+  },
+  'large-folder': {
+    label: `${taskCount} x true in a project of 10,000 files, against 1,000`,
+    isCommand: false,
+    prepare: `${folderOf(1_000)}; ${folderOf(10_000)}`,
+    skein: inProject(10_000, taskCount),
+    singleMachineName: inProject(1_000, taskCount),
+    rivals: {},
+    aim: { most: 10, than: singleMachineName },
   },
   echo: {
     label: 'echo of a key',

@@ -288,7 +288,7 @@ const idOf = ({ build, setupIn = '' }: EnvironmentRequest): string => idOfBuild(
 const poolOf = (request: EnvironmentRequest): string => `${request.submitter}/${idOf(request)}`;
 const prefixOf = ({ folder }: Workspace): string => join(folder, 'p');
 const update = (workspace: Workspace): Promise<unknown> =>
-  workspace.update([], { ignore: { exclude: [], git: [] }, fetch: async (entries) => entries });
+  workspace.update({ shared: [], own: [] }, { ignore: { exclude: [], git: [] }, fetch: async (entries) => entries });
 
 export const filesToInstall = ({ packages, installer }: StoredBuild, needsInstaller: boolean): readonly StoredPin[] =>
   needsInstaller ? [...packages, ...installer] : packages;

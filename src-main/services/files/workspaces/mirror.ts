@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { unwrapResult, fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
+import { compareText } from '../../../../shared/domain/ids.ts';
 import type { IgnorePatterns, StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileStat } from '../../../ports/file-stats.ts';
@@ -44,8 +45,8 @@ export async function updateMirror(
   root: string,
   entries: readonly StagedEntry[],
   options: UpdateOptions,
-): Promise<Mirrored> {
-  const { store, before, fetch } = options;
+): Promise<Map<string, MirroredEntry>> {
+  const { before } = options;
   const wanted = withParents(entries);
   const parents = parentsOf(before.keys());
   const isKnown = (path: string): boolean => wanted.has(path) || before.has(path) || parents.has(path);
@@ -55,6 +56,58 @@ export async function updateMirror(
     options,
     (path) => isKnown(path) || isKnown(/^(.*\/)?\.git(?=\/)/.exec(path)?.[0] ?? path),
   );
+  return reconcile(root, wanted, found, options);
+}
+
+/** What a command has left in a folder, as `changesIn` found it. */
+export interface LastUse extends TreeScan {
+  readonly shared: readonly StagedEntry[];
+  readonly own: readonly StagedEntry[];
+  /** The paths that it has created, changed or deleted. */
+  readonly touched: readonly string[];
+}
+
+const sharedWithParents = new WeakMap<readonly StagedEntry[], ReadonlyMap<string, StagedEntry>>();
+
+/**
+ * Like `updateMirror` for the next task of a job, but looks only at the paths that the last one touched. Returns null if that would
+ * not do. Otherwise it changes `before`, and returns it.
+ */
+export async function revertMirror(
+  root: string,
+  last: LastUse,
+  { shared, own }: Pick<LastUse, 'shared' | 'own'>,
+  options: UpdateOptions & { readonly before: Map<string, MirroredEntry> },
+): Promise<Map<string, MirroredEntry> | null> {
+  if (shared !== last.shared || last.touched.some((path) => /(^|\/)\.(git|skein)(ignore)?(\/|$)/.test(path)))
+    return null;
+  const common = sharedWithParents.get(shared) ?? withParents(shared);
+  sharedWithParents.set(shared, common);
+  const [items, oldItems] = [withParents(own), withParents(last.own)];
+  if ([...items.keys()].some((path) => last.ignored.has(path))) return null;
+  const paths = [...new Set([...last.touched, ...oldItems.keys(), ...items.keys()])].sort(compareText);
+  const among = <Value>(valueAt: (path: string) => Value | undefined): Map<string, Value> =>
+    new Map(paths.flatMap((path) => [valueAt(path) ?? []].flat().map((value) => [path, value as Value] as const)));
+  const wanted = among((path) => common.get(path) ?? items.get(path));
+  const reverted = await reconcile(
+    root,
+    wanted,
+    among((path) => last.found.get(path)),
+    options,
+  );
+  for (const path of paths) options.before.delete(path);
+  for (const [path, entry] of reverted) options.before.set(path, entry);
+  return options.before;
+}
+
+/** Makes the paths that are `found` or `wanted` as they are wanted. */
+async function reconcile(
+  root: string,
+  wanted: ReadonlyMap<string, StagedEntry>,
+  found: TreeScan['found'],
+  options: UpdateOptions,
+): Promise<Map<string, MirroredEntry>> {
+  const { store, before, fetch } = options;
   const mirrored = new Map<string, MirroredEntry>();
   for (const [path, stamp] of [...found].reverse()) {
     const entry = wanted.get(path);
@@ -72,7 +125,7 @@ export async function updateMirror(
     if (entry.type === 'file')
       written.push({ ...entry, modifiedMs: await timeFor(entry, found.get(entry.path), options) });
     else written.push(entry.type === 'folder' ? { ...entry, mode: entry.mode | 0o700 } : entry);
-  unwrapResult(await store.unpack(written, root));
+  if (written.length > 0) unwrapResult(await store.unpack(written, root));
   for (const [path, entry] of await stampEntries(root, missing, store)) mirrored.set(path, entry);
   return mirrored;
 }
@@ -83,15 +136,23 @@ export async function changesIn(
   mirrored: Mirrored,
   options: MirrorOptions,
 ): Promise<
-  { readonly changed: readonly SelectedEntry[]; readonly deleted: readonly string[] } & Pick<TreeScan, 'ignored'>
+  {
+    readonly changed: readonly SelectedEntry[];
+    readonly deleted: readonly string[];
+    readonly touched: readonly string[];
+  } & TreeScan
 > {
   const { found, ignored } = await scan(root, options, (path) => mirrored.has(path));
-  const changed = [...found].filter(([path, stamp]) => {
+  const changed: [string, FileStat][] = [];
+  let known = 0;
+  for (const [path, stamp] of found) {
     const before = mirrored.get(path);
-    return before === undefined || !isCurrent(before.entry, stamp, before);
-  });
-  const deleted = [...mirrored.keys()].filter((path) => !found.has(path));
-  return { changed: await toEntries(root, changed), deleted, ignored };
+    if (before !== undefined) known++;
+    if (before === undefined || !isCurrent(before.entry, stamp, before)) changed.push([path, stamp]);
+  }
+  const deleted = known === mirrored.size ? [] : [...mirrored.keys()].filter((path) => !found.has(path));
+  const touched = [...changed.map(([path]) => path), ...deleted];
+  return { changed: await toEntries(root, changed), deleted, touched, found, ignored };
 }
 
 /** What is in the kept paths, apart from packages, ignored files and the project's own. */

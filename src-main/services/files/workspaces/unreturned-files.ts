@@ -2,7 +2,6 @@ import { constants, existsSync } from 'node:fs';
 import { copyFile, mkdir, readFile, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { JobId } from '../../../../shared/domain/ids.ts';
-import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -10,6 +9,7 @@ import { nullIfNotFound } from '../../common/file-failure.ts';
 import { type SelectedEntry, toEntries } from '../inputs/folder-walk.ts';
 import { nextFileTime } from './file-clock.ts';
 import { isPackageFolder } from './installed-files.ts';
+import type { LastUse } from './mirror.ts';
 import { isInGitFolder, scanTree, type ScanOptions } from './scan-tree.ts';
 import type { Workspace } from './workspace.ts';
 import { removeFile } from '../../../os/single-files.ts';
@@ -38,12 +38,12 @@ export class UnreturnedFiles {
   }
 
   /** Call before the workspace is updated for a task of `job`, whose own earlier attempts do not count. */
-  async rescue(job: JobId, sent: readonly StagedEntry[]): Promise<void> {
+  async rescue(job: JobId, { shared, own }: Pick<LastUse, 'shared' | 'own'>): Promise<void> {
     const earlier = Number(await readFile(this.#marker, 'utf8').catch(nullIfNotFound(this.#marker)));
     if (earlier > 0 && earlier !== job) {
       const { folder, record } = this.#workspace;
       const { ctimeMs } = await stat(this.#marker);
-      const paths = new Set(sent.map(({ path }) => path));
+      const paths = new Set([...shared, ...own].map(({ path }) => path));
       const override = (path: string) =>
         isInGitFolder(path) || (record.installed.includes(path) && isPackageFolder(folder, path))
           ? false
@@ -66,6 +66,7 @@ export class UnreturnedFiles {
   }
 
   async markReturned(): Promise<void> {
-    await Promise.all([removeFile(this.#marker), removeTree(this.#rescued)]);
+    await removeFile(this.#marker);
+    if (existsSync(this.#rescued)) await removeTree(this.#rescued);
   }
 }

@@ -2,14 +2,14 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
-import type { IgnorePatterns, StagedEntry } from '../../../../shared/domain/task.ts';
+import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { records } from '../../../formats/records.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { isSameFile } from '../manifests/compare-files.ts';
 import { findPackageFolders, isInstalled, isPackageFolder } from './installed-files.ts';
-import { updateMirror, type Mirrored } from './mirror.ts';
+import { updateMirror, type Mirrored, type LastUse, type MirroredEntry, revertMirror } from './mirror.ts';
 import { parentsOf, scanTree } from './scan-tree.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { removeIfEmpty, removeTree, isOwnPath } from '../../../os/own-folders.ts';
@@ -31,7 +31,9 @@ export class Workspace {
   #measuredUse = -1;
   readonly #store: ContentStore;
   #record: WorkspaceRecord;
-  #mirrored: Mirrored | null = null;
+  #mirrored: Map<string, MirroredEntry> | null = null;
+  /** Set once a task's changes have been read, and until the next update. */
+  lastUse: LastUse | null = null;
 
   constructor(directory: string, store: ContentStore, record: WorkspaceRecord) {
     this.directory = directory;
@@ -62,11 +64,14 @@ export class Workspace {
 
   /** Brings the project's files up to date. */
   async update(
-    entries: readonly StagedEntry[],
+    entries: Pick<LastUse, 'shared' | 'own'>,
     options: Pick<Parameters<typeof updateMirror>[2], 'ignore' | 'fetch'>,
   ): Promise<Mirrored> {
+    const last = this.lastUse;
+    this.lastUse = null;
     // A command may have replaced the folder with a link, through which the project would be written elsewhere.
-    if (!isOwnPath(this.folder)) await removeTree(join(this.directory, 'copy'));
+    const isIntact = isOwnPath(this.folder);
+    if (!isIntact) await removeTree(join(this.directory, 'copy'));
     await mkdir(this.folder, { recursive: true, mode: 0o700 });
     const before = (this.#mirrored ??= await this.#readIndex());
     // After a crash, the index may be older than the files, and a command may have run for longer than recorded.
@@ -75,13 +80,10 @@ export class Workspace {
       : Infinity;
     await this.#undoUnfinishedSetup();
     const { installed } = this.#record;
-    this.#mirrored = await updateMirror(this.folder, entries, {
-      ...options,
-      store: this.#store,
-      kept: installed,
-      before,
-      usedAt,
-    });
+    const updating = { ...options, store: this.#store, kept: installed, before, usedAt };
+    const reverted = last !== null && isIntact ? await revertMirror(this.folder, last, entries, updating) : null;
+    if (reverted !== null) return reverted;
+    this.#mirrored = await updateMirror(this.folder, [...entries.shared, ...entries.own], updating);
     // The user may have deleted a file or folder of the set-up that had come back.
     const isLost = (path: string): boolean => isInstalled(installed, path) && this.#mirrored?.has(path) === false;
     if (installed.length > 0 && [...before.keys()].some(isLost)) await this.repeatSetup();
@@ -113,6 +115,7 @@ export class Workspace {
   /** Has the next update replace or remove these paths, although they lie among the set-up's. */
   adopt(found: readonly (readonly [string, FileStamp])[]): void {
     if (found.length === 0 || this.#mirrored === null) return;
+    this.lastUse = null;
     const mirrored = new Map(this.#mirrored);
     // No file equals a folder's entry.
     for (const [path, stamp] of found)
@@ -136,6 +139,7 @@ export class Workspace {
 
   /** Has the next use run the set-up again, on top of what it has installed. */
   repeatSetup(): Promise<void> {
+    this.lastUse = null;
     return this.#save({ setupKey: undefined });
   }
 
@@ -158,6 +162,7 @@ export class Workspace {
   async unload(): Promise<void> {
     await this.#saveIndex();
     this.#mirrored = null;
+    this.lastUse = null;
   }
 
   async #saveIndex(): Promise<void> {
@@ -165,7 +170,7 @@ export class Workspace {
       await new StoredRecord(records.workspaceIndex, this.directory).write([...this.#mirrored.values()]);
   }
 
-  async #readIndex(): Promise<Mirrored> {
+  async #readIndex(): Promise<Map<string, MirroredEntry>> {
     const index = await new StoredRecord(records.workspaceIndex, this.directory).read().catch(fallbackOnFailure(null));
     return new Map(index?.map((each) => [each.entry.path, each]));
   }

@@ -75,6 +75,7 @@ export class TaskWorkspace {
   #addedToInstalled: readonly (readonly [string, FileStat])[] = [];
   #unreturned: UnreturnedFiles | null = null;
   #startedAt = 0;
+  #entries: Pick<TaskInputs, 'shared' | 'own'> = { shared: [], own: [] };
   /** The named outputs that earlier commands have left. */
   #leftovers = new Map<string, SelectedEntry>();
 
@@ -126,7 +127,7 @@ export class TaskWorkspace {
     const [work, context] = [this.#work, this.#context];
     const { workdir, setup } = work.spec;
     const { root, ignore, setupKey } = this.#details;
-    const entries = this.runsInPlace ? [...shared, ...own] : shared;
+    const entries = (this.#entries = { shared, own: this.runsInPlace ? own : [] });
     const { workspace, prepare } = this.#reserve({ shared });
     // A task that shares its workspace waits for the set-up that another one runs.
     const activity = setup === undefined ? 'starting' : 'setting-up';
@@ -211,7 +212,8 @@ export class TaskWorkspace {
     { isList, complete }: { readonly isList: boolean; readonly complete: boolean },
   ): Promise<Result<StoredOutputs>> {
     const { store, level } = this.#context;
-    const { changed, deleted, ignored } = await changesIn(this.folder, this.#mirrored, this.#mirrorOptions);
+    const { changed, deleted, ...scan } = await changesIn(this.folder, this.#mirrored, this.#mirrorOptions);
+    if (this.#lease !== null && this.#work.taskCount > 1) this.#lease.workspace.lastUse = { ...scan, ...this.#entries };
     const rescued = (await this.#unreturned?.list()) ?? [];
     const selected = new Map(
       [...changed, ...(await this.#changesInInstalled()), ...rescued].map((entry) => [entry.path, entry]),
@@ -254,7 +256,7 @@ export class TaskWorkspace {
     );
     if (!reportsDifference) return ok({ entries: marked, remarks });
     const inGit = gone.length > 0 && changed.some(({ path }) => isInGitFolder(path)) ? ['.git'] : [];
-    const withheld = await changedIgnoredPaths(this.folder, ignored, {
+    const withheld = await changedIgnoredPaths(this.folder, scan.ignored, {
       ...{ statReader: store.statReader, since: this.#startedAt },
       isReturned: (path) => selected.has(path),
       depth: gone.length > 0 ? 'all' : isList && this.#work.key.index > 0 ? 'quick' : 'outputs',

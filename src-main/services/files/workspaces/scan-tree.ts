@@ -24,6 +24,18 @@ export interface TreeScan {
   readonly ignored: ReadonlyMap<string, FileStat>;
 }
 
+interface Scope {
+  readonly rules: IgnoreRules;
+  /** The folder is entered only for the paths that `override` includes. */
+  readonly isInIgnored: boolean;
+}
+
+/** A workspace knows most of its paths, so most folders need no rules. */
+function lazily(build: () => Scope): () => Scope {
+  let scope: Scope | undefined;
+  return () => (scope ??= build());
+}
+
 /** Lists a project's folder without what its ignore files exclude. Never follows a link. Throws a FailureError. */
 export async function scanTree(
   root: string,
@@ -35,37 +47,43 @@ export async function scanTree(
       .list(join(root, prefix), Number.MAX_SAFE_INTEGER)
       .catch((error: unknown) => Promise.reject(new FailureError(readFailure(join(root, prefix), error))));
 
-  /** `isInIgnored`: the folder is entered only for the paths that `override` includes. */
-  async function visit(
-    prefix: string,
-    { names, founds }: FolderListing,
-    rules: IgnoreRules,
-    isInIgnored: boolean,
-  ): Promise<void> {
+  async function visit(prefix: string, { names, founds }: FolderListing, scope: () => Scope): Promise<void> {
     const folders: string[] = [];
     for (const [at, name] of names.entries()) {
       const [path, stat] = [prefix + name, founds[at]];
       if (!stat) continue;
       const isFolder = stat.type === 'folder';
-      const isIncluded = override?.(path) ?? (!isInIgnored && rules.excludedBy(name, isFolder) === null);
+      const isIncluded =
+        override?.(path) ?? (!scope().isInIgnored && scope().rules.excludedBy(name, isFolder) === null);
       (isIncluded ? found : ignored).set(path, stat);
       if (isIncluded && isFolder) folders.push(name);
     }
     if (found.size > entriesMax) throw tooManyFiles();
     const listings = await Promise.all(folders.map(async (name) => [name, await list(prefix + name)] as const));
     for (const [name, listing] of listings) {
-      const [path, folder] = [prefix + name, join(root, prefix, name)];
-      const repository = ignore.nested?.find((each) => each.path === path);
+      const path = prefix + name;
       await visit(
         `${path}/`,
         listing,
-        repository ? rules.enterRepository(name, folder, repository.git) : rules.enter(name, folder, listing.names),
-        !repository && (isInIgnored || rules.excludedBy(name, true) !== null),
+        lazily(() => {
+          const [{ rules, isInIgnored }, folder] = [scope(), join(root, path)];
+          const repository = ignore.nested?.find((each) => each.path === path);
+          return repository
+            ? { rules: rules.enterRepository(name, folder, repository.git), isInIgnored: false }
+            : {
+                rules: rules.enter(name, folder, listing.names),
+                isInIgnored: isInIgnored || rules.excludedBy(name, true) !== null,
+              };
+        }),
       );
     }
   }
 
-  await visit('', await list(''), IgnoreRules.ofProject(root, ignore, git), false);
+  await visit(
+    '',
+    await list(''),
+    lazily(() => ({ rules: IgnoreRules.ofProject(root, ignore, git), isInIgnored: false })),
+  );
   return { found, ignored };
 }
 

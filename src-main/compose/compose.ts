@@ -162,9 +162,9 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
     const undo = new UndoStore({
       ...{ home: home.root, store, clock: systemClock, logger },
       limitBytes: () => kept.limitBytes,
-      makeRoom: async (bytes) => {
+      makeRoom: (bytes) => {
         void kept.ensureSpaceFor(0);
-        return bytes === 0 || disk.canAccept(bytes);
+        return disk.canKeep(bytes);
       },
     });
     const kept: BlobQuota = new BlobQuota({

@@ -144,7 +144,7 @@ export const resultRules: readonly Rule[] = [
     fate: beside('existing'),
   },
   {
-    when: 'the job has `--overwrite`, or is a project whose `--output` names a file that was not sent',
+    when: 'the job has `--overwrite`, or is a project that did not send the file, and `--output` names it or it is this task’s large earlier result',
     holds: (f) => f.overwrites || f.isExpected,
     fate: act('replace'),
   },

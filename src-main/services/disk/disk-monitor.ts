@@ -182,6 +182,14 @@ export class DiskMonitor {
     if (missing > 0) await this.#runCleanup(() => this.#options.evictBlobs(missing));
   }
 
+  /** Whether `bytes` can stay on the disk without being deleted for lack of space, once old blobs are evicted. */
+  async canKeep(bytes: number): Promise<boolean> {
+    await this.ensureSpaceFor(bytes);
+    if (this.#hasAmpleSpaceFor(bytes)) return true;
+    const found = await this.#options.reserve.space();
+    return !found.ok || found.value.freeBytes >= this.#neededBytes + bytes;
+  }
+
   /**
    * Whether another machine may push `bytes` here. After old blobs are evicted, the write must leave the space this
    * machine needs, or half of the free space if there is little.

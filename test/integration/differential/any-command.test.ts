@@ -8,7 +8,7 @@ const { folder } = household(['ada', 'bob'], { slots: 2 });
 const numRuns = Number(process.env['RUNS'] ?? 3);
 const slow = { timeout: 180_000 };
 /** The rows of tasks arrive in any order. */
-const tree = String.raw`find . -printf '%p %y %m\n' -type f -exec sh -c 'case $0 in *.csv) sort "$0";; *) cat "$0";; esac | cksum' {} \; | sort`;
+const tree = String.raw`find . -type f -printf '%p %y %m ' -exec sh -c 'case $0 in *.csv) sort "$0";; *) cat "$0";; esac | cksum' {} \; -o -printf '%p %y %m\n' | sort`;
 /** What Skein says of every job, whatever its result. */
 const routine = /^(Sending |Job \d+: |Outputs are in |Output: |$)/;
 
@@ -27,6 +27,14 @@ async function sidesOf(program: string) {
       return { code, said, result: { printed: await sh(`cat ${side}.out`), files: await inSide(side, tree) } };
     },
   };
+}
+
+/** The names in the lines that only one of two listings has. */
+function differingNames(one: string, other: string): string[] {
+  const [left, right] = [one, other].map((listing) => new Set(listing.split('\n')));
+  return [...left!, ...right!]
+    .filter((line) => left!.has(line) !== right!.has(line))
+    .map((line) => line.replace(/^\.\/(.*?) [dfl] \d+.*$/, '$1'));
 }
 
 const items = `--each-file '*.in' 'sub/*.in'`;
@@ -67,11 +75,18 @@ describe.each([
         const side = `side${at}`;
         const { code, said, result } = await run(side, `skein ${form}`);
         const about = `${form}\n${said.join('\n')}\n${program.replace(/^.*?\nattempt\(l/s, 'attempt(l')}`;
-        if (exact.includes(form)) expect({ code, ...result }, about).toEqual({ code: '0', ...expected });
-        else if (code === '0' && said.length === 0) expect(result, about).toEqual(expected);
+        // Ignored files stay on the worker, and so do the files that may have become them.
+        const isIgnoring =
+          /here|--project/.test(form) && said.some((line) => /^Ignored files changed.*\.bak/.test(line));
+        const differing = differingNames(result.files, expected.files);
+        const isSaid = said.some(
+          (line) => line.includes('do not see') || differing.some((name) => line.includes(name)),
+        );
+        if (exact.includes(form) && !isIgnoring) expect({ code, ...result }, about).toEqual({ code: '0', ...expected });
+        else if (code === '0' && !isSaid) expect(result, about).toEqual(expected);
         expect(await inSide(side, `skein undo last --yes > /dev/null; ${tree}`), `undo after ${about}`).toBe(start);
         // With the whole folder, apply makes up for the missing flag.
-        if (exact.includes(form) || /here|--project|--input/.test(form))
+        if (/here|--project|--input/.test(form) && !isIgnoring)
           expect(await inSide(side, `skein apply last > /dev/null; ${tree}`), `apply after ${about}`).toBe(
             expected.files,
           );

@@ -2,6 +2,7 @@
 import fc from '../../seeded-check.ts';
 
 export const startingFiles = {
+  '.gitignore': '*.bak\n',
   'a.txt': 'alpha\n',
   'b.txt': 'beta\n',
   'with space.txt': 'gamma\n',
@@ -47,9 +48,10 @@ const file = fc
     'sub/deep/d.txt',
     'new.txt',
     'out/new.bin',
+    'kept.bak',
   )
   .map((name) => JSON.stringify(name));
-const folder = fc.constantFrom('sub', 'sub/deep', 'out', 'moved').map((name) => JSON.stringify(name));
+const folder = fc.constantFrom('sub', 'sub/deep', 'out', 'moved', 'old.bak').map((name) => JSON.stringify(name));
 
 /** One command in a folder. */
 export const folderPrograms = fc

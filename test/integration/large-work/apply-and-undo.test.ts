@@ -35,6 +35,11 @@ describe('a deletion', slow, () => {
       `run --apply --output log -- sh -c 'mv a.txt moved; touch log'`,
       /only copy.*moved/,
     ],
+    [
+      'its folder has moved to an ignored name',
+      `here --apply -- sh -c 'mv sub sub.bak; rm a.txt'`,
+      /only copy.*sub\.bak/,
+    ],
     ['the new name is taken', `run --apply -- sh -c 'mv a.txt t$(echo aken)'`, /only copy.*taken/],
     ['the results go elsewhere', 'run --apply --into out -- gzip a.txt', /only whole files/],
     [
@@ -45,9 +50,22 @@ describe('a deletion', slow, () => {
     ['the task failed', `here --apply -- sh -c 'rm a.txt; exit 3'`, /task failed/],
     ['another task failed', `here --apply --array 1-2 -- sh -c 'test {} = 1 && rm a.txt'`, /Other tasks were given it/],
   ])('keeps the file if %s', async (_, command, why) => {
-    const { sh, said } = await workIn({ 'a.txt': 'one\ntwo\n', taken: 'mine', '.gitignore': '*.bak\n' });
+    const { sh, said } = await workIn({ 'a.txt': 'one\ntwo\n', taken: 'mine', 'sub/b': 'b', '.gitignore': '*.bak\n' });
     expect(await said(command)).toMatch(why);
     expect(await sh('skein apply last || true; cat a.txt taken')).toBe('one\ntwo\nmine');
+  });
+
+  it('waits for the lines that were made of the file', async () => {
+    const { sh, said } = await workIn({ 'a.txt': 'a\n', 'b.txt': 'b\n', all: 'head\n' });
+    await sh(`skein submit --wait --each-file '*.txt' -- sh -c 'cat {file} >> all; rm {file}'; echo head > all`);
+    expect(await said('apply last')).toMatch(/a\.txt\. It may be the only copy.*exit 1$/s);
+  });
+
+  it('says so if an edit arrives elsewhere than its original', async () => {
+    const { said } = await workIn({ keep: '', '../other/x.txt': 'x' });
+    expect(await said('submit --apply --wait --each-file ../other/x.txt -- sed -i s/x/y/ {file}')).toMatch(
+      /other\/x\.txt stays as it was/,
+    );
   });
 
   it('spares a file that has changed, one of the same name, and one behind a link', async () => {
@@ -76,6 +94,13 @@ describe('several tasks that change one file', slow, () => {
     expect(await sh('sort rows.csv')).toBe('a.in,2\nb.in,2\nhead\nmine');
     expect(await sh('skein undo last --yes > /dev/null; sort rows.csv')).toBe('a.in,1\nb.in,1\nhead\nmine');
     expect(await said(addRows)).toContain('2 of 2 tasks succeeded');
+  });
+
+  it('keep the rows of an item whose content is new, and a result that is written anew whole', async () => {
+    const { sh } = await workIn({ 'a.in': 'A\n', 'b.in': 'b\n', all: 'head\n', 'v.txt': '' });
+    const run = `skein here --new-only --each-file '*.in' -- sh -c 'cat {file} v.txt > {stem}.out; tail -1 {file} >> all' > /dev/null`;
+    await sh(`${run}; echo B >> a.in; ${run}; echo 1 > v.txt; ${run}; echo 2 >> v.txt; ${run}`);
+    expect([await sh('cat a.out'), await sh('LC_ALL=C sort all')]).toEqual(['A\nB\n1\n2', 'A\nB\nb\nhead']);
   });
 
   it.each([
@@ -167,12 +192,10 @@ describe('a list of tasks in a project', slow, () => {
   it('gives large items only to their tasks, and leaves large results here', async () => {
     const { sh, said } = await workIn({ note: '' });
     await sh('for name in a b; do head -c 40000000 /dev/urandom > $name.raw; done');
-    const copy = `here --each-file '*.raw' -- sh -c 'ls > {stem}.seen; cp {file} {stem}.out'`;
+    const copy = `here --each-file '*.raw' -- sh -c 'ls > {stem}.seen; date +%N | cat - {file} > {stem}.out'`;
     expect(await said(copy)).toContain('each task gets only its own');
-    expect(await said(copy.replace('cp {file}', 'echo | cat - {file} >'))).toMatch(/not sent: a\.out, a\.seen, b\.out/);
-    expect(await sh('cat a.seen; ls')).toBe(
-      'a.raw\na.seen\nnote\n' + 'a.out a.raw a.seen b.out b.raw b.seen note'.replaceAll(' ', '\n'),
-    );
+    expect(await said(copy)).toMatch(/not sent: b\.out\./);
+    expect(await sh('echo $(grep raw a.seen) $(ls)')).toBe('a.raw a.out a.raw a.seen b.out b.raw b.seen note');
   });
 
   it('is a key of job files and workflow steps', async () => {

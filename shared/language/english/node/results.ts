@@ -117,4 +117,5 @@ export const results = {
   'changes.copiesStay': '{size} are copies of files that jobs replaced or removed; they stay for {days} days.',
   'results.replacedWithoutCopy': '{path} was replaced, and there was no room to keep a copy of it.',
   'results.noRoomToReplace': '{path} was kept, because there is no room for a copy of it; the result is {other}.',
+  'results.editedElsewhere': '{path} stays as it was; the command’s version of it is in {folder}.',
 } as const;

@@ -123,4 +123,5 @@ export const results: Record<keyof typeof english, string> = {
     '{size} sind Kopien von Dateien, die Aufträge ersetzt oder entfernt haben; sie bleiben {days} Tage.',
   'results.replacedWithoutCopy': '{path} wurde ersetzt; für eine Kopie war kein Platz.',
   'results.noRoomToReplace': '{path} bleibt, weil für eine Kopie kein Platz ist; das Ergebnis ist {other}.',
+  'results.editedElsewhere': '{path} bleibt, wie es war; die Fassung des Befehls liegt in {folder}.',
 };

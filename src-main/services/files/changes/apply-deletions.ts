@@ -6,7 +6,8 @@ import { forEachConcurrently } from '../../common/concurrency.ts';
 import { parentsOf } from '../workspaces/scan-tree.ts';
 import type { FolderEditor } from './folder-editor.ts';
 import { type Step, byDepth, concurrentReads, isAt, isListed, stepTo } from './folder-editor.ts';
-import { statsAt } from './versions.ts';
+import type { PathHistory } from './folder-history.ts';
+import { statsAt, describeText } from './versions.ts';
 
 export interface ApplyOptions {
   readonly hasJobSucceeded: boolean;
@@ -33,8 +34,9 @@ export async function applyDeletions(
   { hasJobSucceeded, isPreview }: Pick<ApplyOptions, 'hasJobSucceeded' | 'isPreview'>,
 ): Promise<void> {
   const candidates = new Map<string, Candidate>();
+  const merged = new Map<string, Promise<boolean>>();
   await forEachConcurrently([...editor.history.deletions.values()], concurrentReads, async (deletion) => {
-    const missing = [...deletion.withheld, ...(await missingResults(editor, deletion))];
+    const missing = [...deletion.withheld, ...(await missingResults(editor, deletion, merged))];
     const names = deletion.results.map(({ path }) => path);
     const spellings = new Map([...names, ...parentsOf(names)].map((name) => [foldName(name), name]));
     // If several tasks deleted a file, the results of each must be here.
@@ -70,19 +72,30 @@ export async function applyDeletions(
   }
 }
 
-async function missingResults(editor: FolderEditor, { results }: Deletion): Promise<readonly string[]> {
+async function missingResults(
+  editor: FolderEditor,
+  { results }: Deletion,
+  merged: Map<string, Promise<boolean>>,
+): Promise<readonly string[]> {
   const missing: string[] = [];
   for (const { path, version } of results) {
     const history = editor.history.paths.get(path);
     // Lines that were appended or merged are part of a file that has no known version.
     const isMerged =
-      history !== undefined &&
-      !history.isUndone &&
-      (version === undefined || (history.isApplied && editor.history.edits.has(path)));
-    if (!(isMerged ? await editor.exists(path) : version !== undefined && (await editor.has(path, version))))
-      missing.push(path);
+      history !== undefined && (version === undefined || (history.isApplied && editor.history.edits.has(path)));
+    if (isMerged && !merged.has(path)) merged.set(path, hasJobsLines(editor, path, history));
+    if (!(await (isMerged ? merged.get(path) : version !== undefined && editor.has(path, version)))) missing.push(path);
   }
   return missing;
+}
+
+/** Others may have appended more since. */
+async function hasJobsLines(editor: FolderEditor, name: string, { results, appends }: PathHistory): Promise<boolean> {
+  if (appends.size === 0) return editor.has(name, results.at(-1) ?? null);
+  for (const [at, { bytes, digest }] of appends)
+    if ((await describeText({ path: editor.log.pathOf(name), at, bytes }).catch(() => null))?.digest !== digest)
+      return false;
+  return true;
 }
 
 /** Whether two spellings of a path lead to different entries. File numbers cannot tell on every disk, but the folders' lists can. */

@@ -1,6 +1,7 @@
 /** What users are told about the delivery of a job's results. */
 import { deferredMs } from '../../../../shared/domain/created-files.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -48,6 +49,15 @@ function joinFailures(tasks: TaskTableView, { id, record }: Pick<OwnJob, 'id' | 
   });
 }
 
+/** A conflict must fail a job with `--apply`, even if the log has not taken the rejection of its tasks. */
+function unrejectedConflict(job: Job | null, record: OwnJob['record']): Text | undefined {
+  const conflict =
+    record?.apply === true && job?.counts.failed === 0
+      ? record.settlement?.notices.find(({ kind }) => kind === 'conflict')
+      : undefined;
+  return conflict && msg('changes.taskConflicts', { names: formatNameList(conflict.names, conflict.count) });
+}
+
 export function describeDelivery(
   { id, spec, record, machine, waits }: OwnJob,
   deferred: readonly Task[],
@@ -58,7 +68,9 @@ export function describeDelivery(
   const delivered = record?.delivered.size ?? 0;
   const error =
     (machine.reasonFor('no-space') ?? machine.reasonFor('unwritable'))?.reason ??
-    (machine.results.count('lost') > 0 ? msg('results.lostWithMachine') : waits);
+    (machine.results.count('lost') > 0
+      ? msg('results.lostWithMachine')
+      : (unrejectedConflict(logged, record) ?? waits));
   if (spec.createdFiles === true && delivered + pending + deferred.length === 0 && error === '') return null;
   return {
     delivered,

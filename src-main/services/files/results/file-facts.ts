@@ -18,7 +18,8 @@ export interface Producer {
   /** As in `job 81` or `task 81.3`. */
   readonly name: string;
   readonly relation: NonNullable<FileFacts['producer']>;
-  readonly isSameCommand: boolean;
+  /** Whether the same command would make it again, so that it needs no copy. */
+  readonly isRepeatable: boolean;
 }
 
 /** What decides about one task's results, besides the files themselves. */
@@ -37,9 +38,10 @@ export interface ResultPolicy {
   readonly heldInputs?: boolean;
   /** The folder of `--state`, whose files are meant to change. */
   readonly state?: string | undefined;
-  /** `files` are those that the command's text shows it to append to. With `byBytes`, any input that has only grown counts. */
+  /** `files` are those that the command's text shows it to append to. `byBytes` selects the inputs that count if they have only grown. */
   readonly appends?:
-    (AppendJournal & { readonly files: AppendedFiles | undefined; readonly byBytes: boolean }) | undefined;
+    | (AppendJournal & { readonly files: AppendedFiles | undefined; readonly byBytes: (path: string) => boolean })
+    | undefined;
   /** Whether the job names no log, so that one among its results may be a program's own, which it has appended to. */
   readonly hasUnknownLogs?: boolean;
   /** Submission time by this machine's clock. */
@@ -80,7 +82,7 @@ export async function examine(entry: StagedFile | StagedLink, spot: Spot, policy
   const returned = await kindOfResult(entry, given, store);
   const rule = returned === 'cached' ? null : appendRuleFor(appends?.files, entry.path);
   const added = entry.type === 'file' && appends !== undefined ? await addedText(entry, given, rule, store) : null;
-  const isMerged = rule !== null || (appends?.byBytes === true && sibling !== 'wrote' && found !== null);
+  const isMerged = rule !== null || (appends?.byBytes(entry.path) === true && sibling !== 'wrote' && found !== null);
   const facts: FileFacts = {
     returned,
     here:
@@ -105,7 +107,8 @@ export async function examine(entry: StagedFile | StagedLink, spot: Spot, policy
     isExpected:
       given === undefined &&
       project !== undefined &&
-      (project.namedOutputs.has(entry.path) || (project.resultsStayed === true && producer !== null)),
+      (project.namedOutputs.has(entry.path) ||
+        (project.resultsStayed === true && producer?.relation === 'earlier-run')),
     isAppend: added !== null && isMerged && found?.isFile() !== false,
     lacksOldLines:
       rule !== null && found !== null && (await lacksOldLines(entry, wanted, found, { given, producer, store })),

@@ -19,6 +19,7 @@ import { removeSupersededLines } from '../changes/superseded-lines.ts';
 import { undoChanges } from '../changes/undo-changes.ts';
 import type { UndoStore } from '../changes/undo-store.ts';
 import { realFolder } from '../paths/real-path.ts';
+import { appendRuleFor } from './appended-results.ts';
 import { taskEndedBy } from './attempt-names.ts';
 import { rejectResults } from './reject-results.ts';
 import type { ResultsJob } from './result-placer.ts';
@@ -130,12 +131,16 @@ export class FolderChanges {
   }
 
   /** The earlier lines of the tasks that have added new ones to the same file. */
-  #superseded(id: JobId, { superseded = [], appendOffsets }: SubmissionHistory): AppendedTexts {
+  #superseded(id: JobId, { superseded = [], appendOffsets, appended }: SubmissionHistory): AppendedTexts {
     const { tasks } = this.#options.replica.state();
-    return superseded.flatMap(([index, texts]) =>
+    const replaced = superseded.flatMap(([index, texts]) =>
       tasks.task(id, index)?.state === 'succeeded'
         ? texts.filter(({ path }) => appendOffsets.of(index, path) !== undefined)
         : [],
+    );
+    // A file that only one task writes may have been written anew, and merely have grown.
+    return [...Map.groupBy(replaced, ({ path }) => path)].flatMap(([path, texts]) =>
+      texts.length > 1 || appendRuleFor(appended, path) !== null ? texts : [],
     );
   }
 
@@ -148,8 +153,9 @@ export class FolderChanges {
       .filter(({ state }) => state === 'succeeded');
     if (tasks.length === 0) return false;
     const names = formatNameList([...new Set(conflicts.map(({ path }) => path))]);
-    await rejectResults(replica, id, tasks.slice(0, tasksPerJobMax), msg('changes.taskConflicts', { names }));
-    return true;
+    return succeeds(
+      rejectResults(replica, id, tasks.slice(0, tasksPerJobMax), msg('changes.taskConflicts', { names })),
+    );
   }
 }
 

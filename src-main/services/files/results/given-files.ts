@@ -28,6 +28,10 @@ export class GivenFiles {
     return totalFileBytes([...new Map([...this.#shared, ...this.#own]).values()]);
   }
 
+  isOwn(name: string): boolean {
+    return this.#own.has(name);
+  }
+
   isShared(name: string): boolean {
     return this.#shared.has(name);
   }

@@ -19,7 +19,7 @@ export interface OwnJob extends Omit<ResultsJob, 'record'> {
   /** The job's progress when it was last compared with the log. */
   caughtUpTo?: string;
   /** The progress at which its changes were last settled. */
-  settling?: string;
+  settling?: string | undefined;
   /** Tells a user's hold from a change of priority, which repeats the current hold. */
   priority: ReturnType<typeof priorityOf>;
 }

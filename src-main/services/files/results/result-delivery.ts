@@ -315,10 +315,13 @@ export class ResultDelivery {
     const progress = progressOf(logged, job.record);
     if (job.settling === progress || this.#stopping.signal.aborted) return true;
     job.settling = progress;
+    const { settlement } = job.record;
     const settling = this.#io.changes.settle(job);
     this.#track(
       job.id,
       settling.then(() => {
+        // Unless nothing was recorded, a retry may bring the job to the same progress again.
+        if (job.record.settlement !== settlement) job.settling = undefined;
         this.#options.delivered?.(job.id);
         this.#reportIfComplete(job.id);
         this.#options.changed();

@@ -236,7 +236,7 @@ export class ResultFolder {
       await this.#put(entry, path, null);
     } else {
       const isSeen = fate.action === 'write' || findings.isGivenVersion || changes.isWritten(path);
-      const isRerun = given === undefined && producer?.isSameCommand === true;
+      const isRerun = given === undefined && producer?.isRepeatable === true;
       return [{ entry, spot, ...findings, path, before, note: isSeen ? undefined : isRerun ? 'rerun' : 'unseen' }];
     }
     return [];

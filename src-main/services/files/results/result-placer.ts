@@ -1,3 +1,4 @@
+import { dirname, join } from 'node:path';
 import { lineageSchema } from '../../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
@@ -6,7 +7,7 @@ import { fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { ContentHash, JobId, WallTime } from '../../../../shared/domain/ids.ts';
-import type { JobManifest, JobSpec, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
+import type { JobManifest, JobSpec, StagedEntry, TaskItem, StagedFile } from '../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Run } from '../../../formats/ledger.ts';
@@ -19,11 +20,13 @@ import type { UndoStore } from '../changes/undo-store.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { withOwnHashes } from '../ledger/own-hashes.ts';
 import { formatProducer, placedResults, runOf, type PlacedResult, hashOfArgv } from '../ledger/runs.ts';
+import { isSameContent } from '../manifests/compare-files.ts';
 import { taskItemAt } from '../manifests/long-list.ts';
 import { type ResultList, readDifference } from '../manifests/manifest-codec.ts';
 import type { ManifestStore } from '../manifests/manifest-store.ts';
 import { sanitizePath } from '../manifests/portable-paths.ts';
 import { withPosixModes } from '../manifests/windows-modes.ts';
+import { realPath } from '../paths/real-path.ts';
 import { splitFileOf } from '../pieces/file-format.ts';
 import { isInGitFolder } from '../workspaces/scan-tree.ts';
 import { absentLines } from './absent-lines.ts';
@@ -160,7 +163,8 @@ export class ResultPlacer {
           ? undefined
           : {
               files: record.appended,
-              byBytes: (apply || named !== null) && (job.taskCount > 1 || record.isSingle === false),
+              byBytes: (path) =>
+                (apply || named !== null) && (job.taskCount > 1 || record.isSingle === false) && !given.isOwn(path),
               offsetOf: (path) => record.appendOffsets.of(task.index, path),
               record: (path, offset, text) => this.#records.recordAppend(job.manifest, task.index, path, offset, text),
             },
@@ -174,7 +178,8 @@ export class ResultPlacer {
           relation && {
             name: english(formatProducer(result.run, result.task)),
             relation,
-            isSameCommand: result.run.command === run.command,
+            // What stayed here for its size may have grown from run to run.
+            isRepeatable: result.run.command === run.command && !(record.resultsStayed === true && result.wasInput),
           }
         );
       },
@@ -199,13 +204,24 @@ export class ResultPlacer {
       record.expectSmaller === true
         ? largerThanInput(entries, splitFileOf(record.splits, task.index)?.source.bytes ?? given.bytes)
         : [];
+    // The user of `--into` or `--split` expects the originals to stay.
+    const isApart = record.splits !== undefined || (record.sentFrom?.folder !== run.folder && !apply);
+    const elsewhere =
+      task.failed || isApart
+        ? []
+        : await editedElsewhere(
+            files.filter((file) => !folder.appended.has(file)),
+            given,
+            join(run.folder, own ?? ''),
+            this.#store,
+          );
     const where =
       task.failed && !record.isProject && entries.length > 0
         ? [msg('results.partialOutput', { task: from, folder: own ?? '' })]
         : [];
     return {
       contents: files.map((file) => file.hash),
-      remarks: [...where, ...folder.remarks, ...unreported, ...larger],
+      remarks: [...where, ...folder.remarks, ...elsewhere, ...unreported, ...larger],
     };
   }
 
@@ -289,3 +305,21 @@ const largerThanInput = (results: readonly StagedEntry[], original: number): rea
         original: byteAmount(original),
       }),
     );
+
+/** Names the edits of inputs that were read from another path than the one at which they arrive. */
+async function editedElsewhere(
+  files: readonly StagedFile[],
+  given: GivenFiles,
+  folder: string,
+  store: ContentStore,
+): Promise<readonly Text[]> {
+  const remarks: Text[] = [];
+  for (const file of files) {
+    const [input, source, path] = [given.get(file.path), given.sourceOf(file.path), join(folder, file.path)];
+    if (input?.type !== 'file' || source === null || source === path || (await isSameContent(file, input, store)))
+      continue;
+    if ((await realPath(dirname(path))) !== dirname(source))
+      remarks.push(msg('results.editedElsewhere', { path: readableName(source), folder: readableName(dirname(path)) }));
+  }
+  return remarks;
+}

@@ -1,13 +1,16 @@
 /** Finds the ignored files that a command has written in a workspace, and that stay there. */
+import type { SizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { FileStat, FileStatReader } from '../../../ports/file-stats.ts';
 import { isBytecode, walkStats, withheldMax } from '../task-folders/unselected-changes.ts';
 import { isPackageFolder } from './installed-files.ts';
+import type { Mirrored } from './mirror.ts';
 import { type TreeScan, isInGitFolder } from './scan-tree.ts';
 
 export interface IgnoredChangeOptions {
   readonly statReader: FileStatReader;
   /** When the command started, on the file system's clock. */
   readonly since: number;
+  readonly isMoved: (file: SizeAndTime) => boolean;
   readonly isReturned: (path: string) => boolean;
   /**
    * How hard to look. `all` misses nothing. `outputs` skips packages and git's own files, and `quick` also the folders whose
@@ -20,10 +23,10 @@ export interface IgnoredChangeOptions {
 export async function changedIgnoredPaths(
   root: string,
   ignored: TreeScan['ignored'],
-  { statReader, since, isReturned, depth }: IgnoredChangeOptions,
+  { statReader, since, isMoved, isReturned, depth }: IgnoredChangeOptions,
 ): Promise<readonly string[]> {
-  const isWritten = (path: string, { type, changedMs }: FileStat): boolean =>
-    type !== 'folder' && changedMs >= since && !isReturned(path) && !isBytecode(path);
+  const isWritten = (path: string, stat: FileStat): boolean =>
+    stat.type !== 'folder' && (stat.changedMs >= since || isMoved(stat)) && !isReturned(path) && !isBytecode(path);
   const hasWrittenFile = async (folder: string, { changedMs }: FileStat): Promise<boolean> => {
     if (depth === 'quick' && changedMs < since) return false;
     if (depth !== 'all' && (isInGitFolder(folder) || isPackageFolder(root, folder))) return false;
@@ -38,4 +41,11 @@ export async function changedIgnoredPaths(
     )
       changed.push(path);
   return changed;
+}
+
+/** Returns a test for whether a file may be one of the deleted ones. Renaming a folder does not change the times of its files. */
+export function movedAmong(deleted: readonly string[], mirrored: Mirrored): IgnoredChangeOptions['isMoved'] {
+  const keyOf = ({ bytes, modifiedMs }: SizeAndTime): string => `${bytes} ${modifiedMs}`;
+  const keys = new Set(deleted.flatMap((path) => mirrored.get(path) ?? []).map(({ stamp }) => keyOf(stamp)));
+  return (file) => keys.size > 0 && keys.has(keyOf(file));
 }

@@ -22,10 +22,15 @@ import { storeEntries } from '../../../files/manifests/store-entries.ts';
 import { restoreInputModes, withPosixModes } from '../../../files/manifests/windows-modes.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import type { StoredOutputs } from '../../../files/task-folders/attempt-folder.ts';
+import { leftoverSampleTasks } from '../../../files/task-folders/leftover-files.ts';
 import { createFolderInside } from '../../../files/task-folders/paths-inside.ts';
 import { absentEntries } from '../../../files/task-folders/unselected-changes.ts';
 import type { TaskInputs } from '../../../files/task-folders/work-folders.ts';
-import { changedIgnoredPaths } from '../../../files/workspaces/ignored-changes.ts';
+import {
+  changedIgnoredPaths,
+  type IgnoredChangeOptions,
+  movedAmong,
+} from '../../../files/workspaces/ignored-changes.ts';
 import { InstalledLinks } from '../../../files/workspaces/installed-files.ts';
 import { changesIn, scanKept, type Mirrored, type MirrorOptions } from '../../../files/workspaces/mirror.ts';
 import { isInGitFolder, type TreeScan } from '../../../files/workspaces/scan-tree.ts';
@@ -75,6 +80,7 @@ export class TaskWorkspace {
   #addedToInstalled: readonly (readonly [string, FileStat])[] = [];
   #unreturned: UnreturnedFiles | null = null;
   #startedAt = 0;
+  #isMoved: IgnoredChangeOptions['isMoved'] = () => false;
   #entries: Pick<TaskInputs, 'shared' | 'own'> = { shared: [], own: [] };
   /** The named outputs that earlier commands have left. */
   #leftovers = new Map<string, SelectedEntry>();
@@ -218,6 +224,7 @@ export class TaskWorkspace {
     const selected = new Map(
       [...changed, ...(await this.#changesInInstalled()), ...rescued].map((entry) => [entry.path, entry]),
     );
+    this.#isMoved = movedAmong(deleted, this.#mirrored);
     const gone = deleted.filter((path) => !isInGitFolder(path));
     const reportsDifference = level() >= upcomingLevel;
     const remarks = [
@@ -257,9 +264,9 @@ export class TaskWorkspace {
     if (!reportsDifference) return ok({ entries: marked, remarks });
     const inGit = gone.length > 0 && changed.some(({ path }) => isInGitFolder(path)) ? ['.git'] : [];
     const withheld = await changedIgnoredPaths(this.folder, scan.ignored, {
-      ...{ statReader: store.statReader, since: this.#startedAt },
+      ...{ statReader: store.statReader, since: this.#startedAt, isMoved: this.#isMoved },
       isReturned: (path) => selected.has(path),
-      depth: gone.length > 0 ? 'all' : isList && this.#work.key.index > 0 ? 'quick' : 'outputs',
+      depth: gone.length > 0 ? 'all' : isList && this.#work.key.index >= leftoverSampleTasks ? 'quick' : 'outputs',
     });
     return ok({ entries: [...marked, ...absentEntries(gone, [...withheld, ...inGit])], remarks });
   }
@@ -278,7 +285,7 @@ export class TaskWorkspace {
   /** A file that has grown in place may have been appended to, and then lacks what the user has changed since. */
   #leftoverKind(file: SelectedEntry | undefined): StagedFile['leftover'] {
     if (file?.type !== 'file' || this.#context.level() < level35 || this.#mirrored.has(file.path)) return undefined;
-    if (file.changedMs < this.#startedAt) return 'untouched';
+    if (file.changedMs < this.#startedAt && !this.#isMoved(file)) return 'untouched';
     const before = this.#leftovers.get(file.path);
     return before?.type === 'file' && before.inode === file.inode && before.bytes < file.bytes ? 'extended' : undefined;
   }

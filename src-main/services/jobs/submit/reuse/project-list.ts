@@ -15,8 +15,13 @@ import type { UpstreamStep } from './upstream-steps.ts';
  */
 const sharedMax = { bytes: 64 * 1_024 ** 2, files: 2_000 };
 
-const isLarge = (files: readonly SelectedFile[]): boolean =>
-  files.length > sharedMax.files || files.reduce((sum, { bytes }) => sum + bytes, 0) > sharedMax.bytes;
+/** The files that are left when the smallest have used up a limit. A small result may be a database that the tasks build on. */
+function beyondLimits(files: readonly SelectedFile[]): readonly SelectedFile[] {
+  let bytes = 0;
+  return files
+    .toSorted((one, other) => one.bytes - other.bytes)
+    .filter((file, at) => (bytes += file.bytes) > sharedMax.bytes || at >= sharedMax.files);
+}
 
 export async function withProjectList(
   peer: ResultsPeer,
@@ -32,9 +37,9 @@ export async function withProjectList(
   const runs = new Set<string>();
   for (const step of upstream) for (const { run } of (await step.results()).producers) runs.add(run.id);
   const index = await ResultIndex.of(peer, others, ({ id }) => !runs.has(id));
-  const results = others.filter((file) => index.find(file) !== undefined && !index.wasAppended(file));
-  const [areItemsLarge, resultsStayed] = [itemPaths.size > 1 && isLarge(items), isLarge(results)];
-  const unsent = new Set<SelectedEntry>([...(areItemsLarge ? items : []), ...(resultsStayed ? results : [])]);
+  const results = beyondLimits(others.filter((file) => index.find(file) !== undefined && !index.wasAppended(file)));
+  const [areItemsLarge, resultsStayed] = [itemPaths.size > 1 && beyondLimits(items).length > 0, results.length > 0];
+  const unsent = new Set<SelectedEntry>([...(areItemsLarge ? items : []), ...results]);
   const { command } = identityOf(plan.spec);
   const own = await ResultIndex.of(
     peer,

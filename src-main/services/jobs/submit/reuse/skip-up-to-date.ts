@@ -152,10 +152,16 @@ class UpToDateCheck {
     await tasks.add(this.#work, lasting);
     for (const [at, position] of positions.entries()) {
       // A log is a record of runs, and keeps its lines.
-      const rows = known[at]
-        ?.find(({ run }) => run.folder === this.#work.folder)
-        ?.appended?.filter(({ path }) => !path.endsWith('.log'));
-      if (valid[at] === undefined && rows !== undefined && rows.length > 0) this.appendedBy.set(position, rows);
+      const last = valid[at] === undefined ? known[at]?.find(({ run }) => run.folder === this.#work.folder) : undefined;
+      const rows = last?.appended?.filter(({ path }) => !path.endsWith('.log')) ?? [];
+      const item = items[position];
+      // An item with new content brings new rows, as when each day's export has the same name.
+      if (
+        last !== undefined &&
+        rows.length > 0 &&
+        (await this.#isSame(item ? filesOfItem(item) : [], last.inputs ?? [], last.run))
+      )
+        this.appendedBy.set(position, rows);
     }
     return positions.filter((_, at) => valid[at] === undefined);
   }

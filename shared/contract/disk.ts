@@ -29,6 +29,8 @@ const diskUsageDetailSchema = z.extend(diskUsageSchema, {
   workspaces: z.optional(z.array(workspaceUsageSchema)),
   /** How much `free` would remove. `stays` explains why the rest is retained. */
   freeableBytes: z.number(),
+  /** The copies of files that jobs replaced or removed. */
+  undoBytes: z.optional(z.number()),
 });
 export type DiskUsageDetail = z.infer<typeof diskUsageDetailSchema>;
 

@@ -89,6 +89,7 @@ export type LineOf<Kind extends ChangeLine['kind']> = Extract<ChangeLine, { kind
 export const leftReasons = [
   'changed',
   'conflict',
+  'in-use',
   'task-failed',
   'not-from-here',
   'results-missing',
@@ -116,6 +117,8 @@ export const changeNoticeSchema = z.object({
     'ignored',
     'unnamed',
     'superseded',
+    'twins',
+    'header',
   ]),
   names: z.array(z.string()),
   count,

@@ -32,6 +32,8 @@ export interface FileFacts {
   /** The file is a log that the command does not name, so its program may have appended to it. */
   readonly mayBeHistory?: boolean;
   readonly isHomeSetting?: boolean;
+  /** The file belongs to a database that is open here, or was when its program crashed. */
+  readonly isOpenDatabase?: boolean;
   /** Another result of this task has a name that this system cannot tell from it. */
   readonly isNameTaken?: boolean;
 
@@ -46,9 +48,10 @@ export interface FileFacts {
 }
 
 /** Why a result is saved beside the file that has its name. */
-export type BesideReason = 'setting' | 'input-gone' | 'old-lines' | 'sibling' | 'existing';
+export type BesideReason = 'setting' | 'input-gone' | 'old-lines' | 'in-use' | 'sibling' | 'existing';
 /** Why a file stays although its task deleted it. */
-export type KeepReason = 'task-failed' | 'not-from-here' | 'changed' | 'results-missing' | 'still-needed' | 'not-empty';
+export type KeepReason =
+  'task-failed' | 'not-from-here' | 'changed' | 'in-use' | 'results-missing' | 'still-needed' | 'not-empty';
 
 export type Fate =
   | { readonly action: 'none' | 'write' | 'append' | 'replace' | 'set-aside' | 'delete' | 'rename' | 'discard' }
@@ -107,6 +110,11 @@ export const resultRules: readonly Rule[] = [
     when: 'the task left its input as it was, and yours has changed since',
     holds: (f) => f.returned === 'unchanged' && f.isRecent && (f.isUnnamed || !f.overwrites),
     fate: act('none'),
+  },
+  {
+    when: 'the file belongs to an SQLite database that is open here',
+    holds: (f) => f.isOpenDatabase && f.returned !== 'unchanged',
+    fate: beside('in-use'),
   },
   {
     when: 'another task of the job has written the file, and the job has `--apply` or no `--output`',
@@ -176,6 +184,11 @@ export const deletionRules: readonly Rule[] = [
     when: 'your file is no longer the version that the task was given',
     holds: (f) => f.here !== 'given',
     fate: keep('changed'),
+  },
+  {
+    when: 'the file belongs to an SQLite database that is open here',
+    holds: (f) => f.isOpenDatabase,
+    fate: keep('in-use'),
   },
   {
     when: 'a file that the task created or changed, ignored ones included, is not here under its own name',

@@ -1,7 +1,9 @@
 import { constants } from 'node:os';
 import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
+import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import { codeOf } from '../../../shared/language/message-codes.ts';
 import { english } from '../../../shared/language/message.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { AttemptPrinter } from './attempt-printer.ts';
 import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
@@ -26,6 +28,9 @@ export async function runAttached(context: CliContext, submission: Submission): 
   const submitted = await submitWithProgress(context, submission);
   const { job, stdin, warnings = [] } = submitted;
   for (const warning of warnings) context.note(context.paint('warn', warning));
+  const ignored = submitted.unsent?.filter((path) => !/(^|\/)\.git$/.test(path)) ?? [];
+  if (ignored.length > 0 && context.world.stderr.isTTY === true)
+    context.note(context.paint('quiet', english(msg('submit.ignoredNotSent', { names: formatNameList(ignored) }))));
   const id = String(job);
   const detach = new AbortController();
   const { project, port, interactive } = submission;

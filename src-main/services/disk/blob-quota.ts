@@ -101,7 +101,12 @@ export class BlobQuota {
     await workspaces.tidy();
     await this.enforce();
     await this.#tidyUndo();
-    return { ...this.summary, workspaces: workspaces.list(), ...(await this.#measureUsage()) };
+    return {
+      ...this.summary,
+      workspaces: workspaces.list(),
+      undoBytes: this.#options.undo.bytes,
+      ...(await this.#measureUsage()),
+    };
   }
 
   /** Deletes every blob and workspace that is no longer wanted. Returns the disk space freed, in bytes. */

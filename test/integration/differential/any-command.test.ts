@@ -10,7 +10,7 @@ const slow = { timeout: 180_000 };
 /** The rows of tasks arrive in any order. */
 const tree = String.raw`find . -type f -printf '%p %y %m ' -exec sh -c 'case $0 in *.csv) sort "$0";; *) cat "$0";; esac | cksum' {} \; -o -printf '%p %y %m\n' | sort`;
 /** What Skein says of every job, whatever its result. */
-const routine = /^(Sending |Job \d+: |Outputs are in |Output: |$)/;
+const routine = /^(Sending |Not sent, because it is ignored|Job \d+: |Outputs are in |Output: |$)/;
 
 async function sidesOf(program: string) {
   const files = { ...startingFiles, 'prog.py': program };

@@ -94,6 +94,10 @@ describe('several tasks that change one file', slow, () => {
     expect(await sh('sort rows.csv')).toBe('a.in,2\nb.in,2\nhead\nmine');
     expect(await sh('skein undo last --yes > /dev/null; sort rows.csv')).toBe('a.in,1\nb.in,1\nhead\nmine');
     expect(await said(addRows)).toContain('2 of 2 tasks succeeded');
+    expect(await sh('sort rows.csv')).toBe('a.in,2\nb.in,2\nhead\nmine');
+    expect(await sh(`sed -i /a.in/d rows.csv; skein ${addRows} > /dev/null; sort rows.csv`)).toBe(
+      'a.in,2\nb.in,2\nhead\nmine',
+    );
   });
 
   it('keep the rows of an item whose content is new, and a result that is written anew whole', async () => {
@@ -112,6 +116,26 @@ describe('several tasks that change one file', slow, () => {
       /Several tasks changed the same file.*rows\.csv.*exit 10$/s,
     );
     expect((await list()).filter((name) => name.startsWith('rows'))).toHaveLength(versions);
+  });
+});
+
+describe('what tasks cannot see', slow, () => {
+  it.each([
+    [`sh -c 'cmp a.txt b.txt && rm {file}'`, /deleted files with the same content.*a\.txt, b\.txt/],
+    [`sh -c '[ -s t.csv ] || echo name >> t.csv; echo {file} >> t.csv'`, /began with the same line.*t\.csv/],
+  ])('is said after %s', async (command, notice) => {
+    const { said } = await workIn({ 'a.txt': 'same', 'b.txt': 'same', 't.csv': '' });
+    expect(await said(`here --apply --each-file '*.txt' -- ${command}`)).toMatch(notice);
+  });
+
+  it('includes a database that is open here, which is left alone', async () => {
+    const open = `import sqlite3, os, sys\nc = sqlite3.connect("a.db"); c.execute("pragma journal_mode=wal"); c.execute("create table if not exists t(x)")\nc.execute("insert into t values(1)"); c.commit(); sys.argv[1:] and os._exit(0); c.close()`;
+    const { sh, said } = await workIn({ 'add.py': open });
+    const before = await sh('python3 add.py crash; cksum a.db a.db-wal');
+    expect(await said('here --apply -- python3 add.py')).toMatch(
+      /This database is open.*a\.db was kept, because its database is open/s,
+    );
+    expect(await sh('cksum a.db a.db-wal')).toBe(before);
   });
 });
 
@@ -196,6 +220,18 @@ describe('a list of tasks in a project', slow, () => {
     expect(await said(copy)).toContain('each task gets only its own');
     expect(await said(copy)).toMatch(/not sent: b\.out\./);
     expect(await sh('echo $(grep raw a.seen) $(ls)')).toBe('a.raw a.out a.raw a.seen b.out b.raw b.seen note');
+  });
+
+  it('ends with Ctrl+C, and deletes nothing then', async () => {
+    const { sh } = await workIn({ 'a.txt': 'a', 'b.txt': 'b' });
+    const script = `set -m; skein here --apply --each-file '*.txt' -- sh -c 'rm {file}; sleep 60' 2> ../said & until grep -q '^Job' ../said; do sleep 0.1; done; sleep 1; kill -INT -$!; wait $! || echo $?`;
+    expect([await sh(script), await sh('skein wait last || echo $? *.txt')]).toEqual(['130', '11 a.txt b.txt']);
+  });
+
+  it('runs again with --new-only for a file whose edit was reverted', async () => {
+    const { sh } = await workIn({ 'a.txt': 'a', 'b.txt': 'b' });
+    const edit = `skein here --new-only --each-file '*.txt' -- sed -i s/$/x/ {file}`;
+    expect(await sh(`${edit}; printf a > a.txt; ${edit}; cat *.txt`)).toBe('axbx');
   });
 
   it('is a key of job files and workflow steps', async () => {

@@ -80,7 +80,7 @@ export const results = {
   'changes.unseen':
     'Replaced, although the command was not given your version: {names}. To get it back: skein undo {job}',
   'changes.conflict':
-    'Several tasks changed the same file, and did not see each other’s changes: {names}. All versions were kept.',
+    'Several tasks changed the same file, and did not see each other’s changes: {names}. Each different version was kept.',
   'changes.same': 'Several tasks created the same file with the same content, which is here once: {names}.',
   'changes.ignored':
     'Ignored files changed and stayed on the other machine: {names}. To get them next time, add {flags}',
@@ -103,7 +103,7 @@ export const results = {
   'changes.becauseNoRoom':
     'There is no room for a copy. Free disk space or raise the limit of skein keep, and try again.',
   'changes.becauseNotKept': 'No copy was kept: it was an earlier result of the same command, or there was no room.',
-  'changes.becauseExpired': 'Its copy has expired. Copies are kept for {days} days, if there is room.',
+  'changes.becauseExpired': 'Its copy has expired, after {days} days or for lack of room.',
   'changes.becauseUnwritable': 'It could not be read or written.',
   'changes.runThere': 'Run this there.',
   'changes.notFinished': 'Job {job} is still running, or its results are still arriving.',
@@ -118,4 +118,11 @@ export const results = {
   'results.replacedWithoutCopy': '{path} was replaced, and there was no room to keep a copy of it.',
   'results.noRoomToReplace': '{path} was kept, because there is no room for a copy of it; the result is {other}.',
   'results.editedElsewhere': '{path} stays as it was; the command’s version of it is in {folder}.',
+  'changes.becauseInUse': 'It belongs to a database that is open here.',
+  'results.databaseOpen': '{path} was kept, because its database is open here; the result is {other}.',
+  'results.fromEarlierRun': '{path} was not written by this run: an earlier one left it on the worker.',
+  'changes.twins':
+    'Different tasks deleted files with the same content, each without seeing that the others did: {names}.',
+  'changes.header':
+    'Each task found this file empty and began with the same line, which it now has several times: {names}.',
 } as const;

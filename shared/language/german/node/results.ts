@@ -85,7 +85,7 @@ export const results: Record<keyof typeof english, string> = {
   'changes.notEdited': 'Vom Befehl geändert, hier aber nicht: {names}. <t>{why}</t>',
   'changes.unseen': 'Ersetzt, obwohl der Befehl deine Fassung nicht bekommen hat: {names}.',
   'changes.conflict':
-    'Mehrere Aufgaben haben dieselbe Datei geändert, ohne die Änderungen der anderen zu sehen: {names}. Alle Fassungen bleiben erhalten.',
+    'Mehrere Aufgaben haben dieselbe Datei geändert, ohne die Änderungen der anderen zu sehen: {names}. Jede abweichende Fassung bleibt erhalten.',
   'changes.same': 'Mehrere Aufgaben haben dieselbe Datei mit demselben Inhalt angelegt; er ist einmal hier: {names}.',
   'changes.ignored': 'Ignorierte Dateien haben sich geändert und bleiben auf dem anderen Rechner: {names}.',
   'changes.unnamed':
@@ -107,7 +107,7 @@ export const results: Record<keyof typeof english, string> = {
   'changes.becauseNoRoom': 'Für eine Kopie ist kein Platz. Schaffe Platz oder erhöhe die Grenze in den Einstellungen.',
   'changes.becauseNotKept':
     'Es gibt keine Kopie: Sie war ein früheres Ergebnis desselben Befehls, oder es war kein Platz.',
-  'changes.becauseExpired': 'Ihre Kopie ist abgelaufen. Kopien bleiben {days} Tage, wenn Platz ist.',
+  'changes.becauseExpired': 'Ihre Kopie ist abgelaufen, nach {days} Tagen oder aus Platzmangel.',
   'changes.becauseUnwritable': 'Sie ließ sich nicht lesen oder schreiben.',
   'changes.runThere': 'Versuche es dort.',
   'changes.notFinished': 'Auftrag {job} läuft noch, oder seine Ergebnisse sind noch unterwegs.',
@@ -124,4 +124,12 @@ export const results: Record<keyof typeof english, string> = {
   'results.replacedWithoutCopy': '{path} wurde ersetzt; für eine Kopie war kein Platz.',
   'results.noRoomToReplace': '{path} bleibt, weil für eine Kopie kein Platz ist; das Ergebnis ist {other}.',
   'results.editedElsewhere': '{path} bleibt, wie es war; die Fassung des Befehls liegt in {folder}.',
+  'changes.becauseInUse': 'Sie gehört zu einer Datenbank, die hier geöffnet ist.',
+  'results.databaseOpen': '{path} bleibt, weil die Datenbank hier geöffnet ist; das Ergebnis ist {other}.',
+  'results.fromEarlierRun':
+    '{path} stammt nicht aus diesem Lauf: Ein früherer hat sie auf dem anderen Rechner hinterlassen.',
+  'changes.twins':
+    'Verschiedene Aufgaben haben Dateien mit demselben Inhalt gelöscht, ohne voneinander zu wissen: {names}.',
+  'changes.header':
+    'Jede Aufgabe fand diese Datei leer vor und begann mit derselben Zeile, die nun mehrmals darin steht: {names}.',
 };

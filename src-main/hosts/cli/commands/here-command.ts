@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import type { Submitted } from '../../../../shared/contract/submit-job.ts';
+import { english } from '../../../../shared/language/message.ts';
 import { inProject } from '../../../os/project-paths.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import { type Submission, projectOf } from '../../../../shared/contract/tasks.ts';
@@ -61,9 +63,30 @@ async function here(context: CliContext, flags: RunFlags & { readonly shards?: s
   await requireFilterSupport(context, job);
   if (flags.dryRun === true) return dryRun(context, [{ name: '', submission: job, after: [] }]);
   const submitted = await submitNew(context, job);
-  const code = await reportSubmission(context, submitted, { keepOrder: true });
+  const code =
+    submitted === null ? await reportSubmission(context, null, {}) : await followUntilInterrupted(context, submitted);
   if (code !== exitCodes.done && submitted !== null) await hintAtUnsentFiles(context, submitted, job);
   return code;
+}
+
+/** Like a local command, the job ends with Ctrl+C. */
+async function followUntilInterrupted(context: CliContext, submitted: Submitted): Promise<number> {
+  const { client } = await context.node();
+  const selector = String(submitted.job);
+  let isInterrupted = false;
+  const unhook = context.world.onInterrupt(() => {
+    // A second Ctrl+C ends this process.
+    unhook();
+    isInterrupted = true;
+    context.note(`Cancelling job ${selector}. To take back what it has done so far: skein undo ${selector}`);
+    client.tasks
+      .cancel({ selector, reason: 'Ctrl+C' })
+      .catch((error: unknown) =>
+        context.note(`Job ${selector} could not be cancelled: ${english(context.failureOf(error).message)}`),
+      );
+  });
+  const code = await reportSubmission(context, submitted, { keepOrder: true }).finally(unhook);
+  return isInterrupted ? exitCodes.interrupted : code;
 }
 
 function inShards(submission: Submission, shards: number): Submission {

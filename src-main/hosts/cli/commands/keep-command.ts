@@ -34,7 +34,12 @@ async function keep(context: CliContext, flags: { free?: boolean }, size: string
     );
   const keepBytes = size === '' ? undefined : size === 'auto' ? null : parseSizeArgument(size);
   const { client } = await context.node();
+  const { undoBytes = 0 } = typeof keepBytes === 'number' ? await client.disk.kept() : {};
   if (keepBytes !== undefined) await client.policy.set({ keepBytes });
+  if (undoBytes > (keepBytes ?? Infinity))
+    context.note(
+      context.paint('warn', `The copies for skein undo take ${formatIecSize(undoBytes)}, so the oldest are deleted.`),
+    );
   const freed = flags.free === true ? await client.disk.free() : null;
   const kept = freed ?? (await client.disk.kept());
   if (context.outJson('Kept', kept)) return exitCodes.done;

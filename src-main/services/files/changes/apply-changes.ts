@@ -3,6 +3,7 @@ import { compareText } from '../../../../shared/domain/ids.ts';
 import { fateOf } from '../../../core/delivery/file-fate.ts';
 import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
+import { isOpenDatabase } from '../paths/open-databases.ts';
 import { applyDeletions, type ApplyOptions } from './apply-deletions.ts';
 import type { FolderEditor } from './folder-editor.ts';
 import { type Step, concurrentReads, isAt, stepTo } from './folder-editor.ts';
@@ -39,12 +40,16 @@ async function applyEdits(editor: FolderEditor, { isPreview }: ApplyOptions): Pr
       applied.add(name);
       continue;
     }
-    const { action } = fateOf({
+    const fate = fateOf({
+      isOpenDatabase: await isOpenDatabase(editor.log.pathOf(name)),
       ...{ returned: 'edited', applies: true, isFromHere: true, producer: isContested ? 'sibling' : undefined },
       here: isAt(now, given) ? 'given' : isAt(now, null) ? 'nothing' : 'other',
     });
-    if (action !== 'replace') {
-      editor.leave(name, isContested ? 'conflict' : 'changed');
+    if (fate.action !== 'replace') {
+      editor.leave(
+        name,
+        'reason' in fate && fate.reason === 'in-use' ? 'in-use' : isContested ? 'conflict' : 'changed',
+      );
       continue;
     }
     const to = all.length === 1 || isPreview ? after : await merged(editor, all);

@@ -3,6 +3,7 @@ import { compareText } from '../../../../shared/domain/ids.ts';
 import { fateOf } from '../../../core/delivery/file-fate.ts';
 import type { LineOf } from '../../../formats/change-log.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
+import { isOpenDatabase } from '../paths/open-databases.ts';
 import { parentsOf } from '../workspaces/scan-tree.ts';
 import type { FolderEditor } from './folder-editor.ts';
 import { type Step, byDepth, concurrentReads, isAt, isListed, stepTo } from './folder-editor.ts';
@@ -57,6 +58,7 @@ export async function applyDeletions(
         isFromHere: file.isFromHere && now.found !== undefined,
         isRespelled: respelled !== undefined && !(await areDistinct(editor, name, respelled)),
         lacksResults: missing.length > 0,
+        isOpenDatabase: now.version?.type === 'file' && (await isOpenDatabase(editor.log.pathOf(name))),
         isStillNeeded: file.isShared && !hasJobSucceeded,
         isFolderInUse: now.version?.type === 'folder' && !(await editor.isEmpty(name)),
       });

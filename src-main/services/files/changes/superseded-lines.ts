@@ -1,5 +1,5 @@
 /** When `--new-only` runs a task again, the rows that it appended last time give way to its new ones. */
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import type { AddedText } from '../../../formats/change-log.ts';
 import type { AppendedTexts } from '../../../formats/ledger.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -58,7 +58,7 @@ function rangesWithout(file: Buffer, end: number, texts: readonly AddedText[]): 
   const ranges: { at: number; bytes: number }[] = [];
   let from = 0;
   for (let at = 0; at < end;) {
-    const next = file.indexOf(newline, at) + 1 || file.length;
+    const next = endOfLine(file, at);
     const candidates = byHead.get(digestOfText(file.subarray(at, next))) ?? [];
     const index = candidates.findIndex(
       ({ bytes, digest }) => at + bytes <= end && digestOfText(file.subarray(at, at + bytes)) === digest,
@@ -69,3 +69,14 @@ function rangesWithout(file: Buffer, end: number, texts: readonly AddedText[]): 
   }
   return [...ranges, { at: from, bytes: file.length - from }];
 }
+
+/** The digests by which `AddedText.head` would name the lines of a file. Null for a file that is too large. */
+export async function digestsOfLines(path: string): Promise<ReadonlySet<string> | null> {
+  if ((await stat(toFsPath(path))).size > fileBytesMax) return null;
+  const [file, digests] = [await readFile(toFsPath(path)), new Set<string>()];
+  for (let at = 0; at < file.length; at = endOfLine(file, at))
+    digests.add(digestOfText(file.subarray(at, endOfLine(file, at))));
+  return digests;
+}
+
+const endOfLine = (file: Buffer, at: number): number => file.indexOf(newline, at) + 1 || file.length;

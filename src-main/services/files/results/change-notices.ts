@@ -9,6 +9,7 @@ import { undoDays } from '../changes/undo-store.ts';
 const reasons = {
   changed: 'changes.becauseChanged',
   conflict: 'changes.becauseConflict',
+  'in-use': 'changes.becauseInUse',
   'task-failed': 'changes.becauseTaskFailed',
   'not-from-here': 'changes.becauseNotFromHere',
   'results-missing': 'changes.becauseResultsMissing',
@@ -33,6 +34,8 @@ const sentences = {
   ignored: 'changes.ignored',
   unnamed: 'changes.unnamed',
   superseded: 'changes.superseded',
+  twins: 'changes.twins',
+  header: 'changes.header',
 } as const;
 
 export const describeLeft = (reason: LeftReason, causes: readonly string[] = []): Text =>

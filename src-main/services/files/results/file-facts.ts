@@ -3,13 +3,14 @@ import type { Stats } from 'node:fs';
 import { isAsWritten, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import type { StagedEntry, StagedFile, StagedLink } from '../../../../shared/domain/task.ts';
 import type { FileFacts } from '../../../core/delivery/file-fate.ts';
-import type { AddedText, Version } from '../../../formats/change-log.ts';
+import type { Version } from '../../../formats/change-log.ts';
 import type { AppendedFiles } from '../../../formats/job-records.ts';
 import { type ContentStore, packedFileBytesMax } from '../../../ports/content-store.ts';
 import { describeText, readVersion, statsAt, entryVersion } from '../changes/versions.ts';
 import { readLinkTarget } from '../inputs/folder-walk.ts';
 import { ownHashes } from '../ledger/own-hashes.ts';
 import { isSameContent, isSameFile } from '../manifests/compare-files.ts';
+import { isOpenDatabase } from '../paths/open-databases.ts';
 import { type AppendJournal, addedPart, appendRuleFor } from './appended-results.ts';
 import type { TaskChanges } from './task-changes.ts';
 
@@ -67,7 +68,7 @@ export interface Findings {
   readonly given: StagedEntry | undefined;
   readonly producer: Producer | null;
   /** The lines that the task added to its input, whether or not they are merged. */
-  readonly added: (StagedFile & { readonly text: AddedText }) | null;
+  readonly added: (StagedFile & { readonly text: Awaited<ReturnType<typeof describeText>> }) | null;
   readonly isGivenVersion: boolean;
 }
 
@@ -114,6 +115,7 @@ export async function examine(entry: StagedFile | StagedLink, spot: Spot, policy
       rule !== null && found !== null && (await lacksOldLines(entry, wanted, found, { given, producer, store })),
     mayBeHistory: policy.hasUnknownLogs === true && given === undefined && entry.path.endsWith('.log'),
     isHomeSetting: spot.isHomeSetting,
+    isOpenDatabase: found !== null && (await isOpenDatabase(wanted)),
     isNameTaken: spot.isNameTaken,
   };
   return { facts, found, given, producer, added, isGivenVersion };

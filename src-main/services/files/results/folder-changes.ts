@@ -1,6 +1,6 @@
 /** What follows the delivery of a job's results: its deletions and its summary, and later `apply` and `undo`. */
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
-import { type JobId, compareText } from '../../../../shared/domain/ids.ts';
+import type { JobId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { Job } from '../../../core/tasks/job.ts';
@@ -15,6 +15,7 @@ import { applyChanges } from '../changes/apply-changes.ts';
 import { FolderHistory } from '../changes/folder-history.ts';
 import type { ChangeLog } from '../changes/change-log.ts';
 import { type ChangeReport, FolderEditor } from '../changes/folder-editor.ts';
+import { noticesOf, summarize } from '../changes/summarize-changes.ts';
 import { removeSupersededLines } from '../changes/superseded-lines.ts';
 import { undoChanges } from '../changes/undo-changes.ts';
 import type { UndoStore } from '../changes/undo-store.ts';
@@ -25,8 +26,6 @@ import { rejectResults } from './reject-results.ts';
 import type { ResultsJob } from './result-placer.ts';
 import type { SubmissionRecords } from './submission-records.ts';
 import { type SubmissionHistory } from './submission-records.ts';
-
-const namesMax = 5;
 
 export interface FolderChangesOptions {
   readonly store: ContentStore;
@@ -160,44 +159,3 @@ export class FolderChanges {
 }
 
 const hasSucceeded = ({ counts, taskCount }: Job): boolean => counts.succeeded === taskCount;
-
-const noticesOf = (
-  kind: ChangeNotice['kind'],
-  all: Iterable<string>,
-  more: Partial<ChangeNotice> = {},
-): ChangeNotice[] => {
-  const names = [...new Set(all)];
-  return names.length === 0 ? [] : [{ kind, names: names.slice(0, namesMax), count: names.length, ...more }];
-};
-
-/** What the user should know after `applyChanges`, or after a preview of it. */
-function summarize({ history, report: { done, left } }: FolderEditor, isPreview: boolean): ChangeNotice[] {
-  const deletions = new Set([...history.deletions.values()].flatMap(({ files }) => files.map(({ path }) => path)));
-  const deleted = done.flatMap(({ name }) => (deletions.has(name) ? name : [])).sort(compareText);
-  const conflicts = new Set(history.collisions.flatMap(({ path, isConflict }) => (isConflict ? path : [])));
-  const same = history.collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
-  const kept = Map.groupBy(
-    left.filter(({ name, reason }) => reason !== 'conflict' || !conflicts.has(name)),
-    ({ name, reason }) => `${deletions.has(name)} ${reason}`,
-  );
-  return [
-    ...noticesOf('conflict', conflicts),
-    ...noticesOf('same', same),
-    ...noticesOf(
-      'unseen',
-      [...history.paths].flatMap(([name, { note }]) => (note === 'unseen' ? name : [])),
-    ),
-    ...noticesOf('to-edit', isPreview ? done.flatMap(({ name }) => (history.edits.has(name) ? name : [])) : []),
-    ...noticesOf(isPreview ? 'to-delete' : 'deleted', deleted),
-    ...[...kept.values()].flatMap((group) => {
-      const [{ name = '', reason, causes = [] } = {}] = group;
-      return noticesOf(
-        deletions.has(name) ? 'not-deleted' : 'not-edited',
-        group.map((each) => each.name),
-        { reason, causes: [...causes] },
-      );
-    }),
-    ...noticesOf('ignored', history.withheld.ignored),
-    ...noticesOf('unnamed', history.withheld.unnamed),
-  ];
-}

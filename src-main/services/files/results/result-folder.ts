@@ -58,6 +58,7 @@ const besideRemarks = {
   'input-gone': 'files.inputDeleted',
   'old-lines': 'results.appendedBeside',
   sibling: 'results.existingFileKept',
+  'in-use': 'results.databaseOpen',
   existing: 'results.existingFileKept',
   'no-room': 'results.noRoomToReplace',
 } as const;
@@ -214,6 +215,8 @@ export class ResultFolder {
     else if (fate.action === 'beside') await this.#placeBeside(entry, spot, findings, fate.reason);
     else if (fate.action === 'discard')
       this.remarks.push(msg('results.leftoverIgnored', { path: readableName(spot.held) }));
+    if (facts.returned === 'cached' && found === null)
+      this.remarks.push(msg('results.fromEarlierRun', { path: readableName(spot.held) }));
     if (fate.action !== 'write' && fate.action !== 'replace' && fate.action !== 'set-aside') return [];
 
     const before =
@@ -269,6 +272,7 @@ export class ResultFolder {
     this.remarks.push(msg(besideRemarks[reason], { path: readableName(held), other: readableName(basename(beside)) }));
     const isHeldBack =
       given !== undefined &&
+      given.type !== 'folder' &&
       facts.returned === 'edited' &&
       reason !== 'setting' &&
       this.#source.isSentFrom(entry.path, wanted);
@@ -288,7 +292,7 @@ export class ResultFolder {
     const before = changes.isWritten(wanted) ? undefined : await readVersion(store, wanted, found);
     const record = async (path: string, offset: number): Promise<void> => {
       await changes.appending(wanted, offset, added.text, before);
-      await appends.record(path, offset, added.text);
+      await appends.record(path, offset, added.text.isLines ? added.text : undefined);
     };
     await appendOnce({ ...added, mode: entry.mode & ~umask }, wanted, { ...appends, record }, store);
     if (given?.type === 'file' && given.mode !== entry.mode)

@@ -153,7 +153,8 @@ export class TaskChanges {
       text: { bytes, digest, head },
       before,
     } as const;
-    await this.#add([...(before === null ? this.#sources() : []), line], false);
+    // Into an empty file, each task may write a header.
+    await this.#add([...(before === null ? this.#sources() : []), line], false, offset === 0);
   }
 
   /** An edit of an input is about to be saved beside it. Its copy lets `apply` do without that file. */

@@ -1,4 +1,5 @@
 /** Finds the ignored files that a command has written in a workspace, and that stay there. */
+import { posix } from 'node:path';
 import type { SizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { FileStat, FileStatReader } from '../../../ports/file-stats.ts';
 import { isBytecode, walkStats, withheldMax } from '../task-folders/unselected-changes.ts';
@@ -39,9 +40,13 @@ export async function changedIgnoredPaths(
       changed.length < withheldMax &&
       (stat.type === 'folder' ? await hasWrittenFile(path, stat).catch(() => true) : isWritten(path, stat))
     )
-      changed.push(path);
-  return changed;
+      changed.push(isSelfIgnored(posix.dirname(path), ignored) ? posix.dirname(path) : path);
+  return [...new Set(changed)];
 }
+
+/** Caches such as `.pytest_cache` bring a `.gitignore` that ignores everything, itself included. */
+export const isSelfIgnored = (folder: string, ignored: TreeScan['ignored']): boolean =>
+  folder !== '.' && ignored.has(`${folder}/.gitignore`);
 
 /** Returns a test for whether a file may be one of the deleted ones. Renaming a folder does not change the times of its files. */
 export function movedAmong(deleted: readonly string[], mirrored: Mirrored): IgnoredChangeOptions['isMoved'] {

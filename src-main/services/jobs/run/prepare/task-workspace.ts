@@ -30,6 +30,7 @@ import {
   changedIgnoredPaths,
   type IgnoredChangeOptions,
   movedAmong,
+  isSelfIgnored,
 } from '../../../files/workspaces/ignored-changes.ts';
 import { InstalledLinks } from '../../../files/workspaces/installed-files.ts';
 import { changesIn, scanKept, type Mirrored, type MirrorOptions } from '../../../files/workspaces/mirror.ts';
@@ -222,7 +223,11 @@ export class TaskWorkspace {
     if (this.#lease !== null && this.#work.taskCount > 1) this.#lease.workspace.lastUse = { ...scan, ...this.#entries };
     const rescued = (await this.#unreturned?.list()) ?? [];
     const selected = new Map(
-      [...changed, ...(await this.#changesInInstalled()), ...rescued].map((entry) => [entry.path, entry]),
+      [
+        ...changed.filter(({ path }) => !isSelfIgnored(path, scan.ignored)),
+        ...(await this.#changesInInstalled()),
+        ...rescued,
+      ].map((entry) => [entry.path, entry]),
     );
     this.#isMoved = movedAmong(deleted, this.#mirrored);
     const gone = deleted.filter((path) => !isInGitFolder(path));

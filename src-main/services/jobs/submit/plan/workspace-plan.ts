@@ -17,6 +17,7 @@ import { refuseTogether } from '../../../common/refuse-together.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import { isSecretName, looksSecret } from '../../../files/inputs/secret-files.ts';
+import { isBytecode } from '../../../files/task-folders/unselected-changes.ts';
 import { isInGitFolder, parentsOf } from '../../../files/workspaces/scan-tree.ts';
 import type { OutlookDependencies, PlacementOutlook } from '../../views/executable-probe.ts';
 import { findNamedFiles } from '../guess/files-named-in-command.ts';
@@ -85,6 +86,7 @@ export async function withWorkspace(
   const secrets = entries
     .filter((entry) => entry.type === 'file' && entry.changedMs >= warnedAt && isSecretName(entry.path))
     .map(({ path }) => path);
+  const unsent = ignored.filter((path) => !added.has(path) && !isInGitFolder(path) && !isBytecode(path));
   // The lines that are appended to an ignored file come back too.
   const logs = (noOutput === true || isList ? [] : (plan.appended?.kept ?? [])).filter((path) =>
     ignored.some((top) => `${path}/`.startsWith(`${top}/`)),
@@ -118,6 +120,7 @@ export async function withWorkspace(
     remarks: [
       ...plan.remarks,
       ...warnings,
+      ...(isFiltered && unsent.length > 0 ? [msg('submit.ignoredNotSent', { names: formatNameList(unsent) })] : []),
       ...secretsLeftOut(
         leftOut.flatMap((path) => (project === undefined || added.has(path) ? [] : fromWorkdir(project, path))),
       ),

@@ -67,6 +67,7 @@ export async function recordJob(peer: ResultsPeer, recorded: RecordedResults, si
 async function taskDescriber({ store, submissions }: ResultsPeer, recorded: RecordedResults, manifest: JobManifest) {
   const { job, run, record, spec } = recorded;
   const keyOf = elementKeys(spec);
+  const superseded = new Map(record.superseded);
   const uncompared = new Set(record.uncompared);
   const shared = sharedInputs(
     store,
@@ -84,12 +85,15 @@ async function taskDescriber({ store, submissions }: ResultsPeer, recorded: Reco
       (split !== undefined && (index !== split.first || !record.joined.has(decidingAttemptName(task))))
     )
       return null;
-    // A success that the user has undone, or has had repeated, no longer counts.
-    if (task.state !== 'succeeded' || record.settlement?.isUndone === true)
+    // A success that the user has had repeated no longer counts.
+    if (task.state !== 'succeeded')
       return task.attempts.some(({ state }) => state === 'succeeded')
         ? [keyOf(item), { run, index, mayExpire, results: 'unknown' }]
         : null;
     const inputs = split === undefined ? await submissions.parts.inputsOf(job.manifest, index, item) : [];
+    // Nor does one that is undone, and the rows that it had replaced are back.
+    if (record.settlement?.isUndone === true)
+      return [keyOf(item), { run, index, mayExpire, results: 'unknown', inputs, appended: superseded.get(index) }];
     const appended = record.appendOffsets.textsOf(index);
     const made = new Set(typeof results === 'string' ? [] : results.map(({ path }) => path));
     const missing = literalOutputs(spec.outputs, item).filter((name) => !made.has(name));

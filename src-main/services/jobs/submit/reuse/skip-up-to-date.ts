@@ -5,12 +5,13 @@ import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { hasSameSizeAndTime } from '../../../../../shared/domain/file-stamp.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
-import type { StagedEntry } from '../../../../../shared/domain/task.ts';
+import type { StagedEntry, StagedFile } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isDeleted } from '../../../../core/tasks/job.ts';
 import type { Run, AppendedTexts } from '../../../../formats/ledger.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
+import { digestsOfLines } from '../../../files/changes/superseded-lines.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { elementKeys, type DoneTask, type ElementKey, type Work } from '../../../files/ledger/done-tasks.ts';
 import {
@@ -21,6 +22,7 @@ import {
   targetOf,
   type TaskResult,
 } from '../../../files/ledger/runs.ts';
+import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import { selectFromLongList, taskItemAt } from '../../../files/manifests/long-list.ts';
 import { statEach } from '../../../files/paths/existence.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
@@ -110,6 +112,7 @@ class UpToDateCheck {
   readonly #plan: SubmissionPlan;
   readonly #work: Work;
   #commands: ReadonlySet<string> | undefined;
+  readonly #lines = new Map<string, Promise<ReadonlySet<string> | null>>();
   readonly #reused = new Map<string, { readonly run: Run; readonly tasks: Set<number> }>();
   readonly #isSharedSame = new Map<string | undefined, Promise<boolean>>();
 
@@ -200,9 +203,19 @@ class UpToDateCheck {
     const own = filesOf(results).filter(
       ({ path }) => appendRuleFor(this.#plan.appended, path) === null && !appended.some((text) => text.path === path),
     );
+    const given = new Map(filesOf(inputs).map((input) => [input.path, input]));
     for (const entry of own.length > 0 ? own : filesOf(results))
-      if (!(await this.#isStillThere({ run, task: index, entry }))) return false;
+      if (!(await this.#isStillThere({ run, task: index, entry }, given.get(entry.path)))) return false;
+    for (const { path, head } of appended)
+      if (!path.endsWith('.log') && (await this.#linesOf(path))?.has(head) === false) return false;
     return true;
+  }
+
+  /** The digests of a table's lines; null if it cannot be read. */
+  #linesOf(name: string): Promise<ReadonlySet<string> | null> {
+    const lines = this.#lines.get(name) ?? digestsOfLines(join(this.#work.folder, name)).catch(() => null);
+    this.#lines.set(name, lines);
+    return lines;
   }
 
   /** In a project, other tasks' items do not count, nor do results that have appeared since. */
@@ -244,11 +257,17 @@ class UpToDateCheck {
     return true;
   }
 
-  /** False if the result was deleted, or a later job with another command has replaced it with its own result. */
-  async #isStillThere(result: TaskResult): Promise<boolean> {
+  /** False if the result was deleted, the user has put back the `input` that it replaced, or a later job with another command has replaced it with its own result. */
+  async #isStillThere(result: TaskResult, input: StagedFile | undefined): Promise<boolean> {
     const file = await locateResult(this.#peer, result);
     if (file === null) return false;
     if (file.absolute === targetOf(result) && isUnmodifiedResult(result, file)) return true;
+    const { store } = this.#peer;
+    const isReverted =
+      input !== undefined &&
+      (await isSameFile(file.absolute, input, store)) &&
+      !(await isSameFile(file.absolute, result.entry, store));
+    if (isReverted) return false;
     const occupant = await this.#fileAt(result.entry.path);
     if (occupant === null || (await this.#isOfRemovedRow(occupant, result))) return false;
     const others = await ResultIndex.of(this.#peer, [occupant], ({ command }) => command !== this.#work.command);

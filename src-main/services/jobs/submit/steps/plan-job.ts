@@ -14,6 +14,7 @@ import { refuseTogether } from '../../../common/refuse-together.ts';
 import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import { checkWebhook } from '../../hooks/job-hooks.ts';
+import { withDatabaseWarning } from '../check/database-warning.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
 import { checkOlderWorkers } from '../check/old-worker-compatibility.ts';
 import { withSecretWarnings } from '../check/secret-warnings.ts';
@@ -184,7 +185,9 @@ const finishPlan = (
   { submission }: Resolved,
   plan: SubmissionPlan,
 ): Promise<SubmissionPlan> =>
-  withSecretWarnings(withJobDependencies(peer, submission, inBatches(plan, submission)), submission);
+  withSecretWarnings(withJobDependencies(peer, submission, inBatches(plan, submission)), submission).then(
+    withDatabaseWarning,
+  );
 
 function checkFeatureLevels(peer: SubmissionPlanDependencies, { submission }: Resolved, plan: SubmissionPlan): void {
   if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', level34);

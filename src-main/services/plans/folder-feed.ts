@@ -139,10 +139,11 @@ export class FolderFeed implements Feed {
 
     const watch = { waiting: changed.length - complete.length, failed: await this.#failures(plan), error };
     const isBloated = files.length > 0 && Object.keys(seen).length > files.length + vanishedMax;
-    if (own.size > 0 || isBloated) {
+    const removed = await this.#removedByJobs(plan, files);
+    if (own.size > 0 || isBloated || removed.size > 0) {
       const kept = isBloated
         ? Object.fromEntries(files.flatMap(({ absolute }) => (seen[absolute] ? [[absolute, seen[absolute]]] : [])))
-        : seen;
+        : Object.fromEntries(Object.entries(seen).filter(([path]) => !removed.has(path)));
       await update(shown.id, { watch }, { seen: { ...kept, ...stampsOf([...own]) } });
     } else if (JSON.stringify(watch) !== JSON.stringify(shown.watch)) await update(shown.id, { watch });
 
@@ -183,6 +184,23 @@ export class FolderFeed implements Feed {
     // A stalled writer may have finished between the listing and the check for open files.
     const current = await this.#options.peer().store.statReader.stat(complete.map(({ absolute }) => absolute));
     return complete.filter((file, at) => current[at] && hasSameStat(current[at], file));
+  }
+
+  /** The files that are gone after a job with `apply` has deleted some. One that is dropped in again is new, even with the same time. */
+  async #removedByJobs(
+    { submission, seen = {} }: StoredPlan,
+    files: readonly SelectedFile[],
+  ): Promise<ReadonlySet<string>> {
+    if (submission.apply !== true) return new Set();
+    const { replica, submissions } = this.#options.peer();
+    const present = new Set(files.map(({ absolute }) => absolute));
+    const removed = new Set<string>();
+    for (const [path, { job }] of Object.entries(seen)) {
+      const listed = job === undefined || present.has(path) ? null : replica.state().tasks.job(jobId(job));
+      const notices = listed && (await submissions.read(listed.manifest))?.settlement?.notices;
+      if (notices?.some(({ kind }) => kind === 'deleted') === true) removed.add(path);
+    }
+    return removed;
   }
 
   /** The files that this plan's jobs, or others of the same name, have delivered. */

@@ -8,7 +8,7 @@ import type { NewStep } from './step-dependencies.ts';
 type Step = Pick<NewStep, 'name' | 'submission'>;
 
 /**
- * Whether later steps take a step's results from its workers: `only` from there, or `also` because the step has an `into` or changes its folder.
+ * Whether later steps take a step's results from its workers: `only` from there, or `also` because the step has an `into` or is a project.
  * That is so before a step with `each-result`, and between such a step and one that gathers it.
  */
 export function handOnOf({ name, submission }: Step, steps: readonly Step[]): JobSpec['handOn'] {
@@ -20,8 +20,8 @@ export function handOnOf({ name, submission }: Step, steps: readonly Step[]): Jo
   const hasOwnFolder =
     submission.outputFolder !== undefined &&
     steps.some((step) => step.submission.outputFolder !== submission.outputFolder);
-  const changesFolder = submission.apply === true || submission.project === true;
-  return !isTaken ? undefined : hasOwnFolder || changesFolder ? 'also' : 'only';
+
+  return !isTaken ? undefined : hasOwnFolder || submission.project === true ? 'also' : 'only';
 }
 
 /** Throws `bad-input` for a step that would not get the inputs that it seems to ask for. */
@@ -47,7 +47,8 @@ export function checkStepInputs(steps: readonly NewStep[]): void {
         );
     }
     if (eachResult !== undefined || handOnOf(step, steps) !== undefined) {
-      refuseTogether('each-result', { 'new-only': newOnly === true });
+      // Such results pass from worker to worker, while the folder may still be changing.
+      refuseTogether('each-result', { 'new-only': newOnly === true, apply: submission.apply === true });
       if (split !== 'auto') throw usageError(msg('split.notWithEachResult', { step: name }), msg('split.useGather'));
     }
     if (name !== '' && gather.length === 0 && placeholdersIn(argv).includes('results') && each.type !== 'rows')

@@ -69,6 +69,7 @@ export const folderPrograms = fc
       fc.tuple(folder, folder).map(([from, to]) => `os.rename(${from}, ${to})`),
       folder.map((path) => `shutil.rmtree(${path})`),
       folder.map((path) => `os.makedirs(${path})`),
+      folder.map((path) => `os.chmod(${path}, 0o700)`),
     ),
     { minLength: 4, maxLength: 10 },
   )

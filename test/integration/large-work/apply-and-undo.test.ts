@@ -61,6 +61,18 @@ describe('a deletion', slow, () => {
     expect(await said('apply last')).toMatch(/a\.txt\. It may be the only copy.*exit 1$/s);
   });
 
+  it('spares a file that the task has moved onto a link to it', async () => {
+    const { sh } = await workIn({ 'a.txt': 'a' });
+    expect(await sh('ln -s a.txt b.txt; skein run --apply -- mv a.txt b.txt; cat b.txt')).toBe('a');
+  });
+
+  it('lets a watch take the same file again', async () => {
+    const { sh } = await workIn({ 'a.csv': 'a\n', 'inbox/.keep': '', all: 'head\n' });
+    const drop = 'cp -p a.csv inbox/; while [ -e inbox/a.csv ]; do sleep 0.2; done; sleep 3';
+    const plan = await sh(`skein submit --watch 'inbox/*.csv' --apply -- sh -c 'cat {file} >> all; rm {file}'`);
+    expect(await sh(`${drop}; ${drop}; skein plan remove ${plan} > /dev/null; cat all`)).toBe('head\na\na');
+  });
+
   it('says so if an edit arrives elsewhere than its original', async () => {
     const { said } = await workIn({ keep: '', '../other/x.txt': 'x' });
     expect(await said('submit --apply --wait --each-file ../other/x.txt -- sed -i s/x/y/ {file}')).toMatch(

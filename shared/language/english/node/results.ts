@@ -97,7 +97,8 @@ export const results = {
     'Skein deletes only whole files that it sent from the results folder, and none behind a link.',
   'changes.becauseResultsMissing':
     'It may be the only copy, because the task also wrote files that are not here under their own name: {causes}.',
-  'changes.becauseStillNeeded': 'Other tasks were given it too, and not all of them have succeeded.',
+  'changes.becauseStillNeeded':
+    'Other tasks were given it too, and not all of them have succeeded. Retry those, or run the job again without their files.',
   'changes.becauseNotEmpty': 'The folder has other files here.',
   'changes.becauseSourceGone': 'It may have been made from a file that is gone: {causes}.',
   'changes.becauseNoRoom':
@@ -125,4 +126,5 @@ export const results = {
     'Different tasks deleted files with the same content, each without seeing that the others did: {names}.',
   'changes.header':
     'Each task found this file empty and began with the same line, which it now has several times: {names}.',
+  'changes.removeFirst': 'Some results cannot be written. To give them up: skein remove --force {job}',
 } as const;

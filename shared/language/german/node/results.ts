@@ -101,7 +101,8 @@ export const results: Record<keyof typeof english, string> = {
     'Skein löscht nur ganze Dateien, die es aus dem Ergebnisordner gesendet hat, und keine hinter einem Link.',
   'changes.becauseResultsMissing':
     'Es kann die einzige Kopie sein, denn die Aufgabe hat auch Dateien geschrieben, die hier nicht unter ihrem Namen liegen: {causes}.',
-  'changes.becauseStillNeeded': 'Andere Aufgaben haben sie auch bekommen, und nicht alle sind gelungen.',
+  'changes.becauseStillNeeded':
+    'Andere Aufgaben haben sie auch bekommen, und nicht alle sind gelungen. Wiederhole diese, oder starte den Auftrag ohne ihre Dateien neu.',
   'changes.becauseNotEmpty': 'Der Ordner enthält hier noch andere Dateien.',
   'changes.becauseSourceGone': 'Sie kann aus einer Datei entstanden sein, die es nicht mehr gibt: {causes}.',
   'changes.becauseNoRoom': 'Für eine Kopie ist kein Platz. Schaffe Platz oder erhöhe die Grenze in den Einstellungen.',
@@ -132,4 +133,5 @@ export const results: Record<keyof typeof english, string> = {
     'Verschiedene Aufgaben haben Dateien mit demselben Inhalt gelöscht, ohne voneinander zu wissen: {names}.',
   'changes.header':
     'Jede Aufgabe fand diese Datei leer vor und begann mit derselben Zeile, die nun mehrmals darin steht: {names}.',
+  'changes.removeFirst': 'Einige Ergebnisse lassen sich nicht schreiben. Entferne den Auftrag, um sie aufzugeben.',
 };

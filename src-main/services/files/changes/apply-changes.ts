@@ -7,7 +7,7 @@ import { isOpenDatabase } from '../paths/open-databases.ts';
 import { applyDeletions, type ApplyOptions } from './apply-deletions.ts';
 import type { FolderEditor } from './folder-editor.ts';
 import { type Step, concurrentReads, isAt, stepTo } from './folder-editor.ts';
-import { type ByteRange, isSameVersion } from './versions.ts';
+import { type ByteRange, isSameVersion, modeOf } from './versions.ts';
 
 export async function applyChanges(editor: FolderEditor, options: ApplyOptions): Promise<void> {
   const { paths, edits } = editor.history;
@@ -92,7 +92,7 @@ async function redo(editor: FolderEditor, skipped: ReadonlySet<string>): Promise
       // Deletions and edits have their own conditions. A crash may have interrupted an earlier redo.
       if (!(isUndone || isRedone) || result === null || skipped.has(name) || (isApplied && edits.has(name))) return;
       const now = await editor.look(name, [original, result]);
-      const isModeOnly = isUndone && isSameVersion(original, result) && result.type === 'file';
+      const isModeOnly = isUndone && isSameVersion(original, result) && modeOf(now.version) !== modeOf(result);
       if (isAt(now, result) && !isModeOnly) return;
       if (isAt(now, original)) steps.push(stepTo(now, result, task, 'redone'));
       else if (isUndone) editor.leave(name, 'changed');

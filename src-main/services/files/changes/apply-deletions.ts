@@ -3,6 +3,7 @@ import { compareText } from '../../../../shared/domain/ids.ts';
 import { fateOf } from '../../../core/delivery/file-fate.ts';
 import type { LineOf } from '../../../formats/change-log.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
+import { foldName } from '../manifests/portable-paths.ts';
 import { isOpenDatabase } from '../paths/open-databases.ts';
 import { parentsOf } from '../workspaces/scan-tree.ts';
 import type { FolderEditor } from './folder-editor.ts';
@@ -27,8 +28,6 @@ interface Candidate {
   /** The spelling that the task gave the name instead. */
   readonly respelled: string | undefined;
 }
-
-const foldName = (name: string): string => name.normalize().toLowerCase();
 
 export async function applyDeletions(
   editor: FolderEditor,

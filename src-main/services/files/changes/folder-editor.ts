@@ -172,8 +172,9 @@ export class FolderEditor {
       const found = await statsAt(path);
       if (!isUnchanged(from.found, found)) return 'changed';
       if (to === null) await (found?.isDirectory() === true ? removeEmptyFolder : removeFile)(toFsPath(path));
+      else if (to.type !== 'link' && isSameVersion(from.version, to))
+        await chmod(toFsPath(path), to.mode | ((found?.mode ?? 0) & 0o7000));
       else if (to.type === 'folder') await mkdir(toFsPath(path), { recursive: true, mode: to.mode | 0o700 });
-      else if (to.type === 'file' && isSameVersion(from.version, to)) await chmod(toFsPath(path), to.mode);
       else return this.#write(step, to, found);
       return null;
     });

@@ -5,7 +5,7 @@ import { forEachConcurrently } from '../../common/concurrency.ts';
 import type { PathHistory } from './folder-history.ts';
 import type { FolderEditor } from './folder-editor.ts';
 import { type Current, type Step, byDepth, concurrentReads, isAt } from './folder-editor.ts';
-import { describeText } from './versions.ts';
+import { describeText, isSameVersion, modeOf } from './versions.ts';
 
 export async function undoChanges(editor: FolderEditor, store: ContentStore): Promise<void> {
   const { history } = editor;
@@ -43,11 +43,10 @@ export async function undoChanges(editor: FolderEditor, store: ContentStore): Pr
   }
 }
 
-/** Whether the job changed only the file's permissions, and they are still the job's. */
+/** Whether the job changed only the permissions, and they are still the job's. */
 function hasJobsMode({ version }: Current, { original, results }: PathHistory): boolean {
-  const result = results.at(-1);
-  if (version?.type !== 'file' || original?.type !== 'file' || result?.type !== 'file') return false;
-  return result.hash === original.hash && result.mode !== original.mode && version.mode === result.mode;
+  const result = results.at(-1) ?? null;
+  return isSameVersion(result, original) && modeOf(result) !== modeOf(original) && modeOf(version) === modeOf(result);
 }
 
 /** Whether a path is as the job has left it. A file that the job appended to must end with exactly its lines. */

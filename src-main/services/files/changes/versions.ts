@@ -82,3 +82,6 @@ export async function describeText(range: ByteRange): Promise<AddedText & { read
 }
 
 export const newline = 10;
+
+export const modeOf = (version: Version | null): number | undefined =>
+  version?.type === 'link' ? undefined : version?.mode;

@@ -47,3 +47,6 @@ function sanitizeWindowsName(name: string): string {
 /** Whether a path stays below the folder that it is relative to, on every system. */
 export const isPlainRelativePath = (path: string): boolean =>
   path.split('/').every((part) => !/^[. ]*$|[\\:\0]/.test(part));
+
+/** Folds a name as a disk that ignores letter case would, whatever the platform. */
+export const foldName = (name: string): string => foldPath(name, 'darwin');

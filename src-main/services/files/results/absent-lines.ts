@@ -44,9 +44,22 @@ export async function absentLines(
     isFromHere: record.splits === undefined && given.sourceOf(entry.path) === path,
     isShared: taskCount > 1 && given.isShared(entry.path),
   }));
+  // The task may have moved a file onto its own second name, which then looks unchanged.
+  const [gone, returned] = [new Set(files.map(({ path }) => path)), new Set(entries.map(({ path }) => path))];
+  const aliases = files
+    .flatMap(({ path }) => given.aliasesOf(path))
+    .filter(({ path }) => !gone.has(path) && !returned.has(path));
+  const aliasVersions = await givenVersions(
+    aliases.map((entry) => ({ given: entry, path: join(run.folder, entry.path) })),
+    { store, submittedAt: record.submittedAt ?? 0 },
+  );
+  const unchanged = aliases.map(({ path }, at) => ({ path, version: aliasVersions[at] }));
   const results = entries.map((entry) => ({
     path: entry.path,
     ...(!appended.has(entry) && { version: changes.versionOf(entry) }),
   }));
-  return [...lines, { kind: 'deleted', task: task.index, files, results, withheld, hasFailed: task.failed }];
+  return [
+    ...lines,
+    { kind: 'deleted', task: task.index, files, results: [...results, ...unchanged], withheld, hasFailed: task.failed },
+  ];
 }

@@ -27,7 +27,8 @@ export async function changeFolder(
     const { name } = nodeRef(membership, job.submitter);
     refuse('precondition-failed', msg('results.goToSubmitter', { id, name }), msg('changes.runThere'));
   }
-  const { pending = 0, deferred } = delivery.stateOf(id) ?? {};
+  const { pending = 0, deferred, error = '' } = delivery.stateOf(id) ?? {};
+  if (pending > 0 && error !== '') refuse('precondition-failed', error, msg('changes.removeFirst', { job: id }));
   if (job?.endedAt === null || pending > 0)
     refuse('precondition-failed', msg('changes.notFinished', { job: id }), msg('changes.waitOrCancel', { job: id }));
   if (action === 'apply' && deferred !== undefined)

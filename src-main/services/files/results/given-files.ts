@@ -3,11 +3,16 @@ import { join } from 'node:path';
 import type { JobManifest, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
 import { totalFileBytes, filesOf } from '../../../formats/staged-entries.ts';
 import { sharedByPath } from '../manifests/long-list.ts';
+import { foldName } from '../manifests/portable-paths.ts';
 import type { SubmissionHistory } from './submission-records.ts';
 
 const exceptions = new WeakMap<SubmissionHistory, ReadonlyMap<string, string>>();
 
+type BySource = ReadonlyMap<string, readonly StagedEntry[]>;
+const sharedBySource = new WeakMap<ReadonlyMap<string, StagedEntry>, BySource>();
+
 export class GivenFiles {
+  #ownBySource: BySource | undefined;
   readonly #shared: ReadonlyMap<string, StagedEntry>;
   readonly #own: ReadonlyMap<string, StagedEntry>;
   readonly #record: SubmissionHistory;
@@ -43,6 +48,18 @@ export class GivenFiles {
     const except = exceptions.get(this.#record) ?? new Map(sentFrom.except);
     exceptions.set(this.#record, except);
     return (except.get(name) ?? join(sentFrom.folder, name)) || null;
+  }
+
+  /** The other inputs that may have been read from the same file, through a link or under another spelling. */
+  aliasesOf(name: string): readonly StagedEntry[] {
+    const bySource = (entries: ReadonlyMap<string, StagedEntry>): BySource =>
+      Map.groupBy(entries.values(), ({ path }) => foldName(this.sourceOf(path) ?? ''));
+    const shared = sharedBySource.get(this.#shared) ?? bySource(this.#shared);
+    sharedBySource.set(this.#shared, shared);
+    const key = foldName(this.sourceOf(name) ?? '');
+    return [shared, (this.#ownBySource ??= bySource(this.#own))]
+      .flatMap((inputs) => inputs.get(key) ?? [])
+      .filter(({ path }) => key !== '' && path !== name);
   }
 
   /** A task for a file makes its results from that. Of any other, nobody knows which inputs it has used. */

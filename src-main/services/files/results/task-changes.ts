@@ -137,6 +137,11 @@ export class TaskChanges {
     return isLogged ? unkept : new Set(needKeeping);
   }
 
+  async changingMode(folder: string, from: number, to: number): Promise<void> {
+    if (from !== to)
+      await this.#add([this.#placed(folder, { type: 'folder', mode: from }, { type: 'folder', mode: to })], false);
+  }
+
   /** An earlier result is about to make way for `entry`. */
   async settingAside(entry: StagedEntry, path: string, aside: string, before: Version): Promise<void> {
     const moved = { ...this.#placed(path, before, this.versionOf(entry)), movedTo: this.nameOf(aside) };

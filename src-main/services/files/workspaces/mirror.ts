@@ -1,10 +1,13 @@
+import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unwrapResult, fail, FailureError } from '../../../../shared/domain/failure.ts';
 import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
-import type { IgnorePatterns, StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
+import type { IgnorePatterns, StagedEntry, StagedFile, StagedFolder } from '../../../../shared/domain/task.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileStat } from '../../../ports/file-stats.ts';
+import { succeeds } from '../../common/succeeds.ts';
 import { type SelectedEntry, toEntries } from '../inputs/folder-walk.ts';
 import { isSameEntry } from '../../../formats/staged-entries.ts';
 import { isSameContent } from '../manifests/compare-files.ts';
@@ -17,7 +20,8 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 /** What a path was made from, and how it looked afterwards. */
 export interface MirroredEntry {
   readonly entry: StagedEntry;
-  readonly stamp: FileStamp;
+  /** Indexes of releases up to 0.6 have no mode. */
+  readonly stamp: FileStamp & { readonly mode?: number };
 }
 
 export type Mirrored = ReadonlyMap<string, MirroredEntry>;
@@ -111,7 +115,9 @@ async function reconcile(
   const mirrored = new Map<string, MirroredEntry>();
   for (const [path, stamp] of [...found].reverse()) {
     const entry = wanted.get(path);
-    if (entry !== undefined && isCurrent(entry, stamp, before.get(path))) mirrored.set(path, { entry, stamp });
+    if (entry?.type === 'folder' && stamp.type === 'folder')
+      mirrored.set(path, { entry, stamp: await withModeOf(entry, join(root, path), stamp) });
+    else if (entry !== undefined && isCurrent(entry, stamp, before.get(path))) mirrored.set(path, { entry, stamp });
     // A folder that still holds ignored files stays, as with git.
     else if (entry === undefined && stamp.type === 'folder') await removeIfEmpty(join(root, path));
     else if (!(await removeTree(join(root, path))))
@@ -199,8 +205,15 @@ async function stampEntries(
   return new Map(entries.flatMap((entry, at) => (stamps[at] ? [[entry.path, { entry, stamp: stamps[at] }]] : [])));
 }
 
+/** Windows has no such permissions. */
+async function withModeOf({ mode }: StagedFolder, path: string, stamp: FileStat): Promise<FileStat> {
+  const wanted = mode | 0o700;
+  if (stamp.mode === wanted || process.platform === 'win32') return stamp;
+  return (await succeeds(chmod(toFsPath(path), wanted))) ? { ...stamp, mode: wanted } : stamp;
+}
+
 function isCurrent(entry: StagedEntry, stamp: FileStat, before: MirroredEntry | undefined): boolean {
-  if (entry.type === 'folder') return stamp.type === 'folder';
+  if (entry.type === 'folder') return stamp.type === 'folder' && stamp.mode === before?.stamp.mode;
   if (before === undefined || !hasSameStat(before.stamp, stamp)) return false;
   const old = before.entry;
   // After the submitter has restarted, an unchanged small file may be packed into another blob.

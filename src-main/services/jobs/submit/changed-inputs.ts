@@ -57,7 +57,11 @@ export async function changedInputs(
   else {
     const ownPaths = new Set(own.map(({ path }) => path));
     const files = new Map(plan.items.flatMap(filesOfItem).map((file) => [file.path, file]));
-    const selected = [...plan.shared, ...[...ownPaths].flatMap((path) => files.get(path) ?? [])];
+    // An item of a project is among the shared files too.
+    const selected = [
+      ...plan.shared.filter(({ path }) => !ownPaths.has(path)),
+      ...[...ownPaths].flatMap((path) => files.get(path) ?? []),
+    ];
     const results = await ResultIndex.of(
       peer,
       selected.filter((entry) => entry.type === 'file'),

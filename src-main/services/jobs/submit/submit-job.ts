@@ -1,4 +1,5 @@
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import { toFailure } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
@@ -29,6 +30,8 @@ import {
 
 type Submitted = Awaited<ReturnType<SkeinServices['tasks']['submit']>>;
 
+const projectTriesMax = 3;
+
 /** Submits a job with the files as they are now. Throws a FailureError. */
 export async function submitJob(
   peer: SubmitDependencies,
@@ -41,7 +44,16 @@ export async function submitJob(
   const hold = peer.store.hold();
   return withClaimedMessages(peer, asked, options.signal, async (messages) => {
     const request = await openRequest(peer, asked, options, hold);
-    return submit(peer, request, await planFor(peer, request.submission, messages, helperJobsOf(peer, request)));
+    for (let tries = 1; ; tries++) {
+      const plan = await planFor(peer, request.submission, messages, helperJobsOf(peer, request));
+      try {
+        return await submit(peer, request, plan);
+      } catch (error) {
+        // An editor or another job may remove a file of a project between its listing and its copy.
+        if (plan.spec.workdir === undefined || tries === projectTriesMax || toFailure(error).code !== 'not-found')
+          throw error;
+      }
+    }
   }).finally(() => hold.release());
 }
 

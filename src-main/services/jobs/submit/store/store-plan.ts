@@ -19,6 +19,7 @@ import { checkSources, referenceEntries } from '../../../files/inputs/source-fil
 import { pathKey } from '../../../files/ledger/runs.ts';
 import { sharedByPath } from '../../../files/manifests/long-list.ts';
 import type { ManifestStore } from '../../../files/manifests/manifest-store.ts';
+import { foldName } from '../../../files/manifests/portable-paths.ts';
 import {
   storeEntries,
   waitForEntriesToSettle,
@@ -202,11 +203,16 @@ function lackingFolders(
   level: number,
 ): (folders?: readonly StagedFolder[]) => readonly StagedFolder[] {
   let present: ReadonlySet<string> | undefined;
+  let folded: ReadonlySet<string> | undefined;
   const links = shared.filter(({ type }) => type === 'link');
   return (folders = []) =>
     folders.filter(({ path }) => {
       present ??= parentsOf(shared.map((entry) => `${entry.path}/`));
-      return supportsTrees(level) && !present.has(path) && !links.some((link) => path.startsWith(`${link.path}/`));
+      // A command that renames `Scans` to `scans` must not find both.
+      folded ??= new Set([...present].map(foldName));
+      return (
+        supportsTrees(level) && !folded.has(foldName(path)) && !links.some((link) => path.startsWith(`${link.path}/`))
+      );
     });
 }
 

@@ -20,7 +20,9 @@ export const noticesOf = (
 /** What the user should know after `applyChanges`, or after a preview of it. */
 export function summarize({ history, report: { done, left } }: FolderEditor, isPreview: boolean): ChangeNotice[] {
   const deletions = new Set([...history.deletions.values()].flatMap(({ files }) => files.map(({ path }) => path)));
-  const deleted = done.flatMap(({ name }) => (deletions.has(name) ? name : []));
+  const deleted = done.flatMap(({ name, action }) =>
+    deletions.has(name) && (isPreview || action === 'delete') ? name : [],
+  );
   const conflicts = new Set(history.collisions.flatMap(({ path, isConflict }) => (isConflict ? path : [])));
   const same = history.collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
   const kept = Map.groupBy(

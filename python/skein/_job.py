@@ -30,19 +30,22 @@ def job_fields(options: dict[str, Any]) -> dict[str, Any]:
         if field not in FIELDS:
             hint = "".join(f". Did you mean {close!r}?" for close in difflib.get_close_matches(field, FIELDS, 1))
             raise TypeError(f"Executor() got an unexpected keyword argument {name!r}{hint}")
+        if field == "apply":
+            raise TypeError("Executor() has no 'apply', because files come back with each call. Use Skein.submit() for it")
+        if field == "project" and value is True:
+            # Calls return only what they write below their own folder, so no repository around it is sent.
+            value = {"workdir": ".", "isFiltered": True}
         if field in ("inputs", "outputs"):
             value = [os.fspath(path) for path in ([value] if isinstance(value, (str, os.PathLike)) else value)]
         fields[field] = value
     return fields
 
 
-def worker_job(python: str | None, options: dict[str, Any], root: str | None = None) -> dict[str, Any]:
-    """`root` is the top of the project, if the job sends one."""
+def worker_job(python: str | None, options: dict[str, Any]) -> dict[str, Any]:
     cwd = pathlib.Path(options.get("cwd", ".")).resolve()
     program = pathlib.Path(_worker.__file__).resolve()
     # An input keeps its relative path if it is below the job's folder, and otherwise only its name.
-    is_inside = pathlib.Path(root or cwd) in program.parents
-    sent = pathlib.Path(os.path.relpath(program, cwd)).as_posix() if is_inside else program.name
+    sent = program.relative_to(cwd).as_posix() if cwd in program.parents else program.name
     usual = ["python" if os.name == "nt" else "python3", sent, _worker.VERSION, sys.executable]
     if "with" in options and python is None:
         # Functions travel as bytecode, which only the same minor version understands.

@@ -65,9 +65,7 @@ class Executor(concurrent.futures.Executor):
         outputs = [] if fields.get("noOutput") else ["*" if pattern == "." else pattern for pattern in outputs]
         self._skein, self.pid = Skein(home), os.getpid()
         self._max_workers = min(max_workers or WORKERS_MAX, WORKERS_MAX)
-        cwd = os.path.realpath(fields.get("cwd", "."))
-        root = self._skein.ask("tasks/findProject", cwd=cwd)["root"] if fields.get("project") is True else None
-        self._job = worker_job(python, {**fields, "createdFiles": False, **({"noOutput": True} if root else {})}, root)
+        self._job = worker_job(python, {**fields, "createdFiles": False, **({"noOutput": True} if fields.get("project") else {})})
         self._notices: set[str] = set()
         self._queue = CallQueue()
         self._workers: list[RemoteWorker] = []

@@ -176,6 +176,12 @@ describe('undo', slow, () => {
     expect(await list()).toEqual(['a.copy', 'b.copy', 'b.txt', 'c.txt']);
   });
 
+  it('cuts appended lines off under every name of a file, and apply restores a read-only folder', async () => {
+    const { sh } = await workIn({ a: '1\n' });
+    await sh(`ln a ../b; skein here --apply -- sh -c 'echo 2 >> a; mkdir -m 555 d'; skein undo last --yes`);
+    expect(await sh('cat ../b; skein apply last > /dev/null; stat -c %a d; chmod 755 d')).toBe('1\n555');
+  });
+
   it('gives an earlier result its name back, also after a restart and for a removed job', async () => {
     const { sh, list } = await workIn({ keep: '' });
     const job = await sh(`skein run -- sh -c 'echo 1 > r'; skein submit --wait -- sh -c 'echo 2 > $(echo r)'`);

@@ -101,4 +101,8 @@ async function redo(editor: FolderEditor, skipped: ReadonlySet<string>): Promise
   steps.sort((one, other) => compareText(one.from.name, other.from.name));
   await editor.run(steps.filter(({ to }) => to?.type === 'folder'));
   await editor.run(steps.filter(({ to }) => to?.type !== 'folder'));
+  // A folder becomes read-only once it is filled.
+  for (const { from, to, line } of steps.toReversed())
+    if (from.version === null && to?.type === 'folder' && (to.mode & 0o700) !== 0o700)
+      await editor.run([{ from: await editor.look(from.name), to, line }]);
 }

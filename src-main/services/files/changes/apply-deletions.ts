@@ -63,7 +63,13 @@ export async function applyDeletions(
       });
       if (fate.action === 'delete') steps.push(stepTo(now, null, deletion.task));
       else if (fate.action === 'keep')
-        editor.leave(name, fate.reason, fate.reason === 'results-missing' ? missing.slice(0, 5) : undefined);
+        editor.leave(
+          name,
+          fate.reason === 'changed' && editor.history.paths.get(name)?.results.some((version) => isAt(now, version))
+            ? 'conflict'
+            : fate.reason,
+          fate.reason === 'results-missing' ? missing.slice(0, 5) : undefined,
+        );
       else if (fate.action === 'rename' && respelled !== undefined) {
         if (!isPreview) await editor.log.add([{ kind: 'respelled', path: name, to: respelled }], true);
         await editor.respell(name, respelled);

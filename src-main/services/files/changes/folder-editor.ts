@@ -1,6 +1,6 @@
 /** Takes paths in a user's folder from one version to another, and keeps each version that it removes. */
 import type { Stats } from 'node:fs';
-import { chmod, lstat, mkdir, readdir, symlink, utimes } from 'node:fs/promises';
+import { chmod, lstat, mkdir, readdir, symlink, utimes, truncate } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { ChangeLine, FileVersion, LeftReason, Version } from '../../../formats/change-log.ts';
 import { keepOwnership, readAttributes, writeAttributes } from '../../../os/extended-attributes.ts';
@@ -180,9 +180,14 @@ export class FolderEditor {
     });
   }
 
-  /** Replaces the path atomically. */
+  /** Replaces the path in one step. */
   async #write(step: Step, to: Exclude<Version, { type: 'folder' }>, found: Stats | null): Promise<LeftReason | null> {
     const path = this.log.pathOf(step.from.name);
+    // An append has changed the file under all its names, and so must its undoing.
+    if (to.type === 'file' && (await this.#hasOtherNames(step.from)) && (await this.#sourceOf(step, to)) === path) {
+      await truncate(toFsPath(path), to.bytes);
+      return null;
+    }
     const temporary = temporaryFor(path);
     await mkdir(toFsPath(dirname(path)), { recursive: true });
     await removeFile(toFsPath(temporary));
@@ -204,6 +209,12 @@ export class FolderEditor {
     } finally {
       await removeFile(toFsPath(temporary));
     }
+  }
+
+  /** Whether a file has hard links, and its own copy is none of them. */
+  async #hasOtherNames({ found, version }: Current): Promise<boolean> {
+    const copy = found && found.nlink > 1 && version?.type === 'file' ? await this.log.copyOf(version) : null;
+    return copy !== null && (await lstat(copy)).ino !== found?.ino;
   }
 
   /** Whether no link lies on the way to a folder. Its last parts may be missing. */

@@ -156,7 +156,7 @@ export class ResultFolder {
       const found = await lstat(toFsPath(path));
       if (found.isSymbolicLink()) continue;
       const mode = resultMode(entry.mode, { umask: this.#source.umask, replaced: wasInput ? found : null, wasInput });
-      if (wasInput) await this.#source.changes.changingMode(path, found.mode & 0o777, mode);
+      await this.#source.changes.changingMode(path, found.mode & 0o777, mode);
       await chmod(toFsPath(path), mode | (found.mode & setGroupBit));
       if (entry.modifiedMs !== null) await utimes(toFsPath(path), entry.modifiedMs / 1_000, entry.modifiedMs / 1_000);
     }

@@ -136,6 +136,8 @@ export const overviewSchema = z.object({
       at: wallTimeSchema,
       kind: z.enum(['coordinator', 'member', 'task', 'lock', 'config', 'refused', 'policy']),
       text: textSchema,
+      /** For an election, its ballot. */
+      details: z.optional(textSchema),
     }),
   ),
 });

@@ -15,6 +15,7 @@ import type { SwarmHome } from '../services/common/home-paths.ts';
 import { nodeRef } from '../services/common/name-resolution.ts';
 import { beginBoot } from '../services/common/node-record.ts';
 import { watchConnections } from '../services/common/watch-connections.ts';
+import { ElectionReports } from '../services/consensus/election-reports.ts';
 import { OwnDhtRecords } from '../services/dht/own-dht-records.ts';
 import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
 import { Drills } from '../services/drills/drills.ts';
@@ -173,6 +174,15 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     changed: () => machine.changes.changed(),
     recordActivity: (text) => activity.record('member', text),
   });
+  const elections = new ElectionReports({
+    ...{ self, clock: systemClock, rpc },
+    voters: () => replica.status().config?.voters ?? [],
+    nameOf: (id) => nodeRef(membership, id).name,
+    announce: (text, more) => {
+      activity.record('coordinator', text, more);
+      machine.changes.changed();
+    },
+  });
   const calls = createCallParts(machine, base, sessionManager, hints);
   const waker = new Waker({
     ...{ self, clock: systemClock, signal: wakeSignal, rpc, broadcast: network.broadcast },
@@ -239,6 +249,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
       hints.onEvent(event);
       recovery.onEvent(event);
       activity.onEvent(event);
+      elections.onEvent(event);
       outages.onEvent(event);
       coordination.record(event);
       machine.changes.changed();
@@ -302,6 +313,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
       reports,
       wakeWatch,
       outages,
+      elections,
       tailSender,
       transfers,
       progress,

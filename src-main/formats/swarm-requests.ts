@@ -58,6 +58,18 @@ export const swarmRequests = {
     response: message(64 * KiB, z.extend(loadStepsSchema, { lastAgoMs: z.number() })),
     timeoutMs: 3_000,
   }),
+  /** Asks the coordinator how it came to be one. `id` is the same as long as the answer is. */
+  election: defineRequest({
+    service: 'election-report',
+    who: anyMember,
+    request: message(256, z.object({})),
+    response: explained(
+      16 * KiB,
+      z.object({ id: text(200), how: textField(1_000), details: textField(1_000), agoMs: count }),
+    ),
+    timeoutMs: 3_000,
+    retry: { firstMs: 250, longestMs: 1_000, triesMax: 3 },
+  }),
   wake: defineRequest({
     service: 'wake',
     who: permittedTo(workersMay(msg('swarm.wakeOthers'))),

@@ -17,5 +17,8 @@ it('the only voter hands its seat to the home base when its node is stopped', as
   await laptop.api.peers.pin({ id: view.self.id, pin: 'home-base' });
   await laptop.stop();
   expect(await swarm.coordinator(5_000)).toBe(box);
+  await expect
+    .poll(async () => (await box.api.swarm.overview()).view.activity.find(({ kind }) => kind === 'coordinator')?.text)
+    .toMatch(/^box is the coordinator: after laptop gave up its vote, it took over in .+ without a Bully election/);
   expect((await box.api.kv.put({ key: 'after', value: 'the laptop' })).revision).toBeGreaterThan(0);
 }, 90_000);

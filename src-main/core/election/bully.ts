@@ -21,7 +21,7 @@ export type ElectionOutput =
   | { readonly type: 'send'; readonly to: NodeId; readonly message: ElectionMessage }
   | { readonly type: 'set-timer'; readonly timer: ElectionTimer; readonly afterMs: number }
   | { readonly type: 'cancel-timer'; readonly timer: ElectionTimer }
-  /** This node may start phase 1. */
+  /** This node may start phase 1. `reason` says why it goes before the other voters. */
   | { readonly type: 'try'; readonly reason: Text }
   /** Phase 1 timed out and must be abandoned. */
   | { readonly type: 'give-up' }
@@ -69,7 +69,6 @@ export class BullyElection {
    * rank.
    */
   #isHeir = false;
-  #reason: Text = msg('log.noCoordinatorSinceStart');
   #attempt = 0;
   #preVotesGranted = new Set<NodeId>();
   #challenged = new Set<NodeId>();
@@ -128,7 +127,6 @@ export class BullyElection {
     if (!stays) {
       this.#coordinator = null;
       this.#heardAt = null;
-      this.#reason = msg('log.votersChanged');
     }
     if (!this.#selfIsVoter) return this.#cancel('suspect');
     // A longer heartbeat interval announced to this node as a learner does not apply to a voter.
@@ -227,10 +225,9 @@ export class BullyElection {
   }
 
   /** Called when candidacy or coordination ends: another node is preferred, the quorum was lost, or the clock jumped. */
-  lost(reason: Text): void {
+  lost(): void {
     if (this.#coordinator === this.#self) this.#coordinator = null;
     this.#heardAt = null;
-    this.#reason = reason;
     this.#follow();
     this.#armRetry();
   }
@@ -245,7 +242,6 @@ export class BullyElection {
   /** After sleep, all knowledge of other nodes is stale, so wait a full suspicion timeout first. */
   woke(): void {
     this.#heardAt = null;
-    this.#reason = msg('log.wokeUp');
     this.#follow();
     if (this.#selfIsVoter) this.#armSuspicion(this.#timing.suspectMs);
   }
@@ -255,7 +251,7 @@ export class BullyElection {
     if (timer === 'suspect') return this.#onSuspectTimer(now);
     switch (this.#state) {
       case 'pre-voting':
-        this.lost(msg('log.tooFewAnswers'));
+        this.lost();
         break;
       case 'challenging':
         this.#startPhase1(msg('log.noHigherRankAnswered'));
@@ -265,7 +261,7 @@ export class BullyElection {
         break;
       case 'trying':
         this.#out.push({ type: 'give-up' });
-        this.lost(msg('log.electionTimedOut'));
+        this.lost();
         break;
       case 'following':
       case 'leading':
@@ -292,7 +288,6 @@ export class BullyElection {
 
   #suspect(reason: Text): void {
     this.#out.push({ type: 'suspected', coordinator: this.#coordinator, reason });
-    this.#reason = reason;
     this.#coordinator = null;
     this.#heardAt = null;
   }
@@ -320,10 +315,19 @@ export class BullyElection {
         .filter((voter) => this.#outranksSelf(voter) && this.#isReachable(voter.node))
         .map(({ node }) => node),
     );
-    if (this.#challenged.size === 0) return this.#startPhase1(this.#reason);
+    if (this.#challenged.size === 0) return this.#startPhase1(this.#whyUnchallenged());
     this.#state = 'challenging';
     for (const node of this.#challenged) this.#send(node, { type: 'election', attempt: this.#attempt });
     this.#arm('election', this.#timing.answerMs);
+  }
+
+  #whyUnchallenged(): Text {
+    if (this.#voters.length === 1) return msg('log.onlyVoter');
+    const own = this.#voters.find(({ node }) => node === this.#self);
+    const isTied = this.#voters.some(
+      (voter) => voter !== own && voter.rank === own?.rank && this.#isReachable(voter.node),
+    );
+    return msg(isTied ? 'log.wonTie' : 'log.highestRank');
   }
 
   #isReachable(voter: NodeId): boolean {
@@ -380,7 +384,7 @@ export class BullyElection {
 
   #onPreVoteAnswer(from: NodeId, message: MessageOfType<'pre-vote-answer'>): void {
     if (this.#state !== 'pre-voting' || message.attempt !== this.#attempt) return;
-    if (message.coordinatorAlive) return this.lost(msg('log.voterSeesCoordinator'));
+    if (message.coordinatorAlive) return this.lost();
     this.#preVotesGranted.add(from);
     if (this.#preVotesGranted.size >= this.#quorum) this.#challenge();
   }
@@ -390,10 +394,7 @@ export class BullyElection {
     // A higher-ranked voter that cannot reach a quorum must let the lower-ranked one proceed, or neither ever would.
     const verdict = alive ? 'coordinator-alive' : this.#reachesQuorum() && !this.reluctant ? 'fit' : 'not-fit';
     this.#send(from, { type: 'answer', attempt: message.attempt, verdict });
-    if (verdict === 'fit' && this.#state === 'following') {
-      this.#reason = msg('log.lowerRankStartedElection');
-      this.#preVote();
-    }
+    if (verdict === 'fit' && this.#state === 'following') this.#preVote();
   }
 
   #reachesQuorum(): boolean {
@@ -408,7 +409,7 @@ export class BullyElection {
         this.#arm('election', 2 * this.#timing.answerMs);
         break;
       case 'coordinator-alive':
-        this.lost(msg('log.higherRankSeesCoordinator'));
+        this.lost();
         break;
       case 'not-fit':
         this.#challenged.delete(from);

@@ -8,7 +8,7 @@ import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import type { FollowedCoordinator } from '../paxos/acceptor.ts';
 import { sameBallot } from '../paxos/ballot.ts';
-import type { HeardCoordinator } from '../paxos/replica-outcome.ts';
+import type { HeardCoordinator, Victory } from '../paxos/replica-outcome.ts';
 import type { Replica } from '../paxos/replica.ts';
 import { findVoter, type VoterConfig } from '../paxos/voters.ts';
 import { withLoggedRanks, type RankTable } from '../ranks/rank-table.ts';
@@ -127,7 +127,7 @@ export class Leadership {
 
   end(reason: Text): void {
     const { self, bully, work, linearizableReads, roleState } = this.#options;
-    bully.lost(reason);
+    bully.lost();
     const successor = work.endTerm();
     if (successor !== null) bully.deferTo(successor);
     linearizableReads.endCoordination();
@@ -173,7 +173,7 @@ export class Leadership {
   }
 
   /** Called on reaching a phase-1 quorum, which is announced at once with a heartbeat. Requests wait for the barrier. */
-  onWon(now: Instant): void {
+  onWon(now: Instant, victory: Victory): void {
     const { self, replica, bully, work, consistencyChecker, roleState, timing, audience, connected, arm } =
       this.#options;
     const { ballot } = replica;
@@ -183,7 +183,7 @@ export class Leadership {
     work.startTerm(now);
     consistencyChecker.beginTerm();
     this.#resendPending();
-    roleState.coordinate(self, ballot);
+    roleState.coordinate(self, ballot, victory);
     this.updateRole(msg('log.elected'));
     replica.heartbeat(now, [...connected], now);
     arm('heartbeat', timing.heartbeatMs);

@@ -8,6 +8,7 @@ import type { Effect } from '../machine/effect.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { PaxosDurableRecord, Snapshot } from '../paxos/durable-records.ts';
 import type { PaxosMessage } from '../paxos/messages.ts';
+import type { Victory } from '../paxos/replica-outcome.ts';
 import type { Voter, VoterConfig } from '../paxos/voters.ts';
 import type { CommandResult, LoggedRequest, Request } from '../state-machine/command.ts';
 import type { UptimeRecord } from '../ranks/uptime-record.ts';
@@ -174,6 +175,8 @@ export type NodeEvent =
       readonly coordinator: NodeId | null;
       readonly ballot: Ballot | null;
       readonly reason: Text;
+      /** Set on the node that won. */
+      readonly victory?: Victory;
     }
   /**
    * A machine, possibly this one, has a different log or state than others. If it is this one and the divergence is

@@ -422,7 +422,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       if (effect.type === 'send' && effect.message.type === 'promise') this.#bully.deferTo(effect.to);
     }
     if (outcome.heard !== null) this.#leadership.onCoordinatorHeard(now, outcome.heard);
-    if (outcome.attempt === 'won') this.#leadership.onWon(now);
+    if (outcome.attempt !== null && outcome.attempt !== 'lost') this.#leadership.onWon(now, outcome.attempt);
     if (outcome.installed !== null) this.#onInstalled(outcome.installed);
     const beforeApplied = this.#effects.end;
     for (const chosen of outcome.chosen) this.#applyOne(chosen, now);

@@ -2,6 +2,7 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { sameBallot, type Ballot } from '../paxos/ballot.ts';
+import type { Victory } from '../paxos/replica-outcome.ts';
 import type { NodeEvent, NodeRole } from './messages.ts';
 
 export interface KnownCoordinator {
@@ -55,9 +56,9 @@ export class RoleState {
   }
 
   /** Records this node as the coordinator. The event carries the reason for its candidacy. */
-  coordinate(self: NodeId, ballot: Ballot): void {
+  coordinate(self: NodeId, ballot: Ballot, victory: Victory): void {
     this.#coordinator = { node: self, ballot };
-    this.#emit({ type: 'coordinator-changed', coordinator: self, ballot, reason: this.#reason });
+    this.#emit({ type: 'coordinator-changed', coordinator: self, ballot, reason: this.#reason, victory });
   }
 
   /** Stops participating, even if this node is a voter. */

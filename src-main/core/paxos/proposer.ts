@@ -105,6 +105,10 @@ export class Proposer<Payload> {
     return this.#state.type === 'leading' && this.#state.open;
   }
 
+  get promisedBy(): NodeId[] {
+    return this.#state.type === 'preparing' ? [...this.#state.promises.keys()] : [];
+  }
+
   get closing(): boolean {
     return this.#state.type === 'leading' && this.#state.closing;
   }

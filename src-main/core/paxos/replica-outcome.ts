@@ -13,6 +13,14 @@ export interface HeardCoordinator {
   readonly pauseMs: number | null;
 }
 
+/** What only the winner of phase 1 knows about it. For display. */
+export interface Victory {
+  /** The voters that promised, including the winner. */
+  readonly promisedBy: readonly NodeId[];
+  /** The latest earlier ballot with a barrier in the log, which the winner may never have followed. */
+  readonly predecessor: Ballot | null;
+}
+
 /** The results of one step of the replica. */
 export interface ReplicaOutcome<Payload> {
   readonly effects: readonly PaxosEffect<Payload>[];
@@ -27,7 +35,7 @@ export interface ReplicaOutcome<Payload> {
   readonly opened: VoterConfig | null;
   readonly heard: HeardCoordinator | null;
   /** Set if this node's attempt to lead ended: with a phase-1 quorum, or because another node was preferred. */
-  readonly attempt: 'won' | 'lost' | null;
+  readonly attempt: Victory | 'lost' | null;
 }
 
 /** Collects the outcome of a step from the acceptor, learner and proposer. */

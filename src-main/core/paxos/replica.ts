@@ -416,8 +416,8 @@ export class Replica<Payload> {
       this.#learner.catchUpFrom(now, target.node, target.committed);
       return;
     }
+    this.#outcome.attempt = { promisedBy: this.#proposer.promisedBy, predecessor: this.#log.lastBarrier };
     this.#proposer.lead(now);
-    this.#outcome.attempt = 'won';
   }
 
   /**

@@ -30,6 +30,8 @@ export class SlotLog<Payload> {
   readonly #chosen = new Map<Slot, Entry<Payload>>();
   readonly #votes = new Map<Slot, Vote<Payload>>();
   #highestVote = 0;
+  /** The ballot of the latest chosen barrier; null if a snapshot covers it. */
+  lastBarrier: Ballot | null = null;
   #chain = new LogChainBuilder(newChain(slot(0)));
   /** The hash chain at each of the recent checkpoint slots. */
   readonly #checkpointChains = new Map<Slot, LogChain>();
@@ -134,6 +136,7 @@ export class SlotLog<Payload> {
     this.#votes.delete(at);
     this.#committed = at;
     this.#extendChain(at);
+    if (entry.type === 'open') this.lastBarrier = entry.ballot;
     if (entry.type === 'stop-sign') this.#beginConfig(at, entry.voters);
     return { slot: at, entry };
   }
@@ -157,6 +160,7 @@ export class SlotLog<Payload> {
     if (this.#config !== null && snapshot.slot <= this.#committed) return false;
     this.#snapshot = snapshot;
     this.#config = snapshot.config;
+    this.lastBarrier = null;
     this.#committed = snapshot.slot;
     this.#chain = new LogChainBuilder(chainAfter(snapshot));
     this.#checkpointChains.clear();

@@ -16,9 +16,12 @@ export interface ActivityEntry {
   readonly at: number;
   readonly kind: 'coordinator' | 'member' | 'task' | 'lock' | 'config' | 'refused' | 'policy';
   readonly text: Text;
+  readonly details?: Text;
 }
 
-interface NewEntry extends Pick<ActivityEntry, 'kind' | 'text'> {
+interface NewEntry extends Pick<ActivityEntry, 'kind' | 'text' | 'details'> {
+  /** For an event that this machine learns of late. */
+  readonly agoMs?: number;
   /** An entry replaces the earlier one with the same key. */
   readonly key?: string;
 }
@@ -53,15 +56,16 @@ export class ActivityFeed {
     return this.#entries;
   }
 
-  record(kind: ActivityEntry['kind'], text: Text): void {
-    this.#add({ kind, text });
+  record(kind: ActivityEntry['kind'], text: Text, more?: Pick<NewEntry, 'details' | 'agoMs'>): void {
+    this.#add({ kind, text, ...more });
   }
 
-  #add({ kind, text, key }: NewEntry): void {
+  #add({ key, agoMs = 0, ...content }: NewEntry): void {
     const others = key === undefined ? this.#entries : this.#entries.filter((entry) => this.#keys.get(entry) !== key);
-    const entry = { id: this.#nextId++, at: this.#clock.wall(), kind, text };
+    const entry = { id: this.#nextId++, at: this.#clock.wall() - agoMs, ...content };
     if (key !== undefined) this.#keys.set(entry, key);
-    this.#entries = [entry, ...others.slice(0, entriesMax - 1)];
+    const newer = agoMs === 0 ? 0 : others.filter(({ at }) => at > entry.at).length;
+    this.#entries = others.toSpliced(newer, 0, entry).slice(0, entriesMax);
   }
 
   onEvent(event: NodeEvent): void {
@@ -71,15 +75,6 @@ export class ActivityFeed {
           const entry = this.#describeChange(change);
           if (entry !== null) this.#add(entry);
         }
-        return;
-      case 'coordinator-changed':
-        if (event.coordinator === null)
-          this.record('coordinator', msg('swarm.noCoordinator', { reason: event.reason }));
-        else
-          this.record(
-            'coordinator',
-            msg('swarm.coordinatorIs', { machine: this.#name(event.coordinator), reason: event.reason }),
-          );
         return;
       case 'config-changed': {
         const names = event.config.voters.map((voter) => this.#name(voter.node)).join(', ');
@@ -92,6 +87,7 @@ export class ActivityFeed {
           divergenceText(event.divergence, (node) => this.#name(node)),
         );
         return;
+      case 'coordinator-changed':
       case 'outdated':
       case 'hours-counted':
       case 'leases-extended':

@@ -36,10 +36,7 @@
   let kind = $state<(typeof kinds)[number]>('all');
   const shown = $derived(
     activity
-      .filter((entry) => {
-        const listed = listedUnder[entry.kind] ?? entry.kind;
-        return kind === 'all' ? listed !== 'coordinator' : listed === kind;
-      })
+      .filter((entry) => (kind === 'all' ? entry.kind !== 'config' : (listedUnder[entry.kind] ?? entry.kind) === kind))
       .slice(0, 40),
   );
 </script>
@@ -58,7 +55,12 @@
       {@const Picture = icons[entry.kind]}
       <li>
         <span class="icon {entry.kind}" aria-hidden="true"><Picture size={14} strokeWidth={2} /></span>
-        <p>{entry.text}</p>
+        <div class="min-w-0 flex-1">
+          <p>{entry.text}</p>
+          {#if entry.details}<details class="hint">
+              <summary>{t('machines.details')}</summary>{entry.details}
+            </details>{/if}
+        </div>
         <time datetime={new Date(entry.at).toISOString()} title={formatClock(entry.at, app.clock.wallTime)}
           >{formatAgo(entry.at, app.clock.wallTime)}</time
         >
@@ -90,10 +92,6 @@
     gap: 10px;
     align-items: flex-start;
     padding: 7px 0;
-  }
-  li p {
-    flex: 1;
-    min-width: 0;
   }
   time {
     flex: none;

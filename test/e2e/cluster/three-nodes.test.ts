@@ -103,6 +103,16 @@ describe('three node processes on loopback', () => {
     await verify(folder);
     const after = await overviewOf(submitter);
     expect(after.coordinator?.node.name).not.toBe(victim.name);
+    const survivors = nodes.filter((node) => node !== victim);
+    const confirmer = survivors.find(({ name }) => name !== after.coordinator?.node.name);
+    for (const node of survivors)
+      await expect
+        .poll(async () => (await overviewOf(node)).activity.find(({ kind }) => kind === 'coordinator')?.text)
+        .toMatch(
+          new RegExp(
+            `^${after.coordinator?.node.name} is the coordinator: after ${victim.name} .+ won the Bully election in .+ ${confirmer?.name} confirmed it`,
+          ),
+        );
     expect(await rival.acquire({ name: 'printer' }).catch(failureOf)).toMatchObject({ code: 'precondition-failed' });
     await holder.release({ names, token });
     expect((await rival.acquire({ name: 'printer', waitMs: 30_000 })).token).toBeGreaterThan(token);

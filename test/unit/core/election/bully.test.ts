@@ -86,7 +86,7 @@ describe('the election', () => {
     machine.timerFired(at(4_000), 'suspect');
     machine.receive(at(4_001), low, { type: 'pre-vote-answer', attempt: 1, coordinatorAlive: false });
     expect(tries(machine.take())).toBe(true);
-    machine.lost('phase 1 was outbid');
+    machine.lost();
     machine.receive(at(4_100), high, { type: 'pre-vote', attempt: 1 });
     machine.timerFired(at(4_600), 'suspect');
     machine.receive(at(4_601), low, { type: 'pre-vote-answer', attempt: 2, coordinatorAlive: false });

@@ -28,6 +28,7 @@ export class Cluster {
   now = 1_000;
   /** Return false to drop a message. */
   shouldDeliver: (sent: Sent) => boolean = () => true;
+  onEvent: (id: NodeId, event: NodeEvent) => void = () => undefined;
   readonly #members = new Map<NodeId, Member>();
   #wire: { readonly dueAt: number; readonly sent: Sent }[] = [];
 
@@ -90,8 +91,10 @@ export class Cluster {
       if (effect.type === 'send') {
         const sent = { from: id, to: effect.to, message: effect.message };
         if (effect.to === id || this.shouldDeliver(sent)) this.#wire.push({ dueAt: this.now + delayMs, sent });
-      } else if (effect.type === 'emit') events.push(effect.event);
-      else if (effect.type === 'set-timer') timers.set(effect.timer, this.now + Math.ceil(effect.afterMs));
+      } else if (effect.type === 'emit') {
+        events.push(effect.event);
+        this.onEvent(id, effect.event);
+      } else if (effect.type === 'set-timer') timers.set(effect.timer, this.now + Math.ceil(effect.afterMs));
       else if (effect.type === 'cancel-timer') timers.delete(effect.timer);
     }
   }

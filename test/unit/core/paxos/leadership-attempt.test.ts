@@ -35,7 +35,7 @@ describe('an attempt to lead', () => {
     expect(attempt.replica.take().attempt).toBeNull();
     const promise = { type: 'promise', ballot: attempt.ballot, committed: slot(0), votes: [] } as const;
     attempt.replica.receive(now, right, promise, null);
-    expect(attempt.replica.take().attempt).toBe('won');
+    expect(attempt.replica.take().attempt).toEqual({ promisedBy: [attempt.ballot.voter, right], predecessor: null });
   });
 
   it('fails when so many voters have a live coordinator that no quorum is left', () => {

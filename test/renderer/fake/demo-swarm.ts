@@ -298,8 +298,8 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         id: 7,
         at: now - 19 * minuteMs,
         kind: 'coordinator',
-        text: 'render-box is the coordinator: after old-laptop stopped answering, it won the Bully election in 42 ms because it has the highest rank of the voters in reach, and studio-mac confirmed it (2 of 3 votes)',
-        details: 'Paxos ballot: epoch 0, configuration 2, round 3, rank 100.',
+        text: 'render-box is the coordinator: after old-laptop stopped answering, it won the Bully election in 42 ms because it has the highest priority of the voting machines in reach, and studio-mac confirmed it (2 of 3 votes)',
+        details: 'Paxos ballot: epoch 0, configuration 2, round 3, rank (priority) 100.',
       },
       { id: 6, at: now - 42 * minuteMs, kind: 'policy', text: 'The admin at studio-mac paused this machine' },
       {

@@ -5,7 +5,8 @@ import { german } from '../../../shared/language/german/german.ts';
 import { termsOfArt } from './terms-of-art.ts';
 
 /** The catalogs without details. This also covers the dialogs and states that no demo screen shows. */
-const everyday = /^(app|settings|send|firstRun|newJob|recipes|change|lock)\./;
+const everyday =
+  /^(app|settings|send|firstRun|newJob|recipes|change|lock)\.|^election\.(?!ballot)|^log\.(onlyVoter|highestRank|wonTie|noHigherRank|higherRank|previousCoordinator)/;
 
 test.each([
   ['en', { ...messages, ...nodeMessages }],

@@ -57,7 +57,7 @@ it('explains a first election', async () => {
   await run();
   for (const id of ids)
     expect(texts(id)).toEqual([
-      'A is the coordinator: as the swarm had none, it won the Bully election in T because it is the only voter',
+      'A is the coordinator: as the swarm had none, it won the Bully election in T because it is the only machine with a vote',
     ]);
 });
 
@@ -73,8 +73,8 @@ it('tells voters and learners who went, who won and why, who confirmed it, and h
   for (const id of [a, b, learner]) {
     expect(texts(id)).toHaveLength(2);
     expect(announced.get(id)?.[1]).toMatchObject({
-      text: `B is the coordinator: after C disconnected, it won the Bully election in ${tookMs} ms because it has the highest rank of the voters in reach, and A confirmed it (2 of 3 votes)`,
-      details: `Paxos ballot: epoch 0, configuration 1, round ${cluster.at(b).coordinator?.ballot.round}, rank 200.`,
+      text: `B is the coordinator: after C disconnected, it won the Bully election in ${tookMs} ms because it has the highest priority of the voting machines in reach, and A confirmed it (2 of 3 votes)`,
+      details: `Paxos ballot: epoch 0, configuration 1, round ${cluster.at(b).coordinator?.ballot.round}, rank (priority) 200.`,
     });
   }
 });
@@ -84,7 +84,7 @@ it('says when the ID broke a tie in rank', async () => {
   await run();
   disconnect(ids[2]);
   await run();
-  expect(texts(ids[0]).at(-1)).toContain('because it has the highest ID of the top-ranked voters in reach');
+  expect(texts(ids[0]).at(-1)).toContain('because it tied for the highest priority and has the higher ID');
 });
 
 it('says when the coordinator fell silent', async () => {

@@ -12,7 +12,7 @@ export const swarm = {
   'election.handedOver': 'at the request of {previous}',
   'election.retired': 'after {previous} gave up its vote',
   'election.replaces': 'in place of {previous}',
-  'election.ballot': 'Paxos ballot: epoch {epoch}, configuration {config}, round {round}, rank {rank}.',
+  'election.ballot': 'Paxos ballot: epoch {epoch}, configuration {config}, round {round}, rank (priority) {rank}.',
   'election.unreported': '{machine} did not report more. Skein 0.6 and older do not.',
   'swarm.votersChanged': 'Voters are now {names}',
   'swarm.machineOnline': '{machine} is online',

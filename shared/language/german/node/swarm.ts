@@ -15,7 +15,7 @@ export const swarm: Record<keyof typeof english, string> = {
   'election.handedOver': 'Auf Bitte von {previous}',
   'election.retired': 'Nachdem {previous} seine Stimme abgetreten hatte,',
   'election.replaces': 'Anstelle von {previous}',
-  'election.ballot': 'Paxos-Wahlgang: Epoche {epoch}, Konfiguration {config}, Runde {round}, Rang {rank}.',
+  'election.ballot': 'Paxos-Wahlgang: Epoche {epoch}, Konfiguration {config}, Runde {round}, Rang (Priorität) {rank}.',
   'election.unreported': 'Mehr hat {machine} nicht berichtet. Skein 0.6 und älter tun das nicht.',
   'swarm.votersChanged': 'Wähler sind jetzt {names}',
   'swarm.machineOnline': '{machine} ist da',

@@ -125,6 +125,15 @@ export const peersViewSchema = z.object({
 });
 export type PeersView = z.infer<typeof peersViewSchema>;
 
+const machineLinksSchema = z.object({
+  id: z.string(),
+  /** One for each member that it is connected to. `via` is the relay. The bytes are those of files, since it started. */
+  links: z.array(
+    z.object({ id: z.string(), via: z.optional(z.string()), sentBytes: z.number(), receivedBytes: z.number() }),
+  ),
+});
+export type MachineLinks = z.infer<typeof machineLinksSchema>;
+
 export const peers = {
   list: procedure.output(viewOf(peersViewSchema)),
   watch: procedure.output(eventIterator(viewOf(peersViewSchema))),
@@ -133,6 +142,8 @@ export const peers = {
   connect: procedure.input(z.object({ address: z.string().check(z.maxLength(300)) })).output(nodeRefSchema),
   /** Returns the load history of machines, for the last day at most. */
   loads,
+  /** Asks each reachable machine for its connections, on every call. Those that are slow, or run 0.6 or older, are left out. */
+  links: procedure.output(z.object({ machines: z.array(machineLinksSchema) })),
   /** The programs that a job can name in `uses`, and how to install them. */
   knownPrograms: procedure.output(z.array(knownProgramSchema)),
   /**

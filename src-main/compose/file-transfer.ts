@@ -6,6 +6,7 @@ import { loadMeter } from '../adapters/system/load-meter.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { records } from '../formats/records.ts';
 import { ManifestParts } from '../services/files/manifests/manifest-parts.ts';
+import { TrafficCounter } from '../services/files/transfer/traffic-counter.ts';
 import { jobsWithPendingResults } from '../services/jobs/views/pending-results.ts';
 import type { InputFilesDependencies } from '../services/files/results/input-files.ts';
 import { JobInfo } from '../services/files/results/job-info.ts';
@@ -77,6 +78,7 @@ export interface FileParts {
   readonly absentInputs: AbsentInputs;
   readonly delivery: ResultDelivery;
   readonly ledger: Ledger;
+  readonly traffic: TrafficCounter;
   readonly recorder: JobRecorder;
   readonly logs: OutputReader;
   readonly inputs: StdinStreams;
@@ -101,6 +103,7 @@ export function createFileParts(
   const limits = { out: fileRate(), in: fileRate() };
   const linkRates = new LinkRates({ self, broadcast, clock: systemClock, home: home.root });
   const link = new LinkScheduler(systemClock, (to, rate) => linkRates.record(to, rate));
+  const traffic = new TrafficCounter();
   const exchange: BlobExchange = new BlobExchange({
     ...common,
     link,
@@ -108,7 +111,7 @@ export function createFileParts(
       const { levels } = replica.state();
       return (levels.versionOf(node)?.supports ?? levels.level) >= level35;
     },
-    bulk: rateLimitedConnections(stayAwake.watchTransfers(bulk), limits),
+    bulk: rateLimitedConnections(traffic.watch(stayAwake.watchTransfers(bulk)), limits),
     table: network.dht,
     ping: (id) => network.ping(id),
     level: () => replica.state().levels.level,
@@ -245,6 +248,7 @@ export function createFileParts(
     absentInputs,
     delivery,
     ledger,
+    traffic,
     recorder,
     logs: new OutputReader({ ...common, runner, attemptsHome: home.attempts, tails }),
     inputs: new StdinStreams({ ...common, tailsHome: home.tails }),

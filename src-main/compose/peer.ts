@@ -53,6 +53,7 @@ import { SessionManager } from '../services/replica/session-manager.ts';
 import type { RunningPeer } from '../services/running-peer.ts';
 import { advertisedCapacity, advertisedWakeInfo, type CapacityContext } from '../services/swarm/advertised-capacity.ts';
 import { AutoWaker } from '../services/swarm/auto-waker.ts';
+import { createLinkQueries } from '../services/swarm/link-queries.ts';
 import type { HintExchange } from '../services/swarm/peer-hints.ts';
 import { jobUploadsOf } from '../services/swarm/swarm-home.ts';
 import { Waker } from '../services/swarm/waker.ts';
@@ -388,6 +389,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     hints,
     activity,
     loads,
+    queryLinks: createLinkQueries({ self, rpc, network, traffic: files.traffic }),
     outages,
     waker,
     offers: calls.offers,

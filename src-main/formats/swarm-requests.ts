@@ -58,6 +58,20 @@ export const swarmRequests = {
     response: message(64 * KiB, z.extend(loadStepsSchema, { lastAgoMs: z.number() })),
     timeoutMs: 3_000,
   }),
+  links: defineRequest({
+    service: 'links',
+    who: anyMember,
+    request: message(256, z.object({})),
+    response: message(
+      256 * KiB,
+      z.object({
+        links: z.array(
+          z.object({ id: nodeIdField, via: z.optional(nodeIdField), sentBytes: count, receivedBytes: count }),
+        ),
+      }),
+    ),
+    timeoutMs: 1_500,
+  }),
   /** Asks the coordinator how it came to be one. `id` is the same as long as the answer is. */
   election: defineRequest({
     service: 'election-report',

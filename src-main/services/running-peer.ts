@@ -1,3 +1,4 @@
+import type { MachineLinks } from '../../shared/contract/peers.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Departure } from '../core/membership/voter-selection-input.ts';
 import type { BulkConnections } from '../ports/bulk-connections.ts';
@@ -110,6 +111,7 @@ export interface RunningPeer extends EnvironmentParts {
   readonly activity: ActivityFeed;
   /** Queries machines' load history. */
   readonly loads: LoadQueries;
+  readonly queryLinks: () => Promise<MachineLinks[]>;
   /** Fault-injection drills that simulate the loss of a machine. */
   readonly outages: Drills;
   /** Wakes sleeping machines. */

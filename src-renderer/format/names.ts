@@ -3,17 +3,6 @@ import { t } from '../../shared/language/i18n.ts';
 /** Compares numbers by value: `lab-2` comes before `lab-10`. */
 export const naturalOrder = new Intl.Collator('en', { numeric: true }).compare;
 
-/** A machine's label in diagrams: `studio-mac` is SM, `farm` is FA, `lab-12` is L12. */
-export function initials(name: string): string {
-  const words = name.split(/[^\p{L}\p{N}]+/u).filter((word) => word !== '');
-  const [first, second] = words;
-  if (first === undefined) return '?';
-  const number = /\D(\d{1,3})$/.exec(name)?.[1];
-  if (number !== undefined) return `${first.slice(0, 1).toUpperCase()}${number}`;
-  if (second === undefined) return first.slice(0, 2).toUpperCase();
-  return `${first.slice(0, 1)}${second.slice(0, 1)}`.toUpperCase();
-}
-
 /** Shortens an identifier for display, keeping both ends because they differ most. */
 export function shortId(id: string): string {
   return id.length <= 14 ? id : `${id.slice(0, 6)}…${id.slice(-6)}`;

@@ -1,5 +1,5 @@
 import { describeSettings } from '../../../shared/contract/describe-change.ts';
-import type { Policy, PolicyChange } from '../../../shared/contract/peers.ts';
+import type { Policy, PolicyChange, MachineLinks } from '../../../shared/contract/peers.ts';
 import { parseSavedJobEntry } from '../../../shared/domain/accept-limits.ts';
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
@@ -38,6 +38,7 @@ export interface PeersDependencies extends PeersViewDependencies {
   readonly programs: ProgramRegistry;
   readonly executables: ExecutableProbe;
   readonly loads: LoadQueries;
+  readonly queryLinks: () => Promise<MachineLinks[]>;
 }
 
 /** The `peers` API: the swarm's members, their reachability and round-trip times. */
@@ -75,6 +76,7 @@ export function createPeersService(
         machines: answers.map((answer, at) => ({ ...nodeRef(membership, nodes[at] ?? holder.self), ...answer })),
       };
     },
+    links: async () => ({ machines: await requirePeer(holder).queryLinks() }),
     knownPrograms: async () => requirePeer(holder).programs.describe(),
     programs: async ({ id, programs }) => {
       const peer = requirePeer(holder);

@@ -56,14 +56,15 @@
       <li>
         <span class="icon {entry.kind}" aria-hidden="true"><Picture size={14} strokeWidth={2} /></span>
         <div class="min-w-0 flex-1">
+          <time datetime={new Date(entry.at).toISOString()} title={formatClock(entry.at, app.clock.wallTime)}
+            >{formatAgo(entry.at, app.clock.wallTime)}</time
+          >
           <p>{entry.text}</p>
           {#if entry.details}<details class="hint">
-              <summary>{t('machines.details')}</summary>{entry.details}
+              <summary>{t('machines.details')}</summary>
+              <p>{entry.details}</p>
             </details>{/if}
         </div>
-        <time datetime={new Date(entry.at).toISOString()} title={formatClock(entry.at, app.clock.wallTime)}
-          >{formatAgo(entry.at, app.clock.wallTime)}</time
-        >
       </li>
     {:else}
       <li class="hint">
@@ -94,7 +95,8 @@
     padding: 7px 0;
   }
   time {
-    flex: none;
+    float: inline-end;
+    margin-inline-start: 10px;
     color: var(--text-faint);
     font-size: 12px;
     padding-top: 1px;

@@ -13,7 +13,7 @@
 
 <section class="card" aria-labelledby="coordinator-title">
   <div class="card-head"><h2 id="coordinator-title">{t('overview.coordinator')}</h2></div>
-  <div class="card-body grid gap-3">
+  <div class="card-body grid gap-3" aria-live="polite">
     {#if lead}
       <div class="lead">
         <span class="crown" aria-hidden="true"><Crown size={18} /></span>

@@ -58,18 +58,19 @@
 <style>
   .strip {
     display: grid;
-    grid-template-columns: repeat(4, minmax(0, 1fr));
+    grid-template-columns: repeat(2, minmax(0, 1fr));
   }
   .strip > div {
-    position: relative;
-    padding: 13px 18px 14px;
+    padding: 8px 16px;
+  }
+  .strip > div:nth-child(even) {
     border-inline-start: 1px solid var(--line);
   }
-  .strip > div:first-child {
-    border-inline-start: 0;
+  .strip > div:nth-child(n + 3) {
+    border-block-start: 1px solid var(--line);
   }
   dd:not(.hint) {
-    font-size: 24px;
+    font-size: 21px;
     font-weight: 650;
     line-height: 1.25;
     font-variant-numeric: tabular-nums;
@@ -81,16 +82,5 @@
   }
   .bad {
     color: var(--bad-ink);
-  }
-  @media (max-width: 720px) {
-    .strip {
-      grid-template-columns: repeat(2, minmax(0, 1fr));
-    }
-    .strip > div:nth-child(odd) {
-      border-inline-start: 0;
-    }
-    .strip > div:nth-child(n + 3) {
-      border-block-start: 1px solid var(--line);
-    }
   }
 </style>

@@ -10,7 +10,7 @@
   import LatestJobs from './LatestJobs.svelte';
   import NumberStrip from './NumberStrip.svelte';
   import PeersTable from './PeersTable.svelte';
-  import SwarmRing from './SwarmRing.svelte';
+  import SwarmPicture from './SwarmPicture.svelte';
   import { t } from '../../../shared/language/i18n.ts';
   import MachineCard from './MachineCard.svelte';
   import type { Peer } from '../../../shared/contract/peers.ts';
@@ -18,7 +18,8 @@
 
   const app = useApp();
   const overview = $derived(app.overview.view);
-  const shape = $derived(app.router.route.filters['as'] ?? 'work');
+  const shape = $derived(app.router.route.filters['as'] ?? 'picture');
+  const shapes = { picture: t('overview.picture'), work: t('overview.work'), table: t('common.table') };
   const ownFirst = (a: Peer, b: Peer): number => Number(b.self) - Number(a.self) || naturalOrder(a.name, b.name);
   const peers = $derived(app.peers.view?.peers.toSorted(ownFirst) ?? null);
   const fullCardsMax = 9;
@@ -39,62 +40,48 @@
         >{/if}
     </PageHead>
 
-    <NumberStrip {overview} />
     {#if overview.insight !== ''}
       <p class="insight"><Lightbulb size={16} />{overview.insight}</p>
     {/if}
 
-    <section class="card" aria-labelledby="machines-title">
-      <div class="card-head flex-wrap justify-between">
-        <h2 id="machines-title">
-          {t('common.machines')}
-          <span class="hint"
-            >{t('overview.reachableOfTotal', {
-              reachable: overview.members.reachable,
-              total: overview.members.total,
-            })}</span
-          >
-        </h2>
-        <div class="segments" role="group" aria-label={t('common.showMachinesAs')}>
-          <button type="button" aria-pressed={shape === 'work'} onclick={() => app.router.filter('as', '')}
-            >{t('overview.work')}</button
-          >
-          <button type="button" aria-pressed={shape === 'picture'} onclick={() => app.router.filter('as', 'picture')}
-            >{t('overview.picture')}</button
-          >
-          <button type="button" aria-pressed={shape === 'table'} onclick={() => app.router.filter('as', 'table')}
-            >{t('common.table')}</button
-          >
-        </div>
-      </div>
-      <div class="card-body">
-        {#if peers === null}<Skeleton rows={6} />
-        {:else if shape === 'picture'}
-          <SwarmRing {peers} onopen={open} />
-          <p class="legend" aria-hidden="true">
-            <span
-              ><svg width="14" height="12" viewBox="-10 -48 20 14"
-                ><path d="M-9 -35v-9l4.5 4 4.5-6.5 4.5 6.5 4.5-4v9z" /></svg
-              >{t('common.coordinator')}</span
-            >
-            <span><i class="used"></i>{t('overview.slotsInUse')}</span>
-            <span><i class="cut"></i>{t('overview.unreachable')}</span>
-          </p>
-        {:else if shape === 'table'}<PeersTable {peers} onopen={open} />
-        {:else}<ul class="machines" class:compact>
-            {#each peers as peer (peer.id)}<MachineCard {peer} {compact} />{/each}
-          </ul>{/if}
-      </div>
-    </section>
-
     <div class="columns">
       <div class="column">
+        <section class="card" aria-labelledby="machines-title">
+          <div class="card-head flex-wrap justify-between">
+            <h2 id="machines-title">
+              {t('common.machines')}
+              <span class="hint"
+                >{t('overview.reachableOfTotal', {
+                  reachable: overview.members.reachable,
+                  total: overview.members.total,
+                })}</span
+              >
+            </h2>
+            <div class="segments" role="group" aria-label={t('common.showMachinesAs')}>
+              {#each Object.entries(shapes) as [id, name] (id)}
+                <button type="button" aria-pressed={shape === id} onclick={() => app.router.filter('as', id)}
+                  >{name}</button
+                >
+              {/each}
+            </div>
+          </div>
+          <div class="card-body">
+            {#if peers === null}<Skeleton rows={6} />
+            {:else if shape === 'picture'}<SwarmPicture {peers} />
+            {:else if shape === 'table'}<PeersTable {peers} onopen={open} />
+            {:else}<ul class="machines" class:compact>
+                {#each peers as peer (peer.id)}<MachineCard {peer} {compact} />{/each}
+              </ul>{/if}
+          </div>
+        </section>
+
         {#if overview.latest && overview.latest.length > 0}<LatestJobs jobs={overview.latest} />
         {:else}<p class="first-job">{t('overview.noJobsYet')}</p>{/if}
-        <CoordinatorCard {overview} />
       </div>
       <div class="column">
+        <NumberStrip {overview} />
         <ActivityList activity={overview.activity} />
+        <CoordinatorCard {overview} />
       </div>
     </div>
   </div>
@@ -108,7 +95,7 @@
   }
   .compact {
     gap: 8px;
-    grid-template-columns: repeat(auto-fit, minmax(min(225px, 100%), 1fr));
+    grid-template-columns: repeat(auto-fit, minmax(min(215px, 100%), 1fr));
   }
   .first-job {
     padding: 28px 24px;
@@ -120,7 +107,7 @@
   .columns {
     display: grid;
     gap: var(--gap);
-    grid-template-columns: minmax(0, 1.75fr) minmax(300px, 1fr);
+    grid-template-columns: minmax(0, 2fr) minmax(300px, 1fr);
     align-items: start;
   }
   .column {
@@ -139,36 +126,6 @@
   }
   .insight :global(svg) {
     flex: none;
-  }
-  .legend {
-    display: flex;
-    flex-wrap: wrap;
-    justify-content: center;
-    gap: 6px 20px;
-    margin-top: 14px;
-    color: var(--text-faint);
-    font-size: 12px;
-  }
-  .legend span {
-    display: inline-flex;
-    align-items: center;
-    gap: 7px;
-  }
-  .legend path {
-    fill: var(--warn-fill);
-  }
-  .legend i {
-    font-style: normal;
-  }
-  .used {
-    width: 16px;
-    height: 5px;
-    border-radius: 3px;
-    background: var(--accent-fill);
-  }
-  .cut {
-    width: 18px;
-    border-top: 2px dashed var(--warn-fill);
   }
   @media (max-width: 1020px) {
     .columns {

@@ -16,7 +16,8 @@ export const screens: readonly Screen[] = [
   { name: 'peers', route: '#/peers/render-box', ready: 'for ada-desk' },
   { name: 'peers-3', route: '#/peers/studio-mac', ready: 'Paused, 2 tasks', variant: 'room-3' },
   { name: 'peers-20', route: '#/peers', ready: 'lab-17', variant: 'room-20' },
-  { name: 'overview-20', route: '#/overview', ready: 'lab-17', variant: 'room-20' },
+  { name: 'overview-20', route: '#/overview?as=work', ready: 'lab-17', variant: 'room-20' },
+  { name: 'overview-50', route: '#/overview', ready: 'lab-47', variant: 'room-50' },
   { name: 'peers-asleep', route: '#/peers/attic', ready: 'Wake up' },
   { name: 'peers-plug-pulled', route: '#/peers/render-box', ready: 'back in', variant: 'unplugged' },
   { name: 'own-plug-pulled', route: '#/peers/ada-desk', ready: 'Plug it in again', variant: 'own-plug' },
@@ -73,7 +74,7 @@ export const screens: readonly Screen[] = [
   { name: 'services-empty', route: '#/services', ready: 'No program is offered', variant: 'empty' },
   { name: 'values', route: '#/values/render%2Fquality', ready: 'Stays' },
   { name: 'values-empty', route: '#/values', ready: 'No values yet', variant: 'empty' },
-  { name: 'overview-picture', route: '#/overview?as=picture', ready: 'how busy' },
+  { name: 'overview-work', route: '#/overview?as=work', ready: 'Last seen' },
   { name: 'disk-full', route: '#/overview', ready: 'Free up disk space', variant: 'disk-full' },
   { name: 'overview-table', route: '#/overview?as=table', ready: 'worker' },
   {

@@ -4,6 +4,7 @@ import { fakeFailure } from '../../../src-renderer/api/fake-transport.ts';
 import { submissionSchema } from '../../../shared/contract/tasks.ts';
 import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
 import { demoConsensus, demoLog, demoRecovery } from './demo-consensus.ts';
+import { demoLinks } from './demo-links.ts';
 import { demoLoads } from './demo-loads.ts';
 import { demoLetters, demoMail } from './demo-mail.ts';
 import { demoTimeline, jobDetail, sweepResults, withDemoTasks } from './demo-jobs.ts';
@@ -222,6 +223,7 @@ export function demoHandlers(
     }),
     'outages.begin': () => ({ id: 'o1' }),
     'outages.end': () => ({ wasOut: true }),
+    'peers.links': () => demoLinks(demoPeers(variant, now()), now()),
     'peers.loads': (input) => demoLoads(demoPeers(variant, now()), input, now()),
     'peers.pin': (input) => ({ pin: field(input, 'pin') }),
     'peers.knownPrograms': () => [

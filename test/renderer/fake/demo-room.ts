@@ -5,6 +5,7 @@ import { machineStatus, type MachineFacts } from '../../../src-main/services/com
 import { fakeFailure, type FakeHandlers } from '../../../src-renderer/api/fake-transport.ts';
 import { demoHandlers, frames } from './demo-handlers.ts';
 import { withDemoTasks } from './demo-jobs.ts';
+import { demoLinks } from './demo-links.ts';
 import { demoLoads } from './demo-loads.ts';
 import { demoJobs, demoOverview, demoPeers, nodes } from './demo-swarm.ts';
 
@@ -41,7 +42,7 @@ export function roomPeers(count: number, conditions = usual): Peer[] {
     ...{ slots: 4, rttMs: 0.9, os: at % 4 === 3 ? 'win32' : 'linux', version: at === 11 ? '0.3.0' : '0.4.0' },
     facts: { ...three[0]!.facts!, tags: [at < 10 ? 'north' : 'south'] },
   }));
-  return [...three, ...labs.toReversed()].map((peer, at) => {
+  return [...three, ...labs.toReversed()].slice(0, count).map((peer, at) => {
     const facts: MachineFacts = {
       ...{ presence: 'online', paused: null, problem: undefined, unavailable: null, slots: peer.slots, tasks: 0 },
       ...conditions[peer.name],
@@ -83,6 +84,7 @@ export function roomHandlers(count: number): FakeHandlers {
     ...demoHandlers('full'),
     'peers.watch': live(() => ({ peers: peers(), versions: null })),
     'peers.list': () => ({ sequence: 1, provenance, view: { peers: peers(), versions: null } }),
+    'peers.links': () => demoLinks(peers(), Date.now()),
     'peers.loads': (input) =>
       demoLoads(
         peers().filter(({ lastSeen }) => lastSeen !== null),

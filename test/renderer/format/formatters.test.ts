@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ansiSpans, withoutAnsi } from '../../../src-renderer/format/ansi.ts';
 import { formatBytes } from '../../../src-renderer/format/bytes.ts';
-import { initials, formatNameSummary, shortId } from '../../../src-renderer/format/names.ts';
+import { formatNameSummary, shortId } from '../../../src-renderer/format/names.ts';
 import { formatAge, formatAgo, formatDuration } from '../../../src-renderer/format/time.ts';
 
 describe('times', () => {
@@ -40,7 +40,6 @@ describe('sizes and names', () => {
   });
 
   test('machine names and ids are abbreviated but stay distinguishable', () => {
-    expect([initials('studio-mac'), initials('attic'), initials('--')]).toEqual(['SM', 'AT', '?']);
     expect(shortId('12D3KooWQk7vZ4mJr2uX')).toBe('12D3Ko…mJr2uX');
     expect([formatNameSummary([]), formatNameSummary(['a', 'b']), formatNameSummary(['a', 'b', 'c', 'd'])]).toEqual([
       '',

@@ -1,7 +1,5 @@
 import { expect, test } from 'vitest';
-import { initials } from '../../../src-renderer/format/names.ts';
 import { RowSelection } from '../../../src-renderer/state/row-selection.svelte.ts';
-import { placeOnRing } from '../../../src-renderer/views/overview/ring-layout.ts';
 import { filterMachines, parseOrder, sortMachines } from '../../../src-renderer/views/peers/machine-list.ts';
 import { roomPeers } from '../fake/demo-room.ts';
 
@@ -46,11 +44,4 @@ test('a selection never includes hidden rows, and its ranges follow the shown or
   expect(ids()).toEqual([1, 2, 3, 5]);
   selection.toggle({ id: 3 }, true);
   expect(ids()).toEqual([1, 2]);
-});
-
-test('twenty machines on the ring have distinct labels and room for their names', () => {
-  expect(new Set(peers.map(({ name }) => initials(name))).size).toBe(20);
-  const placed = placeOnRing(peers);
-  for (const [at, { x, y }] of placed.entries())
-    expect(Math.hypot(x - placed.at(at - 1)!.x, y - placed.at(at - 1)!.y)).toBeGreaterThan(100);
 });

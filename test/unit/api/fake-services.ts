@@ -317,6 +317,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       watch: (call) => stayOpen([framed({ peers: [peer] })], call),
       connect: async () => ({ id: 'node-b', name: 'ben' }),
       ping: async () => ({ rttMs: 0.8 }),
+      links: async () => ({ machines: [{ id: anna.id, links: [] }] }),
       loads: fakeLoads(anna, noon),
       knownPrograms: async () => [],
       programs: async ({ programs }) => ({

@@ -1,0 +1,258 @@
+<script lang="ts">
+  import Crown from '@lucide/svelte/icons/crown';
+  import LockKeyhole from '@lucide/svelte/icons/lock-keyhole';
+  import { untrack } from 'svelte';
+  import type { Peer } from '../../../shared/contract/peers.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import { formatBytes } from '../../format/bytes.ts';
+  import { formatNameSummary } from '../../format/names.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { PolledValue } from '../../state/polled-value.svelte.ts';
+  import { formatRoute } from '../../state/router.svelte.ts';
+  import PicturedMachine from './PicturedMachine.svelte';
+  import { curve, edgesOf, flowsOf, placeOnArcs, type Edge, type Flow, type LinkSample } from './swarm-graph.ts';
+
+  const { peers }: { peers: readonly Peer[] } = $props();
+  const app = useApp();
+  const locksShownMax = 6;
+  let width = $state(0);
+  let height = $state(0);
+  let isOnScreen = $state(true);
+  let current = $state(0);
+  let pointed = $state<string | null>(null);
+
+  // Each sample asks every machine, so a large swarm is asked less often.
+  const everyMs = Math.max(1_000, 100 * untrack(() => peers.length));
+  const samples: PolledValue<(LinkSample | null)[]> = new PolledValue(async (client) => {
+    if (app.paused || !isOnScreen) return samples.value ?? [];
+    const sample = { ...(await client.peers.links()), atMs: performance.now() };
+    const last = samples.value?.[0] ?? null;
+    // What moved while nobody looked is no longer on its way.
+    return [sample, last !== null && sample.atMs - last.atMs < everyMs + 3_000 ? last : null];
+  }, everyMs);
+  const [sample = null, earlier = null] = $derived((samples.failure === null && samples.value) || []);
+
+  const edges = $derived(edgesOf(peers, sample));
+  const flows = $derived(flowsOf(peers, earlier, sample));
+  const unreported = $derived(
+    peers.filter(({ id, state }) => state === 'online' && sample?.machines.every((machine) => machine.id !== id)),
+  );
+  const locks = $derived(
+    (app.locks.view?.locks ?? [])
+      .filter(({ holders, waiters }) => holders.length + waiters.length > 0)
+      .toSorted((a, b) => b.waiters.length - a.waiters.length),
+  );
+  const rows = $derived(Math.ceil(peers.length / 2));
+  const radius = $derived(Math.max(7, Math.min(27, (0.26 * height) / rows)));
+  const places = $derived(new Map(placeOnArcs(peers.length, width, height).map((place, at) => [peers[at]?.id, place])));
+  const placeOf = (id: string) => places.get(id) ?? { x: 0, y: 0, isLeft: true };
+  const between = ({ from, to }: Edge | Flow, bend = 0) => curve(placeOf(from.id), placeOf(to.id), bend);
+  const touches =
+    (id: string | null) =>
+    ({ from, to }: Edge | Flow) =>
+      from.id === id || to.id === id;
+  const pathOf = (some: readonly Edge[]): string => some.map((edge) => between(edge).path).join('');
+  const rateOf = ({ bytesPerSecond }: Flow): string => `${formatBytes(bytesPerSecond)}/s`;
+  const kinds = ['direct', 'relayed', 'missing'] as const;
+  const coordinator = $derived(peers.find((peer) => peer.coordinator));
+
+  /** What the lines of one machine show, in words. */
+  function describeLines({ id }: Peer): string {
+    const own = edges.filter(touches(id));
+    const connections = kinds.flatMap((kind) => {
+      const names = own
+        .filter((edge) => edge.kind === kind)
+        .map(({ from, to, via }) => `${(from.id === id ? to : from).name}${via ? ` ${t('machines.via', via)}` : ''}`);
+      return names.length === 0 ? [] : t(`overview.${kind}To`, { names: formatNameSummary(names) });
+    });
+    const files = flows
+      .filter(touches(id))
+      .map((flow) => t('overview.flow', { from: flow.from.name, to: flow.to.name, rate: rateOf(flow) }));
+    return [...connections, ...files.slice(0, 3)].join(' ');
+  }
+
+  function watchScreen(element: HTMLElement): () => void {
+    const observer = new IntersectionObserver((entries) => (isOnScreen = entries.at(-1)?.isIntersecting === true));
+    observer.observe(element);
+    return () => observer.disconnect();
+  }
+
+  function moveFocus(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
+    const step = { ArrowDown: 1, ArrowUp: -1, ArrowRight: rows, ArrowLeft: -rows }[event.key];
+    if (step === undefined) return;
+    event.preventDefault();
+    event.currentTarget.querySelectorAll('a')[(current + step + peers.length) % peers.length]?.focus();
+  }
+</script>
+
+<div
+  class="picture"
+  class:still={app.paused || !isOnScreen}
+  style:--rows={rows}
+  style:--radius="{radius}px"
+  bind:clientWidth={width}
+  bind:clientHeight={height}
+  {@attach watchScreen}
+>
+  <svg aria-hidden="true">
+    {#each kinds as kind (kind)}
+      {@const some = edges.filter((edge) => edge.kind === kind)}
+      <path
+        class={kind}
+        d={pathOf(some)}
+        opacity={pointed === null ? 1 : 0.25}
+        style:--width={Math.min(1.3, 12 / some.length ** 0.66)}
+      />
+      <path class="{kind} pointed" d={pathOf(some.filter(touches(pointed)))} />
+    {/each}
+    {#each flows as flow (flow.from.id + flow.to.id)}
+      {@const { path, x, y, angle } = between(flow, 0.7 * radius)}
+      <path class="flow" d={path} />
+      <path class="arrow" d="M-6 -6 7 0-6 6z" style:transform="translate({x}px, {y}px) rotate({angle}rad)" />
+    {/each}
+    {#each flows.length <= 4 ? flows : [] as flow (flow.from.id + flow.to.id)}
+      {@const { x, y } = between(flow, 0.7 * radius + 18 + 26 * Math.abs(Math.sin(between(flow).angle)))}
+      <text {x} {y} fill="var(--good-ink)">{rateOf(flow)}</text>
+    {/each}
+    {#each peers.length <= 4 ? edges : [] as edge (edge)}
+      {@const { x, y } = between(edge)}
+      {#if edge.via}<text {x} {y} fill="var(--warn-ink)">{t('machines.via', edge.via)}</text>{/if}
+    {/each}
+  </svg>
+  <!-- The arrow keys move between the links, so that 50 machines are one tab stop. -->
+  <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
+  <ul aria-label={t('overview.machinesTable')} onkeydown={moveFocus}>
+    {#each peers as peer, at (peer.id)}
+      <PicturedMachine
+        {peer}
+        {locks}
+        {...placeOf(peer.id)}
+        lines={Math.floor(height / rows / 20)}
+        description={describeLines(peer)}
+        tabindex={at === Math.min(current, peers.length - 1) ? 0 : -1}
+        onfocus={() => ([current, pointed] = [at, peer.id])}
+        onpointerenter={() => (pointed = peer.id)}
+        onblur={() => (pointed = null)}
+        onpointerleave={() => (pointed = null)}
+      />
+    {/each}
+  </ul>
+  {#if coordinator && width > 0}
+    {@const { x, y } = placeOf(coordinator.id)}
+    <span class="crown" style:translate="{x}px {y}px" aria-hidden="true"><Crown size={10 + radius / 2.5} /></span>
+  {/if}
+</div>
+
+<p class="legend hint" aria-hidden="true">
+  {#each peers.filter(({ id }) => id === pointed) as peer (peer.id)}{describeLines(peer)}
+  {:else}
+    <span><Crown size={14} class="text-(--warn-ink)" />{t('common.coordinator')}</span>
+    {#each [...kinds, 'flow'] as const as kind (kind)}
+      {#if kind !== 'missing' || edges.some((edge) => edge.kind === kind)}
+        <span><svg width="24" height="8"><path class={kind} d="M2 4H23" /></svg>{t(`overview.${kind}Line`)}</span>
+      {/if}
+    {/each}
+  {/each}
+</p>
+{#if unreported.length > 1}
+  <p class="hint">{t('overview.unreported', { names: formatNameSummary(unreported.map(({ name }) => name)) })}</p>
+{/if}
+{#each locks.slice(0, locksShownMax) as { name, status } (name)}
+  <p class="lock">
+    <a class="chip tone-busy" href={formatRoute({ place: 'locks', item: name, filters: {} })}
+      ><LockKeyhole size={12} /><span class="truncate">{name}</span></a
+    >{status.text}
+  </p>
+{/each}
+{#if locks.length > locksShownMax}
+  <a class="link" href="#/locks">{t('common.andCountMore', { count: locks.length - locksShownMax })}</a>
+{/if}
+
+<style>
+  .picture {
+    position: relative;
+    height: max(var(--rows) * 15px, min(80px + var(--rows) * 110px, 100vh - 330px), 190px);
+    margin-top: 6px;
+  }
+  .picture > svg {
+    width: 100%;
+    height: 100%;
+  }
+  path {
+    fill: none;
+    stroke: var(--line-strong);
+    stroke-width: var(--width, 1.3);
+    stroke-linecap: round;
+  }
+  .direct.pointed {
+    stroke: var(--accent-fill);
+  }
+  .relayed {
+    stroke: var(--warn-fill);
+    stroke-width: 2;
+    stroke-dasharray: 7 6;
+  }
+  .missing {
+    stroke: var(--bad-fill);
+    stroke-width: 2;
+    stroke-dasharray: 1 5;
+  }
+  .flow {
+    stroke: var(--good-fill);
+    stroke-width: 4.5;
+    stroke-dasharray: 0 10;
+  }
+  .picture:not(.still) .flow {
+    animation: travel 0.4s linear infinite;
+  }
+  @keyframes travel {
+    to {
+      stroke-dashoffset: -10;
+    }
+  }
+  .arrow {
+    fill: var(--good-fill);
+    stroke: var(--surface);
+  }
+  text {
+    font-size: 12px;
+    font-weight: 560;
+    text-anchor: middle;
+    dominant-baseline: middle;
+    paint-order: stroke;
+    stroke: var(--surface);
+    stroke-width: 6px;
+  }
+  .crown {
+    position: absolute;
+    inset: 0 auto auto 0;
+    transform: translate(-50%, calc(-88% - var(--radius)));
+    color: var(--warn-fill);
+    transition: translate 0.8s ease-in-out;
+  }
+  .crown :global(svg) {
+    fill: currentColor;
+  }
+  .legend,
+  .legend span,
+  .lock {
+    display: flex;
+    align-items: center;
+    gap: 0 7px;
+  }
+  .legend {
+    flex-wrap: wrap;
+    justify-content: center;
+    column-gap: 18px;
+    min-height: 2lh;
+    margin-top: 4px;
+  }
+  .lock {
+    margin-top: 3px;
+    font-size: 13px;
+  }
+  .lock a {
+    flex: none;
+    max-width: 50%;
+  }
+</style>

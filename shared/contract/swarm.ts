@@ -30,6 +30,8 @@ export const pairingRequestSchema = z.object({
   at: wallTimeSchema,
   /** The swarm that this machine would join; absent if the other machine asks to join this swarm. */
   swarm: z.optional(z.string()),
+  /** Set if this machine would give up a swarm of its own. Show `notice` before asking for approval. */
+  leaves: z.optional(z.object({ notice: textSchema, losesData: z.boolean() })),
   /** The local user has approved, and the other side has not yet. */
   agreed: z.optional(z.boolean()),
 });
@@ -42,6 +44,8 @@ export const nearbyMachineSchema = z.object({
   os: z.string(),
   /** The swarm that it could admit this machine to; null if it belongs to none. */
   swarm: z.nullable(z.string()),
+  /** Set if it is the only member of that swarm, which it can give up to join another. */
+  alone: z.optional(z.boolean()),
 });
 export type NearbyMachine = z.infer<typeof nearbyMachineSchema>;
 
@@ -201,11 +205,16 @@ export const swarm = {
   join: procedure
     .input(z.object({ link: z.string().check(z.maxLength(4_096)) }))
     .output(eventIterator(joinEventSchema)),
-  /** Starts pairing with a nearby machine. Both screens then show the same words, and both sides must call `decide`. */
-  meet: procedure.input(z.object({ id: z.string() })).output(z.object({ request: z.string() })),
+  /**
+   * Starts pairing with a nearby machine. Both screens then show the same words, and both sides must call `decide`. A
+   * member invites the other machine; with `join`, one that is alone in its swarm asks to join the other's instead.
+   */
+  meet: procedure
+    .input(z.object({ id: z.string(), join: z.optional(z.boolean()) }))
+    .output(z.object({ request: z.string() })),
   /** Like `meet`, for a machine that was not discovered, given its address or host name. */
   meetAt: procedure
-    .input(z.object({ host: z.string().check(z.minLength(1), z.maxLength(253)) }))
+    .input(z.object({ host: z.string().check(z.minLength(1), z.maxLength(253)), join: z.optional(z.boolean()) }))
     .output(z.object({ request: z.string() })),
   /**
    * Puts first the copies that let this machine be turned off, and waits for them. Returns a sentence for everything
@@ -230,10 +239,18 @@ export const swarm = {
   requests: procedure.output(z.array(pairingRequestSchema)),
   /**
    * Records the user's decision on a pairing request. For a nearby machine, an approval returns only once the other
-   * side has decided too. `asAdmin` admits the other machine as an admin, whatever it was invited as.
+   * side has decided too. `asAdmin` admits the other machine as an admin, whatever it was invited as. Approving a
+   * request with `leaves.losesData` needs `force`.
    */
   decide: procedure
-    .input(z.object({ id: z.string(), admit: z.boolean(), asAdmin: z.optional(z.boolean()) }))
+    .input(
+      z.object({
+        id: z.string(),
+        admit: z.boolean(),
+        asAdmin: z.optional(z.boolean()),
+        force: z.optional(z.boolean()),
+      }),
+    )
     .output(z.object({ decided: z.boolean() })),
   /** Signs a revocation of a member. Requires the admin role. */
   revoke: procedure

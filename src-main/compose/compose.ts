@@ -60,6 +60,7 @@ import { MessageDeliveries } from '../services/queues/message-deliveries.ts';
 import type { RunningPeer } from '../services/running-peer.ts';
 import { createServices } from '../services/services.ts';
 import { createHost } from '../services/swarm/host-service.ts';
+import { describeLeftBehind } from '../services/swarm/left-behind.ts';
 import { ManagedMachine } from '../services/swarm/managed-machine.ts';
 import { effectivePolicy, PolicyFile } from '../services/swarm/owner-policy.ts';
 import { PairingRequests } from '../services/swarm/pairing-requests.ts';
@@ -200,7 +201,10 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       usedMemory: usedMemoryBytes,
     });
     const cable = new SimulatedCable();
-    const requests = new PairingRequests(() => changes.changed());
+    const requests = new PairingRequests(
+      () => changes.changed(),
+      () => (life.current === null ? undefined : describeLeftBehind(life.current)),
+    );
     const name = (options.name ?? (hostname().split('.')[0] || 'machine')).slice(0, nameCharsMax);
     const managed: ManagedMachine = new ManagedMachine({
       ...{ home: home.root, policy, clock: systemClock, logger },

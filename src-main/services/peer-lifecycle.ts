@@ -211,11 +211,13 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     });
   }
 
-  /** Joins with a membership that was granted without an invitation link. */
+  /** Joins with a membership that was granted without an invitation link. A machine that is alone in its swarm leaves that. */
   async enter(granted: GrantedMembership): Promise<Result<null>> {
     try {
       return await this.#exclusively(async () => {
-        if (this.current !== null) return fail('already-exists', msg('node.alreadyInSwarm'));
+        await this.#options.closeInvitations();
+        if ((this.current?.membership.members().length ?? 0) > 1)
+          return fail('already-exists', msg('node.alreadyInSwarm'));
         await this.#adoptMembership(granted);
         return ok(null);
       });

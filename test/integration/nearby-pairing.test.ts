@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { ok } from '../../shared/domain/failure.ts';
 import type { Result } from '../../shared/domain/failure.ts';
 import { wallTime } from '../../shared/domain/ids.ts';
@@ -67,7 +67,7 @@ const codeOf = (result: Result<unknown>): string => (result.ok ? 'done' : result
 
 test('machines discover each other, with the name of the swarm that each is an admin of', () => {
   expect(desk.near.list()).toEqual([{ id: laptop.id, name: 'laptop', os: 'linux x64', swarm: null }]);
-  expect(laptop.near.list()).toEqual([{ id: desk.id, name: 'desk', os: 'linux x64', swarm: 'Home' }]);
+  expect(laptop.near.list()).toEqual([{ id: desk.id, name: 'desk', os: 'linux x64', swarm: 'Home', alone: true }]);
 });
 
 test.each(['desk', 'laptop'])(
@@ -144,5 +144,112 @@ test('pairing with a stopped machine fails with a message for the user', async (
   await desk.near.stop();
   expect(english(await laptop.near.meet(desk.id))).toMatchObject({
     failure: { code: 'peer-unreachable', message: 'desk does not answer or has disconnected.' },
+  });
+});
+
+describe('a machine that is alone in its swarm', () => {
+  let attic: Machine;
+  const introduce = (...all: Machine[]): void =>
+    all.forEach((one) => all.forEach((other) => one.near.receiveTexts(other.near.texts())));
+  const answer = async (at: Machine, name: string): Promise<string> => {
+    const request = () => at.requests.list().find((each) => each.name === name);
+    await expect.poll(request).toBeDefined();
+    return codeOf(await at.requests.decide(request()?.id ?? '', true));
+  };
+  const names = ({ membership }: Machine) =>
+    membership
+      ?.members()
+      .map(({ name }) => name)
+      .sort();
+  const giveDeskCompany = async (): Promise<void> => {
+    must(await desk.near.meet(laptop.id));
+    await Promise.all([answer(desk, 'laptop'), answer(laptop, 'desk')]);
+    introduce(desk, attic);
+  };
+
+  beforeEach(async () => {
+    attic = await machine('attic', true);
+    introduce(desk, attic);
+  });
+  afterEach(() => attic.near.stop());
+
+  test.each([
+    ['invited', () => desk.near.meet(attic.id)],
+    ['asking to join', () => attic.near.meet(desk.id, true)],
+  ])('moves to another lone machine’s swarm when %s, and only after both have agreed', async (_how, meet) => {
+    const [kept, own] = [desk.membership?.swarm, attic.membership];
+    must(await meet());
+    const admitted = answer(desk, 'attic');
+    await expect.poll(() => desk.requests.list()[0]?.agreed).toBe(true);
+    await expect
+      .poll(() => attic.requests.list())
+      .toMatchObject([{ swarm: 'Home', words: desk.requests.list()[0]?.words }]);
+    expect(attic.membership).toBe(own);
+    expect([await answer(attic, 'desk'), await admitted]).toEqual(['done', 'done']);
+    expect([attic.membership?.swarm, names(attic)]).toEqual([kept, ['attic', 'desk']]);
+  });
+
+  test.each([
+    [false, false],
+    [true, true],
+    [true, false],
+  ])('ends in one swarm with another if both start at once (join: %s, %s)', async (one, other) => {
+    await Promise.all([desk.near.meet(attic.id, one), attic.near.meet(desk.id, other)]);
+    expect(await Promise.all([answer(desk, 'attic'), answer(attic, 'desk')])).toEqual(['done', 'done']);
+    expect([names(desk), names(attic)]).toEqual([
+      ['attic', 'desk'],
+      ['attic', 'desk'],
+    ]);
+  });
+
+  test.each(['desk', 'attic'])('joins a larger swarm, never the reverse, when %s starts', async (first) => {
+    await giveDeskCompany();
+    expect(desk.near.list()).toMatchObject([{ name: 'attic', alone: true }]);
+    expect(codeOf(await desk.near.meet(attic.id, true))).toBe('already-exists');
+    must(await (first === 'desk' ? desk.near.meet(attic.id) : attic.near.meet(desk.id)));
+    await Promise.all([answer(desk, 'attic'), answer(attic, 'desk')]);
+    expect(names(attic)).toEqual(['attic', 'desk', 'laptop']);
+  });
+
+  test('cannot be invited away once it has company, even by a machine that saw it alone', async () => {
+    const seenAlone = desk.near.texts();
+    await giveDeskCompany();
+    attic.near.receiveTexts(seenAlone);
+    expect(codeOf(await attic.near.meet(desk.id))).toBe('already-exists');
+    expect([desk.requests.list(), names(desk)]).toEqual([[], ['desk', 'laptop']]);
+  });
+
+  test.each([
+    ['joins', 'cellar', 'desk'],
+    ['admits', 'desk', 'cellar'],
+  ])('strands no third machine if its last yes %s', async (_what, first, last) => {
+    const cellar = await machine('cellar', true);
+    onTestFinished(() => cellar.near.stop());
+    introduce(desk, attic, cellar);
+    const start = (name: string) =>
+      name === 'desk' ? attic.near.meet(desk.id, true) : cellar.near.meet(attic.id, true);
+    must(await start(first));
+    const superseded = answer(attic, first);
+    await expect.poll(() => attic.requests.list().some(({ agreed }) => agreed)).toBe(true);
+    must(await start(last));
+    const chosen = answer(attic, last);
+    expect(await superseded).not.toBe('done');
+    const [partner, third] = last === 'desk' ? [desk, cellar] : [cellar, desk];
+    await expect.poll(() => third.requests.list()).toEqual([]);
+    expect([await answer(partner, 'attic'), await chosen]).toEqual(['done', 'done']);
+    expect([names(attic), names(third)]).toEqual([['attic', last], [first]]);
+  });
+
+  test('is asked again, with words on both screens, if it was admitted before but missed the answer', async () => {
+    const own = attic.membership;
+    must(await desk.near.meet(attic.id));
+    await Promise.all([answer(desk, 'attic'), answer(attic, 'desk')]);
+    attic.membership = own;
+    must(await attic.near.meet(desk.id, true));
+    const admitted = answer(desk, 'attic');
+    await expect.poll(() => desk.requests.list()[0]?.agreed).toBe(true);
+    expect(attic.membership).toBe(own);
+    expect([await answer(attic, 'desk'), await admitted]).toEqual(['done', 'done']);
+    expect(names(attic)).toEqual(['attic', 'desk']);
   });
 });

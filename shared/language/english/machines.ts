@@ -114,7 +114,6 @@ export const machines = {
   'machines.makeHomeBase': 'make it the home base',
   'machines.homeBaseSuggestionEnd': '. To choose another machine, open its details.',
   'machines.shownOfTotal': '{shown} of {total} machines.',
-  'machines.nearbyTitle': 'Nearby, and in no swarm',
   'machines.aloneTitle': 'You are the only machine here',
   'machines.aloneHint':
     'Invite another one: it opens a link or scans a code, you compare a few words on both screens, and it belongs to the swarm.',

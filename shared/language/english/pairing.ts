@@ -22,4 +22,6 @@ export const pairing = {
   'pairing.letIn': 'Let {name} join?',
   'pairing.accepts': 'This machine runs: {policy}',
   'pairing.goesOn': 'You have confirmed, so the machines connect as soon as {name} does too.',
+  'pairing.leaveAndJoin': 'Same words: leave and join',
+  'pairing.aloneIn': ', is alone in “{swarm}”',
 };

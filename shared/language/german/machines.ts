@@ -117,7 +117,6 @@ export const machines: Record<keyof typeof english, string> = {
   'machines.makeHomeBase': 'zum Stammrechner machen',
   'machines.homeBaseSuggestionEnd': '. Jeder andere Rechner kann es auch sein: Öffne ihn.',
   'machines.shownOfTotal': '{shown} von {total} Rechnern.',
-  'machines.nearbyTitle': 'In der Nähe, und in keinem Schwarm',
   'machines.aloneTitle': 'Hier ist nur dieser Rechner',
   'machines.aloneHint':
     'Lade einen anderen ein: Er öffnet einen Link oder scannt einen Code, du vergleichst ein paar Wörter auf beiden Bildschirmen, und er gehört zum Schwarm.',

@@ -25,4 +25,6 @@ export const pairing: Record<keyof typeof english, string> = {
   'pairing.letIn': '{name} beitreten lassen?',
   'pairing.accepts': 'Auf diesem Rechner läuft: {policy}',
   'pairing.goesOn': 'Du hast bestätigt. Die Rechner verbinden sich, sobald {name} das auch tut.',
+  'pairing.leaveAndJoin': 'Gleiche Wörter: verlassen und beitreten',
+  'pairing.aloneIn': ', ist allein in „{swarm}“',
 };

@@ -167,9 +167,12 @@ export async function requestAdmission(
   const answered = channel.receive({ bytesMax: pairingMessageBytesMax, timeoutMs: decisionTimeoutMs });
   if (options.agree !== undefined) {
     const disconnected = new AbortController();
-    void answered.catch(() => undefined).finally(() => disconnected.abort());
+    const abort = (): void => disconnected.abort();
+    // An inviter that admits at once must not take the decision from the local user.
+    void answered.then(({ type }) => type === 'admitted' || abort(), abort);
     const agrees = await options.agree(compared.value, disconnected.signal);
-    if (agrees) await channel.send({ type: 'agreed' });
+    // If this cannot be sent, `answered` has the outcome.
+    if (agrees) await channel.send({ type: 'agreed' }).catch(() => undefined);
     else if (!disconnected.signal.aborted) {
       channel.close('the user declined');
       return fail('cancelled', msg('join.declinedHere'));

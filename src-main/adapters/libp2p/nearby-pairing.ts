@@ -36,6 +36,8 @@ export interface NearbyMachine {
   readonly os: string;
   /** The name of the swarm that it admits machines to; null if it belongs to none. */
   readonly swarm: string | null;
+  /** Set if it is the only member of that swarm. */
+  readonly alone?: true | undefined;
 }
 
 /** A request for the local user to approve pairing with a nearby machine. */
@@ -72,6 +74,8 @@ interface DiscoveredMachine extends NearbyMachine {
 type Pairing = Promise<Result<string>>;
 
 const protocol = '/skein/meet/1';
+/** The same messages, opened by an inviter. It tells a machine that is alone in its swarm to take the joiner's part. */
+const inviteProtocol = '/skein/meet-invite/1';
 const role: Role = 'worker';
 const seenMax = 100;
 /** A machine is forgotten after three rounds of mDNS queries without an answer. */
@@ -91,13 +95,15 @@ const idleMs = 10_000;
 
 /**
  * Pairing without a link. Machines without a swarm and swarm admins discover each other, and either side may start.
- * There is no shared secret: the verification words bind both keys, and the users of both machines must confirm that
+ * A machine that is alone in its swarm can be either side. There is no shared secret: the verification words bind both keys, and the users of both machines must confirm that
  * they match.
  */
 export class NearbyPairing {
   readonly #options: NearbyOptions;
   readonly #seen = new Map<NodeId, DiscoveredMachine>();
   readonly #pairings = new Map<NodeId, Pairing>();
+  /** This machine's side in each pairing in progress. */
+  readonly #channels = new Map<PairingChannel, 'joiner' | 'inviter'>();
   readonly #ended = new AbortController();
   #inboundTimes: number[] = [];
   #announcedState = '';
@@ -114,7 +120,7 @@ export class NearbyPairing {
     const { identity, listenHost, cable } = this.#options;
     const started = await startOnFirstFree(listenHost, [port, 0], async (listen) => {
       const node = await createPairingNode(identity, { listen, machines: pairingsMax, cable });
-      await node.handle(protocol, (stream, connection) =>
+      await node.handle([protocol, inviteProtocol], (stream, connection) =>
         this.#handleInbound(nodeId(connection.remotePeer.toString()), stream),
       );
       return node;
@@ -151,31 +157,35 @@ export class NearbyPairing {
     const membership = this.#options.membership();
     if (membership !== null && !this.#canAdmit(membership)) return [];
     return [...this.#seen.values()]
-      .filter(({ id, swarm }) => membership === null || (swarm === null && !membership.isMember(id)))
-      .map(({ id, name, os, swarm }) => ({ id, name, os, swarm }))
+      .filter(({ id, swarm, alone }) => (this.#mayJoin || swarm === null || alone) && !membership?.isMember(id))
+      .map(({ id, name, os, swarm, alone }) => ({ id, name, os, swarm, alone }))
       .sort((left, right) => left.name.localeCompare(right.name));
   }
 
-  /** Starts pairing with a discovered machine. Returns the id of the request now shown to the user. */
-  async meet(id: NodeId): Promise<Result<string>> {
+  /**
+   * Starts pairing with a discovered machine. Returns the id of the request now shown to the user. A member invites the
+   * other machine, unless `join` is set or that one cannot leave its swarm.
+   */
+  async meet(id: NodeId, join = false): Promise<Result<string>> {
     const begun = this.#pairings.get(id);
     if (begun !== undefined) return begun;
     const seen = this.#seen.get(id);
     if (seen === undefined || this.#node === null)
       return fail('not-found', msg('join.noLongerVisible'), msg('join.checkSkeinRuns'));
     const node = this.#node;
+    const joins = join || this.#options.membership() === null || (seen.swarm !== null && !seen.alone);
     const open = async (): Promise<PairingChannel> => {
       const signal = AbortSignal.timeout(pairingHandshakeMs);
       const connection = await dialInParallel(node, id, seen.addresses, { signal });
-      return new PairingChannel(id, await connection.newStream(protocol, { signal }));
+      return new PairingChannel(id, await connection.newStream(protocolsOf(joins), { signal }));
     };
-    const answer = await this.#pair(id, open, seen.name);
+    const answer = await this.#pair(id, open, seen.name, joins);
     // If both sides started at the same moment, the other side's pairing continues.
     return answer.ok ? answer : (this.#pairings.get(id) ?? answer);
   }
 
   /** Like `meet`, for an address or host name entered by the user. */
-  async meetAt(text: string): Promise<Result<string>> {
+  async meetAt(text: string, join = false): Promise<Result<string>> {
     const parsed = parseHostAndPort(text);
     if (!parsed.ok) return parsed;
     if (this.#node === null) return discoveryDisabled;
@@ -185,9 +195,10 @@ export class NearbyPairing {
     try {
       const connection = await dialInParallel(this.#node, null, [formatMultiaddr({ host, port })], { signal });
       const id = nodeId(connection.remotePeer.toString());
+      const joins = join || this.#options.membership() === null;
       const open = async (): Promise<PairingChannel> =>
-        new PairingChannel(id, await connection.newStream(protocol, { signal }));
-      return await (this.#pairings.get(id) ?? this.#pair(id, open, host));
+        new PairingChannel(id, await connection.newStream(protocolsOf(joins), { signal }));
+      return await (this.#pairings.get(id) ?? this.#pair(id, open, host, joins));
     } catch (cause) {
       this.#options.logger.debug('no member answered at the given address', { host, cause: String(cause) });
       return fail(
@@ -206,11 +217,12 @@ export class NearbyPairing {
     if (begun || this.#pairings.size >= pairingsMax || this.#inboundTimes.length >= inboundPairingsPerHour)
       return channel.close('busy');
     this.#inboundTimes.push(now);
-    await this.#pair(id, async () => channel, id);
+    await this.#pair(id, async () => channel, id, stream.protocol === inviteProtocol && this.#mayJoin);
   }
 
   /** Runs a pairing to its end, but resolves as soon as there is a request to show to the user. */
-  #pair(id: NodeId, open: () => Promise<PairingChannel>, name: string): Pairing {
+  #pair(id: NodeId, open: () => Promise<PairingChannel>, name: string, joins: boolean): Pairing {
+    if (joins && !this.#mayJoin) return Promise.resolve(hasCompany);
     const shown = Promise.withResolvers<Result<string>>();
     const outcome = Promise.withResolvers<Result<null>>();
     const confirm = (
@@ -226,9 +238,12 @@ export class NearbyPairing {
     const run = async (): Promise<Result<null>> => {
       const channel = await open();
       const membership = this.#options.membership();
-      const result = await (membership === null
-        ? this.#runAsJoiner(channel, confirm)
-        : this.#runAsInviter(channel, membership, confirm));
+      this.#channels.set(channel, joins || membership === null ? 'joiner' : 'inviter');
+      const result = await (
+        joins || membership === null
+          ? this.#runAsJoiner(channel, confirm)
+          : this.#runAsInviter(channel, membership, confirm)
+      ).finally(() => this.#channels.delete(channel));
       if (!result.ok) await channel.send({ type: 'refused', failure: result.failure }).catch(() => undefined);
       await channel.finish().catch(() => undefined);
       return result;
@@ -258,9 +273,15 @@ export class NearbyPairing {
     const expiresAt = wallTime(Date.now() + pairingMs);
     const fields = { swarm, inviter: identity.id, addresses: [], secret: noSecret };
     const invitation = new OpenInvitation({ ...fields, role, expiresAt }, 1);
+    const approve = async (request: JoinRequest, signal: AbortSignal): Promise<PairingAnswer> => {
+      const answer = await confirm(request, signal);
+      if (!answer || this.#options.membership() !== membership) return false;
+      this.#endConflicting(channel);
+      return answer;
+    };
     return admitJoiner(
       channel,
-      { identity, membership, memberAddresses, confirm, logger },
+      { identity, membership, memberAddresses, confirm: approve, logger },
       { invitation, autoApprove: false, bothAgree: true, ended: this.#ended.signal },
     );
   }
@@ -288,11 +309,34 @@ export class NearbyPairing {
         identity,
         name,
         os,
-        agree: (shown, left) =>
-          confirm({ ...about, ...shown, swarm: offer.swarmName, at: wallTime(Date.now()) }, left).then(Boolean),
+        agree: async (shown, left) => {
+          const request = { ...about, ...shown, swarm: offer.swarmName, at: wallTime(Date.now()) };
+          const signal = AbortSignal.any([left, AbortSignal.timeout(pairingMs)]);
+          const agrees = Boolean(await confirm(request, signal)) && this.#mayJoin;
+          if (agrees) this.#endConflicting(channel);
+          return agrees;
+        },
       },
     );
-    return joined.ok ? enter(joined.value) : joined;
+    if (!this.#mayJoin) return hasCompany;
+    if (!joined.ok) return joined;
+    this.#endConflicting(channel);
+    return enter(joined.value);
+  }
+
+  /**
+   * The user's latest yes counts, so that this machine neither joins two swarms nor admits a machine to one that it
+   * then leaves.
+   */
+  #endConflicting(chosen: PairingChannel): void {
+    for (const [other, side] of this.#channels)
+      if (other !== chosen && [side, this.#channels.get(chosen)].includes('joiner'))
+        other.close('paired with another machine');
+  }
+
+  /** Whether this machine has no swarm, or one without other members. */
+  get #mayJoin(): boolean {
+    return (this.#options.membership()?.members().length ?? 0) <= 1;
   }
 
   #canAdmit(membership: MembershipSet): boolean {
@@ -305,7 +349,7 @@ export class NearbyPairing {
     const own = membership();
     if (this.#node === null || (own !== null && !this.#canAdmit(own))) return [];
     const addresses = outwardAddresses(this.#node).map((address) => `${address}/p2p/${identity.id}`);
-    const swarm = own === null ? [] : [`swarm=${own.genesis.name}`];
+    const swarm = own === null ? [] : [`swarm=${own.genesis.name}`, ...(this.#mayJoin ? ['alone=1'] : [])];
     return [`name=${name}`, `os=${os}`, ...swarm, ...formatDnsaddrRecords(addresses)];
   }
 
@@ -326,15 +370,16 @@ export class NearbyPairing {
     if (!this.#seen.has(id) && this.#seen.size >= seenMax) return;
     const addresses = found.filter((one) => one.id === id).map(({ address }) => address);
     const before = this.#seen.get(id);
-    this.#seen.set(id, { id, name, os: os.slice(0, 60), swarm, addresses, heardAt: performance.now() });
-    if (before?.name !== name || before.swarm !== swarm) this.#options.changed();
+    const alone = told('alone=') === '1' || undefined;
+    this.#seen.set(id, { id, name, os: os.slice(0, 60), swarm, alone, addresses, heardAt: performance.now() });
+    if (before?.name !== name || before.swarm !== swarm || before.alone !== alone) this.#options.changed();
   }
 
   #poll(): void {
     const now = performance.now();
-    // Announce changes of swarm or role. `MdnsDiscovery` announces new addresses itself.
+    // Announce changes of swarm, role or company. `MdnsDiscovery` announces new addresses itself.
     const own = this.#options.membership();
-    const told = own === null ? '' : `${own.swarm} ${String(this.#canAdmit(own))}`;
+    const told = own === null ? '' : `${own.swarm} ${String(this.#canAdmit(own))} ${String(this.#mayJoin)}`;
     if (told !== this.#announcedState) this.#discovery?.announce();
     this.#announcedState = told;
     for (const { id, heardAt } of this.#seen.values()) {
@@ -348,6 +393,11 @@ export class NearbyPairing {
     }
   }
 }
+
+/** Releases up to 0.6 know only `protocol`. */
+const protocolsOf = (joins: boolean): string[] => (joins ? [protocol] : [inviteProtocol, protocol]);
+
+const hasCompany = fail('already-exists', msg('join.hasCompany'), msg('swarm.leaveFirst'));
 
 const discoveryDisabled: { readonly ok: false; readonly failure: Failure } = fail(
   'precondition-failed',

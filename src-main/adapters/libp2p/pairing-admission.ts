@@ -92,11 +92,15 @@ export async function admitJoiner(
     if (!isMember) open.release();
     throw cause;
   });
-  if (isMember) return sendAdmitted(channel, context, open, transcript);
+  // Without a link, the joiner's user needs the words on this screen to compare.
+  if (isMember && !policy.bothAgree) return sendAdmitted(channel, context, open, transcript);
   const words = comparisonWords(secret, { ...transcript, inviterNonce: nonce });
   const joiner = { name: hello.name, os: hello.os, transcript };
   const decided = await awaitApproval(channel, context, policy, joiner, { words });
-  return decided.ok ? admit(channel, context, open, joiner, decided.value) : decided;
+  if (!decided.ok) return decided;
+  return isMember
+    ? sendAdmitted(channel, context, open, transcript)
+    : admit(channel, context, open, joiner, decided.value);
 }
 
 /** Waits for the user's decision, until the joiner disconnects or the invitation ends. Returns the role to grant. */

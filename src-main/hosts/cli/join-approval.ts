@@ -2,7 +2,7 @@ import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { CliContext } from './cli-context.ts';
 import { promptUser, canPrompt, isYes } from './prompt.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { PairingRequest } from '../../../shared/contract/swarm.ts';
+import type { NearbyMachine, PairingRequest } from '../../../shared/contract/swarm.ts';
 import { formatPolicy } from './format-policy.ts';
 import { formatAllowlist } from '../../../shared/domain/accept-limits.ts';
 import { notePausedPlans } from './kept-plans.ts';
@@ -19,6 +19,7 @@ export async function decideJoinRequest(
   id: string,
   admit: boolean,
   asAdmin = false,
+  force = false,
 ): Promise<number> {
   const { client } = await context.node();
   const { swarm, name = '' } = (await client.swarm.requests()).find((request) => request.id === id) ?? {};
@@ -27,7 +28,7 @@ export async function decideJoinRequest(
     waitNoticeAfterMs,
   );
   const { decided } = await client.swarm
-    .decide({ id, admit, ...(asAdmin && { asAdmin }) })
+    .decide({ id, admit, ...(asAdmin && { asAdmin }), ...(force && { force }) })
     .finally(() => clearTimeout(waiting));
   if (context.outJson('Decision', { id, admit, decided })) return exitCodes.done;
   if (!admit) context.note('Request denied.');
@@ -74,6 +75,10 @@ export async function promptSharingPolicy(context: CliContext, client: SkeinClie
     `${from === 'everyone' ? 'This machine now runs other members’ jobs.' : 'This machine runs only your own jobs.'} To change it: skein accept`,
   );
 }
+
+/** The command that pairs with a nearby machine. Of two that are each alone, either may invite the other. */
+export const pairingVerb = (isMember: boolean, { swarm, alone }: NearbyMachine): string =>
+  isMember && (swarm === null || alone === true) ? 'invite' : 'join';
 
 /** Asks the inviter, who has just approved a request on a terminal. */
 export const promptAdminRole = async (context: CliContext, { name, role, swarm }: PairingRequest): Promise<boolean> =>

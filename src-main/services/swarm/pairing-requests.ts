@@ -24,6 +24,8 @@ interface PendingRequest {
   agreed: boolean;
 }
 
+type Leaves = Unrendered<PairingRequest>['leaves'];
+
 /** As many machines as one invitation can admit. */
 const openMax = 100;
 
@@ -31,15 +33,19 @@ const openMax = 100;
 export class PairingRequests {
   readonly #open = new Map<string, PendingRequest>();
   readonly #changed: () => void;
+  readonly #leftBehind: () => Leaves;
 
-  constructor(changed: () => void) {
+  /** `leftBehind` says what joining a swarm would cost this machine now. */
+  constructor(changed: () => void, leftBehind: () => Leaves = () => undefined) {
     this.#changed = changed;
+    this.#leftBehind = leftBehind;
   }
 
   list(): Unrendered<PairingRequest>[] {
     return [...this.#open.values()].map(({ machine: { outcome: _, ...machine }, agreed }) => ({
       ...machine,
       words: [...machine.words],
+      leaves: machine.swarm === undefined ? undefined : this.#leftBehind(),
       ...(agreed ? { agreed } : {}),
     }));
   }
@@ -48,9 +54,12 @@ export class PairingRequests {
    * Fails with `not-found` if the machine has left or someone has already decided, or with the failure that followed an
    * approval.
    */
-  async decide(id: string, admit: PairingAnswer): Promise<Result<null>> {
+  async decide(id: string, admit: PairingAnswer, force = false): Promise<Result<null>> {
     const open = this.#open.get(id);
     if (open === undefined) return fail('not-found', msg('swarm.requestGone'), msg('swarm.maybeAnswered'));
+    // A program that approves every request expects to admit machines, not to lose its swarm's data.
+    const leaves = admit && !force && open.machine.swarm !== undefined ? this.#leftBehind() : undefined;
+    if (leaves?.losesData) return fail('precondition-failed', leaves.notice, msg('left.approveAnyway', { id }));
     open.answer(admit);
     return admit ? (open.machine.outcome ?? ok(null)) : ok(null);
   }

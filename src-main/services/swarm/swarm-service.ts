@@ -69,8 +69,8 @@ export interface IssuedInvitations {
 export interface Neighbours {
   list(): readonly NearbyMachine[];
   /** Starts pairing, and returns the id of the request that both machines then show. */
-  meet(id: NodeId): Promise<Result<string>>;
-  meetAt(host: string): Promise<Result<string>>;
+  meet(id: NodeId, join?: boolean): Promise<Result<string>>;
+  meetAt(host: string, join?: boolean): Promise<Result<string>>;
 }
 
 export interface SwarmServiceOptions {
@@ -150,8 +150,8 @@ export function createSwarmService({
       requireNone();
       return streamJoinEvents(membershipControl, link, call.signal);
     },
-    meet: async ({ id }) => ({ request: unwrapResult(await neighbours.meet(nodeId(id))) }),
-    meetAt: async ({ host }) => ({ request: unwrapResult(await neighbours.meetAt(host)) }),
+    meet: async ({ id, join }) => ({ request: unwrapResult(await neighbours.meet(nodeId(id), join)) }),
+    meetAt: async ({ host, join }) => ({ request: unwrapResult(await neighbours.meetAt(host, join)) }),
     handOver: async ({ signal }) => ({ neededFor: await handOverCopies(requirePeer(holder), clock, signal) }),
     leave: async (input, { signal }) => {
       const peer = requirePeer(holder);
@@ -167,8 +167,8 @@ export function createSwarmService({
       return { renewed: true };
     },
     requests: async () => requests.list(),
-    decide: async ({ id, admit, asAdmin }) => {
-      unwrapResult(await requests.decide(id, admit && asAdmin === true ? 'admin' : admit));
+    decide: async ({ id, admit, asAdmin, force }) => {
+      unwrapResult(await requests.decide(id, admit && asAdmin === true ? 'admin' : admit, force));
       return { decided: true };
     },
     revoke: async ({ member, reason }) => {

@@ -9,7 +9,7 @@
 
   const { request, ondecline }: { request: PairingRequest; ondecline: () => void } = $props();
   const app = useApp();
-  const { name, swarm, words, caution } = $derived(request);
+  const { name, swarm, words, caution, leaves } = $derived(request);
   const title = $derived.by(() => {
     if (swarm !== undefined) return t('pairing.invites', { name, swarm });
     return app.pairing.step === null ? t('pairing.asksToJoin', { name }) : t('pairing.letIn', { name });
@@ -20,6 +20,7 @@
 <PairingFrame at={1} {title}>
   <p>{t('pairing.compare', { name, system: systemName(request.os) })}</p>
   <PairingWords {words} {caution} />
+  {#if leaves}<p class={leaves.losesData ? 'caution' : 'hint'}>{leaves.notice}</p>{/if}
   {#if request.agreed}<p role="status">{t('pairing.awaitingOtherSide', { name })}</p>
   {:else if request.role !== 'worker'}<p>{t('pairing.role', { role: translatedTerm(request.role) })}</p>
   {:else if swarm === undefined}
@@ -32,9 +33,13 @@
       >
       <button
         type="button"
-        class="button button-primary"
+        class="button {leaves?.losesData ? 'button-danger' : 'button-primary'}"
         onclick={() => void app.pairing.confirm(app.client, request, asAdmin)}
-        >{swarm === undefined ? t('machines.approveJoin') : t('machines.sameWordsJoin')}</button
+        >{swarm === undefined
+          ? t('machines.approveJoin')
+          : leaves?.losesData
+            ? t('pairing.leaveAndJoin')
+            : t('machines.sameWordsJoin')}</button
       >
     {/if}
   {/snippet}

@@ -13,35 +13,40 @@
   const app = useApp();
   const nearby = $derived(app.overview.view?.nearby ?? []);
   const isMember = $derived(app.overview.view?.swarm !== null);
+  const mayJoin = $derived((app.overview.view?.members.total ?? 0) <= 1);
 
-  const about = ({ swarm }: NearbyMachine): string =>
-    isMember ? '' : swarm === null ? t('machines.nearbyNoSwarm') : t('machines.nearbyCanAdmit', { swarm });
+  function about({ swarm, alone }: NearbyMachine): string {
+    if (swarm === null) return isMember ? '' : t('machines.nearbyNoSwarm');
+    return isMember && alone ? t('pairing.aloneIn', { swarm }) : t('machines.nearbyCanAdmit', { swarm });
+  }
 
-  const meet = ({ id, name, swarm }: NearbyMachine): Promise<void> =>
+  const meet = ({ id, name, swarm }: NearbyMachine, join: boolean): Promise<void> =>
     app.pairing.start(app.client, name, async () => {
       if (!isMember && swarm === null) await app.client.swarm.create({ name: newSwarm.trim() || t('common.home') });
-      return app.client.swarm.meet({ id });
+      return app.client.swarm.meet({ id, join });
     });
 </script>
 
 <ul aria-label={t('common.machinesNearby')}>
   {#each nearby as machine (machine.id)}
+    {@const { name, swarm, alone } = machine}
+    {@const mayAdd = swarm === null || (isMember && alone)}
     <li>
       <Monitor size={18} />
-      <p class="grow"><strong>{machine.name}</strong>, {systemName(machine.os)}{about(machine)}</p>
-      <button
-        type="button"
-        class="button button-primary"
-        aria-label={isMember
-          ? t('machines.addMachine', { name: machine.name })
-          : machine.swarm === null
-            ? t('machines.startSwarmWith', { name: machine.name })
-            : t('machines.joinMachine', { name: machine.name })}
-        onclick={() => void meet(machine)}
-        >{#if isMember}{t('common.add')}{:else if machine.swarm === null}{t('machines.startSwarmTogether')}{:else}{t(
-            'common.join',
-          )}{/if}</button
-      >
+      <p class="grow"><strong>{name}</strong>, {systemName(machine.os)}{about(machine)}</p>
+      {#if mayJoin && swarm !== null}<button
+          type="button"
+          class={['button', !mayAdd && 'button-primary']}
+          aria-label={t('machines.joinMachine', { name })}
+          onclick={() => void meet(machine, true)}>{t('common.join')}</button
+        >{/if}
+      {#if mayAdd}<button
+          type="button"
+          class="button button-primary"
+          aria-label={isMember ? t('machines.addMachine', { name }) : t('machines.startSwarmWith', { name })}
+          onclick={() => void meet(machine, false)}
+          >{isMember ? t('common.add') : t('machines.startSwarmTogether')}</button
+        >{/if}
     </li>
   {/each}
 </ul>

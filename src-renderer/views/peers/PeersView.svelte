@@ -110,7 +110,7 @@
   {#if pinning && self}<PinMachine peer={self} wanted="home-base" onclose={() => (pinning = false)} />{/if}
   {#if (app.overview.view?.nearby.length ?? 0) > 0}
     <section class="card" aria-labelledby="near-title">
-      <div class="card-head"><h2 id="near-title">{t('machines.nearbyTitle')}</h2></div>
+      <div class="card-head"><h2 id="near-title">{t('common.machinesNearby')}</h2></div>
       <div class="card-body"><NearbyMachines /></div>
     </section>
   {:else if peers !== null && peers.length === 1}

@@ -1,9 +1,12 @@
+import { spawnSync } from 'node:child_process';
 import { copyFile, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Network, whyNoLan, type Host } from '../../../scripts/lan/network.ts';
 import { NodeProcess, until } from '../../../scripts/swarm/node-process.ts';
+
+const commandLine = join(import.meta.dirname, '../../../scripts/skein.cjs');
 
 describe.skipIf(whyNoLan() !== null)('two machines in one network', () => {
   let network: Network;
@@ -80,6 +83,47 @@ describe.skipIf(whyNoLan() !== null)('two machines in one network', () => {
     });
     expect(await found()).not.toContain('identity bad');
     await copy.stop();
+  });
+
+  it('take in a machine that is alone in a swarm, which is told what it leaves and keeps no permission', async () => {
+    const [desk] = nodes;
+    if (desk === undefined) throw new Error('a machine');
+    const home = join(folder, 'attic');
+    const attic = new NodeProcess({ name: 'attic', home, inside: atDesk, discovers: true });
+    nodes.push(attic);
+    await attic.start();
+    const { api } = attic;
+    await api.swarm.create({ name: 'Garden' });
+    await api.policy.set({ accepts: { from: 'everyone' }, management: true, wakes: true, only: ['echo'] });
+    await api.kv.put({ key: 'colour', value: 'green' });
+    await api.queues.put({ queue: 'photos', messages: [{ body: 'a.jpg' }] });
+    await api.mail.send({ to: 'attic', box: 'orders', body: 'coffee' });
+    await api.table.put({ name: 'menu', value: 'soup' });
+    await api.jobFiles.save({ name: 'greet', text: 'command: echo hello' });
+    const skein = (...args: string[]) =>
+      spawnSync(process.execPath, [commandLine, '--home', home, ...args], { encoding: 'utf8' });
+
+    const asked = skein('join', 'desk');
+    const id = asked.stdout.trim();
+    const notice =
+      'leaves its own swarm “Garden”, which then ends. All that is in it is left behind: saved jobs (1), values (1), queues (1), messages in mailboxes (1), records in the hash table (1).';
+    for (const { stdout, stderr } of [asked, skein('requests'), skein('status'), skein('approve', id)])
+      expect(stdout + stderr).toContain(notice);
+    expect((await api.swarm.requests())[0]?.agreed).toBeUndefined();
+
+    const admitted = desk.api.swarm.decide({ id: (await desk.api.swarm.requests())[0]?.id ?? '', admit: true });
+    await until('the desk has agreed', 10_000, async () => (await desk.api.swarm.requests())[0]?.agreed ?? null);
+    expect(skein('approve', id, '--force').stderr).toContain('Joined the swarm “Home”');
+    await admitted;
+    expect(await api.policy.get()).toMatchObject({
+      accepts: { from: 'nobody' },
+      management: false,
+      wakes: false,
+      only: ['echo'],
+    });
+    expect((await api.swarm.overview()).view.self.undecided).toBe(true);
+    expect((await api.kv.get({ key: 'colour' })).entry).toBeNull();
+    await attic.stop();
   });
 
   it('reconnect within ten seconds after the address of one has changed', async () => {

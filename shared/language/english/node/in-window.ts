@@ -115,6 +115,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'swarm.leaveLaterOrForce':
     'Turn on the other machines or free space on them, and try again. Leaving anyway gives these files up.',
   'schedule.runPlanNow': 'You can run plan {id} now.',
+  'left.approveAnyway': 'Look at the request again.',
   'swarm.leaveFirst': 'Leave it first, in Settings.',
   'swarm.listInvitations': 'It may have expired.',
   'swarm.useLeave': 'Leave the swarm in its Settings.',

@@ -38,19 +38,20 @@ export function addInvitationCommands(program: Command, run: ActionFactory): voi
     .description('revoke an invitation')
     .action(run((context, _flags, id: string) => uninvite(context, id)));
   program.command('requests').description('list pending join requests').action(run(requests));
-  for (const verb of ['approve', 'deny'] as const) {
-    program
-      .command(verb)
-      .argument('<id>', 'request id, from skein requests')
-      .description(verb === 'approve' ? 'approve a join request' : 'deny a join request')
-      .action(run((context, _flags, id: string) => decideJoinRequest(context, id, verb === 'approve')));
-  }
+  const answer = (verb: string): Command =>
+    program.command(verb).argument('<id>', 'request id, from skein requests').description(`${verb} a join request`);
+  answer('approve')
+    .option('--force', 'join even if this machine leaves data behind in a swarm of its own')
+    .action(
+      run((context, { force }: { force?: boolean }, id: string) => decideJoinRequest(context, id, true, false, force)),
+    );
+  answer('deny').action(run((context, _flags, id: string) => decideJoinRequest(context, id, false)));
 }
 
 async function inviteNearby(context: CliContext, machine: string): Promise<number> {
   const { client } = await context.node();
   const { pairWithNearby: meetNearby } = await import('./nearby-command.ts');
-  return meetNearby(context, client, machine, ({ swarm }) => swarm === null);
+  return meetNearby(context, client, machine, false);
 }
 
 interface InviteFlags {
@@ -101,7 +102,7 @@ async function askUntilDecided(context: CliContext, client: SkeinClient, invitat
   context.note(`Waiting for ${many ? 'them' : 'it'} to ask…`);
   let decided = 0;
   while (context.world.wall() < invitation.expiresAt) {
-    const [request] = await client.swarm.requests();
+    const request = (await client.swarm.requests()).find(({ swarm }) => swarm === undefined);
     if (request === undefined) {
       if (many && !(await hasUsesLeft(client, invitation))) return exitCodes.done;
       await new Promise((resolve) => setTimeout(resolve, requestPollMs));
@@ -175,6 +176,7 @@ async function requests(context: CliContext): Promise<number> {
     words.join(' '),
   ]);
   context.table(['ID', 'NAME', 'SYSTEM', 'WHAT', 'WORDS'], rows);
-  for (const { name, caution } of waiting) if (caution !== undefined) context.note(`${name}: ${caution}`);
+  for (const { name, caution, leaves } of waiting)
+    for (const warning of [caution, leaves?.notice]) if (warning !== undefined) context.note(`${name}: ${warning}`);
   return exitCodes.done;
 }

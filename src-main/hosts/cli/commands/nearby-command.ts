@@ -6,7 +6,7 @@ import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { promptUser, canPrompt, isYes } from '../prompt.ts';
-import { decideJoinRequest, promptAdminRole } from '../join-approval.ts';
+import { decideJoinRequest, pairingVerb, promptAdminRole } from '../join-approval.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { formatTable } from '../format-table.ts';
 
@@ -28,7 +28,8 @@ async function nearby(context: CliContext): Promise<number> {
   const headers = items.length > 0;
   for (const line of formatTable(['NAME', 'SYSTEM', 'SWARM'], rows, { paint: context.paint, headers, columns: null }))
     context.out(line);
-  if (headers) context.note(swarm === null ? 'Next: skein join NAME' : 'Next: skein invite NAME');
+  const verbs = new Set(items.map((machine) => `skein ${pairingVerb(swarm !== null, machine)} NAME`));
+  if (headers) context.note(`Next: ${swarm === null ? 'skein join NAME' : [...verbs].join(', or ')}`);
   return exitCodes.done;
 }
 
@@ -40,17 +41,20 @@ export async function pairWithNearby(
   context: CliContext,
   client: SkeinClient,
   name: string | undefined,
-  isCandidate: (machine: NearbyMachine) => boolean,
+  join: boolean,
 ): Promise<number> {
+  const isCandidate = ({ swarm, alone }: NearbyMachine): boolean =>
+    join ? swarm !== null : swarm === null || alone === true;
   const isAddress = name !== undefined && /[.:]/.test(name);
   const { request: id } = isAddress
-    ? await client.swarm.meetAt({ host: name })
-    : await client.swarm.meet({ id: (await findNearby(context, client, name, isCandidate)).id });
+    ? await client.swarm.meetAt({ host: name, join })
+    : await client.swarm.meet({ id: (await findNearby(context, client, name, isCandidate)).id, join });
   const machine = (await client.swarm.requests()).find((request) => request.id === id);
   if (machine === undefined)
     throw new FailureError({ code: 'not-found', message: 'the other machine is no longer reachable' });
-  const { words } = machine;
-  if (context.outJson('Request', { id, words, machine: machine.name })) return exitCodes.done;
+  const { words, leaves } = machine;
+  if (context.outJson('Request', { id, words, machine: machine.name, leaves })) return exitCodes.done;
+  if (leaves !== undefined) context.note(leaves.notice);
   const shown = context.paint('strong', words.join(' '));
   if (!canPrompt(context)) {
     context.out(id);
@@ -60,7 +64,7 @@ export async function pairWithNearby(
   const admit = isYes(
     await promptUser(context, `Does “${machine.name}” show the same words? ${words.join(' ')} [y/N] `),
   );
-  return decideJoinRequest(context, id, admit, admit && (await promptAdminRole(context, machine)));
+  return decideJoinRequest(context, id, admit, admit && (await promptAdminRole(context, machine)), leaves?.losesData);
 }
 
 async function findNearby(

@@ -5,6 +5,7 @@ import type { DiskUsage } from '../../../../shared/contract/disk.ts';
 import type { Overview } from '../../../../shared/contract/swarm.ts';
 import { warnIfStale, type CliContext, type ViewFrame } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { pairingVerb } from '../join-approval.ts';
 import { followUntilInterrupted } from '../reconnect.ts';
 import { provenanceFields } from '../json-output.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -97,12 +98,13 @@ export function statusLines(context: CliContext, view: Overview): string[] {
     rows.map(([name, value]) => [context.paint('quiet', name), value]),
     { paint: context.paint, headers: false, columns: null },
   );
-  for (const { id, name, os, words, caution, swarm: offered } of view.requests.slice(0, requestsMax))
+  for (const { id, name, os, words, caution, leaves, swarm: offered } of view.requests.slice(0, requestsMax))
     lines.push(
       context.paint(
         'warn',
         `“${name}” (${os}) ${offered === undefined ? 'asks to join' : `lets this machine into “${offered}”`}. Does its screen show: ${words.join(' ')}?`,
       ),
+      ...(leaves === undefined ? [] : [`  ${leaves.notice}`]),
       `  skein approve ${id}, or skein deny ${id}${caution === undefined ? '' : `. ${caution}`}`,
     );
   if (view.requests.length > requestsMax) lines.push(`More machines ask to join: skein requests`);
@@ -118,9 +120,10 @@ export function statusLines(context: CliContext, view: Overview): string[] {
     lines.push(context.paint('warn', `Cached files exceed the disk limit: ${kept.stays.join(' ')}`));
   if (view.insight !== '') lines.push(view.insight);
   const near = view.nearby.filter((machine) => swarm !== null || machine.swarm !== null);
-  if (near.length > 0 && view.requests.length === 0)
+  const [first] = near;
+  if (first !== undefined && view.requests.length === 0)
     lines.push(
-      `Nearby: ${near.map((one) => (one.swarm === null ? one.name : `${one.name}, in “${one.swarm}”`)).join('; ')}. Next: skein ${swarm === null ? 'join' : 'invite'} ${near[0]?.name ?? ''}`,
+      `Nearby: ${near.map((one) => (one.swarm === null ? one.name : `${one.name}, in “${one.swarm}”`)).join('; ')}. Next: skein ${pairingVerb(swarm !== null, first)} ${first.name}`,
     );
   return lines;
 }

@@ -71,7 +71,7 @@ async function join(context: CliContext, link: string | undefined): Promise<numb
   const { client } = await ensureNodeRunning(context);
   if (link === undefined || !link.includes('://')) {
     const { pairWithNearby: meetNearby } = await import('./nearby-command.ts');
-    return meetNearby(context, client, link, ({ swarm }) => swarm !== null);
+    return meetNearby(context, client, link, true);
   }
   context.note('Asking to join; the inviting machine may need to approve…');
   const joined = await joinSwarm(client, link, (words, caution) => {

@@ -40,7 +40,7 @@ export type DesktopRequest =
   | { readonly verb: 'install-command' }
   | { readonly verb: 'start-node' }
   | { readonly verb: 'take-opened' }
-  | { readonly verb: 'keep-page'; readonly on: boolean }
+  | { readonly verb: 'keep-page'; readonly on: boolean; readonly isUnsaved: boolean }
   | { readonly verb: 'mute'; readonly kinds: readonly NotificationKind[] }
   | { readonly verb: 'speak'; readonly language: Language | null };
 
@@ -77,8 +77,8 @@ export interface DesktopBridge {
   speak(language: Language | null): void;
   /** Sets the kinds of notification that the app does not show. */
   mute(kinds: readonly NotificationKind[]): void;
-  /** While this is on, closing the window only hides the page. */
-  keepPage(on: boolean): void;
+  /** While this is on, closing the window only hides the page. With unsaved settings, it asks first. */
+  keepPage(on: boolean, isUnsaved: boolean): void;
   /** Reports the files that are opened with Skein, starting with those that have waited for the page. */
   onOpened(listener: (files: OpenedFiles) => void): void;
 }
@@ -102,10 +102,10 @@ export function parseDesktopRequest(input: unknown): Result<DesktopRequest> {
 }
 
 function parseKeepPage(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
-  const on = fields.get('on');
-  return typeof on === 'boolean' && fields.size === 2
-    ? ok({ verb: 'keep-page', on })
-    : refuse('keep-page takes true or false');
+  const [on, isUnsaved] = [fields.get('on'), fields.get('isUnsaved')];
+  return typeof on === 'boolean' && typeof isUnsaved === 'boolean' && fields.size === 3
+    ? ok({ verb: 'keep-page', on, isUnsaved })
+    : refuse('keep-page takes two booleans');
 }
 
 function parseMute(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {

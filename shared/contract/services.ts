@@ -39,7 +39,7 @@ const instanceSelection = {
   policy: z._default(z.enum(balancePolicies), 'two-random'),
 };
 
-/** Services that machines provide to each other. The calls themselves use HTTP: see `docs/services.md`. */
+/** Services that machines provide to each other. Calls of any size use HTTP: see `docs/services.md`. */
 export const services = {
   list: procedure.output(viewOf(servicesViewSchema)),
   watch: procedure.output(eventIterator(viewOf(servicesViewSchema))),
@@ -55,6 +55,8 @@ export const services = {
           /** Without `host`, both loopback addresses are tried for each connection. */
           z.object({ port: portSchema, host: z.optional(z.enum(['127.0.0.1', '::1'])) }),
           z.object({ path: z.string().check(z.maxLength(1_000)) }),
+          /** The node itself answers each call with its request body, for trying services out. */
+          z.object({ echo: z.literal(true) }),
         ]),
         /** An `http` instance accepts calls; a `tcp` instance only forwarded connections. */
         speaks: z._default(z.enum(['http', 'tcp']), 'http'),
@@ -72,6 +74,27 @@ export const services = {
       }),
     )
     .output(eventIterator(z.object({ instance: z.string(), isOffered: z.boolean(), reason: textSchema }))),
+  /**
+   * Calls an HTTP service: POST with a `body`, otherwise GET. Waits for 30 seconds, and returns the first 65,536
+   * characters of the answer. `exitCode` is 0 unless the service is a command that failed.
+   */
+  call: procedure
+    .input(
+      z.object({
+        name: serviceNameSchema,
+        path: z._default(z.string().check(z.maxLength(1_000)), '/'),
+        body: z._default(z.string().check(z.maxLength(65_536)), ''),
+      }),
+    )
+    .output(
+      z.object({
+        machine: nodeRefSchema,
+        status: z.number(),
+        exitCode: z.number(),
+        text: z.string(),
+        isCut: z.boolean(),
+      }),
+    ),
   /**
    * Listens on a port on 127.0.0.1 and forwards each connection to an instance of the service, until the subscription
    * ends.

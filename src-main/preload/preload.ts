@@ -56,7 +56,7 @@ const bridge: DesktopBridge = {
   },
   speak: (language) => tell({ verb: 'speak', language }),
   mute: (kinds) => tell({ verb: 'mute', kinds }),
-  keepPage: (on) => tell({ verb: 'keep-page', on }),
+  keepPage: (on, isUnsaved) => tell({ verb: 'keep-page', on, isUnsaved }),
   onOpened(listener) {
     const take = (): void =>
       void ask({ verb: 'take-opened' }).then((files) => files !== null && listener(files as OpenedFiles));

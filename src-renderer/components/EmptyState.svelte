@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import CopyButton from './CopyButton.svelte';
   import type { Icon } from './Icon.ts';
   import { t } from '../../shared/language/i18n.ts';
 
@@ -18,7 +19,10 @@
   <h2>{title}</h2>
   <p>{@render children()}</p>
   {#if action}<div class="flex flex-wrap justify-center gap-2">{@render action()}</div>{/if}
-  {#if command}<p class="hint">{t('app.onCommandLine')} <code>{command}</code></p>{/if}
+  {#if command}<p class="hint example">
+      {t('app.onCommandLine')} <code>{command}</code>
+      <CopyButton text={command} label={t('common.copyTheCommand')} />
+    </p>{/if}
 </div>
 
 <style>
@@ -29,7 +33,7 @@
     gap: 10px;
     padding: 48px 20px;
   }
-  .empty p {
+  .empty p:not(.example) {
     max-width: 46ch;
     color: var(--text-soft);
   }

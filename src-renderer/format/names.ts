@@ -24,3 +24,10 @@ export function systemName(os: string): string {
   const [name = ''] = os.split(' ');
   return systems[name] ?? os;
 }
+
+/** Equal for names that people take for the same: they differ only in capitals, accents, spaces, `-` or `_`. */
+export const looseName = (name: string): string =>
+  name
+    .normalize('NFKD')
+    .toLowerCase()
+    .replace(/[\s_\u0300-\u036f-]/g, '');

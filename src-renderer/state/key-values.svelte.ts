@@ -2,6 +2,7 @@ import type { SkeinClient } from '../../shared/contract/client.ts';
 import { failureOf } from '../../shared/contract/client.ts';
 import type { KvChange, KvEntry } from '../../shared/contract/kv.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
+import { isOwnKey } from '../../shared/domain/own-keys.ts';
 
 const pageSize = 200;
 const changesMax = 50;
@@ -33,7 +34,7 @@ export class KeyValues {
         const through = await this.#read(client, prefix, abort.signal);
         const fromRevision = Math.max(1, through + 1);
         for await (const frame of await client.kv.watch({ prefix, fromRevision }, { signal: abort.signal }))
-          this.#applyChanges(frame.changes);
+          this.#applyChanges(frame.changes.filter((change) => !isHidden(keyOf(change), prefix)));
       } catch (error) {
         if (abort.signal.aborted) return;
         this.failure = failureOf(error);
@@ -49,10 +50,16 @@ export class KeyValues {
 
   /** Reads this machine's own copy, which is available without a majority and reports its age. */
   async #read(client: SkeinClient, prefix: string, signal: AbortSignal): Promise<number> {
-    const range = await client.kv.range({ prefix, limit: pageSize, stale: true }, { signal });
-    this.entries = range.entries;
-    this.total = range.total;
-    this.next = range.next;
+    const read = (from?: string) => client.kv.range({ prefix, from, limit: pageSize, stale: true }, { signal });
+    const range = await read();
+    let { entries, next } = range;
+    while (next !== null && entries.filter(({ key }) => !isHidden(key, prefix)).length < pageSize) {
+      const page = await read(next);
+      [entries, next] = [[...entries, ...page.entries], page.next];
+    }
+    this.entries = entries.filter(({ key }) => !isHidden(key, prefix));
+    this.total = range.total - entries.length + this.entries.length;
+    this.next = next;
     this.provenance = range.provenance;
     this.failure = null;
     this.loaded = true;
@@ -63,7 +70,7 @@ export class KeyValues {
     if (changes.length === 0) return;
     let entries = this.entries;
     for (const change of changes) {
-      const key = change.type === 'put' ? change.entry.key : change.key;
+      const key = keyOf(change);
       const known = entries.some((entry) => entry.key === key);
       const others = entries.filter((entry) => entry.key !== key);
       entries = change.type === 'put' ? sorted([...others, change.entry]) : others;
@@ -73,6 +80,11 @@ export class KeyValues {
     this.changes = [...changes.toReversed(), ...this.changes].slice(0, changesMax);
   }
 }
+
+const keyOf = (change: KvChange): string => (change.type === 'put' ? change.entry.key : change.key);
+
+/** Skein’s own keys are listed only for a prefix that asks for them. */
+const isHidden = (key: string, prefix: string): boolean => isOwnKey(key) && !/^(skein|barrier)\//.test(prefix);
 
 /** Sorts by code units, as the store does. */
 const sorted = (entries: readonly KvEntry[]): readonly KvEntry[] =>

@@ -193,23 +193,30 @@ test('an invitation that is clicked inside a swarm says what to do', async () =>
   await expect.poll(() => page.locator(':focus').innerText()).toBe('Leave the swarm');
 });
 
-test('a changed permission is never dropped without a question', async () => {
+test('a restriction applies at once, and other changes are never dropped without a question', async () => {
   const answer = (name: string) => page.getByRole('dialog').getByRole('button', { name }).click();
+  const accepted = async () => JSON.stringify(JSON.parse(await computer.skein('accept', '--json')));
   await app.visit('Settings');
   await page.getByLabel('Nobody else').check();
-  await page.getByRole('tab', { name: 'Storage' }).click();
-  await answer('Keep editing');
-  await app.visit('Locks');
-  expect(await computer.skein('accept')).toContain('everyone');
-  await answer('Save');
-  await page.waitForURL(/locks$/);
+  await expect.poll(accepted).toContain('"from":"nobody"');
+  await app.sees('The restriction is in force.');
 
-  await app.visit('Settings');
   await page.getByLabel('Everyone in the swarm').check();
   await app.pick('tray', 'Submit files…');
   await answer('Discard');
   await app.sees('Shrink photos');
-  expect(JSON.stringify(JSON.parse(await computer.skein('accept', '--json')))).toContain('"from":"nobody"');
+
+  await app.visit('Settings');
+  await page.getByLabel('Everyone in the swarm').check();
+  await page.getByRole('tab', { name: 'Storage' }).click();
+  await answer('Keep editing');
+  await computer.desktop.run('wmctrl', '-c', 'Test flock');
+  expect(await app.answer('Keep editing')).toContain('Your settings are not saved');
+  await app.visit('Locks');
+  expect(await accepted()).toContain('"from":"nobody"');
+  await answer('Save');
+  await page.waitForURL(/locks$/);
+  expect(await accepted()).toContain('"from":"everyone"');
 });
 
 test('another page starts at its top', async () => {

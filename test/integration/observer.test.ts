@@ -41,6 +41,7 @@ it('an observer can read everything, and its writes are refused with a reason', 
   const refused: readonly [() => Promise<unknown>, string][] = [
     [() => api.kv.put({ key: 'k', value: 'other' }), 'change values'],
     [() => api.services.offer({ name: 'wiki', target: { port: 8080 } }), 'offer services'],
+    [() => api.services.call({ name: 'wiki' }), 'call services'],
     [() => api.services.forward({ name: 'wiki' }), 'connect to services'],
     [() => api.kv.delete({ key: 'k' }), 'change values'],
     [() => api.locks.acquire({ name: 'window' }), 'take locks'],

@@ -19,7 +19,7 @@ export const locks = {
   'locks.heldIndefinitely': 'held until somebody frees it',
   'locks.leaseUnknown': 'Unknown: the holder may have changed',
   'locks.ending': ', ending',
-  'locks.forceReleaseNoMajority': 'No majority is reachable, so the lock cannot be force-released now.',
+  'locks.forceReleaseNoMajority': 'Too many machines are offline, so the lock cannot be force-released now.',
   'locks.released': '“{name}” was released.',
   'locks.gaveItBack': 'released it',
   'locks.takenAway': 'force-released',
@@ -54,7 +54,7 @@ export const locks = {
   'locks.loadFailed': 'The locks could not be read',
   'locks.nothingIsLocked': 'Nothing is locked',
   'locks.emptyHint':
-    'A lock lets only one machine at a time do something, such as run a backup or write to a folder. It is held while a command runs, and released if its machine goes offline.',
+    'Take a lock by hand, or let a job hold one while it runs. Whoever asks for the same name waits until it is released.',
   'locks.noLockMatches': 'No lock matches',
   'locks.tableOfLocks': 'Table of locks',
   'locks.inUse': 'In use',

@@ -12,14 +12,13 @@ export const mail = {
   'mail.clearFailed': 'The messages are still there',
   'mail.clearWarning':
     '{messages, plural, one {# message} other {# messages}} not yet processed will be deleted. The senders are not notified.',
-  'mail.about':
-    'Messages that programs on other machines have sent to programs on this one. Each stays until a program has processed it.',
+  'mail.about': 'Messages for the programs on this machine. Each stays until a program has processed it.',
   'mail.loadFailed': 'The mailboxes could not be read',
   'mail.nothingWaitsHere': 'Nothing waits here',
   'mail.emptyHint':
-    'A program sends a message to one machine, which may be asleep. A program there reads it when it runs.',
+    'A message goes to a mailbox on one machine, even if that is asleep now. A program there reads it later. To write to a person, use Send.',
   'mail.tableOfMailboxes': 'Table of mailboxes',
-  'mail.box': 'Box',
+  'mail.box': 'Mailbox',
   'mail.oldest': 'Oldest',
   'mail.beingRead': 'Read by a program',
   'mail.forOtherMachines': 'For other machines',
@@ -32,4 +31,7 @@ export const mail = {
   'mail.forgetMessage': 'Forget message {id}',
   'mail.withdrawMessage': 'Take back message {id}',
   'mail.forget': 'Forget',
+  'mail.onMachine': 'On the machine',
+  'mail.arrived': 'The message is in the mailbox “{box}” on {name}.',
+  'mail.sentLater': 'The message will be delivered when {name} can be reached.',
 };

@@ -101,7 +101,7 @@ export const settings = {
   'settings.bandwidthLabel': 'Network: file transfer limit per second',
   'settings.bandwidthHint': 'For example 5M. Limits uploads and downloads, including your own files.',
   'settings.tagsHint': 'Jobs can ask for a machine by its tags.',
-  'settings.notSavedYet': 'Not saved yet.',
+  'settings.notSavedYet': 'Not in force until you save.',
   'settings.policyOwnerHint': 'The owner of a machine decides. Nobody else can change this.',
   'settings.answeredForGood': 'Remembered answers',
   'settings.alwaysYesTo': 'Always yes to',
@@ -163,7 +163,7 @@ export const settings = {
   'settings.allowManagement': 'Let admins manage this machine from theirs. They can then run commands on it.',
   'settings.managementTitle': 'Management by admins',
   'settings.managementHint':
-    'The sandbox, the allowed programs and this permission change only here. Saving that this machine runs only your own jobs withdraws it.',
+    'The sandbox, the allowed programs and this permission change only here. Choosing “Nobody else” above withdraws it.',
   'settings.managementChanges': '{count, plural, one {# change} other {# changes}} by admins',
   'settings.policyManagedHint': 'Admins can change this too, except for the allowed programs.',
   'settings.discard': 'Discard',
@@ -174,4 +174,6 @@ export const settings = {
   'settings.groupSharing': 'Sharing',
   'settings.groupApp': 'App',
   'settings.groupStorage': 'Storage',
+  'settings.restricted': 'Saved. The restriction is in force.',
+  'settings.closeAnyway': 'Close without saving',
 };

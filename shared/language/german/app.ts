@@ -133,4 +133,9 @@ export const app: Record<keyof typeof english, string> = {
   'app.readyForJobs': 'Bereit für Aufträge',
   'app.statusMachines': '{reachable} von {count} erreichbar',
   'app.paletteFiles': 'Dateien von Aufträgen',
+  'app.similarName':
+    '„{similar}“ gibt es schon. „{name}“ wäre davon unabhängig, denn Namen müssen genau übereinstimmen.',
+  'app.useName': '„{similar}“ verwenden',
+  'app.similarNames':
+    '„{name}“ und „{similar}“ sind nicht dasselbe: Namen müssen genau übereinstimmen, auch in der Großschreibung.',
 };

@@ -2,25 +2,25 @@ import type { dht as english } from '../english/dht.ts';
 
 export const dht: Record<keyof typeof english, string> = {
   'dht.noAnswer': 'keine Antwort',
-  'dht.hopNoCloser': 'antwortete in {took} ms, kannte niemand näheren',
-  'dht.hopKnew': 'antwortete in {took} ms, kannte {names}',
-  'dht.lookupPath': 'Wie eine Suche verläuft',
+  'dht.hopNoCloser': 'antwortete in {took} ms',
+  'dht.hopKnew': 'antwortete in {took} ms und verwies auf {names}',
+  'dht.lookupPath': 'Dafür gefragte Rechner',
   'dht.lookupAlone': 'Niemand wird gefragt: Dieser Rechner kennt keinen anderen.',
   'dht.about':
-    'Kleine Notizen der Rechner; aufgehoben von denen, deren Kennungen ihren Schlüsseln am nächsten sind. Es braucht keine Mehrheit, und niemand einigt sich.',
-  'dht.searchPlaceholder': 'Name einer Notiz, oder Prüfsumme eines Inhalts',
+    'Kurze Texte unter einem Namen, verteilt auf die Rechner. Das geht auch, wenn die meisten aus sind, kann aber veraltet sein.',
+  'dht.searchPlaceholder': 'Name eines Eintrags oder Prüfsumme einer Datei',
   'dht.lookUp': 'Nachschlagen',
   'dht.providers': 'Wer diesen Inhalt hat',
-  'dht.latency': '{roundTripMs} ms entfernt',
+  'dht.latency': 'antwortet in {roundTripMs} ms',
   'dht.noProviders': 'Kein erreichbarer Rechner hat davon erzählt.',
-  'dht.noRecord': 'Kein Rechner hat eine Notiz mit diesem Namen.',
-  'dht.whereItLies': 'Wo sie liegt',
-  'dht.closestFirst': ', der nächstgelegene Rechner zuerst',
+  'dht.noRecord': 'Kein Rechner hat einen Eintrag mit diesem Namen.',
+  'dht.whereItLies': 'Wo er liegt',
+  'dht.closestFirst':
+    'Aus dem Namen wird eine Zahl, sein Hash ({hash}…). Die Rechner, deren eigene Zahlen am ähnlichsten beginnen, heben den Eintrag auf.',
   'dht.commonBits': '{bits, plural, one {# Bit} other {# Bits}} gemeinsam',
-  'dht.recordValue': 'Notiz dieses Rechners',
-  'dht.ownRecord': 'Die eigene Notiz dieses Rechners',
-  'dht.put': 'Ablegen',
-  'dht.localRecords': 'Notizen dieses Rechners',
-  'dht.noLocalRecords':
-    'Dieser Rechner hat hier keine Notizen. Schlag einen Namen nach, um zu sehen, wer sie aufheben würde, oder leg eine ab mit',
+  'dht.localRecords': 'Einträge dieses Rechners',
+  'dht.noLocalRecords': 'Dieser Rechner hat noch keine Einträge',
+  'dht.newRecord': 'Neuer Eintrag',
+  'dht.emptyHint':
+    'Leg einen Eintrag an und schlag ihn auf irgendeinem Rechner nach. Du siehst dann, welche Rechner ihn aufheben und wie er gefunden wird.',
 };

@@ -22,7 +22,7 @@ export const locks: Record<keyof typeof english, string> = {
   'locks.heldIndefinitely': 'gehalten, bis jemand sie freigibt',
   'locks.leaseUnknown': 'Unbekannt: Der Inhaber kann gewechselt haben',
   'locks.ending': ', endet gerade',
-  'locks.forceReleaseNoMajority': 'Es ist keine Mehrheit zu hören, darum kann gerade niemand die Sperre wegnehmen.',
+  'locks.forceReleaseNoMajority': 'Zu viele Rechner sind offline, darum lässt sich die Sperre jetzt nicht wegnehmen.',
   'locks.released': '„{name}“ wurde zurückgegeben.',
   'locks.gaveItBack': 'zurückgegeben',
   'locks.takenAway': 'weggenommen',
@@ -58,7 +58,7 @@ export const locks: Record<keyof typeof english, string> = {
   'locks.loadFailed': 'Die Sperren konnten nicht gelesen werden',
   'locks.nothingIsLocked': 'Nichts ist gesperrt',
   'locks.emptyHint':
-    'Eine Sperre lässt immer nur einen Rechner etwas tun: eine Sicherung, eine Veröffentlichung, einen Ordner, den zwei Aufträge nicht teilen dürfen. Sie gilt, solange ein Befehl läuft, und endet, wenn ihr Rechner weg ist.',
+    'Nimm eine Sperre von Hand, oder lass einen Auftrag eine halten, solange er läuft. Wer denselben Namen verlangt, wartet, bis sie freigegeben ist.',
   'locks.noLockMatches': 'Keine Sperre passt',
   'locks.tableOfLocks': 'Tabelle der Sperren',
   'locks.inUse': 'Benutzung',

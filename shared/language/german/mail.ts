@@ -14,12 +14,11 @@ export const mail: Record<keyof typeof english, string> = {
   'mail.clearFailed': 'Die Nachrichten sind noch da',
   'mail.clearWarning':
     '{messages, plural, one {# Nachricht} other {# Nachrichten}}, um die sich kein Programm gekümmert hat: Sie gehen verloren, und die Absender erfahren es nicht.',
-  'mail.about':
-    'Nachrichten, die Programme auf anderen Rechnern an Programme auf diesem geschickt haben. Jede bleibt, bis ein Programm sich um sie gekümmert hat.',
+  'mail.about': 'Nachrichten an die Programme dieses Rechners. Jede bleibt, bis ein Programm sie verarbeitet hat.',
   'mail.loadFailed': 'Die Postfächer konnten nicht gelesen werden',
   'mail.nothingWaitsHere': 'Hier wartet nichts',
   'mail.emptyHint':
-    'Ein Programm schickt einem Rechner eine Nachricht, auch wenn er schläft. Dort liest ein Programm sie, sobald es läuft.',
+    'Eine Nachricht geht in ein Postfach auf einem Rechner, auch wenn der gerade schläft. Ein Programm dort liest sie später. An Menschen schreibst du unter „Senden“.',
   'mail.tableOfMailboxes': 'Tabelle der Postfächer',
   'mail.box': 'Postfach',
   'mail.oldest': 'Älteste',
@@ -34,4 +33,7 @@ export const mail: Record<keyof typeof english, string> = {
   'mail.forgetMessage': 'Nachricht {id} vergessen',
   'mail.withdrawMessage': 'Nachricht {id} zurücknehmen',
   'mail.forget': 'Vergessen',
+  'mail.onMachine': 'Auf dem Rechner',
+  'mail.arrived': 'Die Nachricht liegt im Postfach „{box}“ auf {name}.',
+  'mail.sentLater': 'Die Nachricht wird zugestellt, sobald {name} erreichbar ist.',
 };

@@ -5,7 +5,7 @@ export const queues: Record<keyof typeof english, string> = {
   'queues.messagesOf': 'Nachrichten von {name}',
   'queues.queueGone': 'Diese Warteschlange ist leer und verschwunden. Die nächste Nachricht legt sie neu an.',
   'queues.tryAllAgain': 'Alle noch einmal',
-  'queues.takeAway': 'Wegnehmen',
+  'queues.takeAway': 'Löschen',
   'queues.noText': '(kein Text)',
   'queues.claimedBy': 'Bei {name}.',
   'queues.attemptOfMax': 'Versuch {tries} von {triesMax}.',
@@ -14,12 +14,13 @@ export const queues: Record<keyof typeof english, string> = {
   'queues.oldestShown': 'Die ältesten: {messages, plural, one {# Nachricht} other {# Nachrichten}}.',
   'queues.newMessage': 'Neue Nachricht',
   'queues.about':
-    'Nachrichten, die warten, bis ein Programm sich um sie gekümmert hat. Jede geht immer nur an ein Programm, und an ein anderes, wenn es scheitert.',
+    'Eine Warteschlange ist eine Arbeitsliste für Programme. Jede Nachricht geht an ein Programm, und an ein anderes, wenn es scheitert.',
   'queues.loadFailed': 'Die Warteschlangen konnten nicht gelesen werden',
   'queues.noQueuesYet': 'Noch keine Warteschlangen',
   'queues.emptyHint':
     'Arbeit, die nach und nach kommt: Ein Rechner legt Nachrichten hinein, Programme auf anderen nehmen sie heraus, und nichts geht verloren, wenn eines davon stehen bleibt.',
   'queues.tableOfQueues': 'Tabelle der Warteschlangen',
-  'queues.programsThatWait': 'Wartende Programme',
+  'queues.programsThatWait': 'Bereite Programme',
   'queues.delayedCount': '({count} später)',
+  'queues.clearWarning': 'Alle Nachrichten werden gelöscht, außer denen, an denen ein Programm gerade arbeitet.',
 };

@@ -106,7 +106,7 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.bandwidthLabel': 'Netz: Dateien je Sekunde',
   'settings.bandwidthHint': 'Etwa 5M: so viel kommt und geht höchstens, auch deine eigenen Dateien.',
   'settings.tagsHint': 'Aufträge können einen Rechner nach seinen Schlagwörtern verlangen.',
-  'settings.notSavedYet': 'Noch nicht gespeichert.',
+  'settings.notSavedYet': 'Gilt erst, wenn du speicherst.',
   'settings.policyOwnerHint': 'Der Besitzer eines Rechners entscheidet. Niemand sonst kann das ändern.',
   'settings.answeredForGood': 'Für immer beantwortet',
   'settings.alwaysYesTo': 'Immer ja zu',
@@ -170,8 +170,7 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.allowManagement':
     'Admins dürfen diesen Rechner von ihrem aus verwalten. Sie können dann Befehle darauf ausführen.',
   'settings.managementTitle': 'Verwaltung durch Admins',
-  'settings.managementHint':
-    'Die Sandbox, die erlaubten Programme und diese Erlaubnis lassen sich nur hier ändern. Sie erlischt, wenn du speicherst, dass hier nur eigene Aufträge laufen.',
+  'settings.managementHint': 'Die Sandbox, die erlaubten Programme und diese Erlaubnis lassen sich nur hier ändern. Sie erlischt, wenn du oben wählst, dass hier nur eigene Aufträge laufen.',
   'settings.managementChanges': '{count, plural, one {# Änderung} other {# Änderungen}} durch Admins',
   'settings.policyManagedHint': 'Auch Admins können das ändern, bis auf die erlaubten Programme.',
   'settings.discard': 'Verwerfen',
@@ -182,4 +181,6 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.groupSharing': 'Freigabe',
   'settings.groupApp': 'App',
   'settings.groupStorage': 'Speicherplatz',
+  'settings.restricted': 'Gespeichert. Die Einschränkung gilt.',
+  'settings.closeAnyway': 'Ohne Speichern schließen',
 };

@@ -3,16 +3,15 @@ import type { topics as english } from '../english/topics.ts';
 export const topics: Record<keyof typeof english, string> = {
   'topics.paneLabel': 'Was in {name} gesagt wird',
   'topics.listeners': 'Gerade hören zu: {listeners}',
-  'topics.subscribeFailed': 'Das Thema war nicht zu hören',
+  'topics.subscribeFailed': 'Die Nachrichten konnten nicht gelesen werden',
   'topics.messagesOf': 'Neues zu {name}',
   'topics.missedFrom': '{count} von {name} kamen nicht durch',
   'topics.missed': '{count} kamen nicht durch',
   'topics.noMessages': 'Noch nichts. Was ab jetzt gesagt wird, erscheint hier.',
-  'topics.publishPlaceholder': 'Allen sagen, die zuhören',
-  'topics.publishFailed': 'Es wurde nicht gesagt',
-  'topics.tell': 'Sagen',
-  'topics.about':
-    'Was Programme und Menschen allen sagen, die zuhören. Niemand muss es, und nichts wartet auf einen Leser.',
+  'topics.publishPlaceholder': 'Nachricht an alle, die zuhören',
+  'topics.publishFailed': 'Die Nachricht wurde nicht veröffentlicht',
+  'topics.tell': 'Veröffentlichen',
+  'topics.about': 'Ein Thema ist ein Kanal: Jede Nachricht geht an alle Programme und Menschen, die ihm zuhören.',
   'topics.loadFailed': 'Die Themen konnten nicht gelesen werden',
   'topics.emptyTitle': 'In letzter Zeit hat niemand etwas gesagt',
   'topics.emptyHint':
@@ -20,6 +19,7 @@ export const topics: Record<keyof typeof english, string> = {
   'topics.tableOfTopics': 'Tabelle der Themen',
   'topics.topic': 'Thema',
   'topics.aMinute': 'Pro Minute',
-  'topics.kept': 'Aufgehoben',
+  'topics.kept': 'Aufgehobene Nachrichten',
   'topics.last': 'Zuletzt',
+  'topics.order': 'Reihenfolge der Zustellung',
 };

@@ -65,6 +65,12 @@ export const askBeforeQuit = (facts: {
     { background: t('desktop.keepWorking'), stop: t('desktop.stopAndQuit'), cancel: t('common.cancel') },
   );
 
+export const askBeforeClosing = () =>
+  ask(
+    { type: 'warning', message: t('settings.unsavedTitle'), detail: t('settings.unsavedHint') },
+    { close: t('settings.closeAnyway'), stay: t('settings.keepEditing') },
+  );
+
 export const askBeforeRestart = (running: number) =>
   ask(
     {

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { Service } from '../../../shared/contract/services.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
@@ -16,6 +19,7 @@ import { requireNonObserver } from './require-non-observer.ts';
 import type { ServiceRegistrar } from './service-registrar.ts';
 import { listServiceInstances } from './registry.ts';
 import type { ServiceQuery, ServiceRouter } from './service-router.ts';
+import { callWithText } from './text-call.ts';
 
 export interface ServicesDependencies {
   readonly self: NodeId;
@@ -43,11 +47,28 @@ export function createServicesService(
       return view();
     },
     watch: ({ signal }) => changes.watch(view, signal),
-    offer: ({ name, callers, checkPath, ...settings }, { signal }) => {
+    offer: ({ name, callers, checkPath, target, ...settings }, { signal }) => {
       const { membership } = requireNonObserver(holder, msg('messaging.offerServices'));
       const allowed = callers?.map((text) => unwrapResult(resolveMember(membership, text))) ?? null;
       const registration = { ...settings, service: name, checkPath: checkPath ?? null, callers: allowed };
-      return fromEachPeer(holder, signal, ({ offers }, until) => offers.register(registration, until));
+      return fromEachPeer(holder, signal, async function* ({ offers }, until) {
+        if (!('echo' in target)) return yield* offers.register({ ...registration, target }, until);
+        const server = createServer((request, response) =>
+          request.pipe(response.setHeader('content-type', 'text/plain; charset=utf-8')),
+        );
+        try {
+          await once(server.listen(0, '127.0.0.1'), 'listening');
+          const { port } = server.address() as AddressInfo;
+          yield* offers.register({ ...registration, target: { port, host: '127.0.0.1' } }, until);
+        } finally {
+          server.close();
+        }
+      });
+    },
+    call: async (input, { signal }) => {
+      const { membership, serviceRouter } = requireNonObserver(holder, msg('messaging.callServices'));
+      const { node, ...answer } = await callWithText(serviceRouter, input, signal);
+      return { machine: nodeRef(membership, node), ...answer };
     },
     forward: ({ name, on, policy, port }, { signal }) => {
       const { membership } = requireNonObserver(holder, msg('messaging.connectToServices'));

@@ -35,7 +35,12 @@
 </script>
 
 <div class="page">
-  <PageHead title={t('common.locks')} about={t('locks.about')} source={app.locks}>
+  <PageHead
+    title={t('common.locks')}
+    about={t('locks.about')}
+    source={app.locks}
+    names={locks?.map(({ name }) => name) ?? []}
+  >
     {#if (locks?.length ?? 0) > 0}
       <FilterField of="q" placeholder={t('locks.nameOrHolder')} label={t('locks.filterLocks')} />
     {/if}
@@ -48,11 +53,7 @@
   <ListWithDetail label={t('common.locks')} split={opened !== undefined} detailPx={380}>
     {#if locks === null}<Skeleton rows={4} />
     {:else if locks.length === 0}
-      <EmptyState
-        icon={LockKeyhole}
-        title={t('locks.nothingIsLocked')}
-        command="skein lock nightly-backup -- ./backup.sh"
-      >
+      <EmptyState icon={LockKeyhole} title={t('locks.nothingIsLocked')} command="skein lock printer -- hostname">
         {t('locks.emptyHint')}
       </EmptyState>
     {:else if shown.length === 0}

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
+  import NameField from '../parts/NameField.svelte';
   import { t } from '../../../shared/language/i18n.ts';
   import { requestLock } from './request-lock.ts';
 
@@ -8,9 +9,8 @@
   const app = useApp();
   let name = $state('');
   let label = $state('');
-  const isTaken = $derived(
-    app.locks.view?.locks.some((lock) => lock.name === name.trim() && lock.status.kind !== 'free'),
-  );
+  const locks = $derived(app.locks.view?.locks ?? []);
+  const isTaken = $derived(locks.some((lock) => lock.name === name.trim() && lock.status.kind !== 'free'));
 
   async function take(): Promise<void> {
     const wanted = name.trim();
@@ -37,18 +37,7 @@
   {onclose}
 >
   <p>{t('locks.acquireHint')}</p>
-  <label
-    ><span class="label">{t('common.lock')}</span><input
-      class="field"
-      bind:value={name}
-      placeholder="nightly-backup"
-      maxlength="200"
-      autocapitalize="off"
-      autocomplete="off"
-      spellcheck="false"
-      required
-    /></label
-  >
+  <NameField label={t('common.lock')} example="printer" known={locks.map((lock) => lock.name)} bind:value={name} />
   <label
     ><span class="label">{t('locks.forWhatOptional')}</span><input
       class="field"

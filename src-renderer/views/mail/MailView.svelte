@@ -1,5 +1,6 @@
 <script lang="ts">
   import Mailbox from '@lucide/svelte/icons/mailbox';
+  import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import ListWithDetail from '../../components/ListWithDetail.svelte';
@@ -7,6 +8,7 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import MessageForm from '../parts/MessageForm.svelte';
   import PageHead from '../parts/PageHead.svelte';
   import BoxPane from './BoxPane.svelte';
   import Outbox from './Outbox.svelte';
@@ -15,14 +17,40 @@
   const app = useApp();
   const boxes = $derived(app.mail.view?.boxes ?? null);
   const outbox = $derived(app.mail.view?.outbox ?? []);
+  const names = $derived(boxes?.map(({ name }) => name) ?? []);
+  const peers = $derived(app.peers.view?.peers ?? []);
+  const selfId = $derived(app.overview.view?.self.id ?? '');
+  let to = $derived(selfId);
   const item = $derived(app.router.route.item);
   const opened = $derived(boxes?.find(({ name }) => name === item) ?? null);
 
   $effect(() => app.followHere(app.mail, (client, signal) => client.mail.watch(undefined, { signal })));
+
+  async function send(box: string, body: string): Promise<void> {
+    const { arrived } = await app.client.mail.send({ to, box, body });
+    const name = peers.find(({ id }) => id === to)?.name ?? '';
+    if (to === selfId) app.router.go('mail', box);
+    else app.notices.good(arrived ? t('mail.arrived', { box, name }) : t('mail.sentLater', { name }));
+  }
 </script>
 
 <div class="page">
-  <PageHead title={t('common.mailboxes')} about={t('mail.about')} source={app.mail} />
+  <PageHead title={t('common.mailboxes')} about={t('mail.about')} source={app.mail} {names}>
+    <MessageForm
+      title={t('queues.newMessage')}
+      action={t('common.send')}
+      to={{ label: t('mail.box'), example: 'orders', known: names, initial: item }}
+      disabled={app.isObserver}
+      {send}
+    >
+      <label
+        ><span class="label">{t('mail.onMachine')}</span><select class="field" bind:value={to}
+          >{#each peers as { id, name } (id)}<option value={id}>{name} {id === selfId ? t('common.you') : ''}</option
+            >{/each}</select
+        ></label
+      >
+    </MessageForm>
+  </PageHead>
   {#if app.mail.failure}<FailureCard title={t('mail.loadFailed')} failure={app.mail.failure} />{/if}
   <ListWithDetail label={t('common.mailboxes')} split={item !== null} detailPx={440}>
     {#if boxes === null}{#if !app.mail.failure}<Skeleton rows={4} />{/if}
@@ -30,7 +58,7 @@
       <EmptyState
         icon={Mailbox}
         title={t('mail.nothingWaitsHere')}
-        command="skein mail send MACHINE orders “two coffees”"
+        command={`skein mail send ${quoteShellArgument(app.overview.view?.self.name ?? '')} orders "two coffees"`}
       >
         {t('mail.emptyHint')}
       </EmptyState>

@@ -1,5 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { t } from '../../../shared/language/i18n.ts';
+  import { looseName } from '../../format/names.ts';
   import type { LiveView } from '../../state/live-view.svelte.ts';
   import StaleChip from './StaleChip.svelte';
 
@@ -7,9 +9,12 @@
     title: string;
     about?: string;
     source?: LiveView<unknown> | undefined;
+    /** The names of the page’s items, to warn of any that look the same. */
+    names?: readonly string[];
     children?: Snippet;
   }
-  const { title, about = '', source, children }: Props = $props();
+  const { title, about = '', source, names = [], children }: Props = $props();
+  const [name, similar] = $derived([...Map.groupBy(names, looseName).values()].find(({ length }) => length > 1) ?? []);
 </script>
 
 <header class="head">
@@ -22,6 +27,7 @@
   </div>
   <div class="flex flex-wrap items-center gap-2">{@render children?.()}</div>
 </header>
+{#if name && similar}<p class="caution">{t('app.similarNames', { name, similar })}</p>{/if}
 
 <style>
   .head {

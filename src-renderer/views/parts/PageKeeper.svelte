@@ -28,7 +28,7 @@
   const isNeeded = $derived(hasTypedText || hasDraft || isBusy || failure !== undefined);
 
   $effect(() => failure && app.news.tell({ title: t('common.actionFailed'), body: failure.text, route: '' }));
-  $effect(() => window.skein?.keepPage(isNeeded));
+  $effect(() => window.skein?.keepPage(isNeeded, app.router.guard !== null));
 </script>
 
 <svelte:window oninput={noteEdit} />

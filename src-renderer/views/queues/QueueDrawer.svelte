@@ -7,6 +7,7 @@
   import { formatBytes } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
@@ -26,7 +27,7 @@
   } as const;
 
   let messages = $state.raw<readonly QueueMessage[]>([]);
-  let body = $state('');
+  let isClearing = $state(false);
   let failure = $state.raw<Failure | null>(null);
   let busy = $state(false);
   const groups = $derived(
@@ -45,30 +46,22 @@
       );
   });
 
-  async function run(action: () => Promise<unknown>): Promise<boolean> {
+  async function run(action: () => Promise<unknown>): Promise<void> {
     failure = null;
     try {
       await action();
-      return true;
     } catch (error) {
       failure = failureOf(error);
-      return false;
     }
   }
 
-  async function act(action: () => Promise<unknown>): Promise<boolean> {
+  async function act(action: () => Promise<unknown>): Promise<void> {
     busy = true;
-    const done = await run(action);
+    await run(action);
     busy = false;
-    return done;
   }
 
-  async function put(event: SubmitEvent): Promise<void> {
-    event.preventDefault();
-    if (await act(() => app.client.queues.put({ queue: name, messages: [{ body }] }))) body = '';
-  }
-
-  const retry = (ids?: number[]): Promise<boolean> =>
+  const retry = (ids?: number[]): Promise<void> =>
     act(() => app.client.queues.retry({ queue: name, ...(ids === undefined ? {} : { ids }) }));
 </script>
 
@@ -125,19 +118,23 @@
         </p>{/if}
     </section>
   {/each}
-  <form class="grid gap-3" onsubmit={(event) => void put(event)}>
-    <label
-      ><span class="label">{t('queues.newMessage')}</span><textarea
-        class="field mono"
-        rows="3"
-        maxlength="1048576"
-        bind:value={body}></textarea></label
-    >
-    <button type="submit" class="button button-primary" disabled={busy || body === '' || !app.canDecide}
-      >{t('common.add')}</button
-    >
-  </form>
+  {#if queue !== null}<button
+      type="button"
+      class="button justify-self-start"
+      disabled={!app.canDecide}
+      onclick={() => (isClearing = true)}>{t('mail.clear')}</button
+    >{/if}
 </DetailPane>
+
+{#if isClearing}
+  <ConfirmDialog
+    title={t('mail.clearTitle', { name })}
+    words={{ keep: t('mail.keepThem'), act: t('mail.clearLabel'), acting: t('mail.clearing') }}
+    failureTitle={t('mail.clearFailed')}
+    run={async () => void (await app.client.queues.purge({ queue: name }))}
+    onclose={() => (isClearing = false)}><p>{t('queues.clearWarning')}</p></ConfirmDialog
+  >
+{/if}
 
 <style>
   .head {

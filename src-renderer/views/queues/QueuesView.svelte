@@ -6,20 +6,35 @@
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import MessageForm from '../parts/MessageForm.svelte';
   import PageHead from '../parts/PageHead.svelte';
   import QueueDrawer from './QueueDrawer.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const queues = $derived(app.queues.view?.queues ?? null);
+  const names = $derived(queues?.map(({ name }) => name) ?? []);
   const item = $derived(app.router.route.item);
   const opened = $derived(queues?.find(({ name }) => name === item) ?? null);
 
   $effect(() => app.followHere(app.queues, (client, signal) => client.queues.watch(undefined, { signal })));
+
+  async function send(queue: string, body: string): Promise<void> {
+    await app.client.queues.put({ queue, messages: [{ body }] });
+    app.router.go('queues', queue);
+  }
 </script>
 
 <div class="page">
-  <PageHead title={t('common.queues')} about={t('queues.about')} source={app.queues} />
+  <PageHead title={t('common.queues')} about={t('queues.about')} source={app.queues} {names}>
+    <MessageForm
+      title={t('queues.newMessage')}
+      action={t('common.add')}
+      to={{ label: t('common.queue'), example: 'photos', known: names, initial: item }}
+      disabled={!app.canDecide}
+      {send}
+    />
+  </PageHead>
   {#if app.queues.failure}<FailureCard title={t('queues.loadFailed')} failure={app.queues.failure} />{/if}
   <ListWithDetail label={t('common.queues')} split={item !== null} detailPx={440}>
     {#if queues === null}{#if !app.queues.failure}<Skeleton rows={4} />{/if}

@@ -1,5 +1,6 @@
 <script lang="ts">
   import Plug from '@lucide/svelte/icons/plug';
+  import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
@@ -7,29 +8,56 @@
   import { formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
+  import ServiceCall from './ServiceCall.svelte';
   import ServicePort from './ServicePort.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const services = $derived(app.services.view?.services ?? null);
+  let offersEcho = $state(false);
 
   $effect(() => app.followHere(app.services, (client, signal) => client.services.watch(undefined, { signal })));
+  $effect(() => {
+    const { client } = app.connection;
+    const stop = new AbortController();
+    if (offersEcho && client !== null) void offerEcho(client, stop.signal);
+    return () => stop.abort();
+  });
+
+  async function offerEcho(client: SkeinClient, signal: AbortSignal): Promise<void> {
+    try {
+      await Array.fromAsync(await client.services.offer({ name: 'echo', target: { echo: true } }, { signal }));
+    } catch (error) {
+      if (signal.aborted) return;
+      offersEcho = false;
+      app.notices.bad(failureOf(error));
+    }
+  }
 </script>
 
 <div class="page">
-  <PageHead title={t('common.services')} about={t('services.about')} source={app.services} />
+  <PageHead title={t('common.services')} about={t('services.about')} source={app.services}>
+    <button
+      type="button"
+      class={['button', services?.length === 0 && 'button-primary']}
+      disabled={!app.canDecide}
+      onclick={() => (offersEcho = !offersEcho)}>{offersEcho ? t('services.stopEcho') : t('services.offerEcho')}</button
+    >
+  </PageHead>
+  {#if offersEcho}<p class="hint" role="status">{t('services.echoHint')}</p>{/if}
   {#if app.services.failure}<FailureCard title={t('services.loadFailed')} failure={app.services.failure} />{/if}
   {#if services === null}{#if !app.services.failure}<Skeleton rows={4} />{/if}
   {:else if services.length === 0}
-    <EmptyState icon={Plug} title={t('services.emptyTitle')} command="skein serve wiki --http 8080">
+    <EmptyState icon={Plug} title={t('services.emptyTitle')} command="skein serve hello -- hostname">
       {t('services.emptyHint')}
     </EmptyState>
   {:else}
     {#each services as service (service.name)}
       <section class="card" aria-labelledby="service-{service.name}">
-        <div class="card-head">
+        <div class="card-head flex-wrap">
           <h2 id="service-{service.name}">{service.name}</h2>
           <ServicePort {service} />
+          {#if service.instances.every(({ speaks }) => speaks === 'http')}<ServiceCall name={service.name} />{/if}
         </div>
         <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
         <div
@@ -43,9 +71,9 @@
               ><tr
                 ><th scope="col">{t('common.machine')}</th><th scope="col">{t('common.state')}</th><th
                   scope="col"
-                  class="spare">{t('services.release')}</th
-                ><th scope="col" class="number spare">{t('services.away')}</th><th scope="col" class="number"
-                  >{t('common.open')}</th
+                  class="spare">{t('common.version')}</th
+                ><th scope="col" class="number spare">{t('services.responseTime')}</th><th scope="col" class="number"
+                  >{t('queues.inWork')}</th
                 ><th scope="col" class="number">{t('common.done')}</th><th scope="col" class="number"
                   >{t('common.failed')}</th
                 ></tr

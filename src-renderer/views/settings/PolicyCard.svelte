@@ -19,7 +19,7 @@
   import { t } from '../../../shared/language/i18n.ts';
   import { FormDraft } from '../../state/form-draft.svelte.ts';
   import type { PolledValue } from '../../state/polled-value.svelte.ts';
-  import { toPolicyChange, toPolicyFields } from './policy-fields.ts';
+  import { toPolicyChange, toPolicyFields, toRestriction } from './policy-fields.ts';
 
   const { policy }: { policy: PolledValue<Policy> } = $props();
   const app = useApp();
@@ -70,6 +70,15 @@
     return failure === null;
   }
 
+  /** A restriction that looks chosen must be in force, so it does not wait for “Save”. */
+  async function restrict(): Promise<void> {
+    const change = toRestriction(stored, fields);
+    if (change === null) return;
+    const now = await app.notices.attempt(() => app.client.policy.set(change));
+    policy.refresh(now);
+    if (now !== null) app.notices.good(t('settings.restricted'));
+  }
+
   function discard(): void {
     draft.discard();
     [reviewed, failure] = [[], null];
@@ -97,7 +106,12 @@
         />
       {:else}<Skeleton rows={3} />{/if}
     {:else}
-      <form class="flex flex-col gap-4" data-guarded onsubmit={(event) => void save(event)}>
+      <form
+        class="flex flex-col gap-4"
+        data-guarded
+        onchange={() => void restrict()}
+        onsubmit={(event) => void save(event)}
+      >
         <RadioCards legend={t('settings.runWorkFrom')} name="from" {choices} bind:chosen={fields.from} />
         {#if fields.from === 'listed'}
           <fieldset class="members">

@@ -12,8 +12,7 @@
   }
   /** Goes at the end of a form while that has changes. It keeps their buttons in sight, and asks before they are left. */
   const { canSave, save, discard }: Props = $props();
-  const { router, news } = useApp();
-  let hasReminded = false;
+  const { router } = useApp();
   let wanted = $state.raw<Route | null>(null);
 
   $effect(() => {
@@ -29,17 +28,9 @@
     router.guard = null;
     router.go(route.place, route.item, route.filters);
   }
-
-  /** The desktop app keeps the page, but the user may think that the changes apply. */
-  function remind(): void {
-    if (!document.hidden || hasReminded) return;
-    hasReminded = true;
-    news.tell({ title: t('settings.unsavedTitle'), body: t('settings.unsavedHint'), route: '' });
-  }
 </script>
 
 <svelte:window onbeforeunload={(event) => window.skein === undefined && event.preventDefault()} />
-<svelte:document onvisibilitychange={remind} />
 
 <div class="bar">
   <p class="grow" role="status">{t('settings.notSavedYet')}</p>

@@ -24,8 +24,10 @@ export const toPolicyFields = ({ accepts = { from: 'nobody' }, ...policy }: Part
 });
 export type PolicyFields = ReturnType<typeof toPolicyFields>;
 
+type Edits = Pick<FormDraft<PolicyFields>, 'fields' | 'base' | 'has'>;
+
 /** Only what the user has changed. `reviewed` are the saved jobs to allow in the version that was shown. */
-export function toPolicyChange(draft: FormDraft<PolicyFields>, reviewed: readonly AllowedSavedJobRow[]): PolicyChange {
+export function toPolicyChange(draft: Edits, reviewed: readonly AllowedSavedJobRow[]): PolicyChange {
   // The node merges these part by part, so it also gets the values that the edit started from.
   const composite = ({ from, members, programs, savedJobs, hours, onMains, nobodyHere, tags }: PolicyFields) => ({
     ...(draft.has('from', 'members') && { accepts: from === 'listed' ? { from, members } : { from } }),
@@ -46,4 +48,24 @@ export function toPolicyChange(draft: FormDraft<PolicyFields>, reviewed: readonl
     ...(draft.has('wakes') && { wakes: fields.wakes }),
     ...(draft.has('staysAwake') && { staysAwake: fields.staysAwake }),
   };
+}
+
+const strictestFirst = ['nobody', 'listed', 'everyone'];
+
+/** The choices among the edits that allow less than `stored`; null if there are none. */
+export function toRestriction(stored: PolicyFields, fields: PolicyFields): PolicyChange | null {
+  const isStricter = strictestFirst.indexOf(fields.from) < strictestFirst.indexOf(stored.from);
+  const strict: PolicyFields = {
+    ...stored,
+    from: isStricter ? fields.from : stored.from,
+    members: isStricter ? fields.members : stored.members.filter((id) => fields.members.includes(id)),
+    asks: stored.asks || fields.asks,
+    nobodyHere: stored.nobodyHere || fields.nobodyHere,
+    onMains: stored.onMains || fields.onMains,
+    wakes: stored.wakes && fields.wakes,
+  };
+  const has: Edits['has'] = (...names) => names.some((name) => String(strict[name]) !== String(stored[name]));
+  return JSON.stringify(strict) === JSON.stringify(stored)
+    ? null
+    : toPolicyChange({ fields: strict, base: stored, has }, []);
 }

@@ -1,11 +1,14 @@
 <script lang="ts">
+  import Waypoints from '@lucide/svelte/icons/waypoints';
   import { untrack } from 'svelte';
   import type { SkeinClient } from '../../../shared/contract/client.ts';
   import { failureOf } from '../../../shared/contract/client.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
+  import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import MessageForm from '../parts/MessageForm.svelte';
   import PageHead from '../parts/PageHead.svelte';
   import LookupPath from './LookupPath.svelte';
   import { t } from '../../../shared/language/i18n.ts';
@@ -20,10 +23,10 @@
   let holders = $state.raw<Awaited<ReturnType<SkeinClient['table']['find']>>['machines'] | null>(null);
   let lookup = $state.raw<Awaited<ReturnType<SkeinClient['table']['lookup']>> | null>(null);
   let typed = $state('');
-  let value = $state('');
   let failure = $state.raw<Failure | null>(null);
   let busy = $state(false);
 
+  const names = $derived(own?.records.map(({ name }) => name) ?? []);
   const bitsMax = $derived(Math.max(0, ...(found?.place.machines ?? []).map(({ commonBits }) => commonBits)));
 
   $effect(() => {
@@ -74,15 +77,10 @@
     else app.router.go('table', typed.trim());
   }
 
-  function put(event: SubmitEvent): void {
-    event.preventDefault();
-    const name = item;
-    if (name === null) return;
-    void run(async () => {
-      await app.client.table.put({ name, value });
-      value = '';
-      await look(name);
-    });
+  async function put(name: string, value: string): Promise<void> {
+    await app.client.table.put({ name, value });
+    if (name === item) await look(name);
+    else app.router.go('table', name);
   }
 
   const remove = (name: string): Promise<void> =>
@@ -93,7 +91,15 @@
 </script>
 
 <div class="page">
-  <PageHead title={t('common.hashTable')} about={t('dht.about')} />
+  <PageHead title={t('common.hashTable')} about={t('dht.about')} {names}>
+    <MessageForm
+      title={t('dht.newRecord')}
+      action={t('common.save')}
+      to={{ label: t('common.name'), example: 'menu', known: names, initial: holders === null ? item : null }}
+      disabled={app.isObserver}
+      send={put}
+    />
+  </PageHead>
   <form class="search" onsubmit={search}>
     <input
       class="field"
@@ -104,7 +110,7 @@
       maxlength="100"
       required
     />
-    <button type="submit" class="button button-primary" disabled={busy}>{t('dht.lookUp')}</button>
+    <button type="submit" class="button" disabled={busy}>{t('dht.lookUp')}</button>
   </form>
   {#if failure}<FailureCard title={t('common.actionFailed')} {failure} />{/if}
 
@@ -135,7 +141,7 @@
         {:else}<p class="hint">{t('dht.noRecord')}</p>{/each}
         <div>
           <h3>{t('dht.whereItLies')}</h3>
-          <p class="hint">{t('common.key')} <code>{found.place.keyHash.slice(0, 16)}…</code>{t('dht.closestFirst')}</p>
+          <p class="hint">{t('dht.closestFirst', { hash: found.place.keyHash.slice(0, 16) })}</p>
           <ol>
             {#each found.place.machines as machine (machine.id)}
               <li>
@@ -149,16 +155,6 @@
           </ol>
         </div>
         {#if lookup !== null}<LookupPath {lookup} />{/if}
-        <form class="search" onsubmit={put}>
-          <input
-            class="field"
-            bind:value
-            aria-label={t('dht.recordValue')}
-            placeholder={t('dht.ownRecord')}
-            maxlength="3000"
-          />
-          <button type="submit" class="button" disabled={app.isObserver || busy || value === ''}>{t('dht.put')}</button>
-        </form>
       </div>
     </section>
   {/if}
@@ -191,10 +187,11 @@
         </table>
       </div>
     </section>
-  {:else if found === null && holders === null}<p class="hint">
-      {t('dht.noLocalRecords')}
-      <code>skein dht put menu soup</code>.
-    </p>{/if}
+  {:else if found === null && holders === null}<section class="card">
+      <EmptyState icon={Waypoints} title={t('dht.noLocalRecords')} command="skein dht put menu soup"
+        >{t('dht.emptyHint')}</EmptyState
+      >
+    </section>{/if}
 </div>
 
 <style>

@@ -98,9 +98,9 @@
         bind:value={body}></textarea></label
     >
     {#if failure}<FailureCard title={t('topics.publishFailed')} {failure} />{/if}
-    <div class="flex flex-wrap items-center gap-2">
+    <div class="flex flex-wrap items-end gap-2">
       <label class="grow"
-        ><span class="sr-only">{t('common.order')}</span><select class="field" bind:value={order}
+        ><span class="label">{t('topics.order')}</span><select class="field" bind:value={order}
           >{#each topicOrders as one (one)}<option value={one}>{translated(topicOrderLabels[one])}</option
             >{/each}</select
         ></label

@@ -8,24 +8,39 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import MessageForm from '../parts/MessageForm.svelte';
   import PageHead from '../parts/PageHead.svelte';
   import TopicPane from './TopicPane.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
   const topics = $derived(app.topics.view?.topics ?? null);
+  const names = $derived(topics?.map(({ name }) => name) ?? []);
   const item = $derived(app.router.route.item);
 
   $effect(() => app.followHere(app.topics, (client, signal) => client.topics.watch(undefined, { signal })));
+
+  async function send(topic: string, body: string): Promise<void> {
+    await app.client.topics.publish({ topic, body });
+    app.router.go('topics', topic);
+  }
 </script>
 
 <div class="page">
-  <PageHead title={t('common.topics')} about={t('topics.about')} source={app.topics} />
+  <PageHead title={t('common.topics')} about={t('topics.about')} source={app.topics} {names}>
+    <MessageForm
+      title={t('queues.newMessage')}
+      action={t('topics.tell')}
+      to={{ label: t('topics.topic'), example: 'builds', known: names, initial: item }}
+      disabled={app.isObserver}
+      {send}
+    />
+  </PageHead>
   {#if app.topics.failure}<FailureCard title={t('topics.loadFailed')} failure={app.topics.failure} />{/if}
   <ListWithDetail label={t('common.topics')} split={item !== null} detailPx={460}>
     {#if topics === null}{#if !app.topics.failure}<Skeleton rows={4} />{/if}
     {:else if topics.length === 0}
-      <EmptyState icon={RadioTower} title={t('topics.emptyTitle')} command="skein topic pub builds “all green”">
+      <EmptyState icon={RadioTower} title={t('topics.emptyTitle')} command={'skein topic pub builds "all green"'}>
         {t('topics.emptyHint')}
       </EmptyState>
     {:else}
@@ -34,7 +49,7 @@
         <table class="table table-rows">
           <thead
             ><tr
-              ><th scope="col">{t('topics.topic')}</th><th scope="col">{t('common.order')}</th><th
+              ><th scope="col">{t('topics.topic')}</th><th scope="col">{t('topics.order')}</th><th
                 scope="col"
                 class="number">{t('topics.aMinute')}</th
               ><th scope="col" class="number spare">{t('topics.kept')}</th><th scope="col" class="spare"

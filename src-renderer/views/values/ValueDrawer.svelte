@@ -8,15 +8,18 @@
   import { formatNumber } from '../../format/bytes.ts';
   import { formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import NameField from '../parts/NameField.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     /** The key, or `+` to create a new one. */
     name: string;
+    /** The keys that exist. */
+    names: readonly string[];
     entry: KvEntry | null;
     disabled: boolean;
   }
-  const { name, entry, disabled }: Props = $props();
+  const { name, names, entry, disabled }: Props = $props();
   const app = useApp();
   // svelte-ignore state_referenced_locally
   const isNew = name === '+';
@@ -73,12 +76,16 @@
 >
   {#if entry}
     <dl class="facts">
-      <dt>{t('values.revision')}</dt>
-      <dd class="tabular-nums">
-        {formatNumber(entry.revision)} <span class="hint">{t('values.version', { version: entry.version })}</span>
+      <dt>{t('common.version')}</dt>
+      <dd>
+        {formatNumber(entry.version)}
+        <span class="hint"
+          >{t('values.revisions', {
+            revision: formatNumber(entry.revision),
+            created: formatNumber(entry.created),
+          })}</span
+        >
       </dd>
-      <dt>{t('values.made')}</dt>
-      <dd class="tabular-nums">{t('values.createdAtSlot', { slot: formatNumber(entry.created) })}</dd>
       <dt>{t('values.changed')}</dt>
       <dd>{t('values.changedBy', { time: formatClock(entry.at, app.clock.wallTime), name: entry.by.name })}</dd>
       <dt>{t('values.stays')}</dt>
@@ -87,17 +94,7 @@
   {:else if !isNew}<p class="hint">{t('values.keyNotFound')}</p>{/if}
   {#if entry !== null || isNew}
     <form class="grid gap-3" onsubmit={(event) => void save(event)}>
-      {#if isNew}<label
-          ><span class="label">{t('common.key')}</span><input
-            class="field mono"
-            bind:value={key}
-            maxlength="512"
-            required
-            placeholder="config/colour"
-            autocomplete="off"
-            spellcheck="false"
-          /></label
-        >{/if}
+      {#if isNew}<NameField label={t('common.key')} example="config/colour" known={names} bind:value={key} />{/if}
       <label
         ><span class="label">{t('values.value')}</span><textarea
           class="field mono"

@@ -7,7 +7,7 @@
   import ListWithDetail from '../../components/ListWithDetail.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatNumber } from '../../format/bytes.ts';
-  import { formatAge, formatAgo } from '../../format/time.ts';
+  import { formatAge, formatAgo, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { KeyValues } from '../../state/key-values.svelte.ts';
   import FilterField from '../parts/FilterField.svelte';
@@ -19,6 +19,7 @@
   const values = new KeyValues();
   const prefix = $derived(app.router.route.filters['prefix'] ?? '');
   const item = $derived(app.router.route.item);
+  const names = $derived(values.entries.map(({ key }) => key));
   const opened = $derived(values.entries.find((entry) => entry.key === item));
   const stale = $derived(values.provenance?.consistency === 'stale' || app.overview.view?.state === 'no-quorum');
 
@@ -35,7 +36,7 @@
 </script>
 
 <div class="page">
-  <PageHead title={t('common.values')} about={t('values.about')}>
+  <PageHead title={t('common.values')} about={t('values.about')} {names}>
     <FilterField of="prefix" placeholder={t('values.prefixPlaceholder')} label={t('values.prefixLabel')} />
     {#if !app.isObserver}<button
         type="button"
@@ -70,10 +71,8 @@
             ><tr
               ><th scope="col">{t('common.key')}</th><th scope="col">{t('values.value')}</th><th
                 scope="col"
-                class="number">{t('values.revision')}</th
-              ><th scope="col" class="number spare">{t('common.version')}</th><th scope="col" class="spare"
-                >{t('values.changed')}</th
-              ></tr
+                class="number spare">{t('common.version')}</th
+              ><th scope="col" class="spare">{t('values.changed')}</th></tr
             ></thead
           >
           <tbody>
@@ -89,7 +88,6 @@
                     >{/if}</td
                 >
                 <td class="value">{entry.value === '' ? t('common.empty') : short(entry.value)}</td>
-                <td class="number">{formatNumber(entry.revision)}</td>
                 <td class="number spare">{formatNumber(entry.version)}</td>
                 <td class="nowrap spare"
                   >{formatAgo(entry.at, app.clock.wallTime)}
@@ -107,6 +105,7 @@
     {#snippet detail()}
       {#if item !== null}{#key item}<ValueDrawer
             name={item}
+            {names}
             entry={opened ?? null}
             disabled={!app.canDecide}
           />{/key}{/if}
@@ -120,7 +119,9 @@
       <ol class="changes" tabindex="0" aria-labelledby="changes-title">
         {#each values.changes as change (`${change.type === 'put' ? change.entry.revision : change.revision} ${change.type === 'put' ? change.entry.key : change.key}`)}
           <li>
-            <span class="place">{formatNumber(change.type === 'put' ? change.entry.revision : change.revision)}</span>
+            <span class="place"
+              >{formatClock(change.type === 'put' ? change.entry.at : change.at, app.clock.wallTime)}</span
+            >
             {#if change.type === 'put'}<span class="grow"
                 ><code>{change.entry.key}</code> = {short(change.entry.value)}
                 <span class="hint">{t('common.byName', { name: change.entry.by.name })}</span></span

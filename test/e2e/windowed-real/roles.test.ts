@@ -27,9 +27,9 @@ const pages: Record<string, { any?: string; worker?: string }> = {
   [secret]: { any: 'Details', worker: 'Duplicate and edit' },
   'locks/door': { worker: 'Force release…' },
   'values/colour': { worker: 'New key' },
-  'queues/photos': { worker: 'Add' },
+  'queues/photos': { worker: 'New message' },
   'topics/news': { worker: 'Publish' },
-  'table/menu': { any: 'Look up', worker: 'Put' },
+  'table/menu': { any: 'Look up', worker: 'New record' },
   'mail/orders': {},
 };
 /** These would disconnect the machine, reach beyond the swarm, or open a window of the system. */
@@ -185,7 +185,6 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
     await policy.set({ management: true });
     await window.go('#/settings');
     await card.getByRole('radio').first().check();
-    await window.click(/^Save$/, card);
     await expect.poll(() => policy.get()).toMatchObject({ accepts: { from: 'nobody' }, management: false });
     await card.getByRole('button', { name: /^Save$/ }).waitFor({ state: 'detached' });
     await policy.set({ management: true });

@@ -472,6 +472,7 @@ export function fakeServices(fakes: Fakes = {}): SkeinServices {
       list: async () => framed({ services: sampleServices }),
       watch: (call) => stayOpen([framed({ services: sampleServices })], call),
       offer: notStubbed('services.offer'),
+      call: notStubbed('services.call'),
       forward: notStubbed('services.forward'),
       ...fakes.services,
     },

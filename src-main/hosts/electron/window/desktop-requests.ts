@@ -83,7 +83,7 @@ async function executeRequest(
     case 'notify':
       return options.notifier.show({ title: request.title, body: request.body, route: request.place });
     case 'keep-page':
-      return options.window.keepPage(request.on);
+      return options.window.keepPage(request.on, request.isUnsaved);
     case 'start-node':
       return options.startNode();
     case 'install-command':

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { BaseWindow, BrowserWindow, nativeTheme, session } from 'electron';
 import { pageOrigin } from '../../../../shared/contract/desktop-bridge.ts';
 import { t } from '../../../../shared/language/i18n.ts';
-import { showMessage } from '../dialogs.ts';
+import { askBeforeClosing, showMessage } from '../dialogs.ts';
 import type { Preferences } from '../preferences.ts';
 import { showContextMenu } from './app-menu.ts';
 import { serveApp } from './app-protocol.ts';
@@ -40,6 +40,7 @@ export class AppWindow {
   #route = '';
   #isOpen = false;
   #keepsPage = false;
+  #isUnsaved = false;
   #hasSession = false;
   #progress = noProgress;
   #crashes: readonly number[] = [];
@@ -66,8 +67,8 @@ export class AppWindow {
     return this.#keepsPage;
   }
 
-  keepPage(on: boolean): void {
-    this.#keepsPage = on;
+  keepPage(on: boolean, isUnsaved: boolean): void {
+    [this.#keepsPage, this.#isUnsaved] = [on, isUnsaved];
     if (!on && !this.#isOpen) this.#destroy();
   }
 
@@ -116,9 +117,10 @@ export class AppWindow {
       webPreferences: { ...pagePreferences, preload: join(built, 'preload', 'preload.cjs') },
     });
     trackPlacement(window, preferences);
-    window.on('close', (event) => {
+    window.on('close', async (event) => {
       if (isQuitting()) return;
       event.preventDefault();
+      if (this.#isUnsaved && (await askBeforeClosing()) === 'stay') return;
       this.#isOpen = false;
       if (this.#keepsPage) hide(window);
       else this.#destroy();
@@ -137,7 +139,7 @@ export class AppWindow {
 
   /** The swarm's state is in the node, so a reload restores the page. */
   #recover(window: BrowserWindow): void {
-    this.#keepsPage = false;
+    this.#keepsPage = this.#isUnsaved = false;
     if (!this.#isOpen) return this.#destroy();
     this.#crashes = [...this.#crashes, performance.now()].filter((at) => performance.now() - at < 60_000);
     if (this.#crashes.length <= crashesPerMinuteMax) return navigate(window, this.#route);

@@ -1,0 +1,59 @@
+import { once } from 'node:events';
+import { request, type IncomingMessage } from 'node:http';
+import { Duplex, Writable } from 'node:stream';
+import {
+  callInterruptedFailure,
+  callTimedOutFailure,
+  serviceCallHeaders,
+} from '../../../shared/contract/service-calls.ts';
+import { FailureError } from '../../../shared/domain/failure.ts';
+import type { ServiceRouter } from './service-router.ts';
+
+const timeoutMs = 30_000;
+const answerCharsMax = 65_536;
+
+/** One call whose request and answer are short texts, for clients that cannot speak HTTP to the node. */
+export async function callWithText(
+  router: Pick<ServiceRouter, 'connect'>,
+  { name, path, body }: { name: string; path: string; body: string },
+  cancelled: AbortSignal,
+) {
+  const { pathname, search } = new URL(`http://localhost/${path.replace(/^\//, '')}`);
+  const { selection, connection } = await router.connect({ service: name, on: null, policy: 'two-random' });
+  const writable = new Writable({
+    write: (bytes, _encoding, done) => void connection.write(bytes).then(() => done(), done),
+  });
+  // The connection reuses the memory of its chunks.
+  async function* readable(): AsyncGenerator<Buffer> {
+    for await (const chunk of connection.chunks) yield Buffer.from(chunk);
+  }
+  const timeout = AbortSignal.timeout(timeoutMs);
+  const outgoing = request({
+    createConnection: () => Duplex.from({ readable: readable(), writable }),
+    method: body === '' ? 'GET' : 'POST',
+    path: `${pathname}${search}`,
+    headers: { host: 'localhost', 'content-type': 'text/plain; charset=utf-8' },
+    signal: AbortSignal.any([cancelled, timeout]),
+  });
+  try {
+    // Later errors also end the response.
+    const [response] = (await once(outgoing.on('error', () => undefined).end(body), 'response')) as [IncomingMessage];
+    let text = '';
+    for await (const part of response.setEncoding('utf8')) if ((text += part).length > answerCharsMax) break;
+    const exitCode = Number({ ...response.headers, ...response.trailers }[serviceCallHeaders.exitCode] ?? 0);
+    const status = response.statusCode ?? 0;
+    selection.end(true);
+    return {
+      node: selection.instance.node,
+      status,
+      exitCode,
+      text: text.slice(0, answerCharsMax),
+      isCut: text.length > answerCharsMax,
+    };
+  } catch (cause) {
+    selection.end(cancelled.aborted);
+    throw new FailureError(timeout.aborted ? callTimedOutFailure(timeoutMs) : callInterruptedFailure(name), { cause });
+  } finally {
+    connection.abort('the call has ended');
+  }
+}

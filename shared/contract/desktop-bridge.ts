@@ -35,6 +35,7 @@ export type DesktopRequest =
   | { readonly verb: 'pick-files'; readonly kind: PickKind }
   | { readonly verb: 'show-file'; readonly path: string; readonly open: boolean }
   | { readonly verb: 'save-result'; readonly ticket: string; readonly name: string }
+  | { readonly verb: 'save-text'; readonly text: string; readonly name: string }
   | { readonly verb: 'notify'; readonly title: string; readonly body: string; readonly place: string }
   | { readonly verb: 'login-item'; readonly on: boolean | null }
   | { readonly verb: 'install-command' }
@@ -61,6 +62,8 @@ export interface DesktopBridge {
   showFile(path: string, open: boolean): Promise<boolean>;
   /** Saves the result that a ticket from `results.download` names. The user chooses where; `name` is only a suggestion. */
   saveResult(ticket: string, name: string): Promise<void>;
+  /** Saves a text where the user chooses. `name` is like `job-81.3.txt`. */
+  saveText(text: string, name: string): Promise<void>;
   /**
    * Shows a system notification while the window is not focused. Clicking it opens the route `place`, such as
    * `#/tasks/3`.
@@ -94,6 +97,7 @@ export function parseDesktopRequest(input: unknown): Result<DesktopRequest> {
   if (verb === 'pick-files') return parsePick(fields);
   if (verb === 'show-file') return parseShow(fields);
   if (verb === 'save-result') return parseSave(fields);
+  if (verb === 'save-text') return parseSaveText(fields);
   if (verb === 'notify') return parseNotify(fields);
   if (verb === 'speak') return parseSpeak(fields);
   if (verb === 'keep-page') return parseKeepPage(fields);
@@ -150,6 +154,13 @@ function parseSave(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest>
   // Another machine chose the name. It must neither lead the dialog to another folder nor suggest a hidden file.
   const base = name.slice(-200).replace(/^.*[/\\]/s, '');
   return ok({ verb: 'save-result', ticket, name: base.replace(/^\.|[:*?"<>|\p{Cc}\p{Bidi_Control}]/gu, '_') || '_' });
+}
+
+function parseSaveText(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
+  const [text, name] = [fields.get('text'), fields.get('name')];
+  return typeof text === 'string' && typeof name === 'string' && /^\w[\w.-]{0,99}\.txt$/.test(name) && fields.size === 3
+    ? ok({ verb: 'save-text', text, name })
+    : refuse('save-text takes a text and a plain name');
 }
 
 function parseNotify(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {

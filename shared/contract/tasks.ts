@@ -393,6 +393,8 @@ const showInputSchema = z.extend(pageSchema, {
   state: z.optional(z.enum(taskStates)),
   /** Lists failed tasks first, then the others by index. */
   failedFirst: z.optional(z.boolean()),
+  /** With `failedFirst`: the tasks that are on a machine come next. */
+  activeNext: z.optional(z.boolean()),
 });
 
 export const jobDetailSchema = z.object({
@@ -416,6 +418,8 @@ export const jobDetailSchema = z.object({
   memoryBytes: z.optional(z.number()),
   /** The only machines that may run the job; absent if any may. */
   on: z.optional(z.array(nodeRefSchema)),
+  /** Each machine has one task. */
+  eachMachine: z.optional(z.boolean()),
   /** As in a submission, with machines given by name. Absent if not set. */
   needs: z.optional(z.string()),
   notOn: z.optional(z.array(nodeRefSchema)),
@@ -543,7 +547,8 @@ const submittedSchema = z.object({
   stdin: z.optional(z.boolean()),
 });
 
-const changedInputsSchema = z.optional(z.object({ paths: z.array(z.string()), count: z.number() }));
+const firstPathsSchema = z.object({ paths: z.array(z.string()), count: z.number() });
+const changedInputsSchema = z.optional(firstPathsSchema);
 
 const downloadOfferSchema = z.object({
   name: z.string(),
@@ -609,6 +614,9 @@ export const tasks = {
       inputBytes: z.number(),
       warnings: warningsSchema,
       unseen: submittedSchema.shape.unseen,
+      /** The files that would be sent, and for a project the topmost paths that would not. */
+      sent: z.optional(firstPathsSchema),
+      unsent: z.optional(firstPathsSchema),
       first: z.array(z.object({ label: z.string(), argv: z.array(z.string()) })),
       machines: z.array(
         z.object({

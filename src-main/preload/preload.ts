@@ -41,6 +41,9 @@ const bridge: DesktopBridge = {
   async showFile(path: string, open: boolean) {
     return (await ask({ verb: 'show-file', path, open })) === true;
   },
+  async saveText(text: string, name: string) {
+    await ask({ verb: 'save-text', text, name });
+  },
   async saveResult(ticket: string, name: string) {
     await ask({ verb: 'save-result', ticket, name });
   },

@@ -4,7 +4,7 @@
   import { t } from '../../shared/language/i18n.ts';
 
   interface Props {
-    text: string;
+    text: string | (() => Promise<string>);
     label: string;
     /** Shown beside the icon. It should be part of the label, for voice control users. */
     caption?: string;
@@ -14,7 +14,7 @@
 
   async function copy(): Promise<void> {
     try {
-      await navigator.clipboard.writeText(text);
+      await navigator.clipboard.writeText(typeof text === 'string' ? text : await text());
       outcome = 'copied';
     } catch {
       // The browser may refuse the clipboard; the text stays selectable on the page.

@@ -82,7 +82,7 @@ const plainFlags = (submission: CommandLineSubmission): readonly string[] =>
   Object.entries<JobField>(jobFields).flatMap(([name, field]) => {
     const value = submission[name as JobFieldName];
     if (value === undefined || value === '') return [];
-    if (field.kind.type === 'switch') return value === true ? [flagName(field)] : [];
+    if (field.kind.type === 'switch') return value ? [flagName(field)] : [];
     return formatFieldValue(field.kind, value).map((text) => flag(flagName(field), text));
   });
 

@@ -59,6 +59,8 @@ export class App {
   readonly ports = new WindowPortForwards();
   readonly lockRequests = new LockRequests();
   readonly draft = new SubmitDraft();
+  /** The command line at the top of “New job”. It has its own draft, so that no setting of the long form applies unseen. */
+  readonly line = new SubmitDraft();
   /** The trial run of the job in the submit form. */
   readonly trial = new TrialRun();
   readonly sendDraft = new SendDraft();
@@ -145,6 +147,13 @@ export class App {
     if (this.draft.cwd === '') this.draft.cwd = this.places.recent[0] ?? this.places.home;
   }
 
+  /** Opens the command line, for one machine if it is named. */
+  openCommandLine(machine?: string): void {
+    if (machine !== undefined) [this.line.on, this.line.each] = [machine, 'once'];
+    this.savedJobFiles.clear();
+    this.router.go('tasks', 'start');
+  }
+
   togglePaused(): void {
     this.paused = !this.paused;
     for (const view of this.#views) view.setPaused(this.paused);
@@ -156,7 +165,10 @@ export class App {
     this.jobFollowed = { selector, offset };
     this.#reportErrors(
       this.job.follow(async (signal) =>
-        this.client.tasks.watchOne({ selector, offset, limit: tasksPerPage, failedFirst: true }, { signal }),
+        this.client.tasks.watchOne(
+          { selector, offset, limit: tasksPerPage, failedFirst: true, activeNext: true },
+          { signal },
+        ),
       ),
     );
   }

@@ -11,12 +11,12 @@ import {
   jobFields,
   type CopiedFields,
 } from '../../shared/domain/job-fields.ts';
-import { taskMemoryMin, type PlacementPolicy } from '../../shared/domain/task.ts';
+import { taskMemoryMin, type Assigner, type PlacementPolicy } from '../../shared/domain/task.ts';
 import { quoteShellCommand } from '../../shared/domain/shell-quote.ts';
 import { parseByteSize, toSizeOption } from '../../shared/domain/byte-sizes.ts';
-import { splitCommandLine } from '../../shared/domain/split-command-line.ts';
 import type { Text } from '../../shared/language/message.ts';
 import { formatNumber } from '../format/bytes.ts';
+import { argvOf, shellOf, wrappingShell, type Shell } from '../format/shell-line.ts';
 import type { PickedEntry } from './chosen-files.ts';
 import type { NodeUploadClient } from './browser-upload.svelte.ts';
 import { JobInputFiles } from './job-input-files.svelte.ts';
@@ -41,6 +41,10 @@ export interface DraftSteps {
 export class SubmitDraft {
   name = $state('');
   command = $state('');
+  /** The user's choice, for a command that needs a shell. */
+  chosenShell = $state<Shell | null>(null);
+  /** Whether the command is written for Windows. */
+  isForWindows = $state(false);
   cwd = $state('');
   each = $state<EachKind>('once');
   globs = $state('');
@@ -66,11 +70,8 @@ export class SubmitDraft {
   /** Machine names, separated by commas. */
   notOn = $state('');
   prefer = $state('');
-  /**
-   * `decentralized` and `balanced` are assignment strategies, not placement policies: workers take tasks themselves, or
-   * this machine assigns them.
-   */
-  policy = $state<PlacementPolicy | 'decentralized' | 'balanced'>('fastest');
+  assign = $state<Assigner | 'coordinator'>('coordinator');
+  policy = $state<PlacementPolicy>('fastest');
   priority = $state<'' | 'low' | 'high'>('');
   newOnly = $state(false);
   firstOnly = $state(false);
@@ -105,7 +106,8 @@ export class SubmitDraft {
   /** What the copy of another machine's job still lacks. */
   note = $state('');
 
-  readonly argv = $derived(splitCommandLine(this.command));
+  readonly shell = $derived(shellOf(this.command, this.chosenShell, this.isForWindows));
+  readonly argv = $derived(argvOf(this.command, this.shell));
   readonly problems = $derived.by(() => findProblems(this));
   readonly submission = $derived.by(() => toSubmission(this));
   readonly plan = $derived.by(() => toSchedule(this));
@@ -115,8 +117,10 @@ export class SubmitDraft {
     this.clear();
     const { name = '', argv, env = {}, cwd, each = { type: 'once' } } = submission;
     const { retries = 0, timeoutMs, slots = 1, lock = '', policy = 'fastest', priority = '' } = submission;
-    this.name = name;
-    this.command = quoteShellCommand(argv);
+    this.chosenShell = wrappingShell(argv);
+    this.command = this.chosenShell === null ? quoteShellCommand(argv) : (argv.at(-1) ?? '');
+    // A name that only repeats the command would be wrong once that is edited.
+    this.name = name === nameOfLine(this.command) ? '' : name;
     this.env = envText(env);
     this.cwd = cwd;
     this.inputs = (submission.inputs ?? []).join('\n');
@@ -132,10 +136,10 @@ export class SubmitDraft {
     this.firstOnly = submission.firstOnly === true;
     this.on = [submission.on ?? []].flat().join(', ');
     this.timeoutMinutes = timeoutMs === undefined ? '' : String(timeoutMs / 60_000);
-    Object.assign(this, { retries, slots, lock, priority });
+    Object.assign(this, { retries, slots, lock, priority, policy });
     this.copied = copiedFieldsOf(submission);
     this.memory = submission.memoryBytes === undefined ? '' : toSizeOption(submission.memoryBytes);
-    this.policy = submission.assign ?? policy;
+    this.assign = submission.assign ?? 'coordinator';
     this.stopAfter = submission.stopAfter ?? '';
     this.after = (submission.after ?? []).join(', ');
     this.gather = (submission.gather ?? []).join(', ');
@@ -244,6 +248,8 @@ export class SubmitDraft {
     this.when = 'now';
     this.time = this.note = '';
     this.skipMissed = this.overlap = false;
+    this.chosenShell = null;
+    this.assign = 'coordinator';
     this.policy = 'fastest';
     this.priority = '';
     this.newOnly = this.firstOnly = this.overwrite = this.gitignore = this.noOutput = false;
@@ -254,6 +260,8 @@ export class SubmitDraft {
     this.memory = '';
   }
 }
+
+export const nameOfLine = (line: string): string => line.trim().slice(0, 120);
 
 const envText = (env: Readonly<Record<string, string>>): string =>
   Object.entries(env)
@@ -303,9 +311,9 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   if (draft.memory.trim() !== '' && (parseByteSize(draft.memory) ?? 0) < taskMemoryMin)
     add('memory', t('newJob.invalidSize'));
   if (draft.copied.once === true && draft.retries > 0) add('retries', t('newJob.atMostOnceNoRetries'));
-  if (draft.policy === 'balanced' && draft.each === 'messages') add('queue', t('newJob.queueNeedsCoordinator'));
-  if (draft.policy === 'balanced' && draft.lock.trim() !== '') add('lock', t('newJob.lockNeedsCoordinator'));
-  if (draft.policy === 'balanced' && splitNames(draft.after).length > 0)
+  if (draft.assign === 'balanced' && draft.each === 'messages') add('queue', t('newJob.queueNeedsCoordinator'));
+  if (draft.assign === 'balanced' && draft.lock.trim() !== '') add('lock', t('newJob.lockNeedsCoordinator'));
+  if (draft.assign === 'balanced' && splitNames(draft.after).length > 0)
     add('after', t('newJob.dependencyNeedsCoordinator'));
   if (draft.when !== 'now' && draft.time.trim() === '')
     add('time', draft.when === 'watch' ? t('newJob.watchPatternRequired') : t('newJob.scheduleRequired'));
@@ -374,12 +382,9 @@ function toSubmission(draft: SubmitDraft): Submission {
     ...(splitNames(draft.prefer).length === 0 ? {} : { prefer: splitNames(draft.prefer) }),
     ...(draft.timeoutMinutes.trim() !== '' && timeout > 0 ? { timeoutMs: Math.round(timeout * 60_000) } : {}),
     retries: draft.retries,
-    ...(draft.policy === 'decentralized' || draft.policy === 'balanced'
-      ? { assign: draft.policy }
-      : // Left unset, because the default policy depends on what all machines support.
-        draft.policy === 'fastest'
-        ? {}
-        : { policy: draft.policy }),
+    ...(draft.assign === 'coordinator' ? {} : { assign: draft.assign }),
+    // Left unset, because the default policy depends on what all machines support.
+    ...(draft.policy === 'fastest' || draft.assign === 'decentralized' ? {} : { policy: draft.policy }),
     slots: draft.slots,
     ...copiedFieldsOf(draft.copied),
     ...memoryOf(draft.memory),

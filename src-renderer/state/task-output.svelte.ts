@@ -5,6 +5,7 @@ import type { Output } from '../../shared/contract/tasks.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { withoutAnsi } from '../format/ansi.ts';
 import { formatBytes } from '../format/bytes.ts';
+import { OutputLines, plainText, type OutputLine } from '../format/output-lines.ts';
 import { waitFor } from './live-view.svelte.ts';
 import { t } from '../../shared/language/i18n.ts';
 
@@ -19,17 +20,14 @@ export interface OutputSource {
 
 type Stream = Output['parts'][number]['stream'];
 
-export interface OutputLine {
-  readonly stream: Stream;
-  readonly text: string;
-}
-
 type ReadOutput = SkeinClient['tasks']['readOutput'];
 
 /** The most lines kept in the window. Older ones are dropped, and the view shows how many. */
 export const linesMax = 200_000;
 const chunkBytes = 262_144;
 const waitMs = 10_000;
+/** A browser may first ask where to save the file. */
+const downloadStartMs = 600_000;
 const retryMs = 2_000;
 /** The shortest pause between renders. It grows when rendering is slow, to keep scrolling smooth. */
 const renderPauseMs = 100;
@@ -51,10 +49,8 @@ export class TaskOutput {
   source = $state<Output['source']>('none');
   failure = $state.raw<Failure | null>(null);
   #abort: AbortController | null = null;
-  /** The unterminated last line of each stream. They are shown last, and replaced as more arrives. */
-  #partialLines: Readonly<Record<Stream, string>> = { stdout: '', stderr: '' };
   /** The lines received so far; `lines` is a rendered copy. */
-  #buffer: OutputLine[] = [];
+  #buffer = new OutputLines();
   #shownAtMs = 0;
   #renderPauseMs = renderPauseMs;
 
@@ -71,15 +67,16 @@ export class TaskOutput {
           { signal: abort.signal },
         );
         if (abort.signal.aborted) return;
-        this.#append(output);
+        append(this.#buffer, output);
+        for (const part of output.parts) this.missingBytes += part.missingBytes;
         this.totalBytes = output.totalBytes;
         this.pastLimitBytes = output.droppedBytes;
         this.source = output.source;
         this.started = true;
         this.failure = null;
         this.ended = output.ended;
-        if (this.droppedLines + this.#buffer.length > lastLine) {
-          this.#buffer.length = lastLine - this.droppedLines;
+        if (this.droppedLines + this.#buffer.closed.length > lastLine) {
+          this.#buffer.closed.length = lastLine - this.droppedLines;
           this.hasLaterLines = true;
           return await this.#show();
         }
@@ -104,12 +101,13 @@ export class TaskOutput {
   }
 
   async #show(): Promise<void> {
-    if (this.#buffer.length + this.lines.length === 0) return;
-    const surplus = Math.max(0, this.#buffer.length - linesMax);
-    this.#buffer.splice(0, surplus);
+    const { closed } = this.#buffer;
+    const surplus = closed.splice(0, Math.max(0, closed.length - linesMax)).length;
     this.droppedLines += surplus;
     const startedAt = performance.now();
-    this.lines = [...this.#buffer];
+    const lines = this.hasLaterLines ? [...closed] : this.#buffer.all;
+    if (lines.length + this.lines.length === 0) return;
+    this.lines = lines;
     await tick();
     this.#shownAtMs = performance.now();
     this.#renderPauseMs = Math.min(
@@ -120,8 +118,7 @@ export class TaskOutput {
 
   #reset(): void {
     this.lines = [];
-    this.#buffer = [];
-    this.#partialLines = { stdout: '', stderr: '' };
+    this.#buffer = new OutputLines();
     this.totalBytes = 0;
     this.missingBytes = 0;
     this.pastLimitBytes = 0;
@@ -132,39 +129,43 @@ export class TaskOutput {
     this.source = 'none';
     this.failure = null;
   }
+}
 
-  #append({ parts, source }: Output): void {
-    if (parts.length === 0) return;
-    const openLines = Object.values(this.#partialLines).filter((text) => text !== '').length;
-    const open = { ...this.#partialLines };
-    this.#buffer.length -= openLines;
-    const write = (stream: Stream, text: string): void => {
-      const ended = (open[stream] + text).split('\n');
-      open[stream] = ended.pop() ?? '';
-      for (const line of ended) this.#buffer.push({ stream, text: applyCarriageReturns(line) });
-    };
-    for (const { stream, missingBytes, text } of parts) {
-      this.missingBytes += missingBytes;
-      // Gaps are only marked in output read from the worker. Otherwise the machine is gone, and this is just the
-      // retained tail.
-      if (missingBytes > 0 && source === 'worker')
-        write(
-          stream,
-          `${open[stream] === '' ? '' : '\n'}${t('jobs.outputGap', { size: formatBytes(missingBytes) })}\n`,
-        );
-      write(stream, text);
+export function append(lines: OutputLines, { parts, source }: Output): void {
+  for (const { stream, missingBytes, text } of parts) {
+    // Gaps are only marked in output read from the worker. Otherwise the machine is gone, and this is just the
+    // retained tail.
+    if (missingBytes > 0 && source === 'worker') {
+      const gap = t('jobs.outputGap', { size: formatBytes(missingBytes) });
+      lines.write(stream, `${lines.isAtLineStart(stream) ? '' : '\n'}${gap}\n`);
     }
-    for (const stream of ['stdout', 'stderr'] as const)
-      if (open[stream] !== '') this.#buffer.push({ stream, text: applyCarriageReturns(open[stream]) });
-    this.#partialLines = open;
+    lines.write(stream, text);
   }
+}
+
+/** All that an attempt has printed so far, as plain text, however little of it the window holds. */
+export async function readWholeOutput(readOutput: ReadOutput, source: OutputSource): Promise<string> {
+  const lines = new OutputLines();
+  for (let from = { stdout: 0, stderr: 0, order: 0 }, end: number | undefined; ;) {
+    const output = await readOutput({ ...source, from, bytesMax: chunkBytes });
+    append(lines, output);
+    from = output.next;
+    // A program may print faster than this reads.
+    end ??= output.totalBytes;
+    if (output.ended || output.parts.length === 0 || from.stdout + from.stderr >= end) return plainText(lines.all);
+  }
+}
+
+/** Saves a text as an ordinary browser download, or through the desktop app's dialog. */
+export async function saveText(text: string, name: string): Promise<void> {
+  if (window.skein) return window.skein.saveText(text, name);
+  const href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), downloadStartMs);
 }
 
 /** Whether the response is so large that more output is probably waiting. */
 const isFull = ({ parts }: Output): boolean => parts.reduce((sum, { text }) => sum + text.length, 0) > chunkBytes / 4;
-
-/** A carriage return overwrites its line on a terminal, so only the text after the last one is shown. */
-const applyCarriageReturns = (line: string): string => line.replace(/\r$/, '').replace(/^.*\r/, '');
 
 /** The indexes of the lines that contain the text, ignoring case; none for an empty text. */
 export function findLines(lines: readonly OutputLine[], text: string): readonly number[] {

@@ -71,6 +71,7 @@ test('the page has no Node, and only the functions that the preload exposes', as
     'platform',
     'requestPort',
     'saveResult',
+    'saveText',
     'showFile',
     'speak',
     'startNode',
@@ -89,6 +90,7 @@ test.each([
   ['a title that is too long', 'window.skein.notify("x".repeat(1000), "")'],
   ['a place outside the page', 'window.skein.notify("a", "", "/../other")'],
   ['a path instead of a ticket', 'window.skein.saveResult("../other", "a")'],
+  ['a path as the name of a text', 'window.skein.saveText("a", "../a.txt")'],
   ['a title that is no text', 'window.skein.notify({}, "")'],
 ])('%s is refused', async (_what, call) => {
   await expect(page.evaluate(call)).rejects.toThrow(/does not offer/);

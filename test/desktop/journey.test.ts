@@ -2,6 +2,7 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import type { Overview } from '../../shared/contract/swarm.ts';
 import { Network } from '../../scripts/lan/network.ts';
 import { Computer } from './computer.ts';
 import { dragFirstItem } from '../../scripts/desktop/file-manager.ts';
@@ -164,4 +165,58 @@ test('another member’s task gets none of the app’s open files, with or witho
     // The last one is the folder that ls reads.
     expect(await boris.computer.skein('run', '--on', 'anna', '--', 'ls', '/proc/self/fd')).toBe('0\n1\n2\n3\n');
   }
+});
+
+/** Two clicks from the Overview, and the keyboard. */
+async function runLine({ app }: Machine, machine: string, line: string, folder = '') {
+  const page = await app.visit('Overview');
+  await app.click('New job');
+  await page.getByLabel('Folder to send along', { exact: true }).fill(folder);
+  await page.getByRole('radio', { name: machine }).click();
+  await page.keyboard.type(`${line}\n`);
+  return page;
+}
+
+test('a shell line runs on all machines, and their equal answers are shown once', async () => {
+  const page = await runLine(anna, 'All', 'echo hello | tr a-z A-Z');
+  await page.getByRole('group', { name: 'anna, boris' }).getByText('HELLO').waitFor();
+});
+
+test('a change that another machine made to a folder is applied and undone', async () => {
+  const { desktop, folder } = anna.computer;
+  await desktop.run('sh', '-c', 'mkdir notes && echo text > notes/draft.txt');
+  const page = await runLine(anna, 'boris', 'mv draft.txt final.txt', join(folder, 'notes'));
+  for (const [name, files] of [
+    ['Apply', ['final.txt']],
+    ['Undo', ['draft.txt']],
+  ] as const) {
+    await anna.app.click(name);
+    await page.getByRole('dialog').getByRole('button', { name }).click();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    expect(await readdir(join(folder, 'notes'))).toEqual(files);
+  }
+});
+
+test('the coordinator is replaced under a running job, and Activity says how', async () => {
+  // Two machines have only one voter.
+  const desk = (...args: string[]) => anna.computer.skein('--home', 'desk', ...args);
+  await desk('daemon', 'start', '--name', 'desk');
+  await desk('join', /skein:\S+/.exec(await anna.computer.skein('invite', '--auto-approve'))?.[0] ?? '');
+  const status = async () => JSON.parse(await desk('status', '--json')) as Overview;
+  await expect.poll(async () => (await status()).quorum.voters).toHaveLength(3);
+  const lost = (await status()).coordinator?.node.name;
+  const viewer = lost === 'anna' ? boris : anna;
+  const { computer } = lost === 'boris' ? boris : anna;
+  const pid = await computer.nodePid(lost === 'desk' ? 'desk' : undefined);
+
+  const page = await runLine(viewer, viewer.computer.desktop.name, `until [ -e ${viewer.computer.folder}/go-on ]; do sleep 0.2; done; echo finished`);
+  await page.getByRole('region', { name: 'Timeline' }).getByText('1 under way').waitFor();
+  // The app would restart a node that was killed.
+  process.kill(pid ?? NaN, 'SIGSTOP');
+  await viewer.app.visit('Overview');
+  await page.getByText(new RegExp(`is the coordinator: after ${lost} .+ won the Bully election in .+ confirmed it`)).waitFor();
+  process.kill(pid ?? NaN, 'SIGCONT');
+  await writeFile(join(viewer.computer.folder, 'go-on'), '');
+  await page.goBack();
+  await page.getByRole('log').getByText('finished').waitFor();
 });

@@ -34,8 +34,6 @@ interface Bench {
   readonly options: WindowOptions;
   readonly node: NodeProcess;
   readonly page: InstrumentedPage;
-  /** The id of a job with many short tasks, which keeps updates coming. */
-  readonly busy: number;
 }
 
 /** Runs the requested rows. Prints the table to standard error and one JSON document to standard output. */
@@ -50,7 +48,8 @@ export async function runWindow(options: WindowOptions): Promise<number> {
       browser = await openBrowser();
       const page = await InstrumentedPage.open(browser, node.address);
       const each = { type: 'range', from: 1, to: options.tasks } as const;
-      const { job: busy } = await node.api.tasks.submit({
+      // A job with many short tasks keeps updates coming.
+      await node.api.tasks.submit({
         name: 'Busy',
         argv: ['sleep', '0.2'],
         cwd: folder,
@@ -61,7 +60,7 @@ export async function runWindow(options: WindowOptions): Promise<number> {
         await runRecordingFailure({ failed }, row, async () => {
           await page.reset();
           logProgress(`bench: ${row}, ${await waitForIdleHost()} % of the processors busy before it`);
-          results[row] = await page.profiled(options.profiles, row, () => rows[row]({ options, node, page, busy }));
+          results[row] = await page.profiled(options.profiles, row, () => rows[row]({ options, node, page }));
         });
       }
     } finally {
@@ -86,14 +85,14 @@ const rows: Readonly<Record<WindowRow, (bench: Bench) => Promise<Figures>>> = {
     });
     return { painted, frames: await page.frames(1_000 * options.seconds, true) };
   },
-  job: async ({ options, page, busy }) => {
+  job: async ({ options, page }) => {
     await timeInteractions(page, { open: { at: 'nav a[href^="#/tasks"]', shows: ['[data-row]', 'Busy'] } });
     const painted = await timeInteractions(page, {
-      open: { at: '[data-row] .row-link', shows: ['[data-row]', `${busy}.`] },
-      'next page': { at: '.pages button:last-of-type', shows: ['[data-row]', `${busy}.50`] },
+      open: { at: '[data-row] .row-link', shows: ['[data-row]', 'Task '] },
+      'next page': { at: '.pages button:last-of-type', shows: ['.pages', '51 to 100'] },
       details: { at: '#tab-details', shows: ['#section-timeline', 'Timeline'] },
       timeline: { at: '#section-timeline', shows: ['[open] > #section-timeline', 'Timeline'] },
-      tasks: { at: '#tab-progress', shows: ['[data-row]', `${busy}.`] },
+      tasks: { at: '#tab-progress', shows: ['[data-row]', 'Task '] },
     });
     return { painted, frames: await page.frames(1_000 * options.seconds, true) };
   },

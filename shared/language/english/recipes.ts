@@ -1,6 +1,5 @@
 export const recipes = {
-  'recipes.about':
-    'Choose files and what to do with them. Each file becomes a task, and your machines share the tasks.',
+  'recipes.about': 'Run a command, or choose files and what to do with them.',
   'recipes.ownCommand': 'Run my own command',
   'recipes.ownCommandAbout': 'Runs any program, once or for each file',
   'recipes.whatSkeinCanDo': 'What your machines can do',

@@ -1,8 +1,7 @@
 import type { recipes as english } from '../english/recipes.ts';
 
 export const recipes: Record<keyof typeof english, string> = {
-  'recipes.about':
-    'Wähle Dateien und was mit ihnen geschehen soll. Jede Datei wird eine Aufgabe, und deine Rechner teilen sie sich.',
+  'recipes.about': 'Führe einen Befehl aus, oder wähle Dateien und was mit ihnen geschehen soll.',
   'recipes.ownCommand': 'Eigenen Befehl ausführen',
   'recipes.ownCommandAbout': 'Führt ein beliebiges Programm aus, einmal oder je Datei',
   'recipes.whatSkeinCanDo': 'Was deine Rechner tun können',

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { submissionSchema, type CheckedSubmission, type JobDetail } from '../../../shared/contract/tasks.ts';
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { jobId, type ContentHash, type JobId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
@@ -20,6 +21,7 @@ import type { RecentFolders } from '../files/inputs/recent-folders.ts';
 import { findJobsByFile } from '../files/results/input-files.ts';
 import { cancelAbandonedCommand } from './assign/job-reconciler.ts';
 import { deleteJob } from './delete-job.ts';
+import { filesOfPlan } from './submit/plan/planned-files.ts';
 import { missingExecutables, outlookWarnings, probePlacementOutlook } from './views/executable-probe.ts';
 import type { JobStore } from './log/job-store.ts';
 import { findAttempt } from './output/bulk-output.ts';
@@ -61,6 +63,7 @@ import { findUnmetRequirements } from './views/unmet-requirements.ts';
 import { unreturnedNotices } from './views/unreturned-notices.ts';
 import { describeUnseen } from './views/unseen-notice.ts';
 
+const previewPaths = 100;
 const previewTasks = 5;
 const briefFrameMs = 1_000;
 /** About as many attempts as the window can load and draw without a noticeable pause. */
@@ -111,12 +114,13 @@ export function createTasksService(
   const detailFrame = async (input: ShowInput, asksPeers = false): Promise<Frame<Unrendered<JobDetail>>> => {
     const peer = requirePeer(holder);
     const { job, index } = resolveSelector(peer, input.selector);
-    const { offset, limit, state = null, failedFirst = false } = input;
+    const { offset, limit, state = null, failedFirst = false, activeNext = false } = input;
     const page: TaskPage = {
       offset,
       limit,
       state,
       failedFirst,
+      activeNext,
       index,
       isBrief: input.brief === true && job.endedAt === null,
     };
@@ -303,6 +307,7 @@ interface ShowInput {
   readonly limit: number;
   readonly state?: TaskPage['state'] | undefined;
   readonly failedFirst?: boolean | undefined;
+  readonly activeNext?: boolean | undefined;
 }
 
 /** Changes with whatever a reader may be waiting for: the state of a single task, a job's end, and its last delivery. */
@@ -377,6 +382,11 @@ async function planOnly(peer: TasksDependencies, asked: CheckedSubmission): Prom
   );
 }
 
+const firstPaths = (paths: readonly string[]): { paths: string[]; count: number } => ({
+  paths: paths.slice(0, previewPaths).map(readableName),
+  count: paths.length,
+});
+
 async function preview(
   peer: TasksDependencies,
   asked: CheckedSubmission,
@@ -394,6 +404,8 @@ async function preview(
     inputBytes: plan.inputBytes,
     warnings: [...planWarnings(plan), ...(unschedulable === null ? outlookWarnings(peer, job) : [])],
     ...(plan.unseen && { unseen: describeUnseen(plan.unseen) }),
+    sent: firstPaths([...new Set(filesOfPlan(plan).map(({ path }) => path))]),
+    unsent: plan.unsent && firstPaths(plan.unsent),
     first: taskPlaceholderValues(plan)
       .slice(0, previewTasks)
       .map((values) => ({

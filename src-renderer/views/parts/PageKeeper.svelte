@@ -19,7 +19,9 @@
     return edited.some((field) => field.isConnected && field.value !== '' && !field.closest('[data-guarded]'));
   });
   const hasDraft = $derived(
-    !app.draft.isEmpty || !app.sendDraft.isEmpty || app.savedJobFiles.chosen.length > 0 || app.router.guard !== null,
+    [app.draft, app.line, app.sendDraft].some(({ isEmpty }) => !isEmpty) ||
+      app.savedJobFiles.chosen.length > 0 ||
+      app.router.guard !== null,
   );
   const isBusy = $derived(
     app.notices.pending > 0 || app.ports.list.some(({ port }) => port !== null) || app.pairing.isInProgress,

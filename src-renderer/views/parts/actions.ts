@@ -49,7 +49,8 @@ export function actionsOf(app: App): readonly Action[] {
 }
 
 /** Actions on one machine, lock or recent job. Each opens the item, where its button asks before anything changes. */
-function itemActions({ router, peers, locks, overview, isAdmin }: App): readonly Action[] {
+function itemActions(app: App): readonly Action[] {
+  const { router, peers, locks, overview, isAdmin } = app;
   const open = (what: string, command: string, ...route: Parameters<typeof router.go>): Action => ({
     what,
     command,
@@ -61,7 +62,10 @@ function itemActions({ router, peers, locks, overview, isAdmin }: App): readonly
         ? open(t('app.cancelOrHoldJob', { id, name }), 'cancel', 'tasks', String(id))
         : open(t('app.retryJob', { id, name }), 'retry', 'tasks', String(id)),
     ),
-    ...(peers.view?.peers ?? []).flatMap(({ id, name, self, wakeable }) => [
+    ...(peers.view?.peers ?? []).flatMap(({ id, name, self, role, wakeable }) => [
+      ...(role === 'observer'
+        ? []
+        : [{ what: t('newJob.runCommandOn', { name }), command: 'run', run: () => app.openCommandLine(name) }]),
       ...(wakeable === undefined ? [] : [open(t('app.wakeMachine', { name }), 'wake', 'peers', id)]),
       ...(self || !isAdmin ? [] : [open(t('app.removeMachine', { name }), 'peer revoke', 'peers', id)]),
     ]),

@@ -25,7 +25,7 @@ export const shortcuts: readonly Shortcut[] = [
     what: t('app.goTo', { page: pages[place].name }),
     run: go(place),
   })),
-  { keys: 'n', what: t('recipes.ownCommand'), run: go('tasks', 'new') },
+  { keys: 'n', what: t('newJob.runCommand'), run: (app) => app.openCommandLine() },
   { keys: 'Ctrl+K', what: t('app.searchAndCommands'), run: (app) => (app.paletteOpen = true) },
   { keys: '?', what: t('app.keyboardShortcuts'), run: (app) => (app.shortcutsOpen = true) },
   { keys: '/', what: t('app.searchInView'), run: focusSearch },

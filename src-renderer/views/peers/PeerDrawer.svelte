@@ -2,6 +2,7 @@
   import Activity from '@lucide/svelte/icons/activity';
   import Crown from '@lucide/svelte/icons/crown';
   import House from '@lucide/svelte/icons/house';
+  import Terminal from '@lucide/svelte/icons/terminal';
   import Unplug from '@lucide/svelte/icons/unplug';
   import UserMinus from '@lucide/svelte/icons/user-minus';
   import { failureOf } from '../../../shared/contract/client.ts';
@@ -78,6 +79,11 @@
         <Crown size={14} class="text-(--warn-ink)" />{t('machines.isCoordinator')}
       </p>{/if}
   </div>
+  {#if !app.isObserver && peer.role !== 'observer'}<div>
+      <button type="button" class="button" onclick={() => app.openCommandLine(peer.name)}
+        ><Terminal size={15} />{t('newJob.runCommandOn', { name: peer.name })}</button
+      >
+    </div>{/if}
   <MachineWork {peer} detailed />
   {#if peer.state === 'online'}<MachineUsage {peer} />{:else if outage?.state !== 'out'}<div>
       <ReachMachine {peer} />

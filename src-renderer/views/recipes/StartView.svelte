@@ -10,6 +10,7 @@
   import { JobInputFiles } from '../../state/job-input-files.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import ChosenFiles from '../tasks/ChosenFiles.svelte';
+  import CommandLine from '../tasks/CommandLine.svelte';
   import { lastChoices } from './last-choices.ts';
   import ManualInstall from './ManualInstall.svelte';
   import RecipeCard from './RecipeCard.svelte';
@@ -49,10 +50,8 @@
   }
 
   function runOwnCommand(): void {
-    if (files.taken !== null) {
-      app.draft.useFiles(files);
-      app.savedJobFiles = new JobInputFiles();
-    }
+    app.draft.useFiles(files);
+    app.savedJobFiles = new JobInputFiles();
     app.router.go('tasks', 'new');
   }
 </script>
@@ -70,6 +69,7 @@
       <strong>{duplicated.title}:</strong>
       {t('newJob.copyNeedsFiles', { name: duplicated.filesOn })}
     </p>{/if}
+  {#if files.chosen.length === 0 && duplicated === undefined}<CommandLine />{/if}
   <ChosenFiles
     bind:this={picker}
     large
@@ -97,8 +97,8 @@
             dropped={files.names}
             folder={files.taken.folder}
           />{/each}
+        <button type="button" class="card" onclick={runOwnCommand}><RecipeHead /></button>
       {/if}
-      <button type="button" class="card" onclick={runOwnCommand}><RecipeHead /></button>
     </div>
   {/if}
 </div>

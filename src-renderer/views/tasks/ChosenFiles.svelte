@@ -98,9 +98,7 @@
         {t('newJob.uploadHint', { folder: shortPath(files.taken.results) })}
       </p>{/if}
   {:else}
-    {#if large}<strong class="w-full">{t('recipes.dropAnywhere')}</strong>{:else}<span class="hint"
-        >{t('newJob.dropHint')}</span
-      >{/if}
+    {#if large}<strong>{t('recipes.dropAnywhere')}</strong>{:else}<span class="hint">{t('newJob.dropHint')}</span>{/if}
     <button bind:this={fileButton} type="button" class="button button-small" onclick={() => void choose('files')}
       ><FileUp size={14} />{t('newJob.chooseFiles')}</button
     >
@@ -156,10 +154,8 @@
   }
   .large {
     justify-content: center;
-    gap: 14px 8px;
-    padding: 52px 20px;
+    padding: 14px 20px;
     border-width: 2px;
-    font-size: 16px;
     text-align: center;
   }
 </style>

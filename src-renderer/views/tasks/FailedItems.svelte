@@ -7,6 +7,7 @@
   import { describeFileFailure, failureCause, isExplainedBy } from '../../../shared/contract/job-title.ts';
   import { failedTasksOf, groupFailures, type FailureGroup } from '../../../shared/contract/failure-groups.ts';
   import { formatNameSummary } from '../../format/names.ts';
+  import { taskName } from '../../format/task-text.ts';
 
   /** Names the first items that failed, by cause. A page of tasks starts with the failed ones. */
   const { detail, onopen }: { detail: JobDetail; onopen: (index: number) => void } = $props();
@@ -18,7 +19,12 @@
   const headingOf = ({ first, names }: FailureGroup): string =>
     detail.job.source !== undefined && names.length === 1
       ? describeFileFailure(names.join(), errors.of(first))
-      : t('jobs.itemsFailed', { names: formatNameSummary(names, 5) });
+      : t('jobs.itemsFailed', {
+          names: formatNameSummary(
+            names.map((label) => taskName({ index: 0, label })),
+            5,
+          ),
+        });
 
   $effect(() => {
     // Without its error line, a file is still named.

@@ -22,7 +22,7 @@
     {:else}<Laptop size={17} class="shrink-0" />{/if}
     {handover.words}
   </p>
-  {#if handover.state === 'copying'}
+  {#if handover.bytesLeft !== undefined}
     <button type="button" class="button button-small" disabled={isHurrying} onclick={() => void copyFirst()}
       >{isHurrying ? t('jobs.copyingFirst') : t('jobs.copyFirst')}</button
     >

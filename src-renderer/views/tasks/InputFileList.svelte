@@ -52,6 +52,9 @@
     return () => abort.abort();
   });
 
+  const urgencyOf = ({ state, machines }: InputFile): number =>
+    state === 'failed' || state === 'timed-out' ? 2 : Number(machines.length > 0);
+
   async function follow(client: SkeinClient, start: number, repeats: boolean, signal: AbortSignal): Promise<void> {
     do {
       const page = await client.results.byInput({ selector, from: start }, { signal });
@@ -69,7 +72,7 @@
 {:else}
   {@const end = from + files.length}
   <ul>
-    {#each files as input, at (from + at)}
+    {#each [...files.entries()].sort(([, one], [, other]) => urgencyOf(other) - urgencyOf(one)) as [at, input] (from + at)}
       {#if input.state !== 'succeeded' || input.results.length === 0}
         <li class="file-row">
           <span class="hint grid h-10 place-items-center"><File size={20} /></span>

@@ -7,7 +7,7 @@
   import { formatDuration } from '../../format/time.ts';
   import { storedText } from '../../../shared/language/message.ts';
   import { t, translated, translatedTerm } from '../../../shared/language/i18n.ts';
-  import { strategyLabels } from './strategy-labels.ts';
+  import { describeStrategy } from './strategy-labels.ts';
 
   const { detail }: { detail: JobDetail } = $props();
   const command = $derived(quoteShellCommand(detail.argv));
@@ -42,7 +42,7 @@
     {#if detail.notOn !== undefined}<dt>{t('common.neverOn')}</dt>
       <dd>{detail.notOn.map((node) => node.name).join(', ')}</dd>{/if}
     <dt>{t('jobs.chosenBy')}</dt>
-    <dd>{strategyLabels()[detail.job.assign ?? ''] ?? strategyLabels()[detail.job.policy]}</dd>
+    <dd>{describeStrategy(detail.job)}</dd>
     {#if detail.job.after !== undefined}<dt>{t('jobs.beginsAfter')}</dt>
       <dd>{detail.job.after.join(', ')}</dd>{/if}
     <dt>{t('common.priority')}</dt>

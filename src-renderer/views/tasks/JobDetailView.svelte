@@ -15,7 +15,7 @@
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatNumber } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
-  import { useApp } from '../../state/app.svelte.ts';
+  import { tasksPerPage, useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import CancelJob from './CancelJob.svelte';
   import DeferredResults from './DeferredResults.svelte';
@@ -37,6 +37,9 @@
   import { returnsFiles } from '../../../shared/domain/created-files.ts';
   import { duplicateJob } from './duplicate-job.ts';
   import { jobPageTabs as tabs, linkedTab, type JobPageTab } from './job-tabs.ts';
+  import JobChanges from './JobChanges.svelte';
+  import JobTimeline from './JobTimeline.svelte';
+  import MachineAnswers from './MachineAnswers.svelte';
   import JobDetails from './JobDetails.svelte';
 
   const { selector }: { selector: string } = $props();
@@ -64,8 +67,14 @@
   const isReadable = $derived(job !== null && app.mayRead(job));
   /** Whether the page speaks of files. The tasks are then details. */
   const isAboutFiles = $derived(isReadable && job?.source !== undefined);
+  const showsAnswers = $derived(isReadable && detail?.eachMachine === true);
+  /** The lanes stay when a job with many tasks ends under the user's eyes. */
+  let wasRunning = false;
+  const showsLanes = $derived(
+    job !== null && (wasRunning ||= !ended) && (!ended || (job.taskCount > 1 && !showsAnswers)),
+  );
   const tabWords = $derived({
-    progress: isAboutFiles ? t('jobs.files') : t('jobs.progress'),
+    progress: showsAnswers ? t('jobs.answers') : isAboutFiles ? t('jobs.files') : t('jobs.progress'),
     output: t('jobs.output'),
     details: t('jobs.details'),
   });
@@ -192,7 +201,10 @@
   {:else}
     <section class="card summary" aria-label={t('jobs.summary')}>
       <JobProgress {detail} hasBar={!isAboutFiles || job.source?.fileCount !== 1 || tab !== 'progress'} />
-      {#if isAboutFiles || (isReadable && job.taskCount > 1)}<FailedItems {detail} onopen={openOutput} />{/if}
+      {#if isAboutFiles || (isReadable && job.taskCount > 1 && !showsAnswers)}<FailedItems
+          {detail}
+          onopen={openOutput}
+        />{/if}
       {#if isAboutFiles && job.counts.failed > 1 && tab === 'progress'}<div>
           <button type="button" class="button" onclick={() => app.router.filter('tab', 'tasks')}
             >{t('jobs.seeFailures')}</button
@@ -210,7 +222,7 @@
           {#if isOwn}<span>{@render runAgainButton()} {t('jobs.runAgainHint')}</span>{/if}
         </div>
       {/if}
-      <p class="hint">
+      <p class="hint" hidden={isOwn && (job.taskCount === 1 || showsLanes || showsAnswers)}>
         {[
           isOwn ? t('jobs.forThisMachine') : t('jobs.forMachine', { name: job.submitter.name }),
           ...(job.where.length === 0
@@ -244,7 +256,13 @@
         />{/if}
     </section>
 
+    {#if ended && isOwn && job.delivery?.pending === 0}<JobChanges {job} />{/if}
     <JobChain {job} />
+    {#if showsLanes && (tab === 'progress' || (tab === 'output' && job.taskCount === 1))}<JobTimeline
+        {detail}
+        isCompact
+        onopen={openOutput}
+      />{/if}
 
     <div class="segments tabs" role="tablist" aria-label={t('jobs.detailTabs')}>
       {#each tabs as entry (entry)}
@@ -259,8 +277,8 @@
       {/each}
     </div>
     <div id="job-part" role="tabpanel" aria-labelledby="tab-{tab}">
-      {#snippet tasks()}<TaskTable
-          {detail}
+      {#snippet tasks(shown = detail)}<TaskTable
+          detail={shown}
           {offset}
           showsDetails={tab === 'details'}
           onopen={openOutput}
@@ -270,13 +288,19 @@
       {:else if tab === 'progress'}
         <div class="grid grid-cols-1 gap-4">
           {#if !isReadable}<p class="hint">{t('jobs.privateHint', { name: job.submitter.name })}</p>{/if}
+          {#if showsAnswers}<MachineAnswers job={job.id} hasEnded={ended} onopen={openOutput} />{/if}
+          <!-- The list of files is in the order of their names, so these may be on any of its pages. -->
+          {#if isAboutFiles && !ended && (job.source?.fileCount ?? 0) > tasksPerPage}
+            {@const urgent = detail.tasks.filter(({ state }) => !['waiting', 'succeeded', 'cancelled'].includes(state))}
+            {#if urgent.length > 0}{@render tasks({ ...detail, tasks: urgent, tasksTotal: urgent.length })}{/if}
+          {/if}
           <!-- Until all has gone well, the tasks matter more than their results. -->
-          {#if !isAboutFiles && job.state !== 'succeeded'}{@render tasks()}{/if}
+          {#if !isAboutFiles && !showsAnswers && job.state !== 'succeeded'}{@render tasks()}{/if}
           {#if isReadable && (isAboutFiles || job.delivery !== null || returnsFiles(detail))}<ResultList
               {detail}
               onopen={openOutput}
             />{/if}
-          {#if !isAboutFiles && job.state === 'succeeded'}{@render tasks()}{/if}
+          {#if !isAboutFiles && !showsAnswers && job.state === 'succeeded'}{@render tasks()}{/if}
         </div>
       {:else if isReadable}<TaskOutputPane {detail} index={taskIndex} onpick={openOutput} />
       {:else}<section class="card">
@@ -324,7 +348,7 @@
   }
   .filled > [role='tabpanel'] {
     flex: 1 1 0;
-    min-height: 0;
+    min-height: 240px;
   }
   @media (max-width: 720px), (max-height: 720px) {
     .filled {
@@ -337,8 +361,8 @@
   }
   .summary {
     display: grid;
-    gap: 14px;
-    padding: 16px 18px;
+    gap: 8px;
+    padding: 14px 18px;
   }
   .again {
     display: flex;

@@ -8,6 +8,7 @@
   import Meter from '../../components/Meter.svelte';
   import SegmentedBar from '../../components/SegmentedBar.svelte';
   import { formatAge, formatClock, formatDuration } from '../../format/time.ts';
+  import { besideBadge } from '../../format/task-text.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import ReachMachine from '../peers/ReachMachine.svelte';
@@ -26,6 +27,8 @@
   const partial = $derived(running.reduce((sum, { progress }) => sum + (progress?.percent ?? 0) / 100, 0));
   /** The estimate of the time saved loads every attempt. */
   const estimatedTasksMax = 20_000;
+  /** Its user has chosen where it runs, and did not mean to save time. */
+  const isOneCommand = $derived(detail.eachMachine === true || (job.taskCount === 1 && job.source === undefined));
   /** An unreachable machine that the job is waiting for. */
   const absent = $derived.by(() => {
     if (job.hint === undefined && job.unconfirmed === undefined) return undefined;
@@ -36,7 +39,7 @@
 
 <div class="flex flex-wrap items-center gap-x-4 gap-y-2">
   <TaskStateBadge kind={jobStatusOf(job).kind} />
-  <p class="reason">{unbrokenPercents(jobStatusOf(job).text)}</p>
+  <p class="reason">{unbrokenPercents(besideBadge(jobStatusOf(job)))}</p>
   {#if job.transfer && !ended}<Meter share={job.transfer.bytes / job.transfer.total} widthPx={140} glides />{/if}
   <span class="hint"
     >{job.endedAt === null
@@ -53,7 +56,7 @@
     <ReachMachine peer={absent} />
   </div>{/if}
 {#if hasBar}<SegmentedBar segments={jobSegments(job)} total={job.taskCount} {partial} />{/if}
-{#if jobStatusOf(job).kind === 'succeeded' && job.endedAt !== null && job.delivery !== null && job.taskCount <= estimatedTasksMax}<TimeSaved
+{#if jobStatusOf(job).kind === 'succeeded' && job.endedAt !== null && job.delivery !== null && job.taskCount <= estimatedTasksMax && !isOneCommand}<TimeSaved
     {selector}
     tookMs={job.endedAt - job.submittedAt}
   />{/if}

@@ -1,29 +1,43 @@
 <script lang="ts">
   import ChartNoAxesGantt from '@lucide/svelte/icons/chart-no-axes-gantt';
+  import { untrack } from 'svelte';
   import type { JobDetail, Timeline } from '../../../shared/contract/tasks.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { TimelinePoller } from '../../state/timeline-poller.svelte.ts';
+  import { describeStrategy } from './strategy-labels.ts';
+  import { taskName } from '../../format/task-text.ts';
   import TimelinePane from './TimelinePane.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     detail: JobDetail;
+    /** For the top of a job's page, where the tasks must stay in sight. */
+    isCompact?: boolean;
     onopen: (index: number) => void;
   }
-  const { detail, onopen }: Props = $props();
+  const { detail, isCompact = false, onopen }: Props = $props();
   const app = useApp();
   const source = new TimelinePoller<Timeline>();
   const { id, name } = $derived(detail.job);
   const ended = $derived(finalTaskStates.has(detail.job.state));
   const now = $derived(ended ? (detail.job.endedAt ?? app.clock.wallTime) : app.clock.wallTime);
+  /** A machine that gets nothing has a lane too, since that shows the strategy as well. */
+  const candidates = $derived(
+    ended || detail.job.taskCount === 1
+      ? []
+      : (detail.on ??
+          app.peers.view?.peers.filter(({ state, role }) => state === 'online' && role !== 'observer') ??
+          []),
+  );
   /** The job's timeline, converted to a swarm timeline with a single job. */
   const timeline = $derived.by(() => {
     const { timeline: told } = source;
     if (told === null) return null;
     const attempts = { ...told.attempts, job: told.attempts.task.map(() => id) };
-    return { ...told, attempts, since: 0, isWhole: true, jobs: [{ id, name }] };
+    const idle = untrack(() => candidates).filter((node) => !told.machines.some((machine) => machine.id === node.id));
+    return { ...told, machines: [...told.machines, ...idle], attempts, since: 0, isWhole: true, jobs: [{ id, name }] };
   });
 
   $effect(() => {
@@ -35,8 +49,19 @@
   });
 </script>
 
-<TimelinePane {timeline} failure={source.failure} {now} onopen={({ task }) => onopen(task)}>
+<TimelinePane
+  {timeline}
+  failure={source.failure}
+  {now}
+  {isCompact}
+  about={detail.job.taskCount > 1 && !detail.eachMachine ? describeStrategy(detail.job) : ''}
+  nameOf={({ task }) => detail.tasks.filter(({ index }) => index === task).map(taskName)[0]}
+  onopen={({ task }) => onopen(task)}
+>
   {#snippet nothing()}
-    <EmptyState icon={ChartNoAxesGantt} title={t('jobs.timelineEmpty')}>{t('common.timelineEmptyHint')}</EmptyState>
+    {#if isCompact}<p class="hint px-4.5 py-3">{t('common.timelineEmptyHint')}</p>{:else}<EmptyState
+        icon={ChartNoAxesGantt}
+        title={t('jobs.timelineEmpty')}>{t('common.timelineEmptyHint')}</EmptyState
+      >{/if}
   {/snippet}
 </TimelinePane>

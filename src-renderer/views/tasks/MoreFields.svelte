@@ -7,7 +7,8 @@
   import WhenFields from './WhenFields.svelte';
   import type { DraftProblem, EachKind, SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
-  import { strategyLabels } from './strategy-labels.ts';
+  import RadioCards from '../parts/RadioCards.svelte';
+  import { assignerChoices, policyLabels } from './strategy-labels.ts';
 
   const { draft, problems }: { draft: SubmitDraft; problems: readonly DraftProblem[] } = $props();
   const { kind: retries } = jobFields.retries;
@@ -33,6 +34,16 @@
 
 <div class="grid gap-4 min-w-0">
   <section class="card part">
+    <RadioCards legend={t('newJob.whoAssigns')} name="assign" choices={assignerChoices()} bind:chosen={draft.assign} />
+    <label hidden={draft.assign === 'decentralized'}>
+      <span class="label">{t('newJob.chooseBy')}</span>
+      <select class="field" bind:value={draft.policy}>
+        {#each Object.entries(policyLabels()) as [value, label] (value)}<option {value}>{label}</option>{/each}
+      </select>
+    </label>
+  </section>
+
+  <section class="card part">
     <h2>{t('newJob.whatToRun')}</h2>
     <div>
       <label
@@ -45,6 +56,11 @@
       >
     </div>
     <FolderField bind:value={draft.cwd} label={t('newJob.localFolder')} invalid={wrong('cwd')} />
+    <CheckBox
+      checked={Boolean(draft.project)}
+      text={t('newJob.sendAsProject')}
+      onchange={(on) => (draft.project = on ? { workdir: '.', isFiltered: true } : undefined)}
+    />
   </section>
 
   <section class="card part">
@@ -170,11 +186,6 @@
       >
     </div>
     <div class="two">
-      <CheckBox
-        checked={Boolean(draft.project)}
-        text={t('newJob.sendAsProject')}
-        onchange={(on) => (draft.project = on ? { workdir: '.', isFiltered: true } : undefined)}
-      />
       <CheckBox checked={draft.gitignore} text={t('newJob.useGitignore')} onchange={(on) => (draft.gitignore = on)} />
       <CheckBox checked={draft.noOutput} text={t('newJob.noOutputs')} onchange={(on) => (draft.noOutput = on)} />
     </div>
@@ -217,15 +228,6 @@
 
   <section class="card part">
     <h2>{t('common.where')}</h2>
-    <div class="two">
-      <label>
-        <span class="label">{t('newJob.chooseBy')}</span>
-        <select class="field" bind:value={draft.policy}>
-          {#each Object.entries(strategyLabels()) as [value, label] (value)}<option {value}>{label}</option>{/each}
-        </select>
-      </label>
-    </div>
-
     <label
       ><span class="label">{t('newJob.itNeeds')}</span><input
         class="field mono"

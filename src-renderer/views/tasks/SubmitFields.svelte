@@ -4,13 +4,13 @@
   import type { DraftProblem, SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import SavedJobSuggestions from '../recipes/SavedJobSuggestions.svelte';
   import ChosenFiles from './ChosenFiles.svelte';
+  import CommandField from './CommandField.svelte';
   import FolderField from './FolderField.svelte';
   import MoreFields from './MoreFields.svelte';
 
   const { draft, problems }: { draft: SubmitDraft; problems: readonly DraftProblem[] } = $props();
   const app = useApp();
   const wrong = (field: string): boolean => problems.some((problem) => problem.field === field);
-  const peers = $derived(app.peers.view?.peers ?? []);
 
   $effect(() => {
     if (problems.some(({ field }) => field !== 'command' && field !== 'globs')) draft.showsMore = true;
@@ -25,19 +25,8 @@
 
 <div class="grid gap-4 min-w-0">
   <section class="card part">
-    <label>
-      <span class="label">{t('common.command')}</span>
-      <input
-        class="field mono"
-        bind:value={draft.command}
-        aria-invalid={wrong('command')}
-        placeholder={'cwebp -q 80 {file} -o {stem}.webp'}
-        spellcheck="false"
-        autocomplete="off"
-        autocapitalize="off"
-      />
-    </label>
-    {#if draft.argv.ok && draft.argv.argv.length > 0}
+    <CommandField {draft} invalid={wrong('command')} placeholder={'cwebp -q 80 {file} -o {stem}.webp'} />
+    {#if draft.argv.ok && draft.argv.argv.length > 0 && draft.shell === null}
       <ol class="argv" aria-label={t('newJob.parsedArguments')}>
         {#each draft.argv.argv as argument, at (at)}<li class:hole={/\{[\w .]*\}/.test(argument)}>
             {argument === '' ? t('common.empty') : argument}
@@ -75,16 +64,6 @@
         (draft.cwd || t('newJob.resultsFolderPlaceholder'))}
       mustBeWritable
     />
-    <label>
-      <span class="label">{t('common.machines')}</span>
-      <select class="field" bind:value={draft.on}>
-        <option value="">{t('newJob.anyThatFits')}</option>
-        {#if draft.on.includes(',')}<option value={draft.on}>{t('newJob.oneOf', { machines: draft.on })}</option>{/if}
-        {#each peers as peer (peer.id)}<option value={peer.name}
-            >{peer.name}{peer.state === 'online' ? '' : ` ${t('newJob.notOnline')}`}</option
-          >{/each}
-      </select>
-    </label>
   </section>
   <details bind:open={draft.showsMore}>
     <summary><strong>{t('newJob.more')}</strong> <span class="hint">{t('newJob.moreHint')}</span></summary>

@@ -7,11 +7,12 @@
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
+  import JobAsText from './JobAsText.svelte';
   import SubmitFields from './SubmitFields.svelte';
   import SubmitPreview from './SubmitPreview.svelte';
   import SubmitSteps from './SubmitSteps.svelte';
   import TrialCard from './TrialCard.svelte';
-  import { submitJobs } from './submit-jobs.ts';
+  import { submitJobs, withoutShellLess } from './submit-jobs.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
@@ -36,7 +37,8 @@
     busy = true;
     failure = null;
     try {
-      const alone = { name: '', steps: [{ name: '', submission: draft.submission }], later: draft.plan };
+      const submission = draft.steps ? draft.submission : await withoutShellLess(app, draft, draft.submission);
+      const alone = { name: '', steps: [{ name: '', submission }], later: draft.plan };
       await submitJobs(app, draft.steps ?? alone);
       // The form can be cleared: the submission is stored with the job, where “Duplicate and edit” restores it.
       draft.clear();
@@ -105,7 +107,13 @@
         problems={tried ? problems : []}
       />{/if}
     <div class="side" {@attach staysInReach}>
-      <SubmitPreview {draft} />
+      {#if draft.steps === null}
+        <section class="card" aria-labelledby="placement-title">
+          <div class="card-head"><h2 id="placement-title">{t('newJob.previewTitle')}</h2></div>
+          <div class="card-body"><SubmitPreview {draft} /></div>
+        </section>
+      {/if}
+      <JobAsText {draft} />
       {#if failure}<FailureCard title={t('newJob.submitFailed')} {failure} scrollsIntoView />{/if}
       {#if tried && problems.length > 0 && draft.steps === null}
         <ul class="problems" role="alert">

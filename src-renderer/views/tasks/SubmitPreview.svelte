@@ -5,13 +5,14 @@
   import type { Failure } from '../../../shared/domain/failure.ts';
   import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
+  import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
-  import JobAsText from './JobAsText.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   type Preview = Awaited<ReturnType<SkeinClient['tasks']['preview']>>;
-  const { draft }: { draft: SubmitDraft } = $props();
+  /** `isBrief` leaves out the tasks. */
+  const { draft, isBrief = false }: { draft: SubmitDraft; isBrief?: boolean } = $props();
   const app = useApp();
   const quietMs = 350;
   let shown = $state.raw<{ preview: Preview } | { failure: Failure } | null>(null);
@@ -32,6 +33,12 @@
     };
   });
 
+  /** The machines by the reason why they cannot run the job. If one was chosen, the others do not matter. */
+  function verdictsOf({ machines }: Preview): ReadonlyMap<string | null, Preview['machines']> {
+    const chosen = machines.filter(({ node }) => node.name === draft.on);
+    return Map.groupBy(chosen.length > 0 ? chosen : machines, ({ able, reason }) => (able ? null : reason));
+  }
+
   async function ask(client: SkeinClient, submission: SubmitDraft['submission'], signal: AbortSignal): Promise<void> {
     try {
       const preview = await client.tasks.preview(submission, { signal });
@@ -42,63 +49,71 @@
   }
 </script>
 
-{#if draft.steps === null}
-  <section class="card" aria-labelledby="placement-title">
-    <div class="card-head"><h2 id="placement-title">{t('newJob.previewTitle')}</h2></div>
-    <div class="card-body grid gap-3" aria-live="polite">
-      {#if shown === null}<p class="hint">
-          {draft.problems.length > 0 ? t('newJob.previewEmpty') : t('newJob.looking')}
-        </p>
-      {:else if 'failure' in shown && shown.failure.code === 'precondition-failed' && draft.gather !== ''}<p
-          class="caution"
-        >
-          {translated(shown.failure.message)}
-        </p>
-      {:else if 'failure' in shown}<p class="bad">
-          {translated(shown.failure.message)}
-          {translated(shown.failure.hint ?? '')}
-        </p>
-      {:else}
-        <p>
-          <strong>{t('common.taskCount', { count: shown.preview.taskCount })}</strong>, {shown.preview.inputBytes === 0
-            ? t('newJob.noInputFiles')
-            : t('newJob.inputSize', { size: formatBytes(shown.preview.inputBytes) })}.
-        </p>
-        {#if shown.preview.obstacle !== undefined}<p class="caution">
-            {shown.preview.hopeless === true ? t('newJob.cannotRun') : t('newJob.itWouldWait')}: {shown.preview
-              .obstacle}.
-            {shown.preview.advice?.map(({ text }) => text).join(' ')}
+<div class="grid grid-cols-1 gap-1.5" aria-live="polite">
+  {#if shown === null}<p class="hint">
+      {draft.problems.length > 0 ? t('newJob.previewEmpty') : t('newJob.looking')}
+    </p>
+  {:else if 'failure' in shown && shown.failure.code === 'precondition-failed' && draft.gather !== ''}<p
+      class="caution"
+    >
+      {translated(shown.failure.message)}
+    </p>
+  {:else if 'failure' in shown}<p class="bad">
+      {translated(shown.failure.message)}
+      {translated(shown.failure.hint ?? '')}
+    </p>
+  {:else}
+    <p hidden={isBrief}>
+      <strong>{t('common.taskCount', { count: shown.preview.taskCount })}</strong>, {shown.preview.inputBytes === 0
+        ? t('newJob.noInputFiles')
+        : t('newJob.inputSize', { size: formatBytes(shown.preview.inputBytes) })}.
+    </p>
+    {#if shown.preview.obstacle !== undefined}<p class="caution">
+        {shown.preview.hopeless === true ? t('newJob.cannotRun') : t('newJob.itWouldWait')}: {shown.preview.obstacle}.
+        {shown.preview.advice?.map(({ text }) => text).join(' ')}
+      </p>{/if}
+    <ul class="machines">
+      {#each verdictsOf(shown.preview) as [reason, machines] (reason)}
+        {@const names = formatNameSummary(
+          machines.map(({ node }) => node.name),
+          6,
+        )}
+        <li class:able={reason === null}>
+          {#if reason === null}<Check size={14} />{t('newJob.canRunOn', { names })}
+          {:else}<Minus size={14} />{names}<span class="hint">{reason}</span>{/if}
+        </li>
+      {/each}
+    </ul>
+    {#each shown.preview.warnings ?? [] as warning (warning)}<p class="hint">{warning}</p>{/each}
+    {#if shown.preview.unseen !== undefined}<p class="hint">{shown.preview.unseen}</p>{/if}
+    {@render paths(t('newJob.filesSent'), shown.preview.sent)}
+    {@render paths(t('newJob.filesLeftOut'), shown.preview.unsent)}
+    {#if !isBrief && shown.preview.first.length > 0}
+      <div class="grid gap-1">
+        <h3>{t('newJob.firstTasks')}</h3>
+        {#each shown.preview.first.slice(0, 4) as task, at (at)}<code class="first" title={quoteShellCommand(task.argv)}
+            >{quoteShellCommand(task.argv)}</code
+          >{/each}
+        {#if shown.preview.taskCount > 4}<p class="hint">
+            {t('common.andCountMore', {
+              count: formatNumber(shown.preview.taskCount - Math.min(4, shown.preview.first.length)),
+            })}
           </p>{/if}
-        {#each shown.preview.warnings ?? [] as warning (warning)}<p class="hint">{warning}</p>{/each}
-        <ul class="machines">
-          {#each shown.preview.machines as machine (machine.node.id)}
-            <li class:able={machine.able}>
-              {#if machine.able}<Check size={14} />{:else}<Minus size={14} />{/if}<span>{machine.node.name}</span><span
-                class="hint">{machine.reason}</span
-              >
-            </li>
-          {/each}
-        </ul>
-        {#if shown.preview.first.length > 0}
-          <div class="grid gap-1">
-            <h3>{t('newJob.firstTasks')}</h3>
-            {#each shown.preview.first.slice(0, 4) as task, at (at)}<code
-                class="first"
-                title={quoteShellCommand(task.argv)}>{quoteShellCommand(task.argv)}</code
-              >{/each}
-            {#if shown.preview.taskCount > 4}<p class="hint">
-                {t('common.andCountMore', {
-                  count: formatNumber(shown.preview.taskCount - Math.min(4, shown.preview.first.length)),
-                })}
-              </p>{/if}
-          </div>
-        {/if}
-      {/if}
-    </div>
-  </section>
-{/if}
+      </div>
+    {/if}
+  {/if}
+</div>
 
-<JobAsText {draft} />
+{#snippet paths(title: string, list: Preview['sent'])}
+  {#if list !== undefined && list.count > 0}<details>
+      <summary class="min-h-6 truncate">{title} <span class="hint">{list.paths.join(', ')}</span></summary>
+      <p class="code-block">
+        {list.paths.join('\n')}{#if list.count > list.paths.length}<br />{t('common.moreItems', {
+            count: list.count - list.paths.length,
+          })}{/if}
+      </p>
+    </details>{/if}
+{/snippet}
 
 <style>
   .machines {

@@ -1,13 +1,17 @@
 <script lang="ts">
   import ArrowDown from '@lucide/svelte/icons/arrow-down';
+  import Download from '@lucide/svelte/icons/download';
   import { onDestroy, untrack } from 'svelte';
   import { VList, type VListHandle } from 'virtua/svelte';
   import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { ansiSpans } from '../../format/ansi.ts';
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
+  import { plainText } from '../../format/output-lines.ts';
+  import { taskName } from '../../format/task-text.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import { findLines, linesMax, TaskOutput } from '../../state/task-output.svelte.ts';
+  import { findLines, linesMax, readWholeOutput, saveText, TaskOutput } from '../../state/task-output.svelte.ts';
   import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 
   interface Props {
@@ -34,10 +38,15 @@
   let box = $state<HTMLElement>();
   let seen = $state(0);
 
-  const task = $derived(detail.tasks.find((entry) => entry.index === index));
+  /** A task may leave the page of tasks when it ends. */
+  let listed: JobDetail['tasks'][number] | undefined;
+  const task = $derived(
+    (listed = detail.tasks.find((entry) => entry.index === index) ?? (listed?.index === index ? listed : undefined)),
+  );
   const attempts = $derived([...(task?.attempts ?? [])].reverse());
   const attempt = $derived(picked === 'latest' ? undefined : Number(picked));
   const selector = $derived(detail.job.taskCount === 1 ? String(detail.job.id) : `${detail.job.id}.${index}`);
+  const only = $derived(stream === 'both' ? undefined : stream);
   /** The end of the part that is shown, unless it is the newest. It is reset when another output is chosen. */
   let lastLine = $derived.by((): number | undefined => void [selector, attempt, stream]);
   const shownUpTo = $derived(output.droppedLines + output.lines.length);
@@ -70,7 +79,7 @@
     const client = app.connection.client;
     // A new attempt starts a new stream; `latest` must be read again then.
     if (client === null || (picked === 'latest' && latest < 0)) return;
-    const source = { selector, attempt, lastLine, only: stream === 'both' ? undefined : stream };
+    const source = { selector, attempt, lastLine, only };
     // Untracked, because `follow` reads state that it also writes: only a change of source may restart it.
     untrack(() => void output.follow((...call) => client.tasks.readOutput(...call), source));
     return () => output.stop();
@@ -112,11 +121,33 @@
     list?.scrollToIndex(found[at] ?? 0, { align: 'center' });
   }
 
+  const readWhole = (): Promise<string> =>
+    readWholeOutput((...call) => app.client.tasks.readOutput(...call), { selector, attempt, only });
+
+  /** Only the lines in sight are in the document, so a selection of them all stands for the whole output. */
+  function copySelection(event: ClipboardEvent): void {
+    const log = box?.querySelector('.log-list');
+    if (!log || getSelection()?.containsNode(log) !== true) return;
+    event.preventDefault();
+    event.clipboardData?.setData('text/plain', plainText(output.lines));
+    if (output.droppedLines > 0 || output.hasLaterLines)
+      void app.notices.attempt(async () => navigator.clipboard.writeText(await readWhole()));
+  }
+
+  function selectAll(event: KeyboardEvent): void {
+    const isInField = event.target instanceof Element && event.target.closest('input, dialog') !== null;
+    if (event.key !== 'a' || !(event.ctrlKey || event.metaKey) || isInField || box === undefined) return;
+    event.preventDefault();
+    getSelection()?.selectAllChildren(box);
+  }
+
   function toEnd(): void {
     following = true;
     keepAtEnd();
   }
 </script>
+
+<svelte:document oncopy={copySelection} onkeydown={selectAll} />
 
 <section class="card pane" aria-label={t('jobs.output')}>
   <div class="tools">
@@ -124,9 +155,11 @@
       <label class="pick"
         ><span class="visually-hidden">{t('jobs.task')}</span>
         <select class="field" value={String(index)} onchange={(event) => onpick(Number(event.currentTarget.value))}>
-          {#if task === undefined}<option value={String(index)}>{detail.job.id}.{index}</option>{/if}
+          {#if !detail.tasks.some((entry) => entry.index === index)}<option value={String(index)}
+              >{taskName(task ?? { index, label: null })}</option
+            >{/if}
           {#each detail.tasks as entry (entry.index)}<option value={String(entry.index)}
-              >{detail.job.id}.{entry.index} {entry.label ?? ''} ({translatedTerm(entry.state)})</option
+              >{taskName(entry)} ({translatedTerm(entry.state)})</option
             >{/each}
         </select>
       </label>
@@ -170,6 +203,15 @@
     <button type="button" class="button button-small" aria-pressed={wrap} onclick={() => (wrap = !wrap)}
       >{wrap ? t('jobs.doNotWrap') : t('jobs.wrap')}</button
     >
+    {#if output.lines.length > 0}
+      <CopyButton text={readWhole} label={t('jobs.copyOutput')} caption={t('common.copy')} />
+      <button
+        type="button"
+        class="button button-small"
+        onclick={() => void app.notices.attempt(async () => saveText(await readWhole(), `job-${selector}.txt`))}
+        ><Download size={14} />{t('jobs.saveOutput')}</button
+      >
+    {/if}
     <span class="hint end" hidden={output.hasLaterLines}
       >{t('common.lineCount', { count: shownUpTo })}, {formatBytes(output.totalBytes)} · {output.ended
         ? t('jobs.ended')

@@ -7,7 +7,8 @@
   import { formatDuration } from '../../format/time.ts';
   import { tasksPerPage, useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
-  import { t } from '../../../shared/language/i18n.ts';
+  import { taskName, taskRemark } from '../../format/task-text.ts';
+  import { t, taskStatusLabel } from '../../../shared/language/i18n.ts';
   import { rowBudget } from '../../state/row-budget.svelte.ts';
 
   interface Props {
@@ -26,6 +27,8 @@
       errors.find(app.connection.client, detail.job.id, detail.tasks).catch(() => undefined);
   });
   const hasMemory = $derived(detail.tasks.some(({ attempts }) => attempts.at(-1)?.peakBytes !== undefined));
+  /** The job's summary then says why. */
+  const waitTogether = $derived(detail.job.taskCount > 1 && detail.eachMachine !== true);
   const last = $derived(Math.min(detail.tasksTotal, offset + detail.tasks.length));
   const rows = rowBudget(() => detail.tasks.length);
 
@@ -48,7 +51,7 @@
       <thead
         ><tr aria-rowindex={1}
           ><th scope="col">{t('jobs.task')}</th><th scope="col">{t('common.state')}</th><th scope="col"
-            >{t('common.why')}</th
+            >{t('jobs.remark')}</th
           ><th scope="col">{t('common.machine')}</th>{#if showsDetails}<th scope="col" class="number"
               >{t('jobs.attempt')}</th
             ><th scope="col" class="number">{t('common.token')}</th>{/if}{#if hasMemory}<th scope="col" class="number"
@@ -59,25 +62,21 @@
       <tbody>
         {#each detail.tasks.slice(0, rows.count) as task, row (task.index - offset)}
           {@const attempt = task.attempts.at(-1)}
-          {@const { kind, text } = taskStatusOf(task)}
+          {@const { kind } = taskStatusOf(task)}
           <tr data-row aria-rowindex={offset + row + 2}>
             <td class="name first"
               ><button type="button" class="row-link" onclick={() => onopen(task.index)}
-                ><span class="id">{detail.job.id}.{task.index}</span>{task.label ?? ''}</button
+                >{#if showsDetails}<span class="id">{detail.job.id}.{task.index}</span>{/if}{taskName(task)}</button
               ></td
             >
             <td><TaskStateBadge {kind} /></td>
             <td class="why wide" class:minor={kind === 'succeeded'}
-              >{#if errors.of(task) !== ''}<code class="error">{errors.of(task)}</code>{/if}{(kind === 'failed' &&
-                attempt?.state === 'failed' &&
-                attempt.outcome) ||
-                unbrokenPercents(text)}{#if showsDetails && attempt?.reason}<span class="hint block"
-                  >{attempt.reason}</span
+              >{#if errors.of(task) !== ''}<code class="error">{errors.of(task)}</code>{/if}{attempt === undefined && waitTogether ? '' : unbrokenPercents(taskRemark(task))}{#if showsDetails && attempt?.reason}<span class="hint block">{attempt.reason}</span
                 >{/if}{#if task.progress}<span class="far"
                   ><Meter share={task.progress.percent / 100} widthPx={140} glides /></span
                 >{/if}</td
             >
-            <td class="nowrap">{attempt?.node.name ?? '—'}</td>
+            <td class="nowrap">{attempt?.node.name === task.label ? '' : (attempt?.node.name ?? '—')}</td>
             {#if showsDetails}<td class="number">{attempt?.number ?? '—'}</td>
               <td class="number">{attempt?.token ?? '—'}</td>{/if}
             {#if hasMemory}<td class="number nowrap" title={t('jobs.peakMemoryTooltip')}

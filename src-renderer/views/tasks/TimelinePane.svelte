@@ -40,6 +40,11 @@
     lastMs?: number | null;
     /** The ids of the machines to show; null for all. */
     wanted?: ReadonlySet<string> | null;
+    /** Rows have one line, and scroll if there are many. */
+    isCompact?: boolean;
+    /** Shown below the chart while nothing is pointed at. */
+    about?: string;
+    nameOf?: (bar: TimelineBar) => string | undefined;
     onopen: (bar: TimelineBar) => void;
     onmachine?: (id: string) => void;
     /** Extra controls shown beside the zoom buttons. */
@@ -47,11 +52,30 @@
     /** Shown instead of the chart if nothing ran. */
     nothing: Snippet;
   }
-  const { timeline, failure, now, lastMs = null, wanted = null, onopen, onmachine, choice, nothing }: Props = $props();
+  const {
+    timeline,
+    failure,
+    now,
+    lastMs = null,
+    wanted = null,
+    isCompact = false,
+    about = '',
+    ...more
+  }: Props = $props();
+  const { nameOf, onopen, onmachine, choice, nothing } = $derived(more);
   const app = useApp();
   const isDark = new MediaQuery('(prefers-color-scheme: dark)');
   const plainRows = $derived(timeline === null ? [] : buildTimelineRows(timeline, wanted));
   const bars = $derived(plainRows.flatMap((row) => row.lanes.flat()));
+  /** More lines than these would hide the bars. */
+  const moved = $derived(
+    lastMs === null
+      ? bars
+          .filter(({ kind }) => kind === 'moved')
+          .sort((one, other) => one.to - other.to)
+          .slice(-20)
+      : [],
+  );
   const jobNames = $derived(new Map(timeline?.jobs.map(({ id, name }) => [id, name])));
 
   /** The distance between axis labels, and the distance by which the pointer may miss a bar, in pixels. */
@@ -63,6 +87,7 @@
   const canvasPixelsMax = 32_000;
   let width = $state(0);
   let canvas = $state<HTMLCanvasElement>();
+  let names = $state<HTMLElement>();
   let probe = $state<HTMLElement>();
   let colours = $state.raw<TimelineColours | null>(null);
   /**
@@ -94,6 +119,7 @@
     plainRows.map((row) => ({
       ...row,
       runs: lastMs === null ? [] : jobRunsOf(row, lastMs * pauseShare, now),
+      height: isCompact ? (plainRows.length > 6 ? 20 : 32) : undefined,
     })),
   );
   /** The selected bar, with its current data. */
@@ -129,7 +155,11 @@
     context.setTransform(scale, 0, 0, scale, 0, 0);
     const knownSince = timeline?.isWhole === false ? timeline.since : 0;
     const job = lastMs === null ? null : (chosen?.job ?? null);
-    drawTimeline(context, { rows, jobNames, stretch, knownSince, ticks, now, width, chosen: shown, job }, colours);
+    drawTimeline(
+      context,
+      { rows, jobNames, stretch, knownSince, ticks, now, width, chosen: shown, moved, job },
+      colours,
+    );
   });
 
   /** The zoom centre while no bar is selected. In the timeline of all jobs it is the current time. */
@@ -153,6 +183,7 @@
     const span = stretch.to - stretch.from;
     const isSeen = bar.from <= stretch.to && bar.to >= stretch.from;
     if (!isSeen) show(bar.from - span / 2, span);
+    names?.children[bar.row]?.scrollIntoView({ block: 'nearest' });
   }
 
   /** Selects the previous or next attempt on the same machine, or the nearest one on the machine above or below. */
@@ -242,8 +273,7 @@
         : t('jobs.stateAfter', { state: translatedTerm(bar.state), duration: lasted });
     const next = bars.find((each) => isSameTask(each, bar) && each.number === bar.number + 1);
     const what = t('jobs.attemptSummary', {
-      job: bar.job,
-      task: bar.task,
+      task: nameOf?.(bar) ?? t('jobs.taskNumber', { number: `${bar.job}.${bar.task}` }),
       attempt: tries,
       machine: rows[bar.row]?.machine ?? '—',
       outcome: how,
@@ -268,12 +298,16 @@
   }
 
   function countWords({ counts }: TimelineRow): string {
-    const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
     const parts = [
+      counts.busy > 0 ? t('jobs.busyCount', { count: counts.busy }) : '',
+      counts.good > 0 ? t('jobs.doneCount', { count: counts.good }) : '',
       counts.bad > 0 ? t('jobs.testsFailedCount', { failed: counts.bad }) : '',
       counts.moved > 0 ? t('jobs.movedCount', { moved: counts.moved }) : '',
     ];
-    return [t('common.attemptCount', { count: total }), ...parts.filter((part) => part !== '')].join(', ');
+    return (
+      parts.filter((part) => part !== '').join(', ') ||
+      (counts.stopped > 0 ? t('jobs.cancelled') : t('jobs.nothingRan'))
+    );
   }
 
   /** Describes for what share of the shown (and known) time a machine was busy, and how many attempts failed. */
@@ -289,10 +323,10 @@
   }
 </script>
 
-<section class="card" aria-label={t('common.timeline')}>
+<section class="card" class:compact={isCompact} aria-label={t('common.timeline')}>
   <span hidden bind:this={probe}></span>
   {#if failure && timeline === null}<FailureCard title={t('jobs.timelineLoadFailed')} {failure} />
-  {:else if timeline === null}<Skeleton rows={4} />
+  {:else if timeline === null}<Skeleton rows={isCompact ? 2 : 4} />
   {:else}
     {#if choice || bars.length > 0}<div class="head">
         {#if colours && bars.length > 0}<TimelineLegend {colours} />{/if}
@@ -319,7 +353,7 @@
       </div>{/if}
     {#if bars.length === 0}{@render nothing()}{:else}
       <div class="picture">
-        <ul aria-label={t('common.machines')}>
+        <ul bind:this={names} aria-label={t('common.machines')}>
           {#each rows as row (row.id)}<li style:height="{rowHeight(row)}px">
               {#if onmachine}<button type="button" class="row-link" onclick={() => onmachine(row.id)}
                   >{row.machine}</button
@@ -355,6 +389,7 @@
           {#if shown && lastMs !== null}<strong>{jobNames.get(shown.job)}</strong> {words(shown)}
           {:else if shown}{words(shown)}
           {:else if pointed}{momentWords(pointed.at)}
+          {:else if isCompact && about !== ''}{about}
           {:else}{t('jobs.timelineSummary', {
               attempts: bars.length,
               machines: rows.filter(({ lanes }) => lanes.length > 0).length,
@@ -428,5 +463,20 @@
   .words {
     border-top: 1px solid var(--line);
     font-variant-numeric: tabular-nums;
+  }
+  .compact :is(.head, .words) {
+    min-height: 34px;
+    padding-block: 4px;
+  }
+  .compact .picture {
+    grid-template-columns: minmax(104px, 28%) minmax(0, 1fr);
+    max-height: 36vh;
+    overflow-y: auto;
+  }
+  .compact li {
+    display: flex;
+    align-items: center;
+    gap: 8px;
+    white-space: nowrap;
   }
 </style>

@@ -25,6 +25,8 @@ function fillFromDetail({ draft }: App, detail: JobDetail, template: JobTemplate
   draft.clear();
   draft.fill({
     ...detail.job,
+    // A job's `state` is its status, but that of a submission is a folder of checkpoints.
+    state: undefined,
     ...detail,
     ...template,
     ...{ each, inputs, after: undefined },
@@ -46,7 +48,8 @@ function fillFromDetail({ draft }: App, detail: JobDetail, template: JobTemplate
 }
 
 /** Without the submitter, only the placeholders tell what the tasks were made from. Undefined stands for files. */
-function guessEach({ job, argv }: JobDetail): JobTemplate['each'] {
+function guessEach({ job, argv, eachMachine }: JobDetail): JobTemplate['each'] {
+  if (eachMachine === true) return { type: 'machines' };
   const command = argv.join(' ');
   if (job.source !== undefined || /\{(file|name|stem|ext|noext|dir|unique)\}/.test(command)) return undefined;
   if (/\{(line)?\}/.test(command)) return { type: 'lines', lines: [] };

@@ -3,10 +3,12 @@ import { namingPlan, submitJob } from '../../../shared/contract/submit-job.ts';
 import { fileDefaults } from '../../../shared/domain/job-fields.ts';
 import { isWorkflow, type JobSchedule } from '../../../shared/domain/plan.ts';
 import { formatBytes } from '../../format/bytes.ts';
+import { formatNameSummary } from '../../format/names.ts';
 import { formatMoment } from '../../format/time.ts';
 import type { App } from '../../state/app.svelte.ts';
 import { t, translated } from '../../../shared/language/i18n.ts';
 import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
 
 const defaults = { ...fileDefaults, mayReadInPlace: true };
 
@@ -48,6 +50,20 @@ export async function submitJobs(
     );
     router.go('tasks', String(job), filters);
   }
+}
+
+/** Leaves the machines that lack its shell out of a line for all machines. For other jobs, the node skips them itself. */
+export async function withoutShellLess(
+  { client, notices }: Pick<App, 'client' | 'notices'>,
+  { shell }: Pick<SubmitDraft, 'shell'>,
+  submission: Submission,
+): Promise<Submission> {
+  if (shell === null || submission.each?.type !== 'machines') return submission;
+  const { machines } = await client.tasks.preview(submission);
+  const lacking = machines.flatMap(({ node, missing }) => (missing?.includes(shell) === true ? node : []));
+  if (lacking.length === 0) return submission;
+  notices.good(t('newJob.lacksShell', { shell, names: formatNameSummary(lacking.map(({ name }) => name)) }));
+  return { ...submission, notOn: [submission.notOn ?? [], lacking.map(({ id }) => id)].flat() };
 }
 
 /** Adds a schedule or a watched folder, and shows a confirmation. */

@@ -38,6 +38,8 @@ export function readTimelineColours(probe: HTMLElement): TimelineColours {
 /** A row with label lines above its lanes, which name the jobs that the machine ran. */
 export interface LabelledRow extends TimelineRow {
   readonly runs: readonly (readonly JobRun[])[];
+  /** A height that all lanes share, however many there are. */
+  readonly height?: number | undefined;
 }
 
 export interface TimelineScene {
@@ -51,6 +53,8 @@ export interface TimelineScene {
   readonly width: number;
   /** The selected bar. All attempts of its task are highlighted. */
   readonly chosen: TimelineBar | null;
+  /** Attempts of one job whose tasks are followed to their next machine while no bar is selected. */
+  readonly moved: readonly TimelineBar[];
   /** The highlighted job, with all others dimmed; null for none. */
   readonly job: number | null;
 }
@@ -63,10 +67,17 @@ const othersAlpha = 0.28;
 /** Tall enough for the two lines of text beside a row. */
 const leastRowHeight = 44;
 
-const laneHeight = ({ lanes }: TimelineRow): number => (lanes.length > 24 ? 4 : lanes.length > 6 ? 8 : 16);
+const laneHeight = ({ lanes: { length }, height }: LabelledRow): number =>
+  height !== undefined
+    ? Math.min(16, (height - rowPadding) / Math.max(1, length))
+    : length > 24
+      ? 4
+      : length > 6
+        ? 8
+        : 16;
 const contentHeight = (row: LabelledRow): number =>
   row.runs.length * runHeight + row.lanes.length * laneHeight(row) + rowPadding;
-export const rowHeight = (row: LabelledRow): number => Math.max(leastRowHeight, contentHeight(row));
+export const rowHeight = (row: LabelledRow): number => row.height ?? Math.max(leastRowHeight, contentHeight(row));
 
 /** The y coordinates at which a row's job labels and its lanes start. */
 function topsOf(row: LabelledRow, top: number): { readonly runs: number; readonly lanes: number } {
@@ -114,6 +125,7 @@ export function drawTimeline(context: CanvasRenderingContext2D, scene: TimelineS
   }
   let top = axisHeight;
   const chain: { readonly bar: TimelineBar; readonly y: number }[] = [];
+  const followed = scene.chosen === null ? scene.moved : [scene.chosen];
   for (const row of rows) {
     context.fillStyle = colours.line;
     context.fillRect(0, top, width, 1);
@@ -123,11 +135,12 @@ export function drawTimeline(context: CanvasRenderingContext2D, scene: TimelineS
     drawLanes(context, row, { ...scene, top: tops.lanes }, colours);
     for (const [lane, bars] of row.lanes.entries())
       for (const bar of bars)
-        if (scene.chosen !== null && isSameTask(bar, scene.chosen))
+        if (followed.some((each) => isSameTask(bar, each)))
           chain.push({ bar, y: tops.lanes + (lane + 0.5) * laneHeight(row) });
     top += rowHeight(row);
   }
-  drawHandOvers(context, chain, scene, colours);
+  for (const attempts of Map.groupBy(chain, ({ bar }) => bar.task).values())
+    drawHandOvers(context, attempts, scene, colours);
 }
 
 const timeToX =
@@ -186,13 +199,13 @@ function truncateToWidth(context: CanvasRenderingContext2D, text: string, maxWid
 
 function drawLanes(
   context: CanvasRenderingContext2D,
-  row: TimelineRow,
+  row: LabelledRow,
   scene: TimelineScene & { readonly top: number },
   colours: TimelineColours,
 ): void {
   const { stretch, width, now, top, chosen, job } = scene;
   const height = laneHeight(row);
-  const inner = height - (height > 8 ? 3 : 1);
+  const inner = Math.max(1, height - (height > 8 ? 3 : 1));
   const xOf = timeToX(scene);
   for (const [lane, bars] of row.lanes.entries()) {
     const y = top + lane * height;

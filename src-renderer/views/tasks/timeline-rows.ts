@@ -1,5 +1,6 @@
 import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
+import { naturalOrder } from '../../format/names.ts';
 
 /** The ways of drawing an attempt, in ascending order of importance. */
 export const barKinds = ['stopped', 'good', 'busy', 'moved', 'bad'] as const;
@@ -58,6 +59,7 @@ export function buildTimelineRows(
 ): readonly TimelineRow[] {
   const rows = machines
     .filter(({ id }) => wanted?.has(id) !== false)
+    .sort((one, other) => naturalOrder(one.name, other.name))
     .map(({ id, name }) => ({
       ...{ id, machine: name, lanes: [] as TimelineBar[][] },
       counts: { stopped: 0, good: 0, busy: 0, moved: 0, bad: 0 },

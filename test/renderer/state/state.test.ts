@@ -6,8 +6,10 @@ import { LastErrors } from '../../../src-renderer/state/last-errors.svelte.ts';
 import { ReconnectingClient } from '../../../src-renderer/state/reconnecting-client.svelte.ts';
 import { LiveView, type Frame } from '../../../src-renderer/state/live-view.svelte.ts';
 import { formatRoute, parseRoute } from '../../../src-renderer/state/router.svelte.ts';
+import { withoutAnsi } from '../../../src-renderer/format/ansi.ts';
+import type { OutputLine } from '../../../src-renderer/format/output-lines.ts';
 import { SubmitDraft } from '../../../src-renderer/state/submit-draft.svelte.ts';
-import { findLines, TaskOutput, type OutputLine } from '../../../src-renderer/state/task-output.svelte.ts';
+import { findLines, TaskOutput } from '../../../src-renderer/state/task-output.svelte.ts';
 import { formatLockUsage, formatLockMode } from '../../../src-renderer/views/locks/format-lock.ts';
 import { leaseLeft } from '../../../src-renderer/views/locks/lease-left.ts';
 import { findInvitation } from '../../../src-renderer/views/first-run/find-invitation.ts';
@@ -201,6 +203,18 @@ describe('task output', () => {
     ]);
   });
 
+  test.each([
+    ['carriage returns', '10 %\r50 %\r100 %\r\nend\r\r\n', ['100 %', 'end']],
+    ['a line that is still open', '10 %\r50 %\r', ['50 %']],
+    ['erasing', 'wait\u001b[2K\u001b[1Gdone\nwait\r\u001b[K\n', ['done', '']],
+    ['backspaces', 'at 10 %\b\b\b\b99 %\n', ['at 99 %']],
+    ['the cursor going up', 'top\na 1\nb 1\n\u001b[2Aa 2\nb 2\n', ['top', 'a 2', 'b 2']],
+    ['nested bars', '\router 1\n\rinner 1\u001b[A\n\rinner 2\u001b[A\router 2', ['outer 2', 'inner 2']],
+  ])('shows the last state of lines that are rewritten by %s', async (_how, text, lines) => {
+    for (const parts of [[text], text.split(/(?=[\r\n])/)])
+      expect((await shown(parts.map((part) => out(part)))).map((line) => withoutAnsi(line.text))).toEqual(lines);
+  });
+
   test('marks where the middle of a long output was dropped', async () => {
     const lines = await shown([out('first'), out('last', 2_048)]);
     expect(lines.map(({ text }) => text)).toEqual(['first', '… 2 KiB are not kept here …', 'last']);
@@ -332,11 +346,30 @@ describe('the submit form', () => {
     expect(draft.problems.map((problem) => problem.field)).toEqual(['command', 'cwd', 'numbers', 'env', 'timeout']);
   });
 
+  test('keeps the policy beside the choice of who assigns', () => {
+    const draft = new SubmitDraft();
+    draft.fill({ argv: ['true'], cwd: '/home/ada', assign: 'balanced', policy: 'pack' });
+    expect(draft.submission).toMatchObject({ assign: 'balanced', policy: 'pack' });
+  });
+
+  test.each([
+    [['sh', '-c', 'echo $HOME > a'], 'echo $HOME > a'],
+    [['cmd', '/c', 'dir'], 'dir'],
+    [['sh', '-c', 'true'], 'sh -c true'],
+    [['grep', 'a|b', '$x'], "grep 'a|b' '$x'"],
+  ])('shows %j as it was typed, and submits it unchanged from any system', (argv, line) => {
+    for (const isForWindows of [false, true]) {
+      const draft = Object.assign(new SubmitDraft(), { isForWindows });
+      draft.fill({ argv, cwd: '/home/ada' });
+      expect([draft.command, draft.submission.argv]).toEqual([line, argv]);
+    }
+  });
+
   test('flags the options that a job without the coordinator cannot use', () => {
     const draft = new SubmitDraft();
     Object.assign(draft, { command: 'true', cwd: '/home/ada', each: 'messages', queue: 'new', lock: 'x', after: '81' });
     expect(draft.problems).toEqual([]);
-    draft.policy = 'balanced';
+    draft.assign = 'balanced';
     expect(draft.problems.map((problem) => problem.field)).toEqual(['queue', 'lock', 'after']);
   });
 });

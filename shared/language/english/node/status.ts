@@ -58,7 +58,7 @@ export const status = {
   'status.onlySubmitterAssigns': 'only it may start the tasks of this job',
   'status.runsUnmovableTask': 'it runs a task that no other machine can take over',
   'status.noDeputy': 'no other machine can take over this job now',
-  'status.inputsNotCopied': 'Keep this machine on: the inputs still have to be copied to {name}.',
+  'status.inputsNotCopied': 'Keep this machine on until {name} has a copy of the job.',
   'status.inputCopyFailed': 'Keep this machine on: the inputs could not be copied to {name}. {error}',
   'status.inputsOverBudget': 'They are too large until more tasks have finished, or “skein keep” allows more there.',
   'status.aboutJob': 'For job {job}: {words}',

@@ -62,7 +62,7 @@ export const status: Record<keyof typeof english, string> = {
   'status.onlySubmitterAssigns': 'nur er darf die Aufgaben dieses Auftrags starten',
   'status.runsUnmovableTask': 'auf ihm läuft eine Aufgabe, die kein anderer Rechner übernehmen kann',
   'status.noDeputy': 'kein anderer Rechner kann diesen Auftrag gerade übernehmen',
-  'status.inputsNotCopied': 'Lass diesen Rechner an: Die Eingaben sind noch nach {name} zu kopieren.',
+  'status.inputsNotCopied': 'Lass diesen Rechner an, bis {name} eine Kopie des Auftrags hat.',
   'status.inputCopyFailed':
     'Lass diesen Rechner an: Die Eingaben ließen sich nicht nach {name} kopieren. <t>{error}</t>',
   'status.inputsOverBudget':

@@ -72,8 +72,10 @@ async function executeRequest(
       return options.opened.take();
     case 'show-file':
       return showFile(request.path, request.open);
+    case 'save-text':
     case 'save-result': {
-      const saving = saveFile(window, request.name, downloadResult(options.home, request.ticket));
+      const content = 'text' in request ? [request.text] : downloadResult(options.home, request.ticket);
+      const saving = saveFile(window, request.name, content);
       return reportFailure(t('desktop.saveFailed', { name: request.name }), saving);
     }
     case 'speak':

@@ -11,7 +11,7 @@ import { revealFile } from './show-file.ts';
 export async function saveFile(
   window: BrowserWindow,
   name: string,
-  content: AsyncIterable<Uint8Array | string>,
+  content: AsyncIterable<Uint8Array | string> | Iterable<string>,
 ): Promise<void> {
   const { canceled, filePath } = await dialog.showSaveDialog(window, {
     defaultPath: join(app.getPath('downloads'), name),

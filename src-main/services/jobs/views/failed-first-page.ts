@@ -1,20 +1,30 @@
+import type { TaskState } from '../../../../shared/domain/task.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
 import type { TaskTable } from '../../../core/tasks/task-table.ts';
 
-const failures = ['failed', 'timed-out'] as const;
+type StateGroup = readonly TaskState[];
+const failures: StateGroup = ['failed', 'timed-out'];
+const active: readonly StateGroup[] = [['running', 'uploading', 'fetching', 'unknown'], ['assigned']];
 
-/** A page of a job's tasks, ordered with failed tasks first and then all others by index. */
-export function failedFirstPage(table: Pick<TaskTable, 'tasksPage'>, job: Job, offset: number, limit: number): Task[] {
-  // Failed tasks beyond this page are not needed.
-  const failed = failures
-    .flatMap((state) => table.tasksPage(job.id, 0, offset + limit, state).tasks)
-    .sort((left, right) => left.index - right.index);
-  const page = failed.slice(offset, offset + limit);
-  let index = Math.max(0, offset - failed.length);
-  for (const task of failed) if (task.index <= index) index += 1;
+const byIndex = (left: Task, right: Task): number => left.index - right.index;
+
+/** A page of a job's tasks: failed ones first, with `activeNext` then those on a machine, and then all others by index. */
+export function failedFirstPage(
+  table: Pick<TaskTable, 'tasksPage'>,
+  job: Job,
+  { offset, limit, activeNext }: { readonly offset: number; readonly limit: number; readonly activeNext?: boolean },
+): Task[] {
+  const groups = [failures, ...(activeNext === true ? active : [])];
+  // Tasks beyond this page are not needed.
+  const first = groups.flatMap((states) =>
+    states.flatMap((state) => table.tasksPage(job.id, 0, offset + limit, state).tasks).sort(byIndex),
+  );
+  const page = first.slice(offset, offset + limit);
+  let index = Math.max(0, offset - first.length);
+  for (const task of first.sort(byIndex)) if (task.index <= index) index += 1;
   while (page.length < limit && index < job.taskCount) {
     const { tasks } = table.tasksPage(job.id, index, limit - page.length);
-    page.push(...tasks.filter(({ state }) => !failures.some((failure) => failure === state)));
+    page.push(...tasks.filter(({ state }) => !groups.some((states) => states.includes(state))));
     index += tasks.length;
   }
   return page;

@@ -76,10 +76,10 @@ function copyStatus(
   const { name } = nodeRef(membership, candidate);
   const { files } = job.spec;
   const bytesLeft = copy?.bytesLeft ?? (files && files.sharedBytes + files.ownBytes * job.taskCount);
-  if (bytesLeft === undefined) return { state: 'copying', words: msg('status.inputsNotCopied', { name }) };
   if (copy?.error)
     return { state: 'needed', words: msg('status.inputCopyFailed', { name, error: storedText(copy.error) }) };
-
+  // The job may have no inputs at all: only its list of tasks is still to be copied then.
+  if (!bytesLeft) return { state: 'copying', words: msg('status.inputsNotCopied', { name }) };
   return {
     state: 'copying',
     bytesLeft,

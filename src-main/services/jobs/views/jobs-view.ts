@@ -52,6 +52,7 @@ export interface TaskPage {
   readonly state: TaskState | null;
   /** List failed tasks first. Applies only when there is no state filter. */
   readonly failedFirst: boolean;
+  readonly activeNext?: boolean;
   /** If set, only the task with this index. */
   readonly index: number | null;
   /** Leaves out the analysis of the job's speed, and its packages. */
@@ -140,7 +141,7 @@ export function jobDetail(
     page.index !== null
       ? { tasks: one === null ? [] : [one], total: one === null ? 0 : 1 }
       : isSorted
-        ? { tasks: failedFirstPage(tasks, job, page.offset, page.limit), total: job.taskCount }
+        ? { tasks: failedFirstPage(tasks, job, page), total: job.taskCount }
         : tasks.tasksPage(job.id, page.offset, page.limit, page.state);
   const wait = waitOf(peer, job);
   // Unless each task has its own machine, all wait for the same reason.
@@ -159,6 +160,7 @@ export function jobDetail(
     cores: job.spec.cores,
     memoryBytes: job.spec.memoryBytes,
     on: boundTo(job.spec)?.map((node) => nodeRef(peer.membership, node)),
+    eachMachine: job.spec.eachMachine,
     ...placementConstraintsView(peer, job.spec),
     owner: view.status?.kind === 'suspended' ? undefined : wait.obstacle?.owner,
     manifest: job.manifest,

@@ -23,10 +23,14 @@ import { scanTree, tooManyFiles } from '../../../files/workspaces/scan-tree.ts';
 
 /** The repository that contains `cwd`, or else that folder. Throws `bad-input` if that would send a whole home folder. */
 export async function findProjectRoot(cwd: string): Promise<string> {
-  if (await holdsHome(cwd)) throw usageError(msg('submit.notAProject', { folder: cwd }), msg('submit.changeToProject'));
+  await refuseHome(cwd);
   for (let folder = cwd; !(await holdsHome(folder)); folder = dirname(folder))
     if (existsSync(join(folder, '.git'))) return folder;
   return cwd;
+}
+
+async function refuseHome(folder: string): Promise<void> {
+  if (await holdsHome(folder)) throw usageError(msg('submit.notAProject', { folder }), msg('submit.changeToProject'));
 }
 
 /** Whether a folder is the user's home, lies above it, or is the top of a disk. */
@@ -79,6 +83,7 @@ export async function selectProjectFiles(
 /** Turns `project: true` into the object that it stands for. Throws like `findProjectRoot`. */
 export async function withProjectRoot(submission: CheckedSubmission): Promise<CheckedSubmission> {
   const { project, cwd } = submission;
+  if (projectOf(submission)?.isFiltered === true) await refuseHome(cwd);
   if (project !== true) return { ...submission, project: projectOf(submission) };
   const root = await findProjectRoot(resolve(cwd));
   const { paths, workdir } = inProject(submission, cwd, root);

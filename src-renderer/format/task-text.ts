@@ -1,0 +1,21 @@
+import { taskStatusOf, type TaskStatus } from '../../shared/contract/task-status.ts';
+import type { Task } from '../../shared/contract/tasks.ts';
+import { t, taskStatusLabel } from '../../shared/language/i18n.ts';
+
+/** A task's file or line, or else its number. The node labels a task that has only a number as `#3`. */
+export const taskName = ({ index, label }: Pick<Task, 'index' | 'label'>): string =>
+  label === null || /^#-?\d+$/.test(label) ? t('jobs.taskNumber', { number: label?.slice(1) ?? index + 1 }) : label;
+
+/** A status without the word that its badge shows. */
+export function besideBadge({ kind, text }: TaskStatus): string {
+  const [first = '', word = ''] = /^([^\s,:]+)(?:[,:]? |$)/.exec(text) ?? [];
+  return word.toLowerCase() === taskStatusLabel(kind).toLowerCase() ? text.slice(first.length) : text;
+}
+
+/** What a task's badge and the name of its machine do not say. */
+export function taskRemark(task: Task): string {
+  const [{ kind, text }, attempt] = [taskStatusOf(task), task.attempts.at(-1)];
+  if (attempt === undefined) return text;
+  if (kind === 'failed' && attempt.state === 'failed') return attempt.outcome;
+  return besideBadge({ kind, text: text.replace(` ${t('jobs.onMachines', { names: attempt.node.name })}`, '') });
+}

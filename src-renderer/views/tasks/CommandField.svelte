@@ -1,0 +1,135 @@
+<script lang="ts">
+  import type { Snippet } from 'svelte';
+  import { t } from '../../../shared/language/i18n.ts';
+  import { naturalOrder, systemName } from '../../format/names.ts';
+  import { shellNames } from '../../format/shell-line.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
+
+  interface Props {
+    draft: SubmitDraft;
+    invalid: boolean;
+    placeholder: string;
+    /** Shown beside the field. */
+    children?: Snippet;
+  }
+  /** A command, and the machines that run it. */
+  const { draft, invalid, placeholder, children }: Props = $props();
+  const app = useApp();
+  const id = $props.id();
+  let field = $state<HTMLInputElement>();
+  const peers = $derived(
+    (app.peers.view?.peers ?? [])
+      .filter(({ role }) => role !== 'observer')
+      .sort((one, other) => naturalOrder(one.name, other.name)),
+  );
+  /** No machine has a name with a comma, since that separates names. */
+  const all = ',';
+  const chosen = $derived(draft.on || (draft.each === 'machines' ? all : ''));
+  const chips = $derived([
+    { value: '', label: t('newJob.anyMachine'), title: t('newJob.onceHint') },
+    ...(['once', 'machines'].includes(draft.each)
+      ? [{ value: all, label: t('common.all'), title: t('newJob.eachMachineHint') }]
+      : []),
+    ...peers.map(({ name, state, os }) => ({
+      value: name,
+      label: state === 'online' ? name : `${name} ${t('newJob.notOnline')}`,
+      title: systemName(os),
+    })),
+    ...(draft.on === '' || peers.some(({ name }) => name === draft.on)
+      ? []
+      : [{ value: draft.on, label: draft.on, title: undefined }]),
+  ]);
+
+  function choose(value: string): void {
+    draft.on = value === all ? '' : value;
+    if (value === all || draft.each === 'machines') draft.each = value === all ? 'machines' : 'once';
+  }
+
+  // As with ssh, a line is written for the machine that it names, and otherwise for the user's own.
+  $effect(() => {
+    const machine = peers.find(({ name }) => name === draft.on) ?? peers.find(({ self }) => self);
+    draft.isForWindows = systemName(machine?.os ?? '') === 'Windows';
+  });
+
+  /** The palette and the shortcut may lead to the command line while it is already open. */
+  const visit = $derived(app.router.route.item === 'start' ? app.router.route : null);
+  $effect(() => {
+    void visit;
+    // A closing dialog first gives the focus back to where it was.
+    queueMicrotask(() => field?.focus());
+  });
+</script>
+
+<div>
+  <label class="label" for="{id}-command">{t('common.command')}</label>
+  <div class="flex gap-2">
+    <input
+      id="{id}-command"
+      class="field font-mono"
+      bind:this={field}
+      bind:value={draft.command}
+      aria-invalid={invalid}
+      {placeholder}
+      spellcheck="false"
+      autocomplete="off"
+      autocapitalize="off"
+    />{@render children?.()}
+  </div>
+</div>
+<div class="chips" role="radiogroup" aria-labelledby="{id}-on">
+  <span class="hint" id="{id}-on">{t('newJob.runOn')}</span>
+  {#each chips as { value, label, title }, at (at)}
+    <!-- After a click the user types on. The arrow keys keep the focus in the group. -->
+    <label class="chip" {title}
+      ><input
+        type="radio"
+        name="{id}-on"
+        checked={value === chosen}
+        onchange={() => choose(value)}
+        onclick={({ detail }) => detail > 0 && field?.focus()}
+      />{label}</label
+    >
+  {/each}
+</div>
+{#if draft.shell !== null}<p class="hint flex flex-wrap items-center gap-x-2">
+    <label for="{id}-shell">{t('newJob.runsInShell')}</label>
+    <select id="{id}-shell" class="field shell" bind:value={() => draft.shell, (shell) => (draft.chosenShell = shell)}>
+      {#each shellNames as name (name)}<option>{name}</option>{/each}
+    </select>
+    {t('newJob.shellHint')}
+  </p>{/if}
+
+<style>
+  .chips {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 6px;
+    max-height: 112px;
+    margin: -4px;
+    padding: 4px;
+    overflow-y: auto;
+  }
+  .chip {
+    position: relative;
+    min-height: 26px;
+    padding-inline: 12px;
+  }
+  .chip:has(:checked) {
+    background: var(--accent-fill);
+    color: var(--on-accent);
+  }
+  .chip input {
+    position: absolute;
+    inset: 0;
+    border-radius: inherit;
+    appearance: none;
+    cursor: pointer;
+  }
+  .shell {
+    width: auto;
+    min-height: 26px;
+    padding-block: 0;
+  }
+</style>

@@ -1,0 +1,69 @@
+<script lang="ts">
+  import CornerDownLeft from '@lucide/svelte/icons/corner-down-left';
+  import { failureOf } from '../../../shared/contract/client.ts';
+  import type { Failure } from '../../../shared/domain/failure.ts';
+  import { t } from '../../../shared/language/i18n.ts';
+  import FailureCard from '../../components/FailureCard.svelte';
+  import { useApp } from '../../state/app.svelte.ts';
+  import { nameOfLine } from '../../state/submit-draft.svelte.ts';
+  import CommandField from './CommandField.svelte';
+  import FolderField from './FolderField.svelte';
+  import { submitJobs, withoutShellLess } from './submit-jobs.ts';
+  import SubmitPreview from './SubmitPreview.svelte';
+
+  /** Runs one command. As in a terminal, the folder and the machine stay for the next. */
+  const app = useApp();
+  const { line } = app;
+  let folder = $state(line.project ? line.cwd : '');
+  let busy = $state(false);
+  let failure = $state.raw<Failure | null>(null);
+
+  $effect(() => {
+    line.cwd = folder.trim() || (app.places?.home ?? '');
+    line.project = folder.trim() === '' ? undefined : { workdir: '.', isFiltered: true };
+  });
+  $effect(() => {
+    void line.submission;
+    failure = null;
+  });
+
+  /** In a terminal, `{}` belongs to the command, as in `find -exec`. On all machines it would become their names. */
+  const submission = $derived({
+    ...line.submission,
+    argv: line.submission.argv.map((word) => (line.each === 'machines' ? word.replaceAll('{}', '{{}}') : word)),
+  });
+
+  async function run(event: SubmitEvent): Promise<void> {
+    event.preventDefault();
+    const [problem] = line.problems;
+    failure = problem === undefined ? null : { code: 'bad-input', message: problem.message };
+    if (failure !== null || busy) return;
+    busy = true;
+    try {
+      const named = await withoutShellLess(app, line, { ...submission, name: nameOfLine(line.command) });
+      await submitJobs(app, { name: '', steps: [{ name: '', submission: named }] });
+      [line.command, line.chosenShell] = ['', null];
+    } catch (error) {
+      failure = failureOf(error);
+    }
+    busy = false;
+  }
+
+  function openForm(): void {
+    if (line.command !== '' || app.draft.isEmpty) app.draft.fill(submission);
+    line.command = '';
+    app.router.go('tasks', 'new');
+  }
+</script>
+
+<form class="card grid grid-cols-1 gap-2.5 px-4.5 py-3.5" aria-label={t('newJob.runCommand')} onsubmit={run}>
+  <CommandField draft={line} invalid={failure !== null} placeholder={t('newJob.linePlaceholder')}>
+    <button type="submit" class="button button-primary" disabled={busy}
+      ><CornerDownLeft size={15} />{t('newJob.run')}</button
+    >
+    <button type="button" class="button" title={t('newJob.moreHint')} onclick={openForm}>{t('newJob.more')}</button>
+  </CommandField>
+  <FolderField bind:value={folder} label={t('newJob.projectFolder')} otherwise={t('newJob.noProjectFolder')} />
+  {#if failure}<FailureCard title={t('newJob.submitFailed')} {failure} />
+  {:else if line.problems.length === 0}<SubmitPreview draft={line} isBrief />{/if}
+</form>

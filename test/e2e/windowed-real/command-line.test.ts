@@ -1,0 +1,165 @@
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
+import { LocalSwarm } from '../../../scripts/swarm/local-swarm.ts';
+import { NodeProcess } from '../../../scripts/swarm/node-process.ts';
+import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
+import { RealWindow } from './real-window.ts';
+
+const patiently = { timeout: 60_000 };
+
+describe.skipIf(!hasChromium)('the command line of the window, where carla has no shell', () => {
+  let home: string;
+  let browser: Browser;
+  let swarm: LocalSwarm;
+  let window: RealWindow;
+  const nodeOf = (name: string) => swarm.nodes.find((node) => node.name === name) as NodeProcess;
+  const region = (name: string) => window.page.getByRole('region', { name, exact: true });
+
+  async function type(machine: string, line: string, folder = ''): Promise<void> {
+    await window.go('#/tasks/start');
+    await window.page.getByLabel('Folder to send along', { exact: true }).fill(folder);
+    await window.page.getByRole('radio', { name: machine }).click();
+    await window.press('Control+a');
+    await window.page.keyboard.insertText(line);
+  }
+
+  beforeAll(async () => {
+    home = await mkdtemp(join(tmpdir(), 'skein-line-'));
+    const flags = ['--slots', '2', '--ui', await buildRenderer()];
+    const build = (name: string, folder: string) =>
+      new NodeProcess({ name, home: folder, flags, environment: { HOME: home, ...(name === 'carla' && { PATH: home }) } });
+    swarm = await LocalSwarm.found({ name: 'Home', machines: ['anna', 'boris', 'carla'], build });
+    browser = await openBrowser();
+    window = await RealWindow.open(browser, nodeOf('anna').address);
+    await window.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  }, 240_000);
+
+  afterAll(async () => {
+    await browser?.close();
+    await swarm?.dispose();
+    await rm(home, { recursive: true, force: true, maxRetries: 5 });
+  });
+
+  it('runs a shell line on another machine by keyboard alone', async () => {
+    await window.page.getByRole('button', { name: 'New job' }).waitFor();
+    await window.press('n');
+    await window.page.getByRole('radio', { name: 'boris' }).waitFor();
+    await window.page.keyboard.type('echo hello > hello.txt');
+    await window.press('Tab', 'Tab', 'Tab', 'ArrowRight', 'ArrowRight', 'ArrowRight');
+    await window.sees('Can run on boris');
+    await window.inspect('command-line');
+    await window.press('Enter');
+    await expect.poll(() => readFile(join(home, 'hello.txt'), 'utf8'), patiently).toBe('hello\n');
+    expect((await nodeOf('anna').api.tasks.show({ selector: 'last' })).view.job.where).toMatchObject([{ name: 'boris' }]);
+  });
+
+  it('is reached from the details of a machine and from the palette', async () => {
+    const chosen = () => window.page.locator('label:has(:checked)').innerText();
+    await window.go(`#/peers/${(await nodeOf('carla').api.swarm.overview()).view.self.id}`);
+    await window.click('Run a command on carla');
+    expect(await chosen()).toBe('carla');
+    await window.press('Control+k');
+    await window.page.getByRole('dialog').getByRole('combobox').fill('command on anna');
+    await window.page.getByRole('option', { name: 'Run a command on anna' }).click();
+    await expect.poll(chosen).toBe('anna');
+    await window.page.keyboard.type('go');
+    expect(await window.page.getByRole('textbox', { name: 'Command' }).inputValue()).toBe('go');
+  });
+
+  it('groups the equal answers of the machines that have the shell', async () => {
+    const answers = () => region('Answers').getByRole('group').allInnerTexts();
+    await type('All', 'echo {} | cat');
+    await window.press('Enter');
+    await window.sees('Left out, because sh is not installed there: carla.');
+    await expect.poll(answers, patiently).toEqual([expect.stringMatching(/succeeded\s+anna, boris \(2\)[^]*\{\}/)]);
+    await type('All', 'echo same; test {machine} = anna');
+    await window.press('Enter');
+    await expect
+      .poll(answers, patiently)
+      .toEqual([expect.stringMatching(/succeeded\s+anna[^]*same/), expect.stringMatching(/failed\s+boris\s+exit code 1[^]*same/)]);
+    await window.inspect('answers');
+  });
+
+  it('keeps a plain command out of the shell, which an owner may not allow', async () => {
+    const { policy } = nodeOf('boris').api;
+    await policy.set({ accepts: { from: 'everyone', programs: ['uname'] } });
+    await type('boris', 'uname | cat');
+    await window.sees('It would wait');
+    await type('boris', 'uname');
+    await window.sees('Can run on boris');
+    await policy.set({ accepts: { from: 'everyone' } });
+  });
+
+  it('sends a chosen folder without its parent, and applies and undoes the changes', async () => {
+    const folder = join(home, 'repository/notes');
+    for (const made of ['../.git', 'build']) await mkdir(join(folder, made), { recursive: true });
+    const files = { '../parent.txt': '', 'a.txt': 'a\n', 'old.log': 'old', '.env': 'KEY=1', '.gitignore': 'build' };
+    for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
+    await type('boris', 'ls', home);
+    await window.sees('all of your files would be sent');
+    await type('boris', 'test ! -e ../parent.txt && echo b > a.txt && mv old.log new.log', folder);
+    await window.sees('Sent along: .gitignore, a.txt, old.log');
+    await window.sees('Left out: .env, build');
+    await window.press('Enter');
+    const changes = region('Changes to your files');
+    const rows = async (within = changes) =>
+      (await within.getByRole('listitem').allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim());
+    await expect.poll(rows, patiently).toEqual(['deleted old.log not applied to your folder', 'changed a.txt', 'created new.log']);
+    await window.inspect('job-changes');
+    const dialog = window.page.getByRole('dialog');
+    await window.click('Apply', changes);
+    await window.click('Apply', dialog);
+    await expect.poll(rows, patiently).toEqual(['deleted old.log', 'changed a.txt', 'created new.log']);
+    await writeFile(join(folder, 'a.txt'), 'mine\n');
+    await window.click('Undo', changes);
+    await expect
+      .poll(() => rows(dialog))
+      .toEqual(['delete new.log', 'restore old.log', 'stays a.txt The file here has changed since.']);
+    expect(await readdir(folder)).not.toContain('old.log');
+    await window.click('Undo', dialog);
+    await window.sees('2 changes undone.');
+    expect(await readdir(folder)).toEqual(['.env', '.gitignore', 'a.txt', 'build', 'old.log']);
+    expect(await readFile(join(folder, 'a.txt'), 'utf8')).toBe('mine\n');
+  });
+
+  it('copies and saves all lines of an output, in their last state', async () => {
+    const { page } = window;
+    const whole = `${Array.from({ length: 500 }, (_, at) => at + 1).join('\n')}\ndone\n`;
+    const clipboard = () => page.evaluate(() => navigator.clipboard.readText());
+    await type('boris', String.raw`seq 500; printf 'one\rtwo\rdone\n'`);
+    await window.press('Enter');
+    await page.getByRole('log').getByText('done').click();
+    await window.press('Control+a', 'Control+c');
+    expect(await clipboard()).toBe(whole);
+    await page.evaluate(() => navigator.clipboard.writeText(''));
+    await window.click('Copy the whole output');
+    await expect.poll(clipboard).toBe(whole);
+    const [download] = await Promise.all([page.waitForEvent('download'), window.click('Save…')]);
+    expect(await readFile(await download.path(), 'utf8')).toBe(whole);
+  });
+
+  it('opens a running job on a lane for each machine, above its failed and running tasks', async () => {
+    const { tasks } = nodeOf('boris').api;
+    const argv = ['sh', '-c', 'case {index} in 58) exit 1;; 60) sleep 600;; esac'];
+    const { job } = await tasks.submit({ argv, cwd: home, on: 'boris', each: { type: 'range', from: 1, to: 60 } });
+    await window.go(`#/tasks/${job}`);
+    await expect.poll(() => region('Timeline').innerText(), patiently).toMatch(/boris\s+1 under way, 58 done, 1 failed/);
+    const rows = async () => (await region('Table of tasks').locator('tbody tr').allInnerTexts()).slice(0, 3);
+    await expect
+      .poll(rows, patiently)
+      .toEqual([/^Task 58\s+failed\s+exit code 1\s+boris/, /^Task 60\s+running\s+boris/, /^Task 1\s+succeeded\s+boris/].map((row) => expect.stringMatching(row)));
+    await window.inspect('lanes');
+    await tasks.cancel({ selector: String(job) });
+  });
+
+  it('duplicates the job of another machine without taking its status for an option', async () => {
+    await window.click('Duplicate and edit');
+    await window.sees('The same on the command line');
+    expect(await window.page.locator('pre.code-block').innerText()).toMatch(/^skein submit --array 1-60 --cwd \S+ --on boris -- sh -c 'case/);
+    expect(window.consoleErrors).toEqual([]);
+  });
+});

@@ -14,6 +14,7 @@ import {
 import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { adviceSchema } from './machine-status.ts';
 import { copiedFieldSchemas, eachSchema, intInRange, text } from './submission-fields.ts';
+import { logChunkSchema, outputCursorSchema, outputSchema, outputStreams } from './task-output.ts';
 import { jobStatusSchema, taskStatusSchema } from './task-status.ts';
 import { reusedTasksSchema, workflowSchema } from './workflow.ts';
 import { interactiveModes } from '../domain/attach.ts';
@@ -440,59 +441,6 @@ export const jobDetailSchema = z.object({
   tasksTotal: z.number(),
 });
 export type JobDetail = z.infer<typeof jobDetailSchema>;
-
-export const logChunkSchema = z.object({
-  /** The byte offsets in the stream at which `text` starts and ends. */
-  offset: z.number(),
-  nextOffset: z.number(),
-  /** The current length of the stream. */
-  totalBytes: z.number(),
-  /** Decoded as UTF-8; invalid bytes are decoded with `codePage` or become U+FFFD. Empty if `base64` was requested. */
-  text: z.string(),
-  /** The raw bytes, if `encoding` requests them. Absent from older nodes, which return text. */
-  base64: z.optional(z.string()),
-  /** The console code page, such as 850, of a Windows machine that ran the task. */
-  codePage: z.optional(z.number()),
-  /** The stream has ended. */
-  ended: z.boolean(),
-  /** Requested bytes before `text` that are not retained. */
-  missingBytes: z.number(),
-  /** Bytes that the process wrote beyond the retention limit; known once it has exited. */
-  droppedBytes: z._default(z.number(), 0),
-  /** `worker`: read from the machine that runs the task. `tail`: read from the submitter's copy. */
-  source: z.enum(['worker', 'tail', 'none']),
-});
-
-/** The read position in both output streams: `next` from the previous response, or zeros to start at the beginning. */
-const outputCursorSchema = z.object({
-  stdout: z._default(intInRange({ least: 0, most: Number.MAX_SAFE_INTEGER }), 0),
-  stderr: z._default(intInRange({ least: 0, most: Number.MAX_SAFE_INTEGER }), 0),
-  /** The position in the file that records how the two streams were interleaved. */
-  order: z._default(intInRange({ least: 0, most: Number.MAX_SAFE_INTEGER }), 0),
-});
-
-const outputStreams = ['stdout', 'stderr'] as const;
-
-export const outputSchema = z.object({
-  /** In the order in which they were written, if known; otherwise standard output first. */
-  parts: z.array(
-    z.object({
-      stream: z.enum(outputStreams),
-      /** Bytes before `text` that are not retained. */
-      missingBytes: z.number(),
-      text: z.string(),
-    }),
-  ),
-  next: outputCursorSchema,
-  /** The current total length of the requested streams. */
-  totalBytes: z.number(),
-  /** The requested streams have ended. */
-  ended: z.boolean(),
-  /** As in `readLog`, summed over both streams. */
-  droppedBytes: z.number(),
-  source: z.enum(['worker', 'tail', 'none']),
-});
-export type Output = z.infer<typeof outputSchema>;
 
 /** The longest timeline window: one week. */
 const timelineMinutesMax = 10_080;

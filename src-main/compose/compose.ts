@@ -60,7 +60,6 @@ import { MessageDeliveries } from '../services/queues/message-deliveries.ts';
 import type { RunningPeer } from '../services/running-peer.ts';
 import { createServices } from '../services/services.ts';
 import { createHost } from '../services/swarm/host-service.ts';
-import { describeLeftBehind } from '../services/swarm/left-behind.ts';
 import { ManagedMachine } from '../services/swarm/managed-machine.ts';
 import { effectivePolicy, PolicyFile } from '../services/swarm/owner-policy.ts';
 import { PairingRequests } from '../services/swarm/pairing-requests.ts';
@@ -68,6 +67,7 @@ import { SharingMonitor } from '../services/swarm/sharing-monitor.ts';
 import { findSwarmHome, reserveFolders, restrictHomePermissions } from '../services/swarm/swarm-home.ts';
 import { foundSwarm, openMembership, saveMembership } from '../swarm/membership-file.ts';
 import { omitUndefined, type MachineContext, type SkeinOptions } from './consensus.ts';
+import { describeLeftBehind } from './left-behind.ts';
 import { openPeer } from './peer.ts';
 import { createProgramRegistry } from './programs.ts';
 

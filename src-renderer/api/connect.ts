@@ -7,6 +7,7 @@ import { uploadPath, type UploadPart } from '../../shared/contract/uploads.ts';
 import { fail, FailureError, isFailure, ok, storedFailure, type Result } from '../../shared/domain/failure.ts';
 import { BrowserSession } from './browser-session.ts';
 import { currentLanguage, currentLocale, t } from '../../shared/language/i18n.ts';
+import { explainingLoss } from './explaining-loss.ts';
 
 const windowHeaders = () => ({ [windowHeader]: `${currentLanguage()} ${currentLocale()}` });
 
@@ -54,7 +55,7 @@ async function connectPort(page: Window, bridge: DesktopBridge): Promise<Result<
   }
   const ended = Promise.withResolvers<string>();
   port.addEventListener('close', () => ended.resolve(t('app.nodeStopped')));
-  const client = createSkeinClient(new MessagePortLink({ port, headers: windowHeaders() }));
+  const client = createSkeinClient(explainingLoss(new MessagePortLink({ port, headers: windowHeaders() })));
   port.start();
   return ok({ client, ended: ended.promise, close: () => port.close() });
 }
@@ -92,7 +93,7 @@ async function connectWebSocket(page: Window, session: BrowserSession): Promise<
     return notAnswering;
   }
   return ok({
-    client: createSkeinClient(link),
+    client: createSkeinClient(explainingLoss(link)),
     upload: (part, bytes, signal) =>
       putUpload(proof.value, part, { method: 'PUT', body: bytes, signal: signal ?? null }),
     ended: ended.promise,

@@ -5,7 +5,7 @@ import { taskStatusOf } from '../../shared/contract/task-status.ts';
 import { finalTaskStates } from '../../shared/domain/task.ts';
 import { t } from '../../shared/language/i18n.ts';
 import { OutputLines, plainText } from '../format/output-lines.ts';
-import { taskRemark } from '../format/task-text.ts';
+import { taskRemark } from './task-text.ts';
 import { append } from './task-output.svelte.ts';
 
 export interface Answer {

@@ -1,7 +1,7 @@
 import { tick } from 'svelte';
 import type { SkeinClient } from '../../shared/contract/client.ts';
 import { failureOf } from '../../shared/contract/client.ts';
-import type { Output } from '../../shared/contract/tasks.ts';
+import type { Output } from '../../shared/contract/task-output.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { withoutAnsi } from '../format/ansi.ts';
 import { formatBytes } from '../format/bytes.ts';

@@ -209,12 +209,18 @@ test('the coordinator is replaced under a running job, and Activity says how', a
   const { computer } = lost === 'boris' ? boris : anna;
   const pid = await computer.nodePid(lost === 'desk' ? 'desk' : undefined);
 
-  const page = await runLine(viewer, viewer.computer.desktop.name, `until [ -e ${viewer.computer.folder}/go-on ]; do sleep 0.2; done; echo finished`);
+  const page = await runLine(
+    viewer,
+    viewer.computer.desktop.name,
+    `until [ -e ${viewer.computer.folder}/go-on ]; do sleep 0.2; done; echo finished`,
+  );
   await page.getByRole('region', { name: 'Timeline' }).getByText('1 under way').waitFor();
   // The app would restart a node that was killed.
   process.kill(pid ?? NaN, 'SIGSTOP');
   await viewer.app.visit('Overview');
-  await page.getByText(new RegExp(`is the coordinator: after ${lost} .+ won the Bully election in .+ confirmed it`)).waitFor();
+  await page
+    .getByText(new RegExp(`is the coordinator: after ${lost} .+ won the Bully election in .+ confirmed it`))
+    .waitFor();
   process.kill(pid ?? NaN, 'SIGCONT');
   await writeFile(join(viewer.computer.folder, 'go-on'), '');
   await page.goBack();

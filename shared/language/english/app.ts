@@ -30,8 +30,7 @@ export const app = {
   'app.transferProgress': '{amount}, {size}/s, {duration} left',
   'app.nodeNotConnected': 'Not connected to the Skein process on this machine.',
   'app.showingLastKnown': 'Showing the last known state. Work in the swarm continues without this window.',
-  'app.noMajorityBanner':
-    'No majority: {reachable} of {count} deciding machines reachable. Locks, queues and values wait.',
+  'app.noMajorityBanner': 'Too few machines are online to elect a coordinator. Locks, queues and values wait.',
   'app.aloneBanner': 'You are the only machine here. Invite another one to share work.',
   'app.degradedBanner': 'Some machines cannot be reached.',
   'app.actions': 'Actions',

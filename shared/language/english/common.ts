@@ -71,7 +71,7 @@ export const common = {
   'common.showMachinesAs': 'Show machines as',
   'common.table': 'Table',
   'common.slots': 'Slots',
-  'common.distance': 'Distance',
+  'common.distance': 'Network delay',
   'common.inviteAMachine': 'Invite a machine',
   'common.jobs': 'Jobs',
   'common.joinRequestPending': 'A machine asks to join',

@@ -104,7 +104,7 @@ export const desktop = {
   'desktop.findInTray': 'Open or quit it with its icon beside the clock.',
   'desktop.findWithoutTray': 'Start Skein again to see its window. To quit, choose “Quit Skein” in its menu.',
   'desktop.trayMember': 'Member of {swarm}',
-  'desktop.trayProgress': '{percent} % done; {work}',
+  'desktop.trayProgress': '{percent} % {jobs, plural, one {done} other {of # jobs done}}; {work}',
   'desktop.unfinished': 'not finished yet',
   'desktop.showRequest': 'Something is waiting for you…',
   'desktop.quitLosesInput':

@@ -33,7 +33,7 @@ export const app: Record<keyof typeof english, string> = {
   'app.nodeNotConnected': 'Es gibt keine Verbindung zu Skein auf diesem Rechner.',
   'app.showingLastKnown': 'Du siehst, was zuletzt bekannt war. Im Schwarm geht die Arbeit ohne dieses Fenster weiter.',
   'app.noMajorityBanner':
-    'Keine Mehrheit: {reachable} von {count} entscheidenden Rechnern erreichbar. Sperren, Warteschlangen und Werte warten.',
+    'Für die Wahl eines Koordinators sind zu wenige Rechner online. Sperren, Warteschlangen und Werte warten.',
   'app.aloneBanner': 'Hier ist nur dieser Rechner. Lade einen anderen ein, um Arbeit aufzuteilen.',
   'app.degradedBanner': 'Einige Rechner sind nicht erreichbar.',
   'app.actions': 'Aktionen',

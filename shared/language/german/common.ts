@@ -73,7 +73,7 @@ export const common: Record<keyof typeof english, string> = {
   'common.showMachinesAs': 'Rechner zeigen als',
   'common.table': 'Tabelle',
   'common.slots': 'Plätze',
-  'common.distance': 'Entfernung',
+  'common.distance': 'Verzögerung',
   'common.inviteAMachine': 'Rechner einladen',
   'common.jobs': 'Aufträge',
   'common.joinRequestPending': 'Ein Rechner möchte beitreten',

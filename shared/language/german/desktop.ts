@@ -105,7 +105,7 @@ export const desktop: Record<keyof typeof english, string> = {
   'desktop.findInTray': 'Über das Symbol neben der Uhr kannst du es öffnen oder beenden.',
   'desktop.findWithoutTray': 'Starte Skein noch einmal, um das Fenster zu sehen. In seinem Menü kannst du es beenden.',
   'desktop.trayMember': 'Mitglied von {swarm}',
-  'desktop.trayProgress': '{percent} % fertig; {work}',
+  'desktop.trayProgress': '{percent} % {jobs, plural, one {fertig} other {von # Aufträgen fertig}}; {work}',
   'desktop.unfinished': 'noch nicht fertig',
   'desktop.showRequest': 'Etwas wartet auf dich …',
   'desktop.quitLosesInput':

@@ -170,7 +170,8 @@ export const settings: Record<keyof typeof english, string> = {
   'settings.allowManagement':
     'Admins dürfen diesen Rechner von ihrem aus verwalten. Sie können dann Befehle darauf ausführen.',
   'settings.managementTitle': 'Verwaltung durch Admins',
-  'settings.managementHint': 'Die Sandbox, die erlaubten Programme und diese Erlaubnis lassen sich nur hier ändern. Sie erlischt, wenn du oben wählst, dass hier nur eigene Aufträge laufen.',
+  'settings.managementHint':
+    'Die Sandbox, die erlaubten Programme und diese Erlaubnis lassen sich nur hier ändern. Sie erlischt, wenn du oben wählst, dass hier nur eigene Aufträge laufen.',
   'settings.managementChanges': '{count, plural, one {# Änderung} other {# Änderungen}} durch Admins',
   'settings.policyManagedHint': 'Auch Admins können das ändern, bis auf die erlaubten Programme.',
   'settings.discard': 'Verwerfen',

@@ -56,12 +56,6 @@ function describeQuorumLoss({ self, network, replica }: OutageEffectsDependencie
   if (config === null || findVoter(config, node) === undefined) return null;
   const online = new Set([self, ...network.peers().flatMap(({ id, connected }) => (connected ? [id] : []))]);
   const remaining = config.voters.filter((voter) => voter.node !== node && online.has(voter.node)).length;
-  const needed = quorumOf(config);
-  if (remaining >= needed) return null;
-  return msg('drill.losesMajority', {
-    remaining,
-    count: config.voters.length,
-    needed,
-    effect: noMajorityMessage(replica.state()),
-  });
+  if (remaining >= quorumOf(config)) return null;
+  return msg('drill.losesMajority', { effect: noMajorityMessage(replica.state()) });
 }

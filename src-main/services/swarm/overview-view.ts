@@ -202,8 +202,7 @@ function swarmHealth(peer: OverviewDependencies, quorum: Unrendered<Overview>['q
   }
   if (coordinator === null && quorum.reachable < quorum.needed) {
     const gone = quorum.voters.filter((voter) => !voter.reachable).map((voter) => voter.node.name);
-    const { reachable, needed, voters } = quorum;
-    const lost = msg('swarm.noMajority', { seconds, reachable, count: voters.length, needed });
+    const lost = msg('swarm.noMajority', { seconds });
     const missing = msg(gone.length === 1 ? 'swarm.oneMissing' : 'swarm.severalMissing', {
       names: joined(gone, ' and '),
     });

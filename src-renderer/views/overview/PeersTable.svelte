@@ -13,7 +13,7 @@
     <thead
       ><tr
         ><th scope="col">{t('common.machine')}</th><th scope="col">{t('app.status')}</th><th scope="col"
-          >{t('common.part')}</th
+          >{t('machines.role')}</th
         ><th scope="col" class="number">{t('machines.tasksAtOnce')}</th><th scope="col" class="number"
           >{t('common.distance')}</th
         ></tr

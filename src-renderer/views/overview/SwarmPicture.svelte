@@ -62,7 +62,10 @@
     const connections = kinds.flatMap((kind) => {
       const names = own
         .filter((edge) => edge.kind === kind)
-        .map(({ from, to, via }) => `${(from.id === id ? to : from).name}${via ? ` ${t('machines.via', via)}` : ''}`);
+        .map(
+          ({ from, to, via }) =>
+            `${(from.id === id ? to : from).name}${via ? ` ${t('machines.via', { name: via.name })}` : ''}`,
+        );
       return names.length === 0 ? [] : t(`overview.${kind}To`, { names: formatNameSummary(names) });
     });
     const files = flows
@@ -116,7 +119,7 @@
     {/each}
     {#each peers.length <= 4 ? edges : [] as edge (edge)}
       {@const { x, y } = between(edge)}
-      {#if edge.via}<text {x} {y} fill="var(--warn-ink)">{t('machines.via', edge.via)}</text>{/if}
+      {#if edge.via}<text {x} {y} fill="var(--warn-ink)">{t('machines.via', { name: edge.via.name })}</text>{/if}
     {/each}
   </svg>
   <!-- The arrow keys move between the links, so that 50 machines are one tab stop. -->

@@ -23,7 +23,7 @@
       : overview.message !== ''
         ? overview.message
         : kind === 'serious'
-          ? t('app.noMajorityBanner', { reachable: overview.quorum.reachable, count: overview.quorum.voters.length })
+          ? t('app.noMajorityBanner')
           : kind === 'plain'
             ? t('app.aloneBanner')
             : t('app.degradedBanner'),

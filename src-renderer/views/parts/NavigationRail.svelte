@@ -223,6 +223,21 @@
   .wide kbd {
     margin-inline-start: auto;
   }
+  /* All pages fit on a laptop's screen. */
+  @media (min-width: 721px) and (max-height: 760px) {
+    .rail {
+      gap: 10px;
+      padding-block: 12px 8px;
+    }
+    a,
+    .wide,
+    .small {
+      min-height: 28px;
+    }
+    h2 {
+      margin-block: 6px 2px;
+    }
+  }
   @media (max-width: 720px) {
     .rail {
       width: auto;

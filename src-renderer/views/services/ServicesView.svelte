@@ -26,7 +26,8 @@
 
   async function offerEcho(client: SkeinClient, signal: AbortSignal): Promise<void> {
     try {
-      await Array.fromAsync(await client.services.offer({ name: 'echo', target: { echo: true } }, { signal }));
+      // The offer lasts as long as its events are read.
+      for await (const _ of await client.services.offer({ name: 'echo', target: { echo: true } }, { signal }));
     } catch (error) {
       if (signal.aborted) return;
       offersEcho = false;

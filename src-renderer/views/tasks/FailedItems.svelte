@@ -7,7 +7,7 @@
   import { describeFileFailure, failureCause, isExplainedBy } from '../../../shared/contract/job-title.ts';
   import { failedTasksOf, groupFailures, type FailureGroup } from '../../../shared/contract/failure-groups.ts';
   import { formatNameSummary } from '../../format/names.ts';
-  import { taskName } from '../../format/task-text.ts';
+  import { taskName } from '../../state/task-text.ts';
 
   /** Names the first items that failed, by cause. A page of tasks starts with the failed ones. */
   const { detail, onopen }: { detail: JobDetail; onopen: (index: number) => void } = $props();

@@ -8,7 +8,7 @@
   import Meter from '../../components/Meter.svelte';
   import SegmentedBar from '../../components/SegmentedBar.svelte';
   import { formatAge, formatClock, formatDuration } from '../../format/time.ts';
-  import { besideBadge } from '../../format/task-text.ts';
+  import { besideBadge } from '../../state/task-text.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import ReachMachine from '../peers/ReachMachine.svelte';

@@ -7,7 +7,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { TimelinePoller } from '../../state/timeline-poller.svelte.ts';
   import { describeStrategy } from './strategy-labels.ts';
-  import { taskName } from '../../format/task-text.ts';
+  import { taskName } from '../../state/task-text.ts';
   import TimelinePane from './TimelinePane.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 

@@ -9,7 +9,7 @@
   import { ansiSpans } from '../../format/ansi.ts';
   import { formatBytes, formatNumber } from '../../format/bytes.ts';
   import { plainText } from '../../format/output-lines.ts';
-  import { taskName } from '../../format/task-text.ts';
+  import { taskName } from '../../state/task-text.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { findLines, linesMax, readWholeOutput, saveText, TaskOutput } from '../../state/task-output.svelte.ts';
   import { t, translatedTerm } from '../../../shared/language/i18n.ts';

@@ -7,8 +7,8 @@
   import { formatDuration } from '../../format/time.ts';
   import { tasksPerPage, useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
-  import { taskName, taskRemark } from '../../format/task-text.ts';
-  import { t, taskStatusLabel } from '../../../shared/language/i18n.ts';
+  import { taskName, taskRemark } from '../../state/task-text.ts';
+  import { t } from '../../../shared/language/i18n.ts';
   import { rowBudget } from '../../state/row-budget.svelte.ts';
 
   interface Props {
@@ -71,7 +71,11 @@
             >
             <td><TaskStateBadge {kind} /></td>
             <td class="why wide" class:minor={kind === 'succeeded'}
-              >{#if errors.of(task) !== ''}<code class="error">{errors.of(task)}</code>{/if}{attempt === undefined && waitTogether ? '' : unbrokenPercents(taskRemark(task))}{#if showsDetails && attempt?.reason}<span class="hint block">{attempt.reason}</span
+              >{#if errors.of(task) !== ''}<code class="error">{errors.of(task)}</code>{/if}{attempt === undefined &&
+              waitTogether
+                ? ''
+                : unbrokenPercents(taskRemark(task))}{#if showsDetails && attempt?.reason}<span class="hint block"
+                  >{attempt.reason}</span
                 >{/if}{#if task.progress}<span class="far"
                   ><Meter share={task.progress.percent / 100} widthPx={140} glides /></span
                 >{/if}</td

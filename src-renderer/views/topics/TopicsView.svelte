@@ -14,6 +14,7 @@
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
+  const example = 'skein topic pub builds "all green"';
   const topics = $derived(app.topics.view?.topics ?? null);
   const names = $derived(topics?.map(({ name }) => name) ?? []);
   const item = $derived(app.router.route.item);
@@ -40,7 +41,7 @@
   <ListWithDetail label={t('common.topics')} split={item !== null} detailPx={460}>
     {#if topics === null}{#if !app.topics.failure}<Skeleton rows={4} />{/if}
     {:else if topics.length === 0}
-      <EmptyState icon={RadioTower} title={t('topics.emptyTitle')} command={'skein topic pub builds "all green"'}>
+      <EmptyState icon={RadioTower} title={t('topics.emptyTitle')} command={example}>
         {t('topics.emptyHint')}
       </EmptyState>
     {:else}

@@ -59,7 +59,7 @@ describe('one of three node processes, without a quorum', () => {
       return view.state === 'no-quorum' ? view : null;
     });
     expect(alone.coordinator).toBeNull();
-    expect(alone.message).toContain('1 of 3 deciding machines can be reached, 2 needed');
+    expect(alone.message).toContain('too few machines are online to elect a coordinator');
     expect((await survivor.connection.client.tasks.list()).provenance.consistency).toBe('stale');
 
     const back = await processes.start('birch', flags);

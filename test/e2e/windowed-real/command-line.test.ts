@@ -31,7 +31,12 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     home = await mkdtemp(join(tmpdir(), 'skein-line-'));
     const flags = ['--slots', '2', '--ui', await buildRenderer()];
     const build = (name: string, folder: string) =>
-      new NodeProcess({ name, home: folder, flags, environment: { HOME: home, ...(name === 'carla' && { PATH: home }) } });
+      new NodeProcess({
+        name,
+        home: folder,
+        flags,
+        environment: { HOME: home, ...(name === 'carla' && { PATH: home }) },
+      });
     swarm = await LocalSwarm.found({ name: 'Home', machines: ['anna', 'boris', 'carla'], build });
     browser = await openBrowser();
     window = await RealWindow.open(browser, nodeOf('anna').address);
@@ -54,7 +59,9 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await window.inspect('command-line');
     await window.press('Enter');
     await expect.poll(() => readFile(join(home, 'hello.txt'), 'utf8'), patiently).toBe('hello\n');
-    expect((await nodeOf('anna').api.tasks.show({ selector: 'last' })).view.job.where).toMatchObject([{ name: 'boris' }]);
+    expect((await nodeOf('anna').api.tasks.show({ selector: 'last' })).view.job.where).toMatchObject([
+      { name: 'boris' },
+    ]);
   });
 
   it('is reached from the details of a machine and from the palette', async () => {
@@ -80,18 +87,21 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await window.press('Enter');
     await expect
       .poll(answers, patiently)
-      .toEqual([expect.stringMatching(/succeeded\s+anna[^]*same/), expect.stringMatching(/failed\s+boris\s+exit code 1[^]*same/)]);
+      .toEqual([
+        expect.stringMatching(/succeeded\s+anna[^]*same/),
+        expect.stringMatching(/failed\s+boris\s+exit code 1[^]*same/),
+      ]);
     await window.inspect('answers');
   });
 
   it('keeps a plain command out of the shell, which an owner may not allow', async () => {
     const { policy } = nodeOf('boris').api;
-    await policy.set({ accepts: { from: 'everyone', programs: ['uname'] } });
+    await policy.set({ only: ['uname'] });
     await type('boris', 'uname | cat');
     await window.sees('It would wait');
     await type('boris', 'uname');
     await window.sees('Can run on boris');
-    await policy.set({ accepts: { from: 'everyone' } });
+    await policy.set({ only: [] });
   });
 
   it('sends a chosen folder without its parent, and applies and undoes the changes', async () => {
@@ -108,12 +118,14 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     const changes = region('Changes to your files');
     const rows = async (within = changes) =>
       (await within.getByRole('listitem').allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim());
-    await expect.poll(rows, patiently).toEqual(['deleted old.log not applied to your folder', 'changed a.txt', 'created new.log']);
+    await expect
+      .poll(() => rows(), patiently)
+      .toEqual(['deleted old.log not applied to your folder', 'changed a.txt', 'created new.log']);
     await window.inspect('job-changes');
     const dialog = window.page.getByRole('dialog');
     await window.click('Apply', changes);
     await window.click('Apply', dialog);
-    await expect.poll(rows, patiently).toEqual(['deleted old.log', 'changed a.txt', 'created new.log']);
+    await expect.poll(() => rows(), patiently).toEqual(['deleted old.log', 'changed a.txt', 'created new.log']);
     await writeFile(join(folder, 'a.txt'), 'mine\n');
     await window.click('Undo', changes);
     await expect
@@ -147,11 +159,17 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     const argv = ['sh', '-c', 'case {index} in 58) exit 1;; 60) sleep 600;; esac'];
     const { job } = await tasks.submit({ argv, cwd: home, on: 'boris', each: { type: 'range', from: 1, to: 60 } });
     await window.go(`#/tasks/${job}`);
-    await expect.poll(() => region('Timeline').innerText(), patiently).toMatch(/boris\s+1 under way, 58 done, 1 failed/);
+    await expect
+      .poll(() => region('Timeline').innerText(), patiently)
+      .toMatch(/boris\s+1 under way, 58 done, 1 failed/);
     const rows = async () => (await region('Table of tasks').locator('tbody tr').allInnerTexts()).slice(0, 3);
     await expect
       .poll(rows, patiently)
-      .toEqual([/^Task 58\s+failed\s+exit code 1\s+boris/, /^Task 60\s+running\s+boris/, /^Task 1\s+succeeded\s+boris/].map((row) => expect.stringMatching(row)));
+      .toEqual(
+        [/^Task 58\s+failed\s+exit code 1\s+boris/, /^Task 60\s+running\s+boris/, /^Task 1\s+succeeded\s+boris/].map(
+          (row) => expect.stringMatching(row),
+        ),
+      );
     await window.inspect('lanes');
     await tasks.cancel({ selector: String(job) });
   });
@@ -159,7 +177,9 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
   it('duplicates the job of another machine without taking its status for an option', async () => {
     await window.click('Duplicate and edit');
     await window.sees('The same on the command line');
-    expect(await window.page.locator('pre.code-block').innerText()).toMatch(/^skein submit --array 1-60 --cwd \S+ --on boris -- sh -c 'case/);
+    expect(await window.page.locator('pre.code-block').innerText()).toMatch(
+      /^skein submit --array 1-60 --cwd \S+ --on boris -- sh -c 'case/,
+    );
     expect(window.consoleErrors).toEqual([]);
   });
 });

@@ -14,7 +14,9 @@ const flags = hasChromium ? ['--ui', await buildRenderer()] : [];
 const soon = { timeout: 60_000 };
 
 describe.skipIf(!hasChromium)('the pages for programs', () => {
-  const { machine, folder } = household(['desk', 'Ben’s laptop'], { build: (name, home) => new NodeProcess({ name, home, flags }) });
+  const { machine, folder } = household(['desk', 'Ben’s laptop'], {
+    build: (name, home) => new NodeProcess({ name, home, flags }),
+  });
   const [desk, laptop] = [() => machine().api, () => machine('Ben’s laptop').api];
   let browser: Browser;
   let window: RealWindow;
@@ -87,7 +89,15 @@ describe.skipIf(!hasChromium)('the pages for programs', () => {
     await write('Call echo', '/', 'Grüße <b>');
     await window.page.getByRole('status').filter({ hasText: 'Ben’s laptop answered: Grüße <b>' }).waitFor();
     expect.soft(await window.screenshot('service-called')).toEqual([]);
-    await expect.poll(() => desk().services.call({ name: 'echo', body: 'hi' }).catch(() => null), soon).toMatchObject({ text: 'hi' });
+    await expect
+      .poll(
+        () =>
+          desk()
+            .services.call({ name: 'echo', body: 'hi' })
+            .catch(() => null),
+        soon,
+      )
+      .toMatchObject({ text: 'hi' });
     await window.go('#/overview');
     await expect.poll(async () => (await desk().services.list()).view.services, soon).toEqual([]);
   });
@@ -119,7 +129,10 @@ describe.skipIf(!hasChromium)('the pages for programs', () => {
     const { sh } = await folder();
     await sh(`${examples.en.join('\n')} >/dev/null 2>&1 &
       skein serve broken -- sh -c 'echo half; sleep 1; exit 3' >/dev/null 2>&1 &`);
-    const call = (name: string) => laptop().services.call({ name }).catch(() => null);
+    const call = (name: string) =>
+      laptop()
+        .services.call({ name })
+        .catch(() => null);
     await expect.poll(() => call('hello'), soon).toMatchObject({ exitCode: 0, text: `${await sh('hostname')}\n` });
     await expect.poll(() => call('broken'), soon).toMatchObject({ exitCode: 3, text: 'half\n' });
     expect((await laptop().mail.show({ box: 'orders' })).messages).toMatchObject([{ body: 'two coffees' }]);
@@ -150,13 +163,17 @@ describe.skipIf(!hasChromium)('the pages for programs', () => {
     const { page } = window;
     const put = (key: string) => ({ type: 'put', key, value: '' }) as const;
     for (const batch of [1, 2, 3, 4])
-      await desk().kv.transact({ thenOperations: Array.from({ length: 60 }, (_, at) => put(`barrier/b${batch}/in/${at}`)) });
+      await desk().kv.transact({
+        thenOperations: Array.from({ length: 60 }, (_, at) => put(`barrier/b${batch}/in/${at}`)),
+      });
     await desk().kv.transact({ thenOperations: [put('barrier/height'), put('skein/mine')] });
     await window.go('#/values');
     await window.sees('skein/mine');
     await desk().topics.publish({ topic: 'news', body: 'in order', order: 'total' });
     await desk().kv.put({ key: 'zebra', value: '1' });
-    await expect.poll(() => page.locator('tbody button').allInnerTexts(), soon).toEqual(['barrier/height', 'config/colour', 'skein/mine', 'zebra']);
+    await expect
+      .poll(() => page.locator('tbody button').allInnerTexts(), soon)
+      .toEqual(['barrier/height', 'config/colour', 'skein/mine', 'zebra']);
     expect(await page.locator('main').innerText()).not.toContain('skein/topics');
     await page.getByLabel('Key prefix').fill('skein/');
     await window.sees('skein/topics/news');

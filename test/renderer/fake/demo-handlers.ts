@@ -213,7 +213,7 @@ export function demoHandlers(
     'outages.preview': () => ({
       stops:
         variant === 'unpinned'
-          ? 'No changes can be committed until it is back: 0 of 1 deciding machines would be left, and 1 must agree. Jobs continue on the machines that are online; locks, queues and values wait.'
+          ? 'Until it is back, too few machines are online to elect a coordinator. Jobs continue on the machines that are online; locks, queues and values wait.'
           : null,
       effects: [
         'render-box is the coordinator: another machine takes over within seconds.',

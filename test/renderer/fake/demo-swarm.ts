@@ -325,7 +325,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         insight: '',
         self: { ...full.self, role: 'candidate', running: 1 },
         message:
-          'No majority for 180 s: 1 of 3 deciding machines can be reached, 2 needed. render-box and studio-mac are missing. Jobs continue on the machines that are online; locks, queues and values wait.',
+          'No majority for 180 s: too few machines are online to elect a coordinator. render-box and studio-mac are missing. Jobs continue on the machines that are online; locks, queues and values wait.',
         members: { total: 5, reachable: 1 },
         quorum: {
           ...full.quorum,

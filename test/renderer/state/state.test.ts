@@ -14,7 +14,8 @@ import { formatLockUsage, formatLockMode } from '../../../src-renderer/views/loc
 import { leaseLeft } from '../../../src-renderer/views/locks/lease-left.ts';
 import { findInvitation } from '../../../src-renderer/views/first-run/find-invitation.ts';
 import { filterJobs, jobOrders, sortJobs } from '../../../src-renderer/views/tasks/job-filters.ts';
-import { submissionSchema, type Output, type Submission, type Task } from '../../../shared/contract/tasks.ts';
+import type { Output } from '../../../shared/contract/task-output.ts';
+import { submissionSchema, type Submission, type Task } from '../../../shared/contract/tasks.ts';
 import { failureOf } from '../../../shared/contract/client.ts';
 import { ok } from '../../../shared/domain/failure.ts';
 import { copiedFieldNames, fileDefaults, jobFields } from '../../../shared/domain/job-fields.ts';

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { toPolicyFields, toRestriction, type PolicyFields } from '../../../src-renderer/views/settings/policy-fields.ts';
+import {
+  toPolicyFields,
+  toRestriction,
+  type PolicyFields,
+} from '../../../src-renderer/views/settings/policy-fields.ts';
 
 const stored = toPolicyFields({ accepts: { from: 'listed', members: ['a', 'b'] }, wakes: true });
 

@@ -32,9 +32,9 @@ it('warns when too few voters would be left, and predicts a new coordinator only
   });
   const alone = previewDrillEffects(fakePeer(log, ['berta']), berta);
   expect(alone.effects).toEqual([]);
-  expect(english(alone.stops)).toContain('0 of 1 deciding machines would be left, and 1 must agree');
+  expect(english(alone.stops)).toContain('too few machines are online');
   expect(english(previewDrillEffects(fakePeer(log, ['anna', 'berta', 'clara'], ['clara']), berta).stops)).toContain(
-    '1 of 3 deciding machines',
+    'too few machines are online',
   );
   expect(previewDrillEffects(fakePeer(log, ['anna']), berta)).toEqual({ stops: null, effects: [] });
 });

@@ -4,8 +4,7 @@ export const drill = {
   'drill.tasksContinue': 'They keep running, and others start them too after {seconds} s at the earliest.',
   'drill.heldLocks': 'Locks that it holds: {locks}.',
   'drill.locksExpire': 'Other machines can acquire them after about {seconds} s.',
-  'drill.losesMajority':
-    'No changes can be committed until it is back: {remaining} of {count} deciding machines would be left, and {needed} must agree. {effect}',
+  'drill.losesMajority': 'Until it is back, too few machines are online to elect a coordinator. {effect}',
   'drill.newCoordinator': '{name} is now the coordinator',
   'drill.noCoordinator': 'There is no coordinator: locks, queues and values wait',
   'drill.lateResultRefused': 'A late result of task {task} was refused: a newer run counts',

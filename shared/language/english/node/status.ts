@@ -3,7 +3,7 @@ export const status = {
   'status.waits': 'It waits',
   'status.noSpaceForInputs': 'There is not enough disk space for them.',
   'status.needsMajorityToSubmit':
-    'The job was not submitted: locks, queues and --at-once need a majority of the deciding machines.',
+    'The job was not submitted: locks, queues and --at-once need a coordinator, and too few machines are online to elect one.',
   'status.signatureMismatch': 'its signature does not match the submitter and this job',
   'status.signatureReused': 'its signature was already used for job {id}',
   'status.jobLogDamaged': 'A job log is damaged.',

@@ -116,8 +116,7 @@ export const swarm = {
   'swarm.tooManyHourRanges': 'The hours can have up to {max} ranges.',
   'swarm.invalidHours': '“{part}” is not a valid range of hours.',
   'swarm.hoursExample': 'For example: 22:00-07:00, or mon-fri 18:00-08:00, weekends',
-  'swarm.noMajority':
-    'No majority for {seconds} s: {reachable} of {count} deciding machines can be reached, {needed} needed.',
+  'swarm.noMajority': 'No majority for {seconds} s: too few machines are online to elect a coordinator.',
   'swarm.oneMissing': '{names} is missing.',
   'swarm.severalMissing': '{names} are missing.',
   'swarm.entryNotCopied': 'The newest change is on one disk only: no other machine has confirmed a copy yet.',

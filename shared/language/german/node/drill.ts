@@ -7,7 +7,7 @@ export const drill: Record<keyof typeof english, string> = {
   'drill.heldLocks': 'Sperren, die er hält: {locks}.',
   'drill.locksExpire': 'Andere können sie nach etwa {seconds} s haben.',
   'drill.losesMajority':
-    'Bis er zurück ist, kann nichts Neues entschieden werden: {remaining} von {count} entscheidenden Rechnern wären noch da, und {needed} müssen zustimmen. <t>{effect}</t>',
+    'Bis er zurück ist, sind für die Wahl eines Koordinators zu wenige Rechner online. <t>{effect}</t>',
   'drill.newCoordinator': '{name} koordiniert jetzt',
   'drill.noCoordinator': 'Niemand koordiniert: Sperren, Warteschlangen und Werte warten',
   'drill.lateResultRefused': 'Ein verspätetes Ergebnis der Aufgabe {task} wurde abgelehnt: Ein neuerer Lauf zählt',

@@ -5,7 +5,7 @@ export const status: Record<keyof typeof english, string> = {
   'status.waits': 'Es wartet',
   'status.noSpaceForInputs': 'Dafür ist kein Platz.',
   'status.needsMajorityToSubmit':
-    'Der Auftrag wurde nicht angenommen: Sperren, Warteschlangen und --at-once brauchen eine Mehrheit der entscheidenden Rechner.',
+    'Der Auftrag wurde nicht angenommen: Sperren, Warteschlangen und --at-once brauchen einen Koordinator, und für seine Wahl sind zu wenige Rechner online.',
   'status.signatureMismatch': 'die Unterschrift für diesen Auftrag ist nicht vom Auftraggeber',
   'status.signatureReused': 'der Auftraggeber hat ihn einmal unterschrieben, als Auftrag {id}',
   'status.jobLogDamaged': 'Ein Auftragsprotokoll ist beschädigt.',

@@ -122,8 +122,7 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.tooManyHourRanges': 'Zeiten haben bis zu {max} Teile.',
   'swarm.invalidHours': '„{part}“ sind keine Zeiten.',
   'swarm.hoursExample': 'Schreib zum Beispiel: 22:00-07:00 oder Mo-Fr 18:00-08:00, Wochenende',
-  'swarm.noMajority':
-    'Seit {seconds} s keine Mehrheit: {reachable} von {count} entscheidenden Rechnern erreichbar, {needed} sind nötig.',
+  'swarm.noMajority': 'Seit {seconds} s keine Mehrheit: Für die Wahl eines Koordinators sind zu wenige Rechner online.',
   'swarm.oneMissing': 'Es fehlt: {names}.',
   'swarm.severalMissing': 'Es fehlen: <t>{names}</t>.',
   'swarm.entryNotCopied':

@@ -12,11 +12,16 @@ export interface TrayModel {
   readonly summary: Summary | null;
 }
 
-/** The mean percentage of this machine's unfinished jobs; null if there are none. */
+/** This machine's unfinished jobs that have an end to get closer to. */
+const jobsUnderWay = (summary: Summary | null): Summary['jobs'] =>
+  summary?.jobs.filter(({ from, outcome, percent }) => from === null && outcome === null && percent !== null) ?? [];
+
+/** The percentage of all their tasks, so that one waiting command does not halve that of a large job; null without jobs. */
 export function progressOf(summary: Summary | null): number | null {
-  const unfinished = summary?.jobs.filter(({ from, outcome }) => from === null && outcome === null) ?? [];
-  const percents = unfinished.flatMap(({ percent }) => percent ?? []);
-  return percents.length === 0 ? null : Math.floor(percents.reduce((sum, each) => sum + each) / percents.length);
+  const jobs = jobsUnderWay(summary);
+  const tasks = jobs.reduce((sum, { taskCount }) => sum + taskCount, 0);
+  const percents = jobs.reduce((sum, { percent, taskCount }) => sum + (percent ?? 0) * taskCount, 0);
+  return jobs.length === 0 ? null : Math.floor(percents / Math.max(1, tasks));
 }
 
 export const awaitsUser = (summary: Summary | null): boolean =>
@@ -51,7 +56,7 @@ export function trayStatus({ node, summary }: TrayModel, { hasCounts }: { readon
 function describeWork(swarm: string, summary: Summary): string {
   const work = t('desktop.trayTasks', { running: summary.running, swarm, here: summary.self.tasks });
   const percent = progressOf(summary);
-  return percent === null ? work : t('desktop.trayProgress', { percent, work });
+  return percent === null ? work : t('desktop.trayProgress', { percent, jobs: jobsUnderWay(summary).length, work });
 }
 
 function withCondition(work: string, { kind, paused, rests }: Summary['self']): string {

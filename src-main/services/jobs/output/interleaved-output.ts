@@ -1,4 +1,4 @@
-import type { Output } from '../../../../shared/contract/tasks.ts';
+import type { Output } from '../../../../shared/contract/task-output.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { OutputRange } from './output-chunks.ts';
 import type { OutputReader, PieceRequest } from './output-reader.ts';

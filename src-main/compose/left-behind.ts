@@ -1,13 +1,13 @@
-import type { PairingRequest } from '../../../shared/contract/swarm.ts';
-import { isOwnKey } from '../../../shared/domain/own-keys.ts';
-import { joined, sentences, type Unrendered } from '../../../shared/language/message.ts';
-import { msg } from '../../../shared/language/msg.ts';
-import { prefixRange } from '../../core/kv/sorted-keys.ts';
-import { listServiceInstances } from '../calls/registry.ts';
-import { listedJobs } from '../common/name-resolution.ts';
-import { savedJobKey } from '../job-files/saved-jobs.ts';
-import type { RunningPeer } from '../running-peer.ts';
-import { unfinishedJobs } from './start-over.ts';
+import type { PairingRequest } from '../../shared/contract/swarm.ts';
+import { isOwnKey } from '../../shared/domain/own-keys.ts';
+import { joined, sentences, type Unrendered } from '../../shared/language/message.ts';
+import { msg } from '../../shared/language/msg.ts';
+import { prefixRange } from '../core/kv/sorted-keys.ts';
+import { listServiceInstances } from '../services/calls/registry.ts';
+import { listedJobs } from '../services/common/name-resolution.ts';
+import { savedJobKey } from '../services/job-files/saved-jobs.ts';
+import type { RunningPeer } from '../services/running-peer.ts';
+import { unfinishedJobs } from '../services/swarm/start-over.ts';
 
 /** What the only member of a swarm gives up by joining another. */
 export function describeLeftBehind(peer: RunningPeer): NonNullable<Unrendered<PairingRequest>['leaves']> {

@@ -133,7 +133,6 @@ export const common = {
   'common.removeQuoted': 'Remove “{name}”',
   'common.whatItWrote': 'What it wrote',
   'common.lineCount': '{count, plural, one {# line} other {# lines}}',
-  'common.attemptCount': '{count, plural, one {# run} other {# runs}}',
   'common.byName': 'by {name}',
   'common.selectAll': 'Select all',
   'common.selectNamed': 'Select {name}',

@@ -135,7 +135,6 @@ export const common: Record<keyof typeof english, string> = {
   'common.removeQuoted': '„{name}“ entfernen',
   'common.whatItWrote': 'Was sie ausgab',
   'common.lineCount': '{count, plural, one {# Zeile} other {# Zeilen}}',
-  'common.attemptCount': '{count, plural, one {# Lauf} other {# Läufe}}',
   'common.byName': 'von {name}',
   'common.selectAll': 'Alle auswählen',
   'common.selectNamed': '{name} auswählen',

@@ -54,7 +54,7 @@ export function createServicesService(
       return fromEachPeer(holder, signal, async function* ({ offers }, until) {
         if (!('echo' in target)) return yield* offers.register({ ...registration, target }, until);
         const server = createServer((request, response) =>
-          request.pipe(response.setHeader('content-type', 'text/plain; charset=utf-8')),
+          request.pipe(response.setHeader('content-type', 'text/plain;charset=UTF-8')),
         );
         try {
           await once(server.listen(0, '127.0.0.1'), 'listening');

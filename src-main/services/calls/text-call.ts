@@ -32,7 +32,7 @@ export async function callWithText(
     createConnection: () => Duplex.from({ readable: readable(), writable }),
     method: body === '' ? 'GET' : 'POST',
     path: `${pathname}${search}`,
-    headers: { host: 'localhost', 'content-type': 'text/plain; charset=utf-8' },
+    headers: { host: 'localhost', 'content-type': 'text/plain;charset=UTF-8' },
     signal: AbortSignal.any([cancelled, timeout]),
   });
   try {

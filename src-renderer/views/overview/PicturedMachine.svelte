@@ -60,14 +60,11 @@
       {#if claims.length > 0}<span class="claims">
           {#each claims.slice(0, 3) as { name, side }, at (side + name)}
             {@const Mark = side === 'holders' ? LockKeyhole : Hourglass}
-            <span
-              class="chip {side}"
-              class:flex-none={at > 0}
-              title={t(`overview.${side}`, { name })}
-              aria-hidden="true"
+            {@const claim = side === 'holders' ? t('overview.holders', { name }) : t('overview.waiters', { name })}
+            <span class="chip {side}" class:flex-none={at > 0} title={claim} aria-hidden="true"
               ><Mark size={11} class="flex-none" />{#if at === 0 && lines > 2}<span class="truncate">{name}</span
                 >{/if}</span
-            ><span class="sr-only">{t(`overview.${side}`, { name })}</span>
+            ><span class="sr-only">{claim}</span>
           {/each}
         </span>{/if}
       <span class="sr-only">{description}</span>

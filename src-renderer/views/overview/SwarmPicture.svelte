@@ -54,6 +54,17 @@
   const pathOf = (some: readonly Edge[]): string => some.map((edge) => between(edge).path).join('');
   const rateOf = ({ bytesPerSecond }: Flow): string => `${formatBytes(bytesPerSecond)}/s`;
   const kinds = ['direct', 'relayed', 'missing'] as const;
+  const legend = {
+    direct: t('overview.directLine'),
+    relayed: t('overview.relayedLine'),
+    missing: t('overview.missingLine'),
+    flow: t('overview.flowLine'),
+  };
+  const sentenceOf = {
+    direct: (names: string) => t('overview.directTo', { names }),
+    relayed: (names: string) => t('overview.relayedTo', { names }),
+    missing: (names: string) => t('overview.missingTo', { names }),
+  };
   const coordinator = $derived(peers.find((peer) => peer.coordinator));
 
   /** What the lines of one machine show, in words. */
@@ -66,7 +77,7 @@
           ({ from, to, via }) =>
             `${(from.id === id ? to : from).name}${via ? ` ${t('machines.via', { name: via.name })}` : ''}`,
         );
-      return names.length === 0 ? [] : t(`overview.${kind}To`, { names: formatNameSummary(names) });
+      return names.length === 0 ? [] : sentenceOf[kind](formatNameSummary(names));
     });
     const files = flows
       .filter(touches(id))
@@ -150,9 +161,9 @@
   {#each peers.filter(({ id }) => id === pointed) as peer (peer.id)}{describeLines(peer)}
   {:else}
     <span><Crown size={14} class="text-(--warn-ink)" />{t('common.coordinator')}</span>
-    {#each [...kinds, 'flow'] as const as kind (kind)}
+    {#each Object.entries(legend) as [kind, words] (kind)}
       {#if kind !== 'missing' || edges.some((edge) => edge.kind === kind)}
-        <span><svg width="24" height="8"><path class={kind} d="M2 4H23" /></svg>{t(`overview.${kind}Line`)}</span>
+        <span><svg width="24" height="8"><path class={kind} d="M2 4H23" /></svg>{words}</span>
       {/if}
     {/each}
   {/each}

@@ -38,7 +38,7 @@
   async function carryOut(action: Action): Promise<void> {
     const { fileCount: count, leftCount: left } = await app.client.results[action]({ selector });
     app.notices.good(
-      t(action === 'undo' ? 'jobs.undone' : 'jobs.applied', { count }),
+      action === 'undo' ? t('jobs.undone', { count }) : t('jobs.applied', { count }),
       left === 0 ? '' : t('jobs.filesLeft', { left }),
     );
     await read();
@@ -85,9 +85,9 @@
 {/if}
 {#if asked !== null && reports !== null}
   {@const action = asked}
-  {@const act = t(action === 'undo' ? 'jobs.undo' : 'jobs.apply')}
+  {@const act = action === 'undo' ? t('jobs.undo') : t('jobs.apply')}
   <ConfirmDialog
-    title={t(action === 'undo' ? 'jobs.undoTitle' : 'jobs.applyTitle')}
+    title={action === 'undo' ? t('jobs.undoTitle') : t('jobs.applyTitle')}
     words={{ keep: t('common.cancel'), act, acting: act }}
     tone="primary"
     failureTitle={t('common.actionFailed')}

@@ -21,7 +21,6 @@ export const policyLabels = (): Readonly<Record<PlacementPolicy, string>> => ({
 export const describeStrategy = ({ assign, policy, submitter: { name } }: Job): string =>
   assign === 'decentralized'
     ? t('jobs.assignedByEach')
-    : t(assign === 'balanced' ? 'jobs.assignedBySubmitter' : 'jobs.assignedByCoordinator', {
-        name,
-        policy: policyLabels()[policy],
-      });
+    : assign === 'balanced'
+      ? t('jobs.assignedBySubmitter', { name, policy: policyLabels()[policy] })
+      : t('jobs.assignedByCoordinator', { policy: policyLabels()[policy] });

@@ -240,7 +240,7 @@ export const swarm = {
   /**
    * Records the user's decision on a pairing request. For a nearby machine, an approval returns only once the other
    * side has decided too. `asAdmin` admits the other machine as an admin, whatever it was invited as. Approving a
-   * request with `leaves.losesData` needs `force`.
+   * request with `leaves` needs `force`.
    */
   decide: procedure
     .input(

@@ -60,7 +60,7 @@ export class App {
   readonly lockRequests = new LockRequests();
   readonly draft = new SubmitDraft();
   /** The command line at the top of “New job”. It has its own draft, so that no setting of the long form applies unseen. */
-  readonly line = new SubmitDraft();
+  readonly line = Object.assign(new SubmitDraft(), { hasPlaceholders: false });
   /** The trial run of the job in the submit form. */
   readonly trial = new TrialRun();
   readonly sendDraft = new SendDraft();
@@ -150,7 +150,8 @@ export class App {
   /** Opens the command line, for one machine if it is named. */
   openCommandLine(machine?: string): void {
     if (machine !== undefined) [this.line.on, this.line.each] = [machine, 'once'];
-    this.savedJobFiles.clear();
+    // Dropped files would hide the line.
+    if (machine !== undefined) this.savedJobFiles.clear();
     this.router.go('tasks', 'start');
   }
 

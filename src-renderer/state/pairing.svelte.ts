@@ -43,7 +43,7 @@ export class Pairing {
 
   confirm(client: SkeinClient, request: PairingRequest, asAdmin: boolean): Promise<void> {
     return this.#run({ kind: 'waiting', partner: request }, async () => {
-      await client.swarm.decide({ id: request.id, admit: true, asAdmin, force: request.leaves?.losesData });
+      await client.swarm.decide({ id: request.id, admit: true, asAdmin, force: request.leaves !== undefined });
       return { kind: 'joined', partner: request };
     });
   }

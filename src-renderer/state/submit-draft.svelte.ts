@@ -16,7 +16,7 @@ import { quoteShellCommand } from '../../shared/domain/shell-quote.ts';
 import { parseByteSize, toSizeOption } from '../../shared/domain/byte-sizes.ts';
 import type { Text } from '../../shared/language/message.ts';
 import { formatNumber } from '../format/bytes.ts';
-import { argvOf, shellOf, wrappingShell, type Shell } from '../format/shell-line.ts';
+import { argvOf, shellOf, wrappingShell, type Shell, withLiteralBraces } from '../format/shell-line.ts';
 import type { PickedEntry } from './chosen-files.ts';
 import type { NodeUploadClient } from './browser-upload.svelte.ts';
 import { JobInputFiles } from './job-input-files.svelte.ts';
@@ -41,7 +41,7 @@ export interface DraftSteps {
 export class SubmitDraft {
   name = $state('');
   command = $state('');
-  /** The user's choice, for a command that needs a shell. */
+  /** The user's choice; null for the shell that the command needs. */
   chosenShell = $state<Shell | null>(null);
   /** Whether the command is written for Windows. */
   isForWindows = $state(false);
@@ -106,7 +106,9 @@ export class SubmitDraft {
   /** What the copy of another machine's job still lacks. */
   note = $state('');
 
-  readonly shell = $derived(shellOf(this.command, this.chosenShell, this.isForWindows));
+  hasPlaceholders = true;
+
+  readonly shell = $derived(this.chosenShell ?? shellOf(this.command, this.isForWindows));
   readonly argv = $derived(argvOf(this.command, this.shell));
   readonly problems = $derived.by(() => findProblems(this));
   readonly submission = $derived.by(() => toSubmission(this));
@@ -117,8 +119,11 @@ export class SubmitDraft {
     this.clear();
     const { name = '', argv, env = {}, cwd, each = { type: 'once' } } = submission;
     const { retries = 0, timeoutMs, slots = 1, lock = '', policy = 'fastest', priority = '' } = submission;
-    this.chosenShell = wrappingShell(argv);
-    this.command = this.chosenShell === null ? quoteShellCommand(argv) : (argv.at(-1) ?? '');
+    const shell = wrappingShell(argv);
+    this.command = shell === 'none' ? quoteShellCommand(argv) : (argv.at(-1) ?? '');
+    // Unless the job ran in another way than its text suggests, the shell follows the user's edits.
+    const isSuggested = [false, true].every((isWindows) => shellOf(this.command, isWindows) === shell);
+    this.chosenShell = isSuggested ? null : shell;
     // A name that only repeats the command would be wrong once that is edited.
     this.name = name === nameOfLine(this.command) ? '' : name;
     this.env = envText(env);
@@ -358,7 +363,9 @@ function toSubmission(draft: SubmitDraft): Submission {
   );
   return {
     ...given('name', draft.name.trim()),
-    argv: draft.argv.ok ? [...draft.argv.argv] : [],
+    argv: (draft.argv.ok ? draft.argv.argv : []).map((word) =>
+      draft.hasPlaceholders ? word : withLiteralBraces(word, draft.each === 'machines'),
+    ),
     env,
     cwd: draft.cwd,
     inputs: splitLines(draft.inputs),

@@ -140,6 +140,19 @@ test('a member that is not an admin cannot pair, and does not announce itself', 
   await other.near.stop();
 });
 
+test('a program that approves every request cannot give up even an empty swarm by accident', async () => {
+  const requests = new PairingRequests(
+    () => undefined,
+    () => ({ notice: 'It leaves “Home”.', losesData: false }),
+  );
+  must(await desk.near.meet(laptop.id));
+  await expect.poll(() => laptop.requests.list()).toHaveLength(1);
+  const [request] = laptop.requests.list();
+  const answer = requests.confirm(request as never, new AbortController().signal);
+  expect(codeOf(await requests.decide(request?.id ?? '', true))).toBe('precondition-failed');
+  expect([codeOf(await requests.decide(request?.id ?? '', true, true)), await answer]).toEqual(['done', true]);
+});
+
 test('pairing with a stopped machine fails with a message for the user', async () => {
   await desk.near.stop();
   expect(english(await laptop.near.meet(desk.id))).toMatchObject({

@@ -297,4 +297,6 @@ export const jobs = {
   'jobs.changeDone': '{action, select, create {created} delete {deleted} rename {renamed} other {changed}}',
   'jobs.changePlanned':
     '{action, select, create {create} delete {delete} rename {rename} restore {restore} other {replace}}',
+  'jobs.copyingCount': '{count, number} copying files',
+  'jobs.chosenBecause': '. Why there: {reason}',
 };

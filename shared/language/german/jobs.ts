@@ -304,4 +304,6 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.changeDone': '{action, select, create {erstellt} delete {gelöscht} rename {umbenannt} other {geändert}}',
   'jobs.changePlanned':
     '{action, select, create {erstellen} delete {löschen} rename {umbenennen} restore {wiederherstellen} other {ersetzen}}',
+  'jobs.copyingCount': '{count, number} beim Kopieren',
+  'jobs.chosenBecause': '. Warum dort: {reason}',
 };

@@ -19,6 +19,8 @@ export interface ActivityEntry {
   readonly details?: Text;
 }
 
+const vacancyKey = 'vacancy';
+
 interface NewEntry extends Pick<ActivityEntry, 'kind' | 'text' | 'details'> {
   /** For an event that this machine learns of late. */
   readonly agoMs?: number;
@@ -76,6 +78,16 @@ export class ActivityFeed {
           if (entry !== null) this.#add(entry);
         }
         return;
+      case 'coordinator-changed':
+        // Once there is a coordinator, the sentence about its election says who went.
+        this.#entries = this.#entries.filter((entry) => this.#keys.get(entry) !== vacancyKey);
+        if (event.coordinator === null)
+          this.#add({
+            kind: 'coordinator',
+            text: msg('swarm.noCoordinator', { reason: event.reason }),
+            key: vacancyKey,
+          });
+        return;
       case 'config-changed': {
         const names = event.config.voters.map((voter) => this.#name(voter.node)).join(', ');
         this.record('config', msg('swarm.votersChanged', { names }));
@@ -87,7 +99,6 @@ export class ActivityFeed {
           divergenceText(event.divergence, (node) => this.#name(node)),
         );
         return;
-      case 'coordinator-changed':
       case 'outdated':
       case 'hours-counted':
       case 'leases-extended':

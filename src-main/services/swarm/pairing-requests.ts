@@ -57,9 +57,9 @@ export class PairingRequests {
   async decide(id: string, admit: PairingAnswer, force = false): Promise<Result<null>> {
     const open = this.#open.get(id);
     if (open === undefined) return fail('not-found', msg('swarm.requestGone'), msg('swarm.maybeAnswered'));
-    // A program that approves every request expects to admit machines, not to lose its swarm's data.
+    // A program that approves every request expects to admit machines, not to give up its swarm.
     const leaves = admit && !force && open.machine.swarm !== undefined ? this.#leftBehind() : undefined;
-    if (leaves?.losesData) return fail('precondition-failed', leaves.notice, msg('left.approveAnyway', { id }));
+    if (leaves !== undefined) return fail('precondition-failed', leaves.notice, msg('left.approveAnyway', { id }));
     open.answer(admit);
     return admit ? (open.machine.outcome ?? ok(null)) : ok(null);
   }

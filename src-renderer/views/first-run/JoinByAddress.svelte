@@ -8,7 +8,7 @@
 
   async function meet(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    await app.pairing.start(app.client, host.trim(), () => app.client.swarm.meetAt({ host: host.trim() }));
+    await app.pairing.start(app.client, host.trim(), () => app.client.swarm.meetAt({ host: host.trim(), join: true }));
   }
 </script>
 

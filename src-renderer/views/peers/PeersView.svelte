@@ -10,6 +10,7 @@
   import FilterField from '../parts/FilterField.svelte';
   import NothingMatches from '../parts/NothingMatches.svelte';
   import PageHead from '../parts/PageHead.svelte';
+  import JoinByAddress from '../first-run/JoinByAddress.svelte';
   import ConnectPeer from './ConnectPeer.svelte';
   import Diagnosis from './Diagnosis.svelte';
   import NearbyMachines from './NearbyMachines.svelte';
@@ -126,7 +127,7 @@
     </section>
   {/if}
   <StartOver />
-  {#if peers !== null && peers.length > 1}<ConnectPeer />{/if}
+  {#if peers !== null}{#if peers.length > 1}<ConnectPeer />{:else}<JoinByAddress />{/if}{/if}
   <Diagnosis />
 </div>
 

@@ -37,6 +37,7 @@
   const draft = new FormDraft(() => stored);
   const { fields } = $derived(draft);
   let reviewed = $state.raw<readonly AllowedSavedJobRow[]>([]);
+  let lastMembers: typeof fields.members | undefined;
   let busy = $state(false);
   let failure = $state.raw<Failure | null>(null);
   const others = $derived((app.peers.view?.peers ?? []).filter((peer) => !peer.self));
@@ -79,6 +80,14 @@
     if (now !== null) app.notices.good(t('settings.restricted'));
   }
 
+  /** The arrow keys pass through the other choices, which must neither lose the list nor shut everybody out. */
+  function chooseFrom(from: From): void {
+    if (fields.from === 'listed') lastMembers = fields.members;
+    if (from === 'listed')
+      fields.members = lastMembers ?? (stored.from === 'everyone' ? others.map(({ id }) => id) : []);
+    fields.from = from;
+  }
+
   function discard(): void {
     draft.discard();
     [reviewed, failure] = [[], null];
@@ -112,7 +121,12 @@
         onchange={() => void restrict()}
         onsubmit={(event) => void save(event)}
       >
-        <RadioCards legend={t('settings.runWorkFrom')} name="from" {choices} bind:chosen={fields.from} />
+        <RadioCards
+          legend={t('settings.runWorkFrom')}
+          name="from"
+          {choices}
+          bind:chosen={() => fields.from, chooseFrom}
+        />
         {#if fields.from === 'listed'}
           <fieldset class="members">
             <legend class="label">{t('common.machines')}</legend>

@@ -92,12 +92,13 @@
     >
   {/each}
 </div>
-{#if draft.shell !== null}<p class="hint flex flex-wrap items-center gap-x-2">
+{#if draft.command !== '' || draft.chosenShell !== null}<p class="hint flex flex-wrap items-center gap-x-2">
     <label for="{id}-shell">{t('newJob.runsInShell')}</label>
     <select id="{id}-shell" class="field shell" bind:value={() => draft.shell, (shell) => (draft.chosenShell = shell)}>
+      <option value="none">{t('newJob.noShell')}</option>
       {#each shellNames as name (name)}<option>{name}</option>{/each}
     </select>
-    {t('newJob.shellHint')}
+    {draft.shell === 'none' ? t('newJob.noShellHint') : t('newJob.shellHint')}
   </p>{/if}
 
 <style>

@@ -27,12 +27,6 @@
     failure = null;
   });
 
-  /** In a terminal, `{}` belongs to the command, as in `find -exec`. On all machines it would become their names. */
-  const submission = $derived({
-    ...line.submission,
-    argv: line.submission.argv.map((word) => (line.each === 'machines' ? word.replaceAll('{}', '{{}}') : word)),
-  });
-
   async function run(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     const [problem] = line.problems;
@@ -40,7 +34,7 @@
     if (failure !== null || busy) return;
     busy = true;
     try {
-      const named = await withoutShellLess(app, line, { ...submission, name: nameOfLine(line.command) });
+      const named = await withoutShellLess(app, line, { ...line.submission, name: nameOfLine(line.command) });
       await submitJobs(app, { name: '', steps: [{ name: '', submission: named }] });
       [line.command, line.chosenShell] = ['', null];
     } catch (error) {
@@ -49,9 +43,16 @@
     busy = false;
   }
 
+  /** The long form keeps its files and other fields. */
   function openForm(): void {
-    if (line.command !== '' || app.draft.isEmpty) app.draft.fill(submission);
-    line.command = '';
+    const { draft } = app;
+    if (line.command !== '' || draft.isEmpty) {
+      [draft.command, draft.chosenShell, draft.on] = [line.command, line.chosenShell, line.on];
+      if (['once', 'machines'].includes(draft.each)) draft.each = line.each;
+      if (line.project && !draft.hasFiles) [draft.cwd, draft.project] = [line.cwd, line.project];
+      draft.showsMore = true;
+    }
+    [line.command, line.chosenShell] = ['', null];
     app.router.go('tasks', 'new');
   }
 </script>

@@ -56,6 +56,8 @@
   {isCompact}
   about={detail.job.taskCount > 1 && !detail.eachMachine ? describeStrategy(detail.job) : ''}
   nameOf={({ task }) => detail.tasks.filter(({ index }) => index === task).map(taskName)[0]}
+  reasonOf={({ task, number }) =>
+    detail.tasks.find(({ index }) => index === task)?.attempts.find((each) => each.number === number)?.reason}
   onopen={({ task }) => onopen(task)}
 >
   {#snippet nothing()}

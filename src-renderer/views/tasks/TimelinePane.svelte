@@ -45,6 +45,8 @@
     /** Shown below the chart while nothing is pointed at. */
     about?: string;
     nameOf?: (bar: TimelineBar) => string | undefined;
+    /** Why the attempt went to its machine. */
+    reasonOf?: (bar: TimelineBar) => string | undefined;
     onopen: (bar: TimelineBar) => void;
     onmachine?: (id: string) => void;
     /** Extra controls shown beside the zoom buttons. */
@@ -62,7 +64,7 @@
     about = '',
     ...more
   }: Props = $props();
-  const { nameOf, onopen, onmachine, choice, nothing } = $derived(more);
+  const { nameOf, reasonOf, onopen, onmachine, choice, nothing } = $derived(more);
   const app = useApp();
   const isDark = new MediaQuery('(prefers-color-scheme: dark)');
   const plainRows = $derived(timeline === null ? [] : buildTimelineRows(timeline, wanted));
@@ -297,9 +299,11 @@
       : t('jobs.cursorSomeIdle', { time: formatClock(at, now), count, names: formatNameSummary(idle) });
   }
 
-  function countWords({ counts }: TimelineRow): string {
+  function countWords({ counts, lanes }: TimelineRow): string {
+    const copying = lanes.filter((lane) => ['fetching', 'uploading'].includes(lane.at(-1)?.state ?? '')).length;
     const parts = [
-      counts.busy > 0 ? t('jobs.busyCount', { count: counts.busy }) : '',
+      counts.busy > copying ? t('jobs.busyCount', { count: counts.busy - copying }) : '',
+      copying > 0 ? t('jobs.copyingCount', { count: copying }) : '',
       counts.good > 0 ? t('jobs.doneCount', { count: counts.good }) : '',
       counts.bad > 0 ? t('jobs.testsFailedCount', { failed: counts.bad }) : '',
       counts.moved > 0 ? t('jobs.movedCount', { moved: counts.moved }) : '',
@@ -387,7 +391,9 @@
       <div class="words">
         <p id="timeline-words" aria-live="polite">
           {#if shown && lastMs !== null}<strong>{jobNames.get(shown.job)}</strong> {words(shown)}
-          {:else if shown}{words(shown)}
+          {:else if shown}{@const reason = reasonOf?.(shown)}{words(shown)}{reason
+              ? t('jobs.chosenBecause', { reason })
+              : ''}
           {:else if pointed}{momentWords(pointed.at)}
           {:else if isCompact && about !== ''}{about}
           {:else}{t('jobs.timelineSummary', {

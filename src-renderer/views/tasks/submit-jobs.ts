@@ -58,7 +58,7 @@ export async function withoutShellLess(
   { shell }: Pick<SubmitDraft, 'shell'>,
   submission: Submission,
 ): Promise<Submission> {
-  if (shell === null || submission.each?.type !== 'machines') return submission;
+  if (shell === 'none' || submission.each?.type !== 'machines') return submission;
   const { machines } = await client.tasks.preview(submission);
   const lacking = machines.flatMap(({ node, missing }) => (missing?.includes(shell) === true ? node : []));
   if (lacking.length === 0) return submission;

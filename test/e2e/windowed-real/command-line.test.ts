@@ -81,7 +81,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     const answers = () => region('Answers').getByRole('group').allInnerTexts();
     await type('All', 'echo {} | cat');
     await window.press('Enter');
-    await window.sees('Left out, because sh is not installed there: carla.');
+    await window.sees('Left out, because bash is not installed there: carla.');
     await expect.poll(answers, patiently).toEqual([expect.stringMatching(/succeeded\s+anna, boris \(2\)[^]*\{\}/)]);
     await type('All', 'echo same; test {machine} = anna');
     await window.press('Enter');
@@ -92,6 +92,17 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
         expect.stringMatching(/failed\s+boris\s+exit code 1[^]*same/),
       ]);
     await window.inspect('answers');
+  });
+
+  it('leaves braces to the command, except for the machine’s name', async () => {
+    await type('All', 'echo {name} {line} {index} {} {{stem}} ${file}end');
+    await window.press('Enter');
+    await expect
+      .poll(() => region('Answers').innerText(), patiently)
+      .toContain('{name} {line} {index} {} {{stem}} end');
+    await type('boris', "echo '{name} {index}' {}");
+    await window.press('Enter');
+    await expect.poll(() => window.page.getByRole('log').innerText(), patiently).toContain('{name} {index} {}');
   });
 
   it('keeps a plain command out of the shell, which an owner may not allow', async () => {
@@ -141,13 +152,21 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
   it('copies and saves all lines of an output, in their last state', async () => {
     const { page } = window;
     const whole = `${Array.from({ length: 500 }, (_, at) => at + 1).join('\n')}\ndone\n`;
-    const clipboard = () => page.evaluate(() => navigator.clipboard.readText());
+    // Skein’s pages may not read the clipboard.
+    const editor = await page.context().newPage();
+    await editor.setContent('<textarea></textarea>');
+    const clipboard = async () => {
+      await editor.locator('textarea').fill('');
+      await editor.keyboard.press('Control+v');
+      await page.bringToFront();
+      return editor.locator('textarea').inputValue();
+    };
     await type('boris', String.raw`seq 500; printf 'one\rtwo\rdone\n'`);
     await window.press('Enter');
     await page.getByRole('log').getByText('done').click();
     await window.press('Control+a', 'Control+c');
     expect(await clipboard()).toBe(whole);
-    await page.evaluate(() => navigator.clipboard.writeText(''));
+    await page.evaluate(() => navigator.clipboard.writeText('other'));
     await window.click('Copy the whole output');
     await expect.poll(clipboard).toBe(whole);
     const [download] = await Promise.all([page.waitForEvent('download'), window.click('Save…')]);
@@ -178,7 +197,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await window.click('Duplicate and edit');
     await window.sees('The same on the command line');
     expect(await window.page.locator('pre.code-block').innerText()).toMatch(
-      /^skein submit --array 1-60 --cwd \S+ --on boris -- sh -c 'case/,
+      /^skein submit --array 1-60 --name '[^']+' --cwd \S+ --no-output --on boris -- sh -c 'case/,
     );
     expect(window.consoleErrors).toEqual([]);
   });

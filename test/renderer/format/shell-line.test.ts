@@ -1,23 +1,47 @@
+import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { shellOf } from '../../../src-renderer/format/shell-line.ts';
+import { argvOf, shellOf, wrappingShell } from '../../../src-renderer/format/shell-line.ts';
 
 test.each([
   ...['echo hello > hello.txt', 'a|b', 'a && b', 'a; b', 'sort <in', 'ls *.txt', 'ls ~', 'ls # all', 'cd sub'],
-  ...['echo $HOME', 'echo "in $HOME"', 'echo `date`', 'LANG=C sort {file}', 'echo "$(date)"'],
-])('%s runs in sh', (line) => expect(shellOf(line, null, false)).toBe('sh'));
-
-test.each(['echo {1..3}', 'cp a.{txt,bak}', 'make &> log', 'diff <(a) <(b)', '[[ -e a ]]'])(
-  '%s runs in bash, since sh would read it differently',
-  (line) => expect(shellOf(line, null, false)).toBe('bash'),
-);
+  ...['echo $HOME', 'echo "in $HOME"', 'echo `date`', 'LANG=C sort {file}', 'echo "$(date)"', 'source x'],
+  ...['echo {1..3}', 'cp a.{txt,bak}', '[[ -e a ]]', 'pwsh -File x.ps1 > out.txt'],
+])('%s runs in bash', (line) => expect(shellOf(line, false)).toBe('bash'));
 
 test.each([
   ...['hostname', 'cwebp {file} -o {stem}.webp', 'cp {} {.}.bak', "awk '{print $1}'", 'grep "a|b" x', 'echo a\\>b'],
-  ...['echo "\\$5"', "sh -c 'a | b'", 'cmd /c dir > out.txt', 'ffmpeg -i a.mov a~1#%04d.png', 'git log --format=%h'],
-])('%s needs no shell', (line) => expect(shellOf(line, null, false)).toBeNull());
+  ...["sh -c 'a | b'", 'ffmpeg -i a.mov a~1#%04d.png', 'git log --format=%h', 'time-it', './run'],
+])('%s needs no shell', (line) => expect(shellOf(line, false)).toBe('none'));
 
-test('a line for Windows runs in cmd, also for its built-in commands, unless the user chooses another shell', () => {
-  const lines = ['dir', 'echo hi', 'tool %TEMP%', 'tool > a', 'hostname'];
-  expect(lines.map((line) => shellOf(line, null, true))).toEqual(['cmd', 'cmd', 'cmd', 'cmd', null]);
-  expect(shellOf('ls | wc -l', 'sh', true)).toBe('sh');
+test
+  .skipIf(process.platform === 'win32')
+  .each([
+    ...[
+      'echo $HOSTNAME',
+      'echo -e "a\\tb" | cat',
+      "printf %s $'\\t'",
+      'x=abcd; echo ${x:0:3}',
+      '[ a == a ] && echo same',
+    ],
+    ...['echo "\\$5"', 'echo a\\b', 'echo "a\\`b"', 'echo "a \\"b\\" c" d\\ e', 'echo "5$"', 'echo "a\\nb"'],
+  ])('%s prints what it prints in a terminal', (line) => {
+  const parsed = argvOf(line, shellOf(line, false));
+  const [program = '', ...args] = parsed.ok ? parsed.argv : [];
+  expect(String(spawnSync(program, args).stdout)).toBe(String(spawnSync('bash', ['-c', line]).stdout));
+});
+
+test.each([
+  ...['dir', 'dir/b', 'echo hi', 'DATE /t', 'tool %TEMP%', 'tool "%USERPROFILE%\\a.txt"', 'tool > a', "tool 'a > b'"],
+  ...['xcopy src\\*.txt dst', 'tool .\\*.txt', 'robocopy src\\ dst\\ /E', 'tool "C:\\dir\\" > "out.txt"'],
+])('%s runs in cmd on Windows', (line) => expect(shellOf(line, true)).toBe('cmd'));
+
+test.each([
+  'hostname',
+  'tool C:\\data\\a.txt "b c"',
+  'cmd /c dir > out.txt',
+  'powershell -NoProfile -Command ls | sort',
+])('%s needs no shell on Windows', (line) => expect(shellOf(line, true)).toBe('none'));
+
+test('a job’s shell is recognised when the job is edited again', () => {
+  expect([wrappingShell(['sh', '-c', 'ls']), wrappingShell(['sh', '-c', 'ls', 'x'])]).toEqual(['sh', 'none']);
 });

@@ -356,7 +356,7 @@ describe('the submit form', () => {
   test.each([
     [['sh', '-c', 'echo $HOME > a'], 'echo $HOME > a'],
     [['cmd', '/c', 'dir'], 'dir'],
-    [['sh', '-c', 'true'], 'sh -c true'],
+    [['sh', '-c', 'true'], 'true'],
     [['grep', 'a|b', '$x'], "grep 'a|b' '$x'"],
   ])('shows %j as it was typed, and submits it unchanged from any system', (argv, line) => {
     for (const isForWindows of [false, true]) {

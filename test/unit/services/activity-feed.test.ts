@@ -57,3 +57,14 @@ it('refers to jobs by name and reports how each ended', () => {
     'self is online',
   ]);
 });
+
+it('says that there is no coordinator for as long as there is none', () => {
+  const replica = new LocalReplica();
+  const activity = activityOf(replica);
+  const texts = () => english(activity.entries().map(({ text }) => text));
+  for (const reason of ['it disconnected', 'it is silent'])
+    activity.onEvent({ type: 'coordinator-changed', coordinator: null, ballot: null, reason });
+  expect(texts()).toEqual(['No coordinator: it is silent']);
+  activity.onEvent({ type: 'coordinator-changed', coordinator: replica.self, ballot: null, reason: '' });
+  expect(texts()).toEqual([]);
+});

@@ -83,7 +83,7 @@ export const join = {
   'left.lost': 'All that is in it is left behind: {things}. Files in your folders stay.',
   'left.plansPause': 'Schedules and watched folders come along, paused.',
   'left.permissionsEnd': 'What you allowed others to do here ends.',
-  'left.approveAnyway': 'To join and lose them: skein approve {id} --force',
+  'left.approveAnyway': 'To join all the same: skein approve {id} --force',
   'left.unfinishedJobs': 'unfinished jobs ({count})',
   'left.finishedJobs': 'finished jobs with their output ({count})',
   'left.savedJobs': 'saved jobs ({count})',

@@ -191,4 +191,5 @@ export const swarm = {
   'change.tagsAdded': 'is also tagged {names}',
   'change.tagsRemoved': 'is no longer tagged {names}',
   'swarm.lockForced': 'The lock “{name}” was taken from {node}',
+  'swarm.noCoordinator': 'No coordinator: {reason}',
 } as const;

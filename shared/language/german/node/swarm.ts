@@ -200,4 +200,5 @@ export const swarm: Record<keyof typeof english, string> = {
   'change.tagsAdded': 'ist auch mit {names} gekennzeichnet',
   'change.tagsRemoved': 'ist nicht mehr mit {names} gekennzeichnet',
   'swarm.lockForced': 'Die Sperre „{name}“ wurde {node} weggenommen',
+  'swarm.noCoordinator': 'Kein Koordinator: <t>{reason}</t>',
 };

@@ -41,7 +41,7 @@ export function addInvitationCommands(program: Command, run: ActionFactory): voi
   const answer = (verb: string): Command =>
     program.command(verb).argument('<id>', 'request id, from skein requests').description(`${verb} a join request`);
   answer('approve')
-    .option('--force', 'join even if this machine leaves data behind in a swarm of its own')
+    .option('--force', 'join although this machine gives up a swarm of its own')
     .action(
       run((context, { force }: { force?: boolean }, id: string) => decideJoinRequest(context, id, true, false, force)),
     );

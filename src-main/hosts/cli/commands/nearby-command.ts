@@ -64,7 +64,13 @@ export async function pairWithNearby(
   const admit = isYes(
     await promptUser(context, `Does “${machine.name}” show the same words? ${words.join(' ')} [y/N] `),
   );
-  return decideJoinRequest(context, id, admit, admit && (await promptAdminRole(context, machine)), leaves?.losesData);
+  return decideJoinRequest(
+    context,
+    id,
+    admit,
+    admit && (await promptAdminRole(context, machine)),
+    leaves !== undefined,
+  );
 }
 
 async function findNearby(

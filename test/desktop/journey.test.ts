@@ -179,7 +179,7 @@ async function runLine({ app }: Machine, machine: string, line: string, folder =
 
 test('a shell line runs on all machines, and their equal answers are shown once', async () => {
   const page = await runLine(anna, 'All', 'echo hello | tr a-z A-Z');
-  await page.getByRole('group', { name: 'anna, boris' }).getByText('HELLO').waitFor();
+  await expect.poll(() => page.getByRole('group', { name: 'anna, boris' }).innerText()).toContain('HELLO');
 });
 
 test('a change that another machine made to a folder is applied and undone', async () => {

@@ -35,7 +35,9 @@
       locks.filter((lock) => lock[side].some(({ node }) => node.id === peer.id)).map(({ name }) => ({ name, side })),
     ),
   );
-  const shownTasks = $derived(peer.assigned?.first.slice(0, Math.max(0, Math.min(3, lines - (claims[0] ? 3 : 2)))));
+  const shownTasks = $derived(
+    peer.assigned?.first.slice(0, Math.max(0, Math.min(3, tasks, lines - (claims[0] ? 3 : 2)))),
+  );
 </script>
 
 <li class:left={isLeft} class:dense={lines < 2} style:--x="{x}px" style:top="{y}px">

@@ -121,7 +121,7 @@
     plainRows.map((row) => ({
       ...row,
       runs: lastMs === null ? [] : jobRunsOf(row, lastMs * pauseShare, now),
-      height: isCompact ? (plainRows.length > 6 ? 20 : 32) : undefined,
+      height: isCompact ? Math.max(20, Math.min(48, Math.floor(160 / plainRows.length))) : undefined,
     })),
   );
   /** The selected bar, with its current data. */

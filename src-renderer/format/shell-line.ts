@@ -20,7 +20,7 @@ const dialects = {
     quoted: /\\.|'[^']*'|"(?:\\.|[^"\\])*"/gs,
     inQuotes: /^".*(?:`|\$[\w{(@*#?$!-])|^\\\w/s,
     syntax: [
-      /[|&;<>()*?[`$]|(?<!\S)[~#]|^\w+=|^[.!:]\s|\{[^{}\s]*(?:,|\w\.\.\w)[^{}\s]*\}/,
+      /[|&;<>()*?[`$\n]|(?<!\S)[~#]|^\w+=|^[.!:]\s|\{[^{}\s]*(?:,|\w\.\.\w)[^{}\s]*\}/,
       builtIn('alias cd command declare eval exec exit export hash pushd read set source time type ulimit umask'),
     ],
   },
@@ -28,7 +28,7 @@ const dialects = {
     quoted: /"[^"]*"/g,
     inQuotes: /%[a-z_]\w+%/i,
     syntax: [
-      /[|&<>^]|%[a-z_]\w+%/i,
+      /[|&<>^\n]|%[a-z_]\w+%/i,
       builtIn('assoc call cd chdir copy date del dir echo erase exit for ftype if md mkdir mklink move path', 'i'),
       builtIn('pushd rd ren rename rmdir set start time type ver vol', 'i'),
     ],
@@ -59,10 +59,15 @@ export function shellOf(line: string, isWindows: boolean): Shell {
 export const argvOf = (line: string, shell: Shell): ArgvResult =>
   shell === 'none' || line.trim() === '' ? splitCommandLine(line) : { ok: true, argv: [...shells[shell], line.trim()] };
 
+/** Whether a line starts a process with `&` and does not wait for it. A task's processes end with the task. */
+export const startsBackground = (line: string, shell: Shell): boolean =>
+  (shell === 'bash' || shell === 'sh') &&
+  /(?<![&<>|;])&(?![&>])(?![^]*\bwait\b)/.test(line.replace(dialects.bash.quoted, '-'));
+
 /** The shell for which `argvOf` turns the last of these arguments into all of them. */
 export function wrappingShell(argv: readonly string[]): Shell {
   const shell = shellNames.find((name) => shells[name].join('\0') === argv.slice(0, -1).join('\0'));
-  return shell === undefined || /\n|^\s|\s$|^$/.test(argv.at(-1) ?? '') ? 'none' : shell;
+  return shell === undefined || /^\s|\s$|^$/.test(argv.at(-1) ?? '') ? 'none' : shell;
 }
 
 /** In a terminal, braces belong to the command, as in `jq '{name}'`. Only `{machine}` stays a placeholder. */

@@ -107,6 +107,8 @@ export class SubmitDraft {
   note = $state('');
 
   hasPlaceholders = true;
+  /** The commands that were run, for the arrow keys. */
+  history: readonly string[] = [];
 
   readonly shell = $derived(this.chosenShell ?? shellOf(this.command, this.isForWindows));
   readonly argv = $derived(argvOf(this.command, this.shell));
@@ -286,6 +288,8 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
   const add = (field: string, message: string): number => problems.push({ field, message });
   if (!draft.argv.ok) add('command', translated(draft.argv.message));
   else if (draft.argv.argv.length === 0) add('command', t('newJob.commandRequired'));
+  // It would silently run only the first.
+  else if (draft.shell === 'cmd' && draft.command.trim().includes('\n')) add('command', t('newJob.cmdHasOneLine'));
   if (draft.cwd === '') add('cwd', t('newJob.folderRequired'));
   else if (!isAbsolute(draft.cwd)) add('cwd', t('newJob.absolutePathRequired'));
   if (draft.files.coming !== null) add('globs', t('newJob.uploadPending'));

@@ -144,15 +144,21 @@ export function append(lines: OutputLines, { parts, source }: Output): void {
 }
 
 /** All that an attempt has printed so far, as plain text, however little of it the window holds. */
-export async function readWholeOutput(readOutput: ReadOutput, source: OutputSource): Promise<string> {
+export async function readWholeOutput(
+  readOutput: ReadOutput,
+  source: OutputSource,
+): Promise<{ readonly text: string; readonly isWhole: boolean }> {
   const lines = new OutputLines();
+  let isWhole = true;
   for (let from = { stdout: 0, stderr: 0, order: 0 }, end: number | undefined; ;) {
     const output = await readOutput({ ...source, from, bytesMax: chunkBytes });
     append(lines, output);
+    isWhole &&= output.source !== 'none' && output.parts.every(({ missingBytes }) => missingBytes === 0);
     from = output.next;
     // A program may print faster than this reads.
     end ??= output.totalBytes;
-    if (output.ended || output.parts.length === 0 || from.stdout + from.stderr >= end) return plainText(lines.all);
+    if (output.ended || output.parts.length === 0 || from.stdout + from.stderr >= end)
+      return { text: plainText(lines.all), isWhole };
   }
 }
 

@@ -61,7 +61,7 @@ export const jobs = {
   'jobs.jobLoadFailed': 'This job could not be read',
   'jobs.summary': 'Summary',
   'jobs.tookAndEnded': 'took {duration}, ended {time}',
-  'jobs.retryUnfinished': 'Retry {count} not done',
+  'jobs.retryUnfinished': 'Run {count} unfinished again',
   'jobs.retryHint': 'with the files as they were when it was sent',
   'jobs.runAgainHint': 'with the same files, as they are now',
   'jobs.retryChangedFiles':
@@ -73,7 +73,7 @@ export const jobs = {
   'jobs.deliveringCount': 'Delivering',
   'jobs.refusedResultsTooltip': 'Results that came too late and were not used',
   'jobs.refusedResults': 'Refused results',
-  'jobs.deliveredTo': '{tasks, plural, one {# task} other {# tasks}} back in',
+  'jobs.deliveredTo': 'The results of {tasks, plural, one {# task} other {# tasks}} are in',
   'jobs.deliveryPending': ', {pending} on the way',
   'jobs.detailTabs': 'Parts of the job',
   'jobs.loadFailed': 'The jobs could not be read',
@@ -299,4 +299,9 @@ export const jobs = {
     '{action, select, create {create} delete {delete} rename {rename} restore {restore} other {replace}}',
   'jobs.copyingCount': '{count, number} copying files',
   'jobs.chosenBecause': '. Why there: {reason}',
+  'jobs.outputIncomplete':
+    '{count, plural, one {The output of one task is} other {The outputs of # tasks are}} missing or incomplete. Its machine may be offline, or it has not run yet.',
+  'jobs.notFoundInPart': 'not in the lines shown; try “Earlier” or “Later”',
+  'jobs.saveAllOutput': 'Save all tasks…',
+  'jobs.lineCut': '… Copy or save the output to get the whole line.',
 };

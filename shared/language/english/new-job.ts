@@ -278,7 +278,7 @@ export const newJob = {
   'newJob.lacksShell': 'Left out, because {shell} is not installed there: {names}.',
   'newJob.linePlaceholder': 'As in a terminal, such as hostname',
   'newJob.projectFolder': 'Folder to send along',
-  'newJob.noProjectFolder': 'None: new files arrive in your home folder',
+  'newJob.noProjectFolder': 'None: it starts in an empty folder, and new files arrive in your home folder',
   'newJob.canRunOn': 'Can run on {names}',
   'newJob.filesSent': 'Sent along:',
   'newJob.filesLeftOut': 'Left out:',
@@ -292,4 +292,7 @@ export const newJob = {
   'newJob.assignBalanced': 'This machine, as a load balancer',
   'newJob.assignBalancedAbout':
     'This machine sees how busy the others are and hands out the tasks, without the coordinator.',
+  'newJob.backgroundEnds':
+    'Whatever still runs in the background when the line ends is stopped. Leave out the “&”: the job goes on when you close the window.',
+  'newJob.cmdHasOneLine': 'cmd runs only one line. Join the lines with “&&”, or choose another shell.',
 };

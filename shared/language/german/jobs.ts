@@ -76,7 +76,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.deliveringCount': 'Liefern',
   'jobs.refusedResultsTooltip': 'Ergebnisse, die zu spät kamen und nicht verwendet wurden',
   'jobs.refusedResults': 'Abgelehnte Ergebnisse',
-  'jobs.deliveredTo': '{tasks, plural, one {# Aufgabe} other {# Aufgaben}} zurück in',
+  'jobs.deliveredTo': 'Die Ergebnisse von {tasks, plural, one {# Aufgabe} other {# Aufgaben}} sind in',
   'jobs.deliveryPending': ', {pending} unterwegs',
   'jobs.detailTabs': 'Teile des Auftrags',
   'jobs.loadFailed': 'Die Aufträge konnten nicht gelesen werden',
@@ -306,4 +306,9 @@ export const jobs: Record<keyof typeof english, string> = {
     '{action, select, create {erstellen} delete {löschen} rename {umbenennen} restore {wiederherstellen} other {ersetzen}}',
   'jobs.copyingCount': '{count, number} beim Kopieren',
   'jobs.chosenBecause': '. Warum dort: {reason}',
+  'jobs.outputIncomplete':
+    '{count, plural, one {Die Ausgabe einer Aufgabe fehlt oder ist} other {Die Ausgaben von # Aufgaben fehlen oder sind}} unvollständig. Vielleicht ist der Rechner offline, oder sie lief noch nicht.',
+  'jobs.notFoundInPart': 'nicht in den angezeigten Zeilen; versuche „Früher“ oder „Später“',
+  'jobs.saveAllOutput': 'Alle Aufgaben speichern…',
+  'jobs.lineCut': '… Kopiere oder speichere die Ausgabe für die ganze Zeile.',
 };

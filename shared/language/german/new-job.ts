@@ -288,7 +288,7 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.lacksShell': 'Ausgelassen, weil {shell} dort nicht installiert ist: {names}.',
   'newJob.linePlaceholder': 'Wie im Terminal, zum Beispiel hostname',
   'newJob.projectFolder': 'Ordner zum Mitschicken',
-  'newJob.noProjectFolder': 'Keiner: Neue Dateien landen in deinem persönlichen Ordner',
+  'newJob.noProjectFolder': 'Keiner: Start in einem leeren Ordner; neue Dateien kommen in deinen Benutzerordner',
   'newJob.canRunOn': 'Kann auf {names} laufen',
   'newJob.filesSent': 'Wird mitgeschickt:',
   'newJob.filesLeftOut': 'Bleibt hier:',
@@ -302,4 +302,7 @@ export const newJob: Record<keyof typeof english, string> = {
   'newJob.assignBalanced': 'Dieser Rechner, als Lastverteiler',
   'newJob.assignBalancedAbout':
     'Dieser Rechner sieht, wie beschäftigt die anderen sind, und verteilt die Aufgaben ohne den Koordinator.',
+  'newJob.backgroundEnds':
+    'Was am Ende der Zeile noch im Hintergrund läuft, wird beendet. Lass das „&“ weg: Der Auftrag läuft weiter, wenn du das Fenster schließt.',
+  'newJob.cmdHasOneLine': 'cmd führt nur eine Zeile aus. Verbinde die Zeilen mit „&&“, oder wähle eine andere Shell.',
 };

@@ -162,7 +162,7 @@ export class ActivityFeed {
       case 'result-refused':
         return {
           kind: 'refused',
-          text: msg('swarm.lateResultRefused', { job: change.key.job, index: change.key.index }),
+          text: msg('swarm.lateResultRefused', { name: this.#jobName(change.key.job), number: change.key.index + 1 }),
         };
       case 'rank-pinned':
         return {
@@ -222,7 +222,7 @@ export class ActivityFeed {
       kind: 'task',
       // Moves and lost races are routine, and must not crowd out other entries.
       ...((state === 'rejected' || state === 'cancelled') && { key: `job:${key.job}:${state}` }),
-      text: msg('swarm.taskEnded', { job: key.job, index: key.index, name, machine: this.#name(node), state }),
+      text: msg('swarm.taskEnded', { number: key.index + 1, name, machine: this.#name(node), state }),
     };
   }
 

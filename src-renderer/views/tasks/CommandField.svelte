@@ -2,7 +2,7 @@
   import type { Snippet } from 'svelte';
   import { t } from '../../../shared/language/i18n.ts';
   import { naturalOrder, systemName } from '../../format/names.ts';
-  import { shellNames } from '../../format/shell-line.ts';
+  import { shellNames, startsBackground } from '../../format/shell-line.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
 
@@ -17,7 +17,7 @@
   const { draft, invalid, placeholder, children }: Props = $props();
   const app = useApp();
   const id = $props.id();
-  let field = $state<HTMLInputElement>();
+  let field = $state<HTMLTextAreaElement>();
   const peers = $derived(
     (app.peers.view?.peers ?? [])
       .filter(({ role }) => role !== 'observer')
@@ -46,6 +46,16 @@
     if (value === all || draft.each === 'machines') draft.each = value === all ? 'machines' : 'once';
   }
 
+  function press(event: KeyboardEvent & { currentTarget: HTMLTextAreaElement }): void {
+    const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+    const at = draft.command === '' ? draft.history.length : draft.history.lastIndexOf(draft.command);
+    if (step !== undefined && at >= 0 && at + step >= 0) draft.command = draft.history[at + step] ?? '';
+    else if (event.key === 'Enter' && !event.shiftKey && !event.isComposing && !event.ctrlKey && !event.metaKey)
+      event.currentTarget.form?.requestSubmit();
+    else return;
+    event.preventDefault();
+  }
+
   // As with ssh, a line is written for the machine that it names, and otherwise for the user's own.
   $effect(() => {
     const machine = peers.find(({ name }) => name === draft.on) ?? peers.find(({ self }) => self);
@@ -63,18 +73,20 @@
 
 <div>
   <label class="label" for="{id}-command">{t('common.command')}</label>
-  <div class="flex gap-2">
-    <input
+  <div class="flex items-start gap-2">
+    <!-- An input would join pasted lines into one command. -->
+    <textarea
       id="{id}-command"
-      class="field font-mono"
+      class="field resize-none font-mono"
+      rows={Math.min(8, draft.command.split('\n').length)}
+      onkeydown={press}
       bind:this={field}
       bind:value={draft.command}
       aria-invalid={invalid}
       {placeholder}
       spellcheck="false"
       autocomplete="off"
-      autocapitalize="off"
-    />{@render children?.()}
+      autocapitalize="off"></textarea>{@render children?.()}
   </div>
 </div>
 <div class="chips" role="radiogroup" aria-labelledby="{id}-on">
@@ -100,6 +112,7 @@
     </select>
     {draft.shell === 'none' ? t('newJob.noShellHint') : t('newJob.shellHint')}
   </p>{/if}
+{#if startsBackground(draft.command, draft.shell)}<p class="caution">{t('newJob.backgroundEnds')}</p>{/if}
 
 <style>
   .chips {

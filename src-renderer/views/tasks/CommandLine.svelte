@@ -19,7 +19,8 @@
   let failure = $state.raw<Failure | null>(null);
 
   $effect(() => {
-    line.cwd = folder.trim() || (app.places?.home ?? '');
+    const home = app.places?.home ?? '';
+    line.cwd = folder.trim().replace(/^~(?=[/\\]|$)/, () => home) || home;
     line.project = folder.trim() === '' ? undefined : { workdir: '.', isFiltered: true };
   });
   $effect(() => {
@@ -36,6 +37,7 @@
     try {
       const named = await withoutShellLess(app, line, { ...line.submission, name: nameOfLine(line.command) });
       await submitJobs(app, { name: '', steps: [{ name: '', submission: named }] });
+      line.history = [...line.history.filter((earlier) => earlier !== line.command), line.command];
       [line.command, line.chosenShell] = ['', null];
     } catch (error) {
       failure = failureOf(error);

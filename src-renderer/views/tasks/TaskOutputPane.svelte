@@ -33,6 +33,8 @@
   let following = $state(true);
   /** Left to estimate this, the list would shrink after its first lines, which looks like scrolling up. */
   const linePx = 20;
+  /** Laying out a much longer line freezes the window. */
+  const shownCharsMax = 10_000;
   let lastOffset = 0;
   let list = $state<VListHandle>();
   let box = $state<HTMLElement>();
@@ -121,8 +123,28 @@
     list?.scrollToIndex(found[at] ?? 0, { align: 'center' });
   }
 
-  const readWhole = (): Promise<string> =>
-    readWholeOutput((...call) => app.client.tasks.readOutput(...call), { selector, attempt, only });
+  const isPartlyShown = $derived(output.droppedLines > 0 || output.hasLaterLines);
+
+  /** What is shown needs no second reading, which would fail while its machine sleeps. */
+  const readWhole = async (): Promise<string> => (isPartlyShown ? read([selector], attempt) : plainText(output.lines));
+
+  async function read(selectors: readonly string[], attempt?: number): Promise<string> {
+    const parts = [];
+    for (const selector of selectors)
+      parts.push(await readWholeOutput((...call) => app.client.tasks.readOutput(...call), { selector, attempt, only }));
+    const count = parts.filter(({ isWhole }) => !isWhole).length;
+    if (count > 0) app.notices.bad({ code: 'not-found', message: t('jobs.outputIncomplete', { count }) });
+    return parts.map(({ text }) => text).join('');
+  }
+
+  let isSavingAll = $state(false);
+  async function saveAll(): Promise<void> {
+    const { id, taskCount } = detail.job;
+    const selectors = Array.from({ length: taskCount }, (_, at) => `${id}.${at}`);
+    isSavingAll = true;
+    await app.notices.attempt(async () => saveText(await read(selectors), `job-${id}.txt`));
+    isSavingAll = false;
+  }
 
   /** Only the lines in sight are in the document, so a selection of them all stands for the whole output. */
   function copySelection(event: ClipboardEvent): void {
@@ -130,8 +152,7 @@
     if (!log || getSelection()?.containsNode(log) !== true) return;
     event.preventDefault();
     event.clipboardData?.setData('text/plain', plainText(output.lines));
-    if (output.droppedLines > 0 || output.hasLaterLines)
-      void app.notices.attempt(async () => navigator.clipboard.writeText(await readWhole()));
+    if (isPartlyShown) void app.notices.attempt(async () => navigator.clipboard.writeText(await readWhole()));
   }
 
   function selectAll(event: KeyboardEvent): void {
@@ -197,7 +218,9 @@
     />
     {#if search !== ''}<span class="hint" role="status"
         >{found.length === 0
-          ? t('jobs.notFound')
+          ? isPartlyShown
+            ? t('jobs.notFoundInPart')
+            : t('jobs.notFound')
           : t('jobs.matchPosition', { position: formatNumber(at + 1), count: formatNumber(found.length) })}</span
       >{/if}
     <button type="button" class="button button-small" aria-pressed={wrap} onclick={() => (wrap = !wrap)}
@@ -212,6 +235,12 @@
         ><Download size={14} />{t('jobs.saveOutput')}</button
       >
     {/if}
+    {#if detail.job.taskCount > 1}<button
+        type="button"
+        class="button button-small"
+        disabled={isSavingAll}
+        onclick={saveAll}><Download size={14} />{t('jobs.saveAllOutput')}</button
+      >{/if}
     <span class="hint end" hidden={output.hasLaterLines}
       >{t('common.lineCount', { count: shownUpTo })}, {formatBytes(output.totalBytes)} · {output.ended
         ? t('jobs.ended')
@@ -230,7 +259,7 @@
   {#if output.pastLimitBytes > 0}<p class="note">
       {t('jobs.outputTruncated', { size: formatBytes(output.pastLimitBytes) })}
     </p>{/if}
-  {#if output.droppedLines > 0 || output.hasLaterLines}<p class="tools hint">
+  {#if isPartlyShown}<p class="tools hint">
       {t('jobs.outputRange', { first: formatNumber(output.droppedLines + 1), last: formatNumber(shownUpTo) })}
       <button
         type="button"
@@ -279,10 +308,10 @@
               >{row + 1 + output.droppedLines}</span
             >
             <span class="text"
-              >{#each ansiSpans(line.text) as span, part (part)}<span
+              >{#each ansiSpans(line.text.slice(0, shownCharsMax)) as span, part (part)}<span
                   class={span.colour === null ? '' : `ansi-${span.colour % 8}`}
                   class:bold={span.bold}>{span.text}</span
-                >{/each}</span
+                >{/each}{#if line.text.length > shownCharsMax}<span class="hint">{t('jobs.lineCut')}</span>{/if}</span
             >
           </div>
         {/snippet}
@@ -359,7 +388,8 @@
   }
   .gutter {
     flex: none;
-    width: 62px;
+    min-width: 62px;
+    white-space: nowrap;
     padding-inline-end: 14px;
     text-align: end;
     color: var(--text-faint);

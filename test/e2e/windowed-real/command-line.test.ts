@@ -105,6 +105,16 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await expect.poll(() => window.page.getByRole('log').innerText(), patiently).toContain('{name} {index} {}');
   });
 
+  it('runs pasted lines one after the other, and recalls them', async () => {
+    await type('boris', 'echo one\necho two');
+    await window.press('Enter');
+    await expect.poll(() => window.page.getByRole('log').innerText(), patiently).toMatch(/one\s+2\s+two/);
+    await window.go('#/tasks/start');
+    const field = window.page.getByRole('textbox', { name: 'Command' });
+    await field.press('ArrowUp');
+    expect(await field.inputValue()).toBe('echo one\necho two');
+  });
+
   it('keeps a plain command out of the shell, which an owner may not allow', async () => {
     const { policy } = nodeOf('boris').api;
     await policy.set({ only: ['uname'] });
@@ -190,6 +200,8 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
         ),
       );
     await window.inspect('lanes');
+    await window.click(/^Output$/);
+    await Promise.all([window.page.waitForEvent('download'), window.click('Save all tasks…')]);
     await tasks.cancel({ selector: String(job) });
   });
 

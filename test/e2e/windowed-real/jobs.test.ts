@@ -248,7 +248,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
       await window.sees('are still on attic');
       expect(await window.screenshot('deferred-results')).toEqual([]);
       await window.page.getByRole('button', { name: 'Fetch results' }).click();
-      await window.sees('1 task back in');
+      await window.sees('The results of 1 task are in');
       expect(await readFile(join(work, 'large', 'report.txt'), 'utf8')).toBe('done\n');
     } finally {
       await attic.stop();

@@ -40,6 +40,12 @@ describe('a deletion', slow, () => {
       `here --apply -- sh -c 'mv sub sub.bak; rm a.txt'`,
       /only copy.*sub\.bak/,
     ],
+    ['it has moved out of the project', 'here --apply -- mv a.txt ..', /did not come back: \.\.\/a\.txt/],
+    [
+      'it has moved out of the task’s folder',
+      `run --apply -- sh -c 'mv a.txt $(dirname $PWD)'`,
+      /did not come back: \.\.\/a\.txt/,
+    ],
     ['the new name is taken', `run --apply -- sh -c 'mv a.txt t$(echo aken)'`, /only copy.*taken/],
     ['the results go elsewhere', 'run --apply --into out -- gzip a.txt', /only whole files/],
     [

@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { argvOf, shellOf, wrappingShell } from '../../../src-renderer/format/shell-line.ts';
+import { argvOf, shellOf, startsBackground, wrappingShell } from '../../../src-renderer/format/shell-line.ts';
 
 test.each([
   ...['echo hello > hello.txt', 'a|b', 'a && b', 'a; b', 'sort <in', 'ls *.txt', 'ls ~', 'ls # all', 'cd sub'],
   ...['echo $HOME', 'echo "in $HOME"', 'echo `date`', 'LANG=C sort {file}', 'echo "$(date)"', 'source x'],
-  ...['echo {1..3}', 'cp a.{txt,bak}', '[[ -e a ]]', 'pwsh -File x.ps1 > out.txt'],
+  ...['echo one\necho two', 'echo {1..3}', 'cp a.{txt,bak}', '[[ -e a ]]', 'pwsh -File x.ps1 > out.txt'],
 ])('%s runs in bash', (line) => expect(shellOf(line, false)).toBe('bash'));
 
 test.each([
@@ -41,6 +41,11 @@ test.each([
   'cmd /c dir > out.txt',
   'powershell -NoProfile -Command ls | sort',
 ])('%s needs no shell on Windows', (line) => expect(shellOf(line, true)).toBe('none'));
+
+test('a process that nothing waits for is pointed out', () => {
+  const lines = ['nohup a >log 2>&1 &', 'a & b', 'a & b & wait', 'a && b 2>&1 |& c &>d', 'echo "a & b"'];
+  expect(lines.map((line) => startsBackground(line, 'bash'))).toEqual([true, true, false, false, false]);
+});
 
 test('a job’s shell is recognised when the job is edited again', () => {
   expect([wrappingShell(['sh', '-c', 'ls']), wrappingShell(['sh', '-c', 'ls', 'x'])]).toEqual(['sh', 'none']);

@@ -52,7 +52,7 @@ it('refers to jobs by name and reports how each ended', () => {
   }
   expect(english(activity.entries().map(({ text }) => text))).toEqual([
     `“${plainJob.name}” has ended: failed, 1 of 2 tasks done`,
-    `Task 1.0 of “${plainJob.name}” on self: failed`,
+    `Task 1 of “${plainJob.name}” on self: failed`,
     `self submitted “${plainJob.name}”`,
     'self is online',
   ]);

@@ -127,4 +127,5 @@ export const results = {
   'changes.header':
     'Each task found this file empty and began with the same line, which it now has several times: {names}.',
   'changes.removeFirst': 'Some results cannot be written. To give them up: skein remove --force {job}',
+  'results.writtenAbove': 'Written outside the folder, so it did not come back: {names}',
 } as const;

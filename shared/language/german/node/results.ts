@@ -134,4 +134,5 @@ export const results: Record<keyof typeof english, string> = {
   'changes.header':
     'Jede Aufgabe fand diese Datei leer vor und begann mit derselben Zeile, die nun mehrmals darin steht: {names}.',
   'changes.removeFirst': 'Einige Ergebnisse lassen sich nicht schreiben. Entferne den Auftrag, um sie aufzugeben.',
+  'results.writtenAbove': 'Außerhalb des Ordners geschrieben und daher nicht zurückgekommen: {names}',
 };

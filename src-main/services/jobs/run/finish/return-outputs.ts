@@ -9,6 +9,7 @@ import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { isDiskFailure } from '../../../common/file-failure.ts';
 import { elementsOf, expandPattern } from '../../../common/placeholders.ts';
 import { storeCreatedFiles, storeOutputs } from '../../../files/task-folders/attempt-folder.ts';
+import { withWrittenAbove } from '../../../files/task-folders/written-above.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 import { broken, mayWorkElsewhere, outcomeOf } from '../attempt/attempt-outcomes.ts';
 import type { VerifiedExit } from '../execute/verified-run.ts';
@@ -118,7 +119,15 @@ async function returnPartialOutputs(
   }
 }
 
-const collectOutputs = (
+const collectOutputs: typeof storeResults = async (work, ended, context, complete) => {
+  const outputs = await storeResults(work, ended, context, complete);
+  if (!outputs.ok) return outputs;
+  const { workspace, startedAt } = ended;
+  const place = { folder: workspace?.folder ?? context.folder.work, isProject: workspace?.runsInPlace === true };
+  return ok(await withWrittenAbove(outputs.value, { ...place, startedAt, statReader: context.store.statReader }));
+};
+
+const storeResults = (
   { spec }: AttemptWork,
   { manifest, item, inputs, exit, hold, startedAt, workspace }: EndedProcess,
   { folder, store, level, isConfined }: FinishContext,

@@ -61,7 +61,7 @@ export const jobs = {
   'jobs.jobLoadFailed': 'This job could not be read',
   'jobs.summary': 'Summary',
   'jobs.tookAndEnded': 'took {duration}, ended {time}',
-  'jobs.retryUnfinished': 'Run {count} unfinished again',
+  'jobs.retryUnfinished': 'Retry {count, plural, one {# task} other {# tasks}}',
   'jobs.retryHint': 'with the files as they were when it was sent',
   'jobs.runAgainHint': 'with the same files, as they are now',
   'jobs.retryChangedFiles':

@@ -50,10 +50,10 @@
     const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
     const at = draft.command === '' ? draft.history.length : draft.history.lastIndexOf(draft.command);
     if (step !== undefined && at >= 0 && at + step >= 0) draft.command = draft.history[at + step] ?? '';
-    else if (event.key === 'Enter' && !event.shiftKey && !event.isComposing && !event.ctrlKey && !event.metaKey)
-      event.currentTarget.form?.requestSubmit();
+    else if (event.key === 'Enter' && !event.shiftKey && !event.isComposing) event.currentTarget.form?.requestSubmit();
     else return;
     event.preventDefault();
+    event.stopPropagation();
   }
 
   // As with ssh, a line is written for the machine that it names, and otherwise for the user's own.

@@ -19,7 +19,7 @@
   let reports = $state.raw<Record<Action, ChangeReportView> | null>(null);
   let asked = $state<Action | null>(null);
   const rows = $derived(reports === null ? [] : changeRows(reports));
-  const isPlain = $derived(job.source !== undefined && reports?.apply.fileCount === 0);
+  let isOpen = $derived(job.source === undefined || reports?.apply.fileCount !== 0);
 
   async function read(): Promise<void> {
     const request = { selector, dryRun: true };
@@ -65,11 +65,11 @@
 {#if reports !== null && rows.length > 0}
   <section class="card flex flex-wrap items-start gap-2 px-4.5 py-3" aria-label={t('jobs.changes')}>
     <!-- The list of results already names the files of a job over files. -->
-    <details class="min-w-0 grow basis-60" open={!isPlain}>
+    <details class="min-w-0 grow basis-60" bind:open={isOpen}>
       <summary class="py-1.5 wrap-anywhere"
         ><strong>{t('jobs.changes')}</strong> <span class="hint">{reports.undo.folder}</span></summary
       >
-      {@render list(rows, [reports.apply, reports.undo])}
+      {#if isOpen}{@render list(rows, [reports.apply, reports.undo])}{/if}
     </details>
     <button
       type="button"

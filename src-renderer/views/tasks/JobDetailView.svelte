@@ -222,7 +222,7 @@
           {#if isOwn}<span>{@render runAgainButton()} {t('jobs.runAgainHint')}</span>{/if}
         </div>
       {/if}
-      <p class="hint" hidden={isOwn && (job.taskCount === 1 || showsLanes || showsAnswers)}>
+      <p class="hint" hidden={isOwn && !isAboutFiles && (job.taskCount === 1 || showsLanes || showsAnswers)}>
         {[
           isOwn ? t('jobs.forThisMachine') : t('jobs.forMachine', { name: job.submitter.name }),
           ...(job.where.length === 0

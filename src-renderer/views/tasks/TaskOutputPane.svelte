@@ -149,7 +149,8 @@
   /** Only the lines in sight are in the document, so a selection of them all stands for the whole output. */
   function copySelection(event: ClipboardEvent): void {
     const log = box?.querySelector('.log-list');
-    if (!log || getSelection()?.containsNode(log) !== true) return;
+    const selection = getSelection();
+    if (!log || (selection?.anchorNode !== box && selection?.containsNode(log) !== true)) return;
     event.preventDefault();
     event.clipboardData?.setData('text/plain', plainText(output.lines));
     if (isPartlyShown) void app.notices.attempt(async () => navigator.clipboard.writeText(await readWhole()));

@@ -275,7 +275,7 @@
         : t('jobs.stateAfter', { state: translatedTerm(bar.state), duration: lasted });
     const next = bars.find((each) => isSameTask(each, bar) && each.number === bar.number + 1);
     const what = t('jobs.attemptSummary', {
-      task: nameOf?.(bar) ?? t('jobs.taskNumber', { number: `${bar.job}.${bar.task}` }),
+      task: nameOf?.(bar) ?? t('jobs.taskNumber', { number: bar.task + 1 }),
       attempt: tries,
       machine: rows[bar.row]?.machine ?? '—',
       outcome: how,

@@ -200,7 +200,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
         ),
       );
     await window.inspect('lanes');
-    await window.click(/^Output$/);
+    await window.go(`#/tasks/${job}?tab=output`);
     await Promise.all([window.page.waitForEvent('download'), window.click('Save all tasks…')]);
     await tasks.cancel({ selector: String(job) });
   });

@@ -91,7 +91,8 @@ describe.skipIf(!isPossible)('two fresh machines, used with the mouse alone', ()
     await laptop.click('Run a sample job');
     for (const name of ['desk', 'laptop'])
       await laptop.page
-        .getByRole('list', { name: `Tasks on ${name}` })
+        .getByRole('list', { name: 'Machines of the swarm' })
+        .getByRole('link', { name: new RegExp(`^${name}`) })
         .getByText('Say hello')
         .waitFor();
 

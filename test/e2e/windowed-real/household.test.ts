@@ -37,6 +37,7 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     window.page.locator(`dt:text-is("${label}") + dd`).textContent();
 
   it('counts only the slots of machines that accept this one’s jobs as free', async () => {
+    await window.go('#/overview?as=work');
     await expect.poll(() => figure('Room for'), soon).toBe('6');
     await laptop.api.policy.set({ accepts: { from: 'nobody' } });
     await card('laptop').getByText('Not available for your jobs: only its own work').waitFor();
@@ -73,7 +74,7 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     ]);
     await laptop.api.policy.resume();
     await window.press('Escape');
-    await window.go('#/overview');
+    await window.go('#/overview?as=work');
   });
 
   it('waits for a lock by keyboard, shows who is ahead, and shows it on its holder', async () => {
@@ -90,7 +91,7 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     await expect.poll(waiters, soon).toBe(1);
     await window.press('Enter');
     await expect.poll(waiters, soon).toBe(2);
-    await window.go('#/overview');
+    await window.go('#/overview?as=work');
     await studio.api.locks.release(first);
     await laptop.api.locks.release(await second);
     await card('desk').getByRole('link', { name: 'printer' }).waitFor();
@@ -182,7 +183,7 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
       lock: 'archive',
     });
     await studio.api.tasks.submit({ name: 'Render', argv: ['sleep', '100'], cwd, on: 'studio' });
-    await window.go('#/overview');
+    await window.go('#/overview?as=work');
     await card('laptop').getByRole('link', { name: 'Backup running' }).waitFor();
     await card('studio').getByRole('link', { name: 'Render running' }).waitFor();
     await expect.poll(() => figure('Tasks running'), soon).toBe('2');

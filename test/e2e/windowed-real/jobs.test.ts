@@ -111,7 +111,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     });
     await window.go(`#/tasks/${job}?tab=results`);
     const beside = async (name: string): Promise<string> => {
-      const row = page.locator('li', { hasText: `reports/${name}.xml` });
+      const row = page.locator('li.file-row', { hasText: `reports/${name}.xml` });
       await row.scrollIntoViewIfNeeded();
       return row.locator('.hint').first().innerText();
     };
@@ -141,7 +141,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     const script = `cp -r "$0" videos; cd videos; head -c 3000 vp9.webm > cut-off.webm; head -c 3000 h265.mp4 > cut-off.mp4`;
     const { job } = await node.api.tasks.submit({ argv: ['sh', '-c', script, videos], cwd: work, outputs: ['videos'] });
     await window.go(`#/tasks/${job}?tab=results`);
-    await page.locator('li', { hasText: 'videos/vp9.webm' }).scrollIntoViewIfNeeded();
+    await page.locator('li.file-row', { hasText: 'videos/vp9.webm' }).scrollIntoViewIfNeeded();
     await expect.poll(() => page.locator('canvas:visible').count(), longTimeout).toBe(2);
     const opened = async (name: string, last: string): Promise<string> => {
       await page.getByRole('button', { name: `videos/${name}`, exact: true }).click();

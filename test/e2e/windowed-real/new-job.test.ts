@@ -73,8 +73,11 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await page.getByRole('button', { name: 'Clear selection' }).click();
     await expect.poll(() => readdir(join(folder, 'studio', 'sending', 'for-jobs')), longTimeout).toEqual([]);
     expect(
-      await page.locator('form').locator('input:visible:not([type=file]), textarea:visible, select:visible').count(),
-    ).toBe(4);
+      await page
+        .locator('form')
+        .locator('input:visible:not([type=file], [type=radio]), textarea:visible, select:visible')
+        .count(),
+    ).toBe(3);
     await page.getByText('More', { exact: true }).click();
     expect(await page.getByLabel('Folder on this machine', { exact: true }).inputValue()).toBe(person);
   }, 120_000);
@@ -159,7 +162,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     const inbox = join(person, 'inbox');
     await mkdir(inbox);
     await writeFile(join(person, 'first.txt'), 'one');
-    await window.go('#/overview');
+    await window.go('#/overview?as=work');
     await window.drop(join(person, 'first.txt'));
     const card = window.page.getByRole('form', { name: /word counts/i });
     await card.getByText('Do this for every new file').click();
@@ -182,7 +185,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
       keepRunning: true,
       setup: 'true',
     });
-    await window.go('#/overview');
+    await window.go('#/overview?as=work');
     await window.page.getByRole('list', { name: 'Tasks on studio' }).getByText('Web server').waitFor();
     expect.soft(await window.screenshot('kept-running')).toEqual([]);
     await window.go('#/settings/storage');

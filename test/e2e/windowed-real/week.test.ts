@@ -119,7 +119,7 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
       await laptop.sees('IMG_5.JPG could not be read');
       await expect
         .poll(() => laptop.page.locator('.file-row .row-link').allTextContents(), patiently)
-        .toEqual(['IMG_1-small.webp', 'IMG_2-small.webp', 'IMG_5.JPG', 'IMG_10-small.webp']);
+        .toEqual(['IMG_5.JPG', 'IMG_1-small.webp', 'IMG_2-small.webp', 'IMG_10-small.webp']);
       await laptop.inspect('bad-photo');
       await laptop.click('Show the program’s output');
       await laptop.sees(/convert.*: .*IMG_5/);

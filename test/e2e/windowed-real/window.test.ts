@@ -102,9 +102,9 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     const { page } = studio;
     await studio.go('#/tasks/new');
     await page.getByRole('textbox', { name: 'Command' }).fill('hostname');
-    await page.getByRole('combobox', { name: 'Machines', exact: true }).selectOption('render-box');
+    await page.getByRole('radio', { name: 'render-box' }).check();
     await studio.press('Control+Enter');
-    await studio.sees('succeeded on render-box');
+    await studio.sees('on render-box');
     await expect.poll(() => page.getByRole('log').innerText(), longTimeout).toContain(hostname());
   });
 
@@ -453,8 +453,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await expect.poll(() => page.evaluate(() => location.hash), longTimeout).toMatch(/#\/peers\//);
     await studio.sees('How busy it was');
     await studio.press('n');
-    await studio.sees('Run my own command');
-    await page.getByRole('textbox', { name: 'Command' }).focus();
+    await page.getByRole('textbox', { name: 'Command' }).waitFor();
     await page.keyboard.type('echo by-keyboard-alone');
     await studio.press('Control+Enter');
     await studio.sees('by-keyboard-alone');

@@ -274,7 +274,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         id: 11,
         at: now - 31 * secondMs,
         kind: 'refused',
-        text: 'A result of task 212.87 came too late and was not used',
+        text: 'A result of task 88 of “OCR, archive box 17” came too late and was not used',
       },
       {
         id: 10,
@@ -292,7 +292,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         id: 8,
         at: now - 9 * minuteMs,
         kind: 'task',
-        text: 'Task 211.40 of “Colour sweep” on studio-mac: failed',
+        text: 'Task 41 of “Colour sweep” on studio-mac: failed',
       },
       {
         id: 7,

@@ -37,7 +37,7 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     window.page.locator(`dt:text-is("${label}") + dd`).textContent();
 
   it('counts only the slots of machines that accept this one’s jobs as free', async () => {
-    await window.go('#/overview?as=work');
+    await window.click(/^Work$/);
     await expect.poll(() => figure('Room for'), soon).toBe('6');
     await laptop.api.policy.set({ accepts: { from: 'nobody' } });
     await card('laptop').getByText('Not available for your jobs: only its own work').waitFor();

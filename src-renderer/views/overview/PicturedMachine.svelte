@@ -54,7 +54,9 @@
       <span class="hint" class:sr-only={lines < 2 && kind === 'idle'} title={peer.status.text}>{caption}</span>
       {#each shownTasks ?? [] as { label, name, percent }, at (at)}
         <span class="work"
-          >{percent === undefined ? '' : `${Math.round(percent)} % `}{label === null || /^#/.test(label)
+          >{percent === undefined ? '' : `${Math.round(percent)} % `}{label === null ||
+          label === peer.name ||
+          /^#/.test(label)
             ? name
             : label}</span
         >

@@ -114,6 +114,12 @@ export function whyLimited(limits: AcceptLimits, work: LimitedWork): Text | null
   return answer === true ? null : answer === false ? msg('placement.ownerDeclined') : msg('placement.awaitingApproval');
 }
 
+/** A job that the owner has declined stays declined when they stop asking. Only their own machine knows that. */
+export const whyDeclined = ({ answers }: AcceptLimits, { manifest }: Pick<LimitedWork, 'manifest'>): Text | null =>
+  answers.some(({ about, value, yes }) => about === 'job' && value === manifest && !yes)
+    ? msg('placement.ownerDeclined')
+    : null;
+
 function whyNotAllowlisted({ only, saved = [] }: AcceptLimits, work: LimitedWork): Text | null {
   const { argv } = work.spec;
   const [program = ''] = argv;

@@ -22,7 +22,8 @@
   {#if command}<p class="hint example">
       {t('app.onCommandLine')} <code>{command}</code>
       <CopyButton text={command} label={t('common.copyTheCommand')} />
-    </p>{/if}
+    </p>
+    {#if window.skein}<p class="hint">{t('app.installCommandHint')}</p>{/if}{/if}
 </div>
 
 <style>

@@ -219,6 +219,17 @@ test('a restriction applies at once, and other changes are never dropped without
   expect(await accepted()).toContain('"from":"everyone"');
 });
 
+test('“Close without saving” discards the changes', async () => {
+  await app.visit('Settings');
+  await page.getByLabel('Only these programs').fill('hostname');
+  await computer.desktop.run('wmctrl', '-c', 'Test flock');
+  await app.answer('Close without saving');
+  await expect.poll(() => app.pageCount()).toBe(0);
+  await app.pick('tray', 'Open Skein');
+  page = await app.visit('Settings');
+  expect(await page.getByLabel('Only these programs').inputValue()).toBe('');
+});
+
 test('another page starts at its top', async () => {
   await app.inMain(({ contents }) => contents().setZoomLevel(4));
   await page.getByRole('main').evaluate((main) => main.scrollTo(0, 200));

@@ -133,4 +133,5 @@ export const app = {
   'app.similarName': '“{similar}” exists already. “{name}” would be a separate one, since names must match exactly.',
   'app.useName': 'Use “{similar}”',
   'app.similarNames': '“{name}” and “{similar}” are not the same: names must match exactly, even in their capitals.',
+  'app.installCommandHint': 'If your terminal does not know the command, install it in Settings, under App.',
 };

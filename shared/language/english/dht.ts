@@ -21,4 +21,5 @@ export const dht = {
   'dht.newRecord': 'New record',
   'dht.emptyHint':
     'Store a record, and look it up by its name on any machine. You will see which machines keep it, and how it is found.',
+  'dht.storedHereOnly': 'Saved on this machine. It is copied to the others when they can be reached.',
 };

@@ -304,4 +304,5 @@ export const jobs = {
   'jobs.notFoundInPart': 'not in the lines shown; try “Earlier” or “Later”',
   'jobs.saveAllOutput': 'Save all tasks…',
   'jobs.lineCut': '… Copy or save the output to get the whole line.',
+  'jobs.notRunOn': 'Not run on {names}.',
 };

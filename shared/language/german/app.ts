@@ -138,4 +138,6 @@ export const app: Record<keyof typeof english, string> = {
   'app.useName': '„{similar}“ verwenden',
   'app.similarNames':
     '„{name}“ und „{similar}“ sind nicht dasselbe: Namen müssen genau übereinstimmen, auch in der Großschreibung.',
+  'app.installCommandHint':
+    'Wenn dein Terminal den Befehl nicht kennt, installiere ihn in den Einstellungen unter „App“.',
 };

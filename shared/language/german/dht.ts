@@ -23,4 +23,5 @@ export const dht: Record<keyof typeof english, string> = {
   'dht.newRecord': 'Neuer Eintrag',
   'dht.emptyHint':
     'Leg einen Eintrag an und schlag ihn auf irgendeinem Rechner nach. Du siehst dann, welche Rechner ihn aufheben und wie er gefunden wird.',
+  'dht.storedHereOnly': 'Auf diesem Rechner gespeichert. Die anderen bekommen eine Kopie, sobald sie erreichbar sind.',
 };

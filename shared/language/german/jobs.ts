@@ -311,4 +311,5 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.notFoundInPart': 'nicht in den angezeigten Zeilen; versuche „Früher“ oder „Später“',
   'jobs.saveAllOutput': 'Alle Aufgaben speichern…',
   'jobs.lineCut': '… Kopiere oder speichere die Ausgabe für die ganze Zeile.',
+  'jobs.notRunOn': 'Nicht ausgeführt auf {names}.',
 };

@@ -1,3 +1,4 @@
+import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
 import { specOn } from '../../../shared/domain/environment.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import type { ConsentRequest } from '../../../shared/contract/peers.ts';
@@ -42,17 +43,23 @@ export interface QuestionDependencies {
 export function pendingApprovals(peer: QuestionDependencies, owner: Owner, now: WallTime): ConsentRequest[] {
   if (!owner.limits.asks) return [];
   const questions = new Map<string, ConsentRequest>();
-  for (const job of peer.replica.state().tasks.jobs()) {
+  // Oldest first, so that a new question does not take the place of the one that the owner is about to answer.
+  for (const job of peer.replica
+    .state()
+    .tasks.jobs()
+    .toSorted((one, other) => one.submittedAt - other.submittedAt)) {
     if (job.counts.waiting === 0 || now - job.submittedAt < askDelayMs || !awaitsApproval(peer, owner, job)) continue;
     const program = executableNameOf(job.spec);
-    const key = `${job.submitter} ${program}`;
+    const commands = commandsOf(specOn(job.spec, peer.self));
+    // A shell's name says nothing, so approving one of its lines must not approve others unseen.
+    const key = `${job.submitter} ${isCommandLauncher(program) ? commands : program}`;
     const known = questions.get(key);
     const waiting = job.spec.eachMachine === true ? 1 : job.counts.waiting;
     if (known === undefined)
       questions.set(key, {
         ...{ id: job.id, jobs: [job.id], name: job.spec.name, program, tasks: waiting, since: job.submittedAt },
         machine: nodeRef(peer.membership, job.submitter),
-        command: commandsOf(specOn(job.spec, peer.self)).slice(0, commandCharsMax),
+        command: commands.slice(0, commandCharsMax),
       });
     else {
       known.jobs.push(job.id);

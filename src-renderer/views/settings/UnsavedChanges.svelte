@@ -33,9 +33,10 @@
 <svelte:window onbeforeunload={(event) => window.skein === undefined && event.preventDefault()} />
 
 <div class="bar">
-  <p class="grow" role="status">{t('settings.notSavedYet')}</p>
-  <button type="button" class="button" onclick={discard}>{t('settings.discard')}</button>
+  <!-- Messages appear at the other end of the bar. -->
   <button type="submit" class="button button-primary" disabled={!canSave}>{t('common.save')}</button>
+  <button type="button" class="button" onclick={discard}>{t('settings.discard')}</button>
+  <p class="grow ps-1.5" role="status">{t('settings.notSavedYet')}</p>
 </div>
 
 {#if wanted !== null}
@@ -59,7 +60,7 @@
     align-items: center;
     gap: 8px;
     margin-block-start: 12px;
-    padding: 8px 8px 8px 14px;
+    padding: 8px;
     border: 1px solid var(--accent-fill);
     border-radius: var(--radius);
     background: var(--surface-raised);

@@ -78,7 +78,10 @@
   }
 
   async function put(name: string, value: string): Promise<void> {
-    await app.client.table.put({ name, value });
+    await app.client.table.put({ name, value }).catch((error: unknown) => {
+      if (failureOf(error).code !== 'peer-unreachable') throw error;
+      app.notices.good(t('dht.storedHereOnly'));
+    });
     if (name === item) await look(name);
     else app.router.go('table', name);
   }

@@ -288,7 +288,7 @@
       {:else if tab === 'progress'}
         <div class="grid grid-cols-1 gap-4">
           {#if !isReadable}<p class="hint">{t('jobs.privateHint', { name: job.submitter.name })}</p>{/if}
-          {#if showsAnswers}<MachineAnswers job={job.id} hasEnded={ended} onopen={openOutput} />{/if}
+          {#if showsAnswers}<MachineAnswers {detail} onopen={openOutput} />{/if}
           <!-- The list of files is in the order of their names, so these may be on any of its pages. -->
           {#if isAboutFiles && !ended && (job.source?.fileCount ?? 0) > tasksPerPage}
             {@const urgent = detail.tasks.filter(({ state }) => !['waiting', 'succeeded', 'cancelled'].includes(state))}

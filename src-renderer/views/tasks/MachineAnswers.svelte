@@ -1,16 +1,26 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { taskStatusOf } from '../../../shared/contract/task-status.ts';
+  import type { JobDetail } from '../../../shared/contract/tasks.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
+  import { formatNameSummary } from '../../format/names.ts';
+  import { useApp } from '../../state/app.svelte.ts';
   import { MachineAnswers, machineOf } from '../../state/machine-answers.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
 
-  const { job, hasEnded, onopen }: { job: number; hasEnded: boolean; onopen: (task: number) => void } = $props();
+  const { detail, onopen }: { detail: JobDetail; onopen: (task: number) => void } = $props();
+  const app = useApp();
+  const hasEnded = $derived(detail.job.endedAt !== null);
+  const leftOut = $derived(
+    (app.peers.view?.peers ?? []).flatMap(({ id, name, role }) =>
+      role === 'observer' || detail.on?.some((node) => node.id === id) !== false ? [] : name,
+    ),
+  );
   const answers = new MachineAnswers();
-  const groups = new PolledValue((client) => answers.read(client, job), 1_000);
+  const groups = new PolledValue((client) => answers.read(client, detail.job.id), 1_000);
   $effect(() => {
     if (hasEnded) untrack(() => groups.refresh());
   });
@@ -38,4 +48,5 @@
       </div>
     {/if}
   {:else}<p class="hint">{t('jobs.outputLoading')}</p>{/each}
+  {#if leftOut.length > 0}<p class="caution">{t('jobs.notRunOn', { names: formatNameSummary(leftOut) })}</p>{/if}
 </section>

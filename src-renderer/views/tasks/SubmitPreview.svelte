@@ -36,7 +36,9 @@
   /** The machines by the reason why they cannot run the job. If one was chosen, the others do not matter. */
   function verdictsOf({ machines }: Preview): ReadonlyMap<string | null, Preview['machines']> {
     const chosen = machines.filter(({ node }) => node.name === draft.on);
-    return Map.groupBy(chosen.length > 0 ? chosen : machines, ({ able, reason }) => (able ? null : reason));
+    // The warnings say why a machine is left out of a job for all.
+    const shown = draft.each === 'machines' ? machines.filter(({ able, missing }) => able || missing) : machines;
+    return Map.groupBy(chosen.length > 0 ? chosen : shown, ({ able, reason }) => (able ? null : reason));
   }
 
   async function ask(client: SkeinClient, submission: SubmitDraft['submission'], signal: AbortSignal): Promise<void> {

@@ -110,7 +110,7 @@
           {t('values.editConflict', { value: entry?.value.slice(0, 80) ?? '' })}
           <button type="button" class="link" onclick={() => (edited = null)}>{t('values.takeThatOver')}</button>.
         </p>{/if}
-      {#if failure}<FailureCard
+      {#if failure && !overtaken}<FailureCard
           title={failure.code === 'precondition-failed' ? t('values.somebodyWasFaster') : t('values.nothingWasChanged')}
           {failure}
         />{/if}

@@ -83,6 +83,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await window.press('Enter');
     await window.sees('Left out, because bash is not installed there: carla.');
     await expect.poll(answers, patiently).toEqual([expect.stringMatching(/succeeded\s+anna, boris \(2\)[^]*\{\}/)]);
+    await window.sees('Not run on carla.');
     await type('All', 'echo same; test {machine} = anna');
     await window.press('Enter');
     await expect

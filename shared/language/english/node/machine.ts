@@ -56,4 +56,6 @@ export const machine = {
   'machine.runThere': '{step} For that, on {name}, run “{command}”.',
   'machine.requiredHasLeft': 'it requires a machine that has left the swarm',
   'machine.handedBack': 'the machine stopped taking tasks before this one started',
+  'machine.declined': 'Cancel the job, unless the owner of {name} changes their mind.',
+  'machine.allowLauncher': 'Run an allowed program directly. Allowing {program} on {name} would allow every program.',
 } as const;

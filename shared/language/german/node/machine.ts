@@ -58,4 +58,7 @@ export const machine: Record<keyof typeof english, string> = {
   'machine.runThere': '<t>{step}</t> Das geht auf {name}.',
   'machine.requiredHasLeft': 'verlangt wird ein Rechner, der den Schwarm verlassen hat',
   'machine.handedBack': 'der Rechner nahm keine Aufgaben mehr an, bevor diese begann',
+  'machine.declined': 'Brich den Auftrag ab, sofern es sich der Besitzer von {name} nicht anders überlegt.',
+  'machine.allowLauncher':
+    'Starte ein erlaubtes Programm direkt. Wäre {program} auf {name} erlaubt, wäre es jedes Programm.',
 };

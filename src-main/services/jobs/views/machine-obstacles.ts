@@ -7,7 +7,9 @@ import {
   whyLimited,
   type AcceptLimits,
   type LimitedWork,
+  findConsent,
 } from '../../../../shared/domain/accept-limits.ts';
+import { isCommandLauncher } from '../../../../shared/domain/command-launchers.ts';
 import { specOn } from '../../../../shared/domain/environment.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { runsTasks, type Role } from '../../../../shared/domain/member.ts';
@@ -147,7 +149,11 @@ function limitObstacles(job: PlaceableJob, { name, node, limits = noLimits }: Wo
       setting('raise-limit', msg('machine.shareMemory', { name }), '--memory', memoryNeeded),
     ),
     ...obstacle(why({ asks, answers }), {
-      ...{ action: 'approve', text: msg('machine.approve', { name }), by: 'owner' },
+      ...{
+        action: 'approve',
+        text: msg(findConsent(limits, work) === false ? 'machine.declined' : 'machine.approve', { name }),
+        by: 'owner',
+      },
       args: job.id === undefined ? undefined : ['accept', String(job.id)],
     }),
   ];
@@ -161,7 +167,7 @@ function allowProgram(work: LimitedWork, only: readonly string[], name: string):
     return { ...setting('allow-program', msg('machine.allowAny', { name }), '--only', 'any'), by: 'owner' };
   const step = setting(
     'allow-program',
-    msg('machine.allowProgram', { name, program }),
+    msg(isCommandLauncher(program) ? 'machine.allowLauncher' : 'machine.allowProgram', { name, program }),
     '--only',
     [...only, program].join(','),
   );

@@ -5,6 +5,7 @@ import {
   whyLimited,
   type AcceptLimits,
   type TaskInputSummary,
+  whyDeclined,
 } from '../../../../../shared/domain/accept-limits.ts';
 import { specOn } from '../../../../../shared/domain/environment.ts';
 import type { NodeId, SwarmId } from '../../../../../shared/domain/ids.ts';
@@ -109,7 +110,9 @@ export class Admission {
       (opensPort && (confinement.isOn || restrictsCommands(policy.limits)) ? msg('run.portNotAllowed') : null) ??
       (work.submitter === self
         ? null
-        : (whyLimited(policy.limits, { ...work, spec: specOn(work.spec, self), given }) ?? confinement.refusal()))
+        : (whyLimited(policy.limits, { ...work, spec: specOn(work.spec, self), given }) ??
+          whyDeclined(policy.limits, work) ??
+          confinement.refusal()))
     );
   }
 

@@ -119,6 +119,14 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     );
   }
 
+  test('fits the whole side bar into a laptop’s window', async () => {
+    const { page } = await open({ name: 'queues', route: '#/queues', ready: 'For programs' });
+    await page.setViewportSize({ width: 1_366, height: 640 });
+    await page.getByRole('link', { name: 'Consensus' }).waitFor();
+    expect(await page.locator('nav.rail').evaluate((rail) => rail.scrollHeight - rail.clientHeight)).toBe(0);
+    await page.context().close();
+  });
+
   test('uses the language chosen in its settings', async () => {
     const { page } = await open({ name: 'language', route: '#/settings/app', ready: 'Appearance' });
     await page.getByLabel('Language / Sprache').selectOption('Deutsch');

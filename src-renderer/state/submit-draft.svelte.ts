@@ -366,7 +366,8 @@ function toSubmission(draft: SubmitDraft): Submission {
       .map(splitEntry),
   );
   return {
-    ...given('name', draft.name.trim()),
+    // The node would name the job after the shell that the user never typed.
+    ...given('name', draft.name.trim() || (draft.shell === 'none' ? '' : nameOfLine(draft.command))),
     argv: (draft.argv.ok ? draft.argv.argv : []).map((word) =>
       draft.hasPlaceholders ? word : withLiteralBraces(word, draft.each === 'machines'),
     ),

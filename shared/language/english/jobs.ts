@@ -305,4 +305,5 @@ export const jobs = {
   'jobs.saveAllOutput': 'Save all tasks…',
   'jobs.lineCut': '… Copy or save the output to get the whole line.',
   'jobs.notRunOn': 'Not run on {names}.',
+  'jobs.awayWithTasks': 'out of reach with {count, plural, one {# task} other {# tasks}}',
 };

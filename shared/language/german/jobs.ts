@@ -312,4 +312,5 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.saveAllOutput': 'Alle Aufgaben speichern…',
   'jobs.lineCut': '… Kopiere oder speichere die Ausgabe für die ganze Zeile.',
   'jobs.notRunOn': 'Nicht ausgeführt auf {names}.',
+  'jobs.awayWithTasks': 'mit {count, plural, one {# Aufgabe} other {# Aufgaben}} nicht erreichbar',
 };

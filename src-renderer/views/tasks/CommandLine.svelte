@@ -4,6 +4,7 @@
   import type { Failure } from '../../../shared/domain/failure.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import FailureCard from '../../components/FailureCard.svelte';
+  import { withLiteralBraces } from '../../format/shell-line.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { nameOfLine } from '../../state/submit-draft.svelte.ts';
   import CommandField from './CommandField.svelte';
@@ -45,14 +46,15 @@
     busy = false;
   }
 
-  /** The long form keeps its files and other fields. */
+  /** A typed line opens in a fresh form and keeps its meaning. Without one, the form is as it was left. */
   function openForm(): void {
     const { draft } = app;
     if (line.command !== '' || draft.isEmpty) {
-      [draft.command, draft.chosenShell, draft.on] = [line.command, line.chosenShell, line.on];
-      if (['once', 'machines'].includes(draft.each)) draft.each = line.each;
-      if (line.project && !draft.hasFiles) [draft.cwd, draft.project] = [line.cwd, line.project];
-      draft.showsMore = true;
+      draft.fill(line.submission);
+      [draft.command, draft.chosenShell] = [
+        withLiteralBraces(line.command, line.each === 'machines'),
+        line.chosenShell,
+      ];
     }
     [line.command, line.chosenShell] = ['', null];
     app.router.go('tasks', 'new');

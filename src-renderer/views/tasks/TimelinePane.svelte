@@ -299,7 +299,9 @@
       : t('jobs.cursorSomeIdle', { time: formatClock(at, now), count, names: formatNameSummary(idle) });
   }
 
-  function countWords({ counts, lanes }: TimelineRow): string {
+  function countWords({ id, counts, lanes }: TimelineRow): string {
+    const isAway = counts.busy > 0 && app.peers.view?.peers.some((peer) => peer.id === id && peer.state !== 'online');
+    if (isAway) return t('jobs.awayWithTasks', { count: counts.busy });
     const copying = lanes.filter((lane) => ['fetching', 'uploading'].includes(lane.at(-1)?.state ?? '')).length;
     const parts = [
       counts.busy > copying ? t('jobs.busyCount', { count: counts.busy - copying }) : '',

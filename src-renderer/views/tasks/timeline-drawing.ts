@@ -219,7 +219,7 @@ function drawLanes(
         drawBarShape(context, bar.kind, { x, y, width: shown, height: inner }, colours);
         const began = xOf(bar.ran ?? Math.min(bar.to, now)) - x;
         // The bar is drawn thinner for the time in which inputs were fetched and the process had not started.
-        if (began >= 2 && wide >= 4 && bar.kind !== 'moved') {
+        if (began >= 2 && wide >= 4 && inner >= 3 && bar.kind !== 'moved') {
           context.fillStyle = colours.surface;
           context.fillRect(x, y, Math.min(began, shown), inner / 3);
           context.fillRect(x, y + (2 * inner) / 3, Math.min(began, shown), inner / 3 + 1);
@@ -264,7 +264,8 @@ export function drawBarShape(
   }
   context.fillRect(x, y, width, height);
   context.strokeStyle = colours.surface;
-  if (kind === 'busy' && width > 6) {
+  // Clipping is slow, and a hairline has no room for stripes.
+  if (kind === 'busy' && width > 6 && height >= 3) {
     context.save();
     context.beginPath();
     context.rect(x, y, width, height);

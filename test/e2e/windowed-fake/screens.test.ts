@@ -291,9 +291,9 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     const { page } = await open({ name: 'timeline', route: '#/tasks/214?tab=timeline', ready: 'moved elsewhere' });
     await page.getByRole('application').focus();
     await page.keyboard.press('ArrowRight');
-    await page.getByText(/ on render-box: succeeded after .+ Why there: /).waitFor();
+    await page.getByText(/ on attic: succeeded after .+ Why there: /).waitFor();
     for (const key of ['ArrowDown', 'ArrowDown', '+', '+', '+']) await page.keyboard.press(key);
-    await page.getByText(/. on attic: /).waitFor();
+    await page.getByText(/. on studio-mac: /).waitFor();
     const all = page.getByRole('button', { name: 'All', exact: true });
     expect(await all.isEnabled()).toBe(true);
     await page.keyboard.press('0');
@@ -309,7 +309,7 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     await page.getByText('nothing ran').waitFor();
     await page.getByRole('application').focus();
     for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown', 'ArrowDown']) await page.keyboard.press(key);
-    await page.getByText(/^OCR, archive box 17 Task \d+ on attic: /).waitFor();
+    await page.getByText(/^OCR, archive box 17 Task \d+ on studio-mac: /).waitFor();
     await page.getByRole('button', { name: 'Day' }).press('Enter');
     await expect.poll(() => page.getByText('nothing ran').count()).toBe(0);
     await page.getByRole('application').press('Enter');

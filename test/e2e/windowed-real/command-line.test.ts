@@ -116,6 +116,20 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     expect(await field.inputValue()).toBe('echo one\necho two');
   });
 
+  it('moves a line into a fresh long form, where it means the same', async () => {
+    await window.go('#/tasks/new');
+    await window.page.getByRole('button', { name: 'Each file' }).click();
+    await type('boris', 'echo row {index} | cat');
+    await window.click(/^More$/);
+    await window.sees('1 task');
+    await window.press('Control+Enter');
+    await expect.poll(() => window.page.getByRole('log').innerText(), patiently).toContain('row {index}');
+    expect((await nodeOf('anna').api.tasks.show({ selector: 'last' })).view.job).toMatchObject({
+      name: 'echo row {{index}} | cat',
+      taskCount: 1,
+    });
+  });
+
   it('keeps a plain command out of the shell, which an owner may not allow', async () => {
     const { policy } = nodeOf('boris').api;
     await policy.set({ only: ['uname'] });

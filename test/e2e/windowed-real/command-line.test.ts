@@ -117,8 +117,8 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
   });
 
   it('moves a line into a fresh long form, where it means the same', async () => {
-    await window.go('#/tasks/new');
-    await window.page.getByRole('button', { name: 'Each file' }).click();
+    await window.openWholeForm();
+    await window.click(/^Numbers$/);
     await type('boris', 'echo row {index} | cat');
     await window.click(/^More$/);
     await window.sees('1 task');

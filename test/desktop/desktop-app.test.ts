@@ -228,6 +228,7 @@ test('“Close without saving” discards the changes', async () => {
   await app.pick('tray', 'Open Skein');
   page = await app.visit('Settings');
   expect(await page.getByLabel('Only these programs').inputValue()).toBe('');
+  await app.visit('Locks');
 });
 
 test('another page starts at its top', async () => {

@@ -125,7 +125,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await window.press('Control+Enter');
     await expect.poll(() => window.page.getByRole('log').innerText(), patiently).toContain('row {index}');
     expect((await nodeOf('anna').api.tasks.show({ selector: 'last' })).view.job).toMatchObject({
-      name: 'echo row {{index}} | cat',
+      name: 'echo row {index} | cat',
       taskCount: 1,
     });
   });

@@ -201,7 +201,7 @@ test('the coordinator is replaced under a running job, and Activity says how', a
   // Two machines have only one voter.
   const desk = (...args: string[]) => anna.computer.skein('--home', 'desk', ...args);
   await desk('daemon', 'start', '--name', 'desk');
-  await desk('join', /skein:\S+/.exec(await anna.computer.skein('invite', '--auto-approve'))?.[0] ?? '');
+  await desk('join', /skein:\S+/.exec(await anna.computer.skein('invite', '--yes'))?.[0] ?? '');
   const status = async () => JSON.parse(await desk('status', '--json')) as Overview;
   await expect.poll(async () => (await status()).quorum.voters).toHaveLength(3);
   const lost = (await status()).coordinator?.node.name;

@@ -33,7 +33,7 @@
 <svelte:window onbeforeunload={(event) => window.skein === undefined && event.preventDefault()} />
 
 <div class="bar">
-  <!-- Messages appear at the other end of the bar. -->
+  <!-- The buttons come first, because notices cover the right end of the bar. -->
   <button type="submit" class="button button-primary" disabled={!canSave}>{t('common.save')}</button>
   <button type="button" class="button" onclick={discard}>{t('settings.discard')}</button>
   <p class="grow ps-1.5" role="status">{t('settings.notSavedYet')}</p>

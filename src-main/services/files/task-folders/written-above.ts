@@ -5,6 +5,7 @@ import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { attemptEntry, attemptMarker } from '../../../os/own-layout.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
+import { nullIfNotFound } from '../../common/file-failure.ts';
 import type { StoredOutputs } from './attempt-folder.ts';
 import { walkStats } from './unselected-changes.ts';
 
@@ -21,7 +22,8 @@ interface Options {
 
 /** Names what a task wrote to `..`, which does not come back. It may be all that is left of a deleted file, so none is deleted. */
 export async function withWrittenAbove(outputs: StoredOutputs, options: Options): Promise<StoredOutputs> {
-  const names = await writtenAbove(options).catch(() => []);
+  // Any other error must fail the task, or its deletions would be applied unchecked.
+  const names = (await writtenAbove(options).catch(nullIfNotFound(dirname(options.folder)))) ?? [];
   if (names.length === 0) return outputs;
   const deleted = outputs.entries.flatMap(({ type, path }) => (type === 'deleted' ? path : []));
   return {

@@ -198,6 +198,17 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     expect(await readFile(await download.path(), 'utf8')).toBe(whole);
   });
 
+  it('saves the output of all tasks in their order', async () => {
+    const each = { type: 'range', from: 1, to: 3 } as const;
+    const { job } = await nodeOf('anna').api.tasks.submit({ argv: ['echo', '{index}'], cwd: home, on: 'boris', each });
+    await expect
+      .poll(async () => (await nodeOf('anna').api.tasks.show({ selector: String(job) })).view.job.state, patiently)
+      .toBe('succeeded');
+    await window.go(`#/tasks/${job}?tab=output`);
+    const [download] = await Promise.all([window.page.waitForEvent('download'), window.click('Save all tasks…')]);
+    expect(await readFile(await download.path(), 'utf8')).toBe('1\n2\n3\n');
+  });
+
   it('opens a running job on a lane for each machine, above its failed and running tasks', async () => {
     const { tasks } = nodeOf('boris').api;
     const argv = ['sh', '-c', 'case {index} in 58) exit 1;; 60) sleep 600;; esac'];
@@ -215,8 +226,7 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
         ),
       );
     await window.inspect('lanes');
-    await window.go(`#/tasks/${job}?tab=output`);
-    await Promise.all([window.page.waitForEvent('download'), window.click('Save all tasks…')]);
+
     await tasks.cancel({ selector: String(job) });
   });
 

@@ -1,4 +1,5 @@
-import { Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from 'prom-client';
+import type { Service } from '../../../shared/contract/services.ts';
 import { swarmStates } from '../../../shared/contract/swarm.ts';
 import { taskStates } from '../../../shared/domain/task.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
@@ -10,15 +11,16 @@ export const metricsContentType = Registry.PROMETHEUS_CONTENT_TYPE;
 
 /** The swarm as this machine sees it now, in the text format of Prometheus. */
 export async function renderMetrics(
-  services: Pick<SkeinServices, 'swarm' | 'peers' | 'tasks' | 'queues'>,
+  services: Pick<SkeinServices, 'swarm' | 'peers' | 'tasks' | 'queues' | 'services' | 'mail'>,
   call: Call,
 ): Promise<string> {
   const registry = new Registry();
   const add = (name: string, help: string, given: number | Samples): void => {
     const samples: Samples = typeof given === 'number' ? [[{}, given]] : given;
     if (samples[0] === undefined) return;
-    const gauge = new Gauge({ name, help, labelNames: Object.keys(samples[0][0]), registers: [registry] });
-    for (const [labels, value] of samples) if (value !== null) gauge.set(labels, Number(value));
+    const Metric = name.endsWith('_total') ? Counter : Gauge;
+    const metric = new Metric({ name, help, labelNames: Object.keys(samples[0][0]), registers: [registry] });
+    for (const [labels, value] of samples) if (value !== null) metric.inc(labels, Number(value));
   };
   const { view } = await services.swarm.overview(call);
   add('skein_info', 'The name and version of this machine.', [[{ machine: view.self.name, version: view.version }, 1]]);
@@ -81,5 +83,46 @@ export async function renderMetrics(
       (['ready', 'taken', 'failed'] as const).map((state) => [{ queue: queue.name, state }, queue[state]] as const),
     ),
   );
+
+  const instances = (await services.services.list(call)).view.services.flatMap((service) =>
+    service.instances.map((instance) => ({
+      instance,
+      labels: { service: service.name, machine: instance.node.name, id: instance.id },
+    })),
+  );
+  const perInstance = (valueOf: (instance: Service['instances'][number]) => Samples[number][1]): Samples =>
+    instances.map(({ instance, labels }) => [labels, valueOf(instance)]);
+  add(
+    'skein_service_instance_up',
+    'Is 0 while an instance is skipped because it failed.',
+    perInstance(({ restsMs }) => restsMs === 0),
+  );
+  add(
+    'skein_service_calls_open',
+    'Calls from this machine that are in progress.',
+    perInstance(({ open }) => open),
+  );
+  add(
+    'skein_service_calls_done_total',
+    'Calls from this machine that were answered.',
+    perInstance(({ done }) => done),
+  );
+  add(
+    'skein_service_calls_failed_total',
+    'Calls from this machine that failed.',
+    perInstance(({ failed }) => failed),
+  );
+
+  const { boxes, outbox } = (await services.mail.list(call)).view;
+  add(
+    'skein_mailbox_messages',
+    'Unread messages in a mailbox of this machine.',
+    boxes.map(({ name, messages }) => [{ box: name }, messages]),
+  );
+  const givenUp = outbox.filter(({ isGivenUp }) => isGivenUp).length;
+  add('skein_outbox_messages', 'Messages from this machine that have not arrived.', [
+    [{ state: 'waiting' }, outbox.length - givenUp],
+    [{ state: 'given-up' }, givenUp],
+  ]);
   return registry.metrics();
 }

@@ -94,9 +94,12 @@ it('serves metrics only with the token, in a form that promtool accepts', { time
   const url = `${new URL(machine().address).origin}/metrics`;
   expect((await fetch(url)).status).toBe(401);
   const text = await sh(
-    `skein queue put work x >&2; curl -sf -H "Authorization: Bearer $(cat $SKEIN_HOME/api-token)" ${url} | tee metrics`,
+    `skein serve echo -- cat >&2 & trap "kill $!" EXIT; until echo x | skein call echo >&2; do sleep 0.2; done
+    skein mail send ada notes hello >&2; skein queue put work x >&2; curl -sf -H "Authorization: Bearer $(cat $SKEIN_HOME/api-token)" ${url} | tee metrics`,
   );
   expect(text).toMatch(/^skein_machine_up\{machine="bob",id="\w+"\} 1$/m);
   expect(text).toContain('skein_queue_messages{queue="work",state="ready"} 1');
+  expect(text).toMatch(/^skein_service_calls_done_total\{service="echo",machine="ada",.*\} 1$/m);
+  expect(text).toContain('skein_mailbox_messages{box="notes"} 1');
   await sh(`${unpackedTool('promtool', 'prometheus') ?? skip('promtool is not installed')} check metrics < metrics`);
 });

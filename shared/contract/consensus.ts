@@ -134,9 +134,12 @@ export const logTailSchema = z.object({
 const limit = z._default(z.int().check(z.gte(1), z.lte(500)), 50);
 
 export const consensus = {
+  /** Returns the state of the election and of the replicated log. */
   status: procedure.output(viewOf(consensusViewSchema)),
+  /** Streams the state of the election and the log whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(consensusViewSchema))),
   /** The most recently applied entries. They are kept in memory, because the log itself is compacted. */
   log: procedure.input(z.object({ limit })).output(viewOf(logTailSchema)),
+  /** Streams the most recently applied entries whenever they change. */
   watchLog: procedure.input(z.object({ limit })).output(eventIterator(viewOf(logTailSchema))),
 };

@@ -36,6 +36,7 @@ export type DiskUsageDetail = z.infer<typeof diskUsageDetailSchema>;
 
 /** The files that jobs have left on this machine, which are retained for reuse. */
 export const disk = {
+  /** Reports what Skein keeps on this machine's disk. */
   kept: procedure.output(diskUsageDetailSchema),
   /** Removes files that are no longer needed. Files needed to rerun a failed job are retained for a week. */
   free: procedure.output(z.extend(diskUsageDetailSchema, { freedBytes: z.number() })),

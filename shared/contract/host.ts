@@ -8,7 +8,10 @@ import { summarySchema } from './summary.ts';
  * receives.
  */
 export const host = {
-  /** With `checkInstalled`, it fails with `precondition-failed` unless the installed version could take this node's place. */
+  /**
+   * Describes the node's process. With `checkInstalled`, it fails with `precondition-failed` unless the installed
+   * version could take this node's place.
+   */
   process: procedure.input(z.nullish(z.object({ checkInstalled: z.optional(z.boolean()) }))).output(
     z.object({
       version: z.string(),
@@ -37,10 +40,13 @@ export const host = {
   watch: procedure.output(eventIterator(summarySchema)),
   /** The last lines of the node's log, oldest first. Each is JSON, cut off after 4,096 characters. */
   log: procedure.output(z.object({ lines: z.array(z.string()) })),
-  /** A report expires after 15 seconds. `idleSeconds` counts from the last keyboard or mouse input; null if unknown. */
+  /**
+   * Reports whether someone is using this machine. A report expires after 15 seconds. `idleSeconds` counts from the
+   * last keyboard or mouse input; null if unknown.
+   */
   reportUse: procedure
     .input(z.object({ idleSeconds: z.nullable(z.number().check(z.nonnegative())), isOnBattery: z.boolean() }))
     .output(z.null()),
-  /** The machine is about to sleep, or has woken up. */
+  /** Reports that the machine is about to sleep, or has woken up. */
   reportSleep: procedure.input(z.object({ isAsleep: z.boolean() })).output(z.null()),
 };

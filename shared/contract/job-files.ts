@@ -105,5 +105,6 @@ export const jobFiles = {
       }),
     )
     .output(z.object({ warnings: z.optional(z.array(textSchema)) })),
+  /** Removes a saved job from the swarm. */
   forget: procedure.input(z.object({ name: savedName })).output(z.object({})),
 };

@@ -123,6 +123,7 @@ export const kvWatchFrameSchema = z.object({
 export type KvWatchFrame = z.infer<typeof kvWatchFrameSchema>;
 
 export const kv = {
+  /** Returns the value of a key. */
   get: procedure
     .input(z.object({ key: keySchema, stale }))
     .output(z.object({ entry: z.nullable(kvEntrySchema), provenance: provenanceSchema })),
@@ -146,6 +147,7 @@ export const kv = {
         provenance: provenanceSchema,
       }),
     ),
+  /** Sets the value of a key. */
   put: procedure
     .input(z.object({ key: keySchema, value: valueSchema, withSession: z._default(z.boolean(), false) }))
     .output(z.object({ revision: z.number(), previous: z.number(), version: z.number() })),
@@ -165,7 +167,7 @@ export const kv = {
     )
     .output(z.object({ revision: z.number(), version: z.number() })),
   /**
-   * If `revision` is given, deletes only if the key still has that revision; otherwise fails with
+   * Deletes a key. If `revision` is given, deletes only if the key still has that revision; otherwise fails with
    * `precondition-failed`.
    */
   delete: procedure

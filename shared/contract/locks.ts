@@ -128,7 +128,9 @@ export const lockHoldEventSchema = z.discriminatedUnion('type', [
 ]);
 
 export const locks = {
+  /** Lists the locks with their holders and waiters. */
   list: procedure.output(viewOf(locksViewSchema)),
+  /** Streams the list of locks whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(locksViewSchema))),
   /**
    * Holds a lock for as long as the caller reads the stream. Emits `waiting` (if it must wait), then `granted`, and
@@ -165,6 +167,7 @@ export const locks = {
   downgrade: procedure
     .input(z.object({ name: nameSchema, token: z.number() }))
     .output(z.object({ downgraded: z.boolean() })),
+  /** Returns one lock in detail. */
   show: procedure.input(z.object({ name: nameSchema })).output(viewOf(lockSchema)),
   /**
    * Registers the process group that runs under a held lock. Before the lock is released or may be lost, the group is

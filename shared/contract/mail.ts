@@ -59,12 +59,14 @@ export const mailEventSchema = z.discriminatedUnion('type', [
 
 /** Messages between clients, addressed to a named machine, which stores them until they are read. */
 export const mail = {
+  /** Lists this machine's mailboxes and its outbox. */
   list: procedure.output(viewOf(mailViewSchema)),
+  /** Streams the mailboxes and the outbox whenever they change. */
   watch: procedure.output(eventIterator(viewOf(mailViewSchema))),
   /**
-   * Returns `arrived: true` once the message is on the recipient's disk. If that is not possible now, returns false and
-   * delivers the message later; with `wait`, returns only after delivery. If the recipient refuses the message, the
-   * call fails and the message is dropped.
+   * Sends a message to a mailbox on a machine. Returns `arrived: true` once the message is on the recipient's disk. If
+   * that is not possible now, returns false and delivers the message later; with `wait`, returns only after delivery.
+   * If the recipient refuses the message, the call fails and the message is dropped.
    */
   send: procedure
     .input(

@@ -50,6 +50,7 @@ const machine = z.string().check(z.maxLength(200));
 
 /** Outage drills: disconnect a machine on purpose to check that no work is lost. */
 export const outages = {
+  /** Streams the running drills and the reports of earlier ones. */
   watch: procedure.output(eventIterator(viewOf(drillsViewSchema))),
   /** Describes in sentences what a drill would stop (null if nothing) and what it would change. */
   preview: procedure

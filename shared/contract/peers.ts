@@ -135,8 +135,11 @@ const machineLinksSchema = z.object({
 export type MachineLinks = z.infer<typeof machineLinksSchema>;
 
 export const peers = {
+  /** Lists the members and their states. */
   list: procedure.output(viewOf(peersViewSchema)),
+  /** Streams the list of members whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(peersViewSchema))),
+  /** Measures the round-trip time to a member. */
   ping: procedure.input(z.object({ id: z.string() })).output(z.object({ rttMs: z.number() })),
   /** Connects to the member at `HOST[:PORT]` and remembers the address. Fails with `bad-input`, `not-a-member` or `peer-unreachable`. */
   connect: procedure.input(z.object({ address: z.string().check(z.maxLength(300)) })).output(nodeRefSchema),
@@ -325,7 +328,9 @@ export type PolicyChange = z.infer<typeof policyChangeSchema>;
 const pauseMsSchema = z.number().check(z.gte(1_000), z.lte(31_536_000_000));
 
 export const policy = {
+  /** Returns this machine's sharing policy. */
   get: procedure.output(ownerPolicySchema),
+  /** Changes this machine's sharing policy. */
   set: procedure.input(policyChangeSchema).output(ownerPolicySchema),
   /**
    * Stops taking new tasks for `forMs` or until `resume`; running tasks continue. Persists across restarts. `until`, a time on
@@ -343,6 +348,7 @@ export const policy = {
     .output(
       z.object({ moving: z.number(), withState: z.optional(z.array(z.string())), paused: z.optional(pauseSchema) }),
     ),
+  /** Takes new tasks again after a pause. */
   resume: procedure.output(ownerPolicySchema),
   /** Lists the saved jobs that the owner can allow, each with the commands that this would permit. */
   offers: procedure.output(z.array(savedJobOptionSchema)),

@@ -110,6 +110,7 @@ const selected = z.object({ selector: text(200) });
 
 /** Schedules and workflows: jobs that this machine submits when they are due. */
 export const plans = {
+  /** Adds a schedule or a watched folder. */
   add: procedure.input(z.object({ submission: submissionSchema, ...scheduleFields })).output(addedSchema),
   /** Like `add`, for a workflow: each run starts its steps, as `follow` does. They cannot depend on jobs. */
   addWorkflow: procedure.input(z.object({ ...namedStepsSchema.shape, ...scheduleFields })).output(addedSchema),
@@ -128,8 +129,11 @@ export const plans = {
     .output(z.object({ plans: z.array(planSchema), warnings: z.array(textSchema), going: z.boolean() })),
   /** Returns the next run times of a schedule without creating it. */
   times: procedure.input(scheduleTimeSchema).output(z.object({ next: z.array(wallTimeSchema) })),
+  /** Lists this machine's schedules, workflows and watched folders. */
   list: procedure.output(viewOf(plansViewSchema)),
+  /** Streams the list of plans whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(plansViewSchema))),
+  /** Returns one plan in detail. */
   show: procedure.input(selected).output(
     z.object({
       plan: planSchema,
@@ -138,7 +142,9 @@ export const plans = {
       warnings: z.optional(z.array(textSchema)),
     }),
   ),
+  /** Stops a plan from starting jobs. */
   pause: procedure.input(selected).output(planSchema),
+  /** Lets a paused plan start jobs again. */
   resume: procedure.input(selected).output(planSchema),
   /** Submits the plan's job immediately, leaving the plan unchanged. For a workflow, `job` is 0 and `steps` are the started steps. */
   now: procedure.input(selected).output(z.object({ job: z.number(), steps: z.optional(z.array(planSchema)) })),

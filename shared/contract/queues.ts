@@ -77,7 +77,9 @@ const queuesViewSchema = z.object({ queues: z.array(queueSchema) });
 
 /** Durable work queues. Every machine stores the messages, and each is committed by a majority. */
 export const queues = {
+  /** Lists the queues with their message counts. */
   list: procedure.output(viewOf(queuesViewSchema)),
+  /** Streams the list of queues whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(queuesViewSchema))),
   /** Lists a queue's messages, oldest first, up to `limit` per state. */
   show: procedure

@@ -99,6 +99,7 @@ export const results = {
       lacksResults: z.optional(z.boolean()),
     }),
   ),
+  /** Reads part of a result file. */
   read: procedure
     .input(
       z.extend(resultRefSchema, {

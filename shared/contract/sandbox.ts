@@ -16,7 +16,11 @@ export type SandboxState = z.infer<typeof sandboxSchema>;
 
 /** Controls whether other members' tasks can see the files of this machine's user. */
 export const sandbox = {
+  /** Returns the settings and the state of the sandbox. */
   get: procedure.output(sandboxSchema),
-  /** Fails with `precondition-failed` if the sandbox would not work. Running tasks are not affected. */
+  /**
+   * Changes the settings of the sandbox. Fails with `precondition-failed` if the sandbox would not work. Running tasks
+   * are not affected.
+   */
   set: procedure.input(z.partial(settingsSchema)).output(sandboxSchema),
 };

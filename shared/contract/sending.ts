@@ -62,14 +62,20 @@ const contentSchema = z.discriminatedUnion('type', [
 
 /** Sends files and text to the users of other machines. */
 export const sending = {
+  /** Lists incoming and outgoing transfers. */
   list: procedure.output(viewOf(sendingViewSchema)),
+  /** Streams the list of transfers whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(sendingViewSchema))),
-  /** Returns once the transfer has started; use `watch` to follow it. Without `wait`, fails if the recipient is offline. */
+  /**
+   * Sends files or a text to another machine. Returns once the transfer has started; use `watch` to follow it. Without
+   * `wait`, fails if the recipient is offline.
+   */
   send: procedure
     .input(z.object({ to: machineText, content: contentSchema, wait: z._default(z.boolean(), false) }))
     .output(selected),
   /** Accepts a transfer request; with `always`, also all future requests from the same sender. */
   accept: procedure.input(z.object({ id: z.number(), always: z._default(z.boolean(), false) })).output(selected),
+  /** Declines a transfer request. */
   decline: procedure.input(selected).output(selected),
   /** Cancels a transfer in progress. */
   cancel: procedure.input(selected).output(selected),

@@ -41,7 +41,9 @@ const instanceSelection = {
 
 /** Services that machines provide to each other. Calls of any size use HTTP: see `docs/services.md`. */
 export const services = {
+  /** Lists the services and their instances. */
   list: procedure.output(viewOf(servicesViewSchema)),
+  /** Streams the list of services whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(servicesViewSchema))),
   /**
    * Registers a local process as a service instance until the subscription ends. Each frame reports the state of the

@@ -6,7 +6,8 @@ const startupSchema = z.object({ on: z.nullable(z.boolean()) });
 
 /** Controls whether Skein starts when the user logs in. */
 export const startup = {
+  /** Tells whether Skein starts at login. */
   get: procedure.output(startupSchema),
-  /** Takes effect at the next login; the running node is not affected. */
+  /** Sets whether Skein starts at login. Takes effect at the next login; the running node is not affected. */
   set: procedure.input(z.object({ on: z.boolean() })).output(startupSchema),
 };

@@ -177,7 +177,9 @@ export const joinEventSchema = z.discriminatedUnion('type', [
 export type JoinEvent = z.infer<typeof joinEventSchema>;
 
 export const swarm = {
+  /** Returns the state of the swarm as this machine sees it: coordinator, quorum, tasks and locks. */
   overview: procedure.output(viewOf(overviewSchema)),
+  /** Streams the overview whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(overviewSchema))),
   /** Founds a swarm with this machine as its only member. */
   create: procedure

@@ -509,6 +509,7 @@ const downloadOfferSchema = z.object({
 export type DownloadOffer = z.infer<typeof downloadOfferSchema>;
 
 export const tasks = {
+  /** Submits a job. */
   submit: procedure.input(submissionSchema).output(submittedSchema),
   /**
    * Submits a job that must be private. This is a separate procedure so that an older node process fails, instead of
@@ -516,12 +517,13 @@ export const tasks = {
    */
   submitPrivate: procedure.input(submissionSchema).output(submittedSchema),
   /**
-   * For a job submitted with `stdin: fed`: each frame requests the input from `offset`, which the caller supplies with
-   * `feed`. The input ends when the subscription does.
+   * Streams requests for a job's standard input. For a job submitted with `stdin: fed`: each frame requests the input
+   * from `offset`, which the caller supplies with `feed`. The input ends when the subscription does.
    */
   inputWanted: procedure.input(z.object({ job: z.int() })).output(eventIterator(z.object({ offset: z.number() }))),
   /** The top folder of the project that contains `cwd`. */
   findProject: procedure.input(z.object({ cwd: text(4_096) })).output(z.object({ root: z.string() })),
+  /** Supplies part of a job's standard input. */
   feed: procedure
     .input(
       z.object({
@@ -534,8 +536,9 @@ export const tasks = {
     )
     .output(z.object({})),
   /**
-   * Subscribe to this before `submit`, to know which job may exist if the node dies. The first frame is null and confirms the
-   * subscription. The second has the job's number, and is sent before the job is stored.
+   * Streams the progress of a submission. Subscribe to this before `submit`, to know which job may exist if the node
+   * dies. The first frame is null and confirms the subscription. The second has the job's number, and is sent before
+   * the job is stored.
    */
   watchSubmission: procedure
     .input(z.object({ ticket: text(100) }))
@@ -587,14 +590,17 @@ export const tasks = {
       hopeless: z.optional(z.boolean()),
     }),
   ),
+  /** Lists the retained jobs. */
   list: procedure.output(viewOf(jobsViewSchema)),
+  /** Streams the list of jobs whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(jobsViewSchema))),
   /** For clients that maintain their own job list: streams all jobs in batches, newest first, and then only changes. */
   watchChanges: procedure.output(eventIterator(viewOf(jobChangesSchema))),
+  /** Returns a job with its tasks and their attempts. */
   show: procedure.input(showInputSchema).output(viewOf(jobDetailSchema)),
   /**
-   * With `attached`, the job is cancelled if the caller disconnects before the first task has started. With that or
-   * `awaited`, a drain of this machine waits for the caller.
+   * Streams a job whenever it changes. With `attached`, the job is cancelled if the caller disconnects before the first
+   * task has started. With that or `awaited`, a drain of this machine waits for the caller.
    */
   watchOne: procedure
     .input(
@@ -606,11 +612,13 @@ export const tasks = {
       }),
     )
     .output(eventIterator(viewOf(jobDetailSchema))),
+  /** Returns when and where the attempts of a job ran. */
   timeline: procedure.input(z.object({ selector: selectorSchema })).output(timelineSchema),
   /** The attempts that ran on each machine in the last `minutes` minutes. */
   swarmTimeline: procedure
     .input(z.object({ minutes: z._default(z.int().check(z.gte(1), z.lte(timelineMinutesMax)), 60) }))
     .output(swarmTimelineSchema),
+  /** Cancels a job, or one of its tasks. */
   cancel: procedure.input(z.object({ selector: selectorSchema, reason: z._default(text(400), '') })).output(
     z.object({
       cancelled: z.number(),
@@ -664,6 +672,7 @@ export const tasks = {
   findByFile: procedure
     .input(z.object({ text: text(200).check(z.minLength(1)) }))
     .output(z.object({ matches: z.array(z.object({ job: z.number(), file: z.string() })) })),
+  /** Explains why a task waits, or why it runs where it does. */
   explain: procedure.input(z.object({ selector: selectorSchema })).output(
     z.object({
       sentence: textSchema,
@@ -721,8 +730,9 @@ export const tasks = {
     )
     .output(outputSchema),
   /**
-   * For the Python pool whose workers are the tasks of `jobs`: how many should exit on each machine so that other jobs get
-   * their turn, if they have more calls to run (`busy`) and if they have none (`idle`).
+   * Tells a pool how many workers to stop. For the Python pool whose workers are the tasks of `jobs`: how many should
+   * exit on each machine so that other jobs get their turn, if they have more calls to run (`busy`) and if they have
+   * none (`idle`).
    */
   giveWay: procedure
     .input(z.object({ jobs: z.array(z.int()).check(z.maxLength(1_000)) }))
@@ -732,8 +742,9 @@ export const tasks = {
     .input(z.object({ selector: selectorSchema, tasks: z.array(z.int()).check(z.maxLength(100)) }))
     .output(z.object({ errors: z.array(z.object({ task: z.number(), text: z.string() })) })),
   /**
-   * For a job of this machine that returns no files: the first few files that its tasks created or changed (now deleted
-   * with the task folders), and output patterns that would return them.
+   * Lists files that a job wrote but did not return. For a job of this machine that returns no files: the first few
+   * files that its tasks created or changed (now deleted with the task folders), and output patterns that would return
+   * them.
    */
   unaskedFiles: procedure
     .input(z.object({ selector: selectorSchema }))

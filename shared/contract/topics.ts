@@ -51,11 +51,13 @@ const topicsViewSchema = z.object({ topics: z.array(topicSchema) });
 
 /** Publish/subscribe for text messages. A topic needs no subscribers, and publishers never wait for them. */
 export const topics = {
+  /** Lists the topics that this machine knows. */
   list: procedure.output(viewOf(topicsViewSchema)),
+  /** Streams the list of topics whenever it changes. */
   watch: procedure.output(eventIterator(viewOf(topicsViewSchema))),
   /**
-   * The body has at most 12,000 characters, and at most 60,000 bytes as a JSON string, where most control characters take six. With
-   * the order `total` it has at most 16,384 bytes in UTF-8.
+   * Publishes a post on a topic. The body has at most 12,000 characters, and at most 60,000 bytes as a JSON string,
+   * where most control characters take six. With the order `total` it has at most 16,384 bytes in UTF-8.
    */
   publish: procedure
     .input(

@@ -10,6 +10,7 @@ import { failureSchema } from '../../../shared/contract/common-schemas.ts';
 import { contract } from '../../../shared/contract/contract.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
 import { isFailure } from '../../../shared/domain/failure.ts';
+import descriptions from './api-descriptions.json' with { type: 'json' };
 import { throwEarlyFailure } from './early-failure.ts';
 import { failureStatus } from './failure-status.ts';
 import { requestBytesMax } from './rpc-socket.ts';
@@ -99,10 +100,18 @@ async function describeApi(): Promise<object> {
     },
   });
   for (const path of Object.values(document.paths ?? {})) {
-    const responses = path?.post?.responses;
-    if (responses === undefined) continue;
-    responses['default'] = { $ref: '#/components/responses/Failure' };
-    delete responses['500'];
+    const operation = path?.post;
+    if (operation?.responses === undefined) continue;
+    operation.responses['default'] = { $ref: '#/components/responses/Failure' };
+    delete operation.responses['500'];
+    Object.assign(operation, documentationOf(operation.operationId ?? ''));
   }
   return document;
+}
+
+/** `npm run reference` copies the descriptions from the contract's comments. The first sentence is the summary. */
+function documentationOf(operationId: string): object {
+  const text = (descriptions as Record<string, string>)[operationId] ?? '';
+  const [summary, ...rest] = text.split(/(?<=\.) /);
+  return { tags: operationId.split('.', 1), summary, ...(rest.length > 0 && { description: rest.join(' ') }) };
 }

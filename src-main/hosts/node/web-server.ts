@@ -209,13 +209,19 @@ function refuseUpgrade(site: Site, request: IncomingMessage, open: number): stri
 
 /** Checks the pass in the Authorization header. Requests from other origins have already been refused. */
 function isSignedIn(site: Site, request: IncomingMessage): boolean {
-  const { authorization = '' } = request.headers;
-  return authorization.startsWith(passScheme) && site.sessions.isSignedIn(authorization.slice(passScheme.length));
+  const pass = credentialsOf(request, passScheme.trim());
+  return pass !== null && site.sessions.isSignedIn(pass);
 }
 
 function hasBearer(site: Site, request: IncomingMessage): boolean {
-  const header = request.headers.authorization ?? '';
-  return header.startsWith('Bearer ') && constantTimeEquals(header.slice('Bearer '.length), site.apiToken);
+  const token = credentialsOf(request, 'Bearer');
+  return token !== null && constantTimeEquals(token, site.apiToken);
+}
+
+/** The scheme is case-insensitive, and one or more spaces follow it (RFC 9110 §11.1 and §11.4). */
+function credentialsOf(request: IncomingMessage, scheme: string): string | null {
+  const [, given, credentials = ''] = /^(\S+) +(.*)$/.exec(request.headers.authorization ?? '') ?? [];
+  return given?.toLowerCase() === scheme.toLowerCase() ? credentials : null;
 }
 
 /** Checks a WebSocket's pass. An Origin header is required, because only pages use passes and browsers always send it. */

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { request, type IncomingHttpHeaders } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import { RPCLink } from '@orpc/client/websocket';
 import { WebSocket } from 'ws';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { apiDescriptionsFile, renderApiDescriptions } from '../../../scripts/reference/api-descriptions.ts';
 import type { SessionResponse } from '../../../shared/contract/browser-auth.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { createSkeinClient } from '../../../shared/contract/client.ts';
@@ -303,6 +304,20 @@ describe('plain HTTP', () => {
     const described = JSON.parse((await sendRequest('/api/openapi.json', { headers: bearer() })).text);
     expect(Object.keys(described.paths)).toContain('/tasks/submit');
     expect((await sendRequest('/api/openapi.json')).status).toBe(200);
+  });
+
+  it('gives every operation a summary from its comment in the contract', { timeout: 60_000 }, async () => {
+    expect(await readFile(apiDescriptionsFile, 'utf8'), 'run: npm run reference').toBe(renderApiDescriptions());
+    const { paths } = JSON.parse((await sendRequest('/api/openapi.json')).text);
+    expect(Object.keys(paths).filter((path) => !paths[path].post.summary)).toEqual([]);
+    expect(paths['/kv/delete'].post).toMatchObject({ summary: 'Deletes a key.', tags: ['kv'] });
+  });
+
+  it('accepts the scheme of the token in any letter case, but not the token itself', async () => {
+    const statusWith = async (authorization: string) =>
+      (await sendRequest('/api/v1/swarm/overview', { method: 'POST', headers: { authorization } })).status;
+    const headers = [`bearer ${token}`, `BEARER  ${token}`, `Bearer ${token.toUpperCase()}`, `Basic ${token}`];
+    expect(await Promise.all(headers.map(statusWith))).toEqual([200, 200, 401, 401]);
   });
 
   it('names the field of an invalid input', async () => {

@@ -7,6 +7,10 @@ const nameSchema = z
 
 /** The maximum size of a record's value in UTF-8. */
 export const dhtValueBytesMax = 4_096;
+/** The most that one machine may publish. Each member stores the records of many owners in memory. */
+export const dhtRecordsMax = 1_000;
+/** The same for the size of all its names and values in UTF-8. */
+export const dhtBytesMax = 256 * 1_024;
 
 const hashSchema = z.string().check(z.regex(/^[0-9a-f]{64}$/, 'has 64 digits from 0 to f'));
 
@@ -21,8 +25,8 @@ export const table = {
   /** Lists the records that this machine has published and keeps republishing. */
   own: procedure.output(z.object({ records: z.array(recordSchema), recordsMax: z.number() })),
   /**
-   * The value has at most 4,096 bytes in UTF-8. Fails with `peer-unreachable` if the swarm has other members and none stored the
-   * record; this machine then keeps it and tries again.
+   * Publishes a record of this machine. The value has at most 4,096 bytes in UTF-8. Fails with `peer-unreachable` if
+   * the swarm has other members and none stored the record; this machine then keeps it and tries again.
    */
   put: procedure.input(z.object({ name: nameSchema, value: z.string() })).output(z.object({ at: wallTimeSchema })),
   /** Returns the records with this name, newest first, from the machine `of` or from all machines. */
@@ -64,7 +68,10 @@ export const table = {
   find: procedure
     .input(z.object({ hash: hashSchema }))
     .output(z.object({ machines: z.array(z.object({ ...nodeRefSchema.shape, roundTripMs: z.number() })) })),
-  /** `published` is false if no other machine has stored the removal yet: they may then return the record for up to two days. */
+  /**
+   * Removes a record of this machine. `published` is false if no other machine has stored the removal yet: they may
+   * then return the record for up to two days.
+   */
   remove: procedure
     .input(z.object({ name: nameSchema }))
     .output(z.object({ removed: z.boolean(), published: z.optional(z.boolean()) })),

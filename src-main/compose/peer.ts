@@ -16,6 +16,7 @@ import { nodeRef } from '../services/common/name-resolution.ts';
 import { beginBoot } from '../services/common/node-record.ts';
 import { watchConnections } from '../services/common/watch-connections.ts';
 import { ElectionReports } from '../services/consensus/election-reports.ts';
+import { levelViewOf } from '../services/common/feature-level-view.ts';
 import { OwnDhtRecords } from '../services/dht/own-dht-records.ts';
 import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
 import { Drills } from '../services/drills/drills.ts';
@@ -205,6 +206,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     logger: machine.logger,
     put: (name, value, sequence) => network.dht.put(name, value, sequence),
     mayPublish: () => (membership.member(self)?.role ?? 'observer') !== 'observer',
+    levelView: () => levelViewOf({ replica, membership }),
   });
   const keptPlans = await PlanStore.open(opening.home.plans, machine.logger);
   const uploads = new BrowserUploads(join(opening.home.sending, 'uploads'), systemClock);

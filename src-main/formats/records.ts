@@ -285,7 +285,7 @@ const swarmRecords = {
     about: 'this machine’s records in the hash table',
     // A null value is a removal.
     format: json(byName(orElse(z.object({ value: z.nullable(z.string()), at: timeField }), null))),
-    bytesMax: MiB,
+    bytesMax: 4 * MiB,
     ifDamaged: 'ignore',
   }),
   transfers: defineRecord({

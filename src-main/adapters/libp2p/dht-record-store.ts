@@ -1,9 +1,10 @@
 import { NotFoundError } from '@libp2p/interface';
 import { Record as DhtRecord, type KadDHTComponents } from '@libp2p/kad-dht';
 import { base32 } from 'multiformats/bases/base32';
+import { dhtBytesMax, dhtRecordsMax } from '../../../shared/contract/dht.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { withOverrides } from './connections.ts';
-import { hashTableRecordMs, hashTableRecordsMax, hashTableTombstonesMax } from './limits.ts';
+import { hashTableRecordMs } from './limits.ts';
 import { parseDhtRecord, type SignedDhtRecord } from './dht-record-format.ts';
 
 type Datastore = KadDHTComponents['datastore'];
@@ -21,6 +22,8 @@ const datastorePrefix = '/dht/record/';
  * remove records without a tombstone.
  */
 const evictableAfterMs = 3 * 3_600_000;
+
+const sizeOf = ({ name, value }: SignedDhtRecord): number => Buffer.byteLength(name) + (value?.length ?? 0);
 
 /**
  * The DHT records stored on this machine. By default kad-dht stores any number, lets an old record overwrite a newer
@@ -48,11 +51,15 @@ export class DhtRecordStore {
     const sameKind = [...records.values()].filter(
       ({ name, value }) => name !== record.name && (value === null) === isTombstone,
     );
-    const [oldest] = sameKind;
-    if (oldest !== undefined && sameKind.length >= (isTombstone ? hashTableTombstonesMax : hashTableRecordsMax)) {
+    let count = sameKind.length + 1;
+    let size = sameKind.reduce((sum, other) => sum + sizeOf(other), sizeOf(record));
+    for (const oldest of sameKind) {
+      if (count <= dhtRecordsMax && size <= dhtBytesMax) break;
       if (!isTombstone && this.#now() - oldest.storedAt <= evictableAfterMs)
         throw new Error('too many records of one machine');
       records.delete(oldest.name);
+      count -= 1;
+      size -= sizeOf(oldest);
     }
     records.delete(record.name);
     this.#records.set(record.owner, records.set(record.name, { ...record, bytes, storedAt: this.#now() }));

@@ -53,9 +53,6 @@ export const gossipFrameBytesMax = 1_024 * 1_024;
 export const hashTableRecordBytesMax = 8 * 1_024;
 /** How long a record is kept without renewal. kad-dht applies the same age when it answers other machines. */
 export const hashTableRecordMs = 48 * 3_600_000;
-/** Records per owner. Each member stores the records of many owners in memory. */
-export const hashTableRecordsMax = 16;
-export const hashTableTombstonesMax = 64;
 /**
  * Provider records kept per machine. They expire after `providerValidityMs`, a day, which is also when unused blobs are
  * evicted.

@@ -8,7 +8,7 @@ import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import type { PeerNetwork } from '../common/peer-network.ts';
 import type { BlobExchange } from '../files/transfer/blob-exchange.ts';
-import { ownDhtRecordsMax, type OwnDhtRecords } from './own-dht-records.ts';
+import type { OwnDhtRecords } from './own-dht-records.ts';
 
 export interface TableDependencies {
   readonly self: NodeId;
@@ -27,7 +27,7 @@ export function createDhtService(holder: PeerHolder<TableDependencies>): SkeinSe
       const owner = nodeRef(peer.membership, peer.self);
       return {
         records: [...peer.table.list].map(([name, record]) => ({ name, owner, ...record })),
-        recordsMax: ownDhtRecordsMax,
+        recordsMax: peer.table.recordsMax,
       };
     },
     put: async ({ name, value }) => ({ at: (await requirePeer(holder).table.put(name, value)).at }),

@@ -1,14 +1,16 @@
-import { dhtValueBytesMax } from '../../../shared/contract/dht.ts';
-import { FailureError, fail, type Result } from '../../../shared/domain/failure.ts';
+import { dhtBytesMax, dhtRecordsMax, dhtValueBytesMax } from '../../../shared/contract/dht.ts';
+import { FailureError, fail, ok, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { upcomingLevel } from '../../core/levels/feature-levels.ts';
+import { checkFeatureLevel, type LevelView } from '../../core/node/level-gate.ts';
 import { records } from '../../formats/records.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { StoredRecord, type ValueOfRecord } from '../../store/record.ts';
 
-/** The most records that one machine may store in the DHT. */
-export const ownDhtRecordsMax = 16;
+/** Versions up to 0.6 store no more than this many records of one machine. */
+const olderRecordsMax = 16;
 /** The DHT expires records that are not renewed. */
 const renewEveryMs = 3_600_000;
 const firstRenewalMs = 10_000;
@@ -16,7 +18,6 @@ const firstRenewalMs = 10_000;
 const retryAfterMs = 60_000;
 /** A removal is republished for as long as a machine that missed it may retain the record. */
 const removalRetentionMs = 48 * 3_600_000;
-const removalsMax = 64;
 
 export interface OwnDhtRecord {
   readonly value: string;
@@ -32,6 +33,7 @@ export interface OwnDhtRecordsOptions {
   readonly put: (name: string, value: Uint8Array | null, sequence: number) => Promise<Result<null>>;
   /** Whether this machine's role lets it publish. */
   readonly mayPublish: () => boolean;
+  readonly levelView: () => LevelView;
 }
 
 /** This machine's records in the DHT, renewed until they are removed. */
@@ -41,6 +43,8 @@ export class OwnDhtRecords {
   readonly #records = new Map<string, OwnDhtRecord>();
   /** When each name was removed, oldest first. */
   readonly #removals = new Map<string, WallTime>();
+  /** When another machine last stored each record. */
+  readonly #publishedAt = new WeakMap<OwnDhtRecord, WallTime>();
   #cancel: (() => void) | null = null;
   #isStopped = false;
 
@@ -53,13 +57,17 @@ export class OwnDhtRecords {
     const own = new OwnDhtRecords(options);
     for (const [name, entry] of Object.entries((await own.#file.read()) ?? {}))
       if (entry?.value === null) own.#removals.set(name, entry.at);
-      else if (entry !== null && own.#records.size < ownDhtRecordsMax)
+      else if (entry !== null && own.#records.size < dhtRecordsMax)
         own.#records.set(name, { ...entry, value: entry.value });
     return own;
   }
 
   get list(): ReadonlyMap<string, OwnDhtRecord> {
     return this.#records;
+  }
+
+  get recordsMax(): number {
+    return this.#options.levelView().state.levels.level >= upcomingLevel ? dhtRecordsMax : olderRecordsMax;
   }
 
   start(): void {
@@ -76,16 +84,7 @@ export class OwnDhtRecords {
       throw new FailureError(
         fail('not-authorised', msg('messaging.observersMayNotPutNotes'), msg('node.askForOtherRole')).failure,
       );
-    if (!this.#records.has(name) && this.#records.size >= ownDhtRecordsMax)
-      throw new FailureError(
-        fail('limit-reached', msg('messaging.tooManyRecords', { max: ownDhtRecordsMax }), msg('messaging.removeRecord'))
-          .failure,
-      );
-    const bytes = Buffer.byteLength(value);
-    if (bytes > dhtValueBytesMax)
-      throw new FailureError(
-        fail('limit-reached', msg('messaging.noteTooLarge', { bytes, max: dhtValueBytesMax })).failure,
-      );
+    unwrapResult(this.#checkLimits(name, value));
     const record = { value, at: this.#nextSequence(name) };
     this.#removals.delete(name);
     this.#records.set(name, record);
@@ -104,9 +103,27 @@ export class OwnDhtRecords {
     const at = this.#nextSequence(name);
     this.#records.delete(name);
     this.#removals.set(name, at);
-    for (const old of [...this.#removals.keys()].slice(0, -removalsMax)) this.#removals.delete(old);
+    for (const old of [...this.#removals.keys()].slice(0, -dhtRecordsMax)) this.#removals.delete(old);
     await this.#save();
     return { removed: true, published: (await this.#options.put(name, null, at)).ok };
+  }
+
+  #checkLimits(name: string, value: string): Result<null> {
+    const bytes = Buffer.byteLength(value);
+    if (bytes > dhtValueBytesMax)
+      return fail('limit-reached', msg('messaging.noteTooLarge', { bytes, max: dhtValueBytesMax }));
+    const hint = msg('messaging.removeRecord');
+    const max = this.recordsMax;
+    if (!this.#records.has(name) && this.#records.size >= max) {
+      const what = msg('messaging.moreRecords', { max });
+      const outdated = checkFeatureLevel(what, upcomingLevel, this.#options.levelView());
+      return fail('limit-reached', outdated?.message ?? msg('messaging.tooManyRecords', { max }), hint);
+    }
+    let total = Buffer.byteLength(name) + bytes;
+    for (const [other, record] of this.#records) if (other !== name) total += Buffer.byteLength(other + record.value);
+    if (total > dhtBytesMax)
+      return fail('limit-reached', msg('messaging.recordsTooLarge', { bytes: total, max: dhtBytesMax }), hint);
+    return ok(null);
   }
 
   #nextSequence(name: string): WallTime {
@@ -114,8 +131,10 @@ export class OwnDhtRecords {
     return wallTime(Math.max(this.#options.clock.wall(), last + 1));
   }
 
-  #publish(name: string, { value, at }: OwnDhtRecord): Promise<Result<null>> {
-    return this.#options.put(name, Buffer.from(value, 'utf8'), at);
+  async #publish(name: string, record: OwnDhtRecord): Promise<Result<null>> {
+    const result = await this.#options.put(name, Buffer.from(record.value, 'utf8'), record.at);
+    if (result.ok) this.#publishedAt.set(record, this.#options.clock.wall());
+    return result;
   }
 
   /**
@@ -142,10 +161,15 @@ export class OwnDhtRecords {
     this.#renewAfter(renewEveryMs);
     await this.#publishRemovals();
     for (const [name, record] of this.#records) {
+      const ageMs = this.#options.clock.wall() - (this.#publishedAt.get(record) ?? -Infinity);
+      if (ageMs >= 0 && ageMs < renewEveryMs / 2) continue;
       const done = await this.#publish(name, record);
       if (done.ok) continue;
       this.#options.logger.debug('could not republish a DHT record', { name, reason: done.failure.message });
-      if (done.failure.code !== 'limit-reached') this.#renewAfter(retryAfterMs);
+      if (done.failure.code === 'limit-reached') continue;
+      // The rest would probably fail too. This record goes last, so that it cannot hold them up for ever.
+      if (this.#records.get(name) === record && this.#records.delete(name)) this.#records.set(name, record);
+      return this.#renewAfter(retryAfterMs);
     }
   }
 

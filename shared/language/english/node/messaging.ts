@@ -20,6 +20,9 @@ export const messaging = {
   'messaging.connectToServices': 'connect to services',
   'messaging.observersMayNotPutNotes': 'Observers can read notes but cannot publish them.',
   'messaging.tooManyRecords': 'This machine has {max} records in the table.',
+  'messaging.moreRecords': 'Publishing more than {max} records',
+  'messaging.recordsTooLarge':
+    'The names and values of this machine’s records would have {bytes} bytes; the limit is {max}.',
   'messaging.removeRecord': 'Remove one: skein dht rm NAME',
   'messaging.noteTooLarge': 'The note has {bytes} bytes in UTF-8; the limit is {max}.',
   'messaging.noteWillBeRetried': 'This machine keeps the note and tries again every minute.',

@@ -23,6 +23,9 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.connectToServices': 'sich mit Diensten verbinden',
   'messaging.observersMayNotPutNotes': 'Beobachter dürfen die Notizen anderer lesen, aber keine veröffentlichen.',
   'messaging.tooManyRecords': 'Dieser Rechner hat {max} Notizen in der Tabelle.',
+  'messaging.moreRecords': 'Das Veröffentlichen von mehr als {max} Notizen',
+  'messaging.recordsTooLarge':
+    'Die Namen und Werte der Notizen dieses Rechners hätten {bytes} Bytes; die Grenze ist {max}.',
   'messaging.removeRecord': 'Entferne zuerst einen davon.',
   'messaging.noteTooLarge': 'Die Notiz hat in UTF-8 {bytes} Bytes; die Grenze ist {max}.',
   'messaging.noteWillBeRetried': 'Dieser Rechner behält die Notiz und versucht es jede Minute erneut.',

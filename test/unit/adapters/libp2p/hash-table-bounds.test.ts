@@ -2,13 +2,10 @@ import { expect, it } from 'vitest';
 import { createIdentity, type Identity } from '../../../../src-main/adapters/libp2p/identity.ts';
 import { Libp2pDht } from '../../../../src-main/adapters/libp2p/kademlia.ts';
 import { limitDatastore } from '../../../../src-main/adapters/libp2p/datastore-limits.ts';
-import {
-  hashTableRecordsMax,
-  hashTableTombstonesMax,
-  providedBlobsMax,
-} from '../../../../src-main/adapters/libp2p/limits.ts';
+import { providedBlobsMax } from '../../../../src-main/adapters/libp2p/limits.ts';
 import { DhtRecordStore } from '../../../../src-main/adapters/libp2p/dht-record-store.ts';
 import { dhtRecordKey, signDhtRecord } from '../../../../src-main/adapters/libp2p/dht-record-format.ts';
+import { dhtBytesMax, dhtRecordsMax } from '../../../../shared/contract/dht.ts';
 import { nodeId } from '../../../../shared/domain/ids.ts';
 
 const hourMs = 3_600_000;
@@ -20,7 +17,7 @@ function fullStore() {
   const store = new DhtRecordStore(() => clock.now);
   const put = (name: string, sequence = 1, value: Uint8Array | null = Buffer.from('value'), owner = anna): void =>
     store.put({ owner, name, sequence, value }, new Uint8Array());
-  for (let index = 0; index < hashTableRecordsMax; index++) put(`record ${index}`);
+  for (let index = 0; index < dhtRecordsMax; index++) put(`record ${index}`);
   return { clock, store, put };
 }
 
@@ -34,12 +31,26 @@ it('each machine has its own record quota in the hash table, which others cannot
   put('one more');
 });
 
+it('refuses records past the total size, and evicts as many stale ones as a large record needs', () => {
+  const { clock, store, put } = fullStore();
+  const large = Buffer.alloc(4_096);
+  const used = Array.from({ length: dhtRecordsMax }, (_, index) => `record ${index}value`).join('').length;
+  const fitting = Math.floor((dhtBytesMax - used) / (large.length - 'value'.length));
+  for (let index = 0; index < fitting; index++) put(`record ${index}`, 2, large);
+  expect(() => put('record 999', 2, large)).toThrow('too many records');
+  expect(store.get(anna, 'record 999')).toMatchObject({ sequence: 1 });
+  clock.now = 4 * hourMs;
+  put('record 999', 2, large);
+  expect(store.get(anna, `record ${fitting + 1}`)).toBeUndefined();
+  expect(store.get(anna, 'record 998')).toBeDefined();
+});
+
 it('a tombstone frees quota and blocks the removed record, and tombstones evict only each other', () => {
   const { store, put } = fullStore();
   put('record 0', 2, null);
   expect(() => put('record 0', 1)).toThrow('a newer record');
   put('one more');
-  for (let index = 0; index < hashTableTombstonesMax; index++) put(`gone ${index}`, 1, null);
+  for (let index = 0; index < dhtRecordsMax; index++) put(`gone ${index}`, 1, null);
   expect(store.get(anna, 'record 0')).toBeUndefined();
   expect(store.get(anna, 'record 1')).toMatchObject({ sequence: 1 });
 });

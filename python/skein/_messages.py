@@ -121,7 +121,12 @@ class Messages(Client):
         """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived."""
         operation = Operation(self._monitor, stop, None if wait else 2 * RESTART_SECONDS, f"the message to {machine}")
         # With this key, a repeated call delivers the message only once.
-        receipt = operation.ask("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
+        try:
+            receipt = operation.ask("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
+        except SkeinError as error:
+            if wait or error.code != "timed-out":
+                raise
+            raise SkeinError("unknown-outcome", f"The node did not confirm the message to {machine}.", "It may be in the outbox: skein mail outbox") from error
         return Receipt(receipt["id"], receipt["arrived"], receipt["reason"])
 
     def receive(self, box: str, *, stop: threading.Event | None = None) -> Iterator[Mail]:

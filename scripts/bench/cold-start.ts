@@ -89,7 +89,6 @@ async function fillLog(home: string, entries: number): Promise<void> {
     client: `${identity.id}#${record.incarnation}.${record.boot}`,
     clock: systemClock,
     submit: createBatcher((requests) => driver.input({ type: 'requested', requests })),
-    hasCoordinator: () => node.coordinator !== null,
   });
   const silent = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
   const driver = createDriver({

@@ -5,19 +5,13 @@ import type { Random } from '../../src-main/core/machine/random.ts';
 import type { Fields, Operation } from '../../test/checkers/history.ts';
 import type { ChaosMachine } from './machines.ts';
 import type { ChaosRecorder } from './chaos-recorder.ts';
+import { isDefinite } from './outcomes.ts';
 
 const keysAtOnce = 3;
 /** Keys are replaced after this long, so that each key's history is short enough for the linearizability search. */
 const windowMs = 10_000;
 /** Longer than the node's own request timeout. */
 const callMs = 40_000;
-/** Failure codes that guarantee a request had no effect. After any other failure it may still take effect. */
-const withoutEffect: ReadonlySet<string> = new Set([
-  'precondition-failed',
-  'limit-reached',
-  'bad-input',
-  'not-authorised',
-]);
 
 interface WorkloadContext {
   readonly machine: ChaosMachine;
@@ -71,8 +65,7 @@ async function callOnce(
     const failure = failureOf(error);
     if (call.kind === 'cas' && failure.code === 'precondition-failed')
       recorder.operations.push({ ...call, result: { swapped: false }, end: recorder.now });
-    else if (call.kind !== 'get' && !withoutEffect.has(failure.code))
-      recorder.operations.push({ ...call, result: null, end: null });
+    else if (call.kind !== 'get' && !isDefinite(error)) recorder.operations.push({ ...call, result: null, end: null });
     if (failure.code !== 'precondition-failed')
       recorder.log(
         `${client} was not answered ${call.kind} ${key}: ${failure.code} ${english(failure.message).slice(0, 120)}`,

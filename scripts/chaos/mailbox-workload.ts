@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import type { MachineClient } from './machine-clients.ts';
 import type { ChaosRecorder } from './chaos-recorder.ts';
+import { isDefinite } from './outcomes.ts';
 
 const box = 'chaos';
 
@@ -23,6 +24,8 @@ export class MailboxWorkload {
    * message may rightly be gone.
    */
   readonly #inDoubt = new Set<string>();
+  /** Messages whose `send` definitely failed. */
+  readonly #refused = new Set<string>();
   readonly #abort = new AbortController();
 
   constructor(clients: readonly MachineClient[], recorder: ChaosRecorder) {
@@ -49,7 +52,8 @@ export class MailboxWorkload {
         this.#accepted.add(message);
         if (!arrived) this.#recorder.log(`message ${message} waits: ${reason}`);
       } catch (error) {
-        // The send was not acknowledged, so the message may or may not arrive.
+        if (isDefinite(error)) this.#refused.add(message);
+        this.#checkNotRefused(message);
         this.#recorder.log(`message ${message} was not taken: ${String(error).slice(0, 150)}`);
       }
       await sleep(50 + random.below(300));
@@ -75,12 +79,18 @@ export class MailboxWorkload {
           });
           delivery.isConfirmed = true;
           this.#confirmed.add(message);
+          this.#checkNotRefused(message);
         }
       } catch (error) {
         this.#recorder.log(`${program.machine.name} reads no messages: ${String(error).slice(0, 150)}`);
         await sleep(100);
       }
     }
+  }
+
+  #checkNotRefused(message: string): void {
+    if (this.#refused.has(message) && this.#confirmed.has(message))
+      this.#recorder.violation(`message ${message} arrived although its send had definitely failed`);
   }
 
   #checkDelivery(before: Delivery | undefined, number: number, way: string): Delivery {

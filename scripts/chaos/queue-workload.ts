@@ -3,6 +3,7 @@ import { failureOf } from '../../shared/contract/client.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import type { ChaosMachine } from './machines.ts';
 import type { ChaosRecorder } from './chaos-recorder.ts';
+import { isDefinite } from './outcomes.ts';
 
 const queue = 'chaos';
 const callMs = 40_000;
@@ -14,6 +15,8 @@ export class QueueWorkload {
   readonly #accepted = new Set<string>();
   /** The token with which each message was acknowledged, or null if the acknowledgement's outcome is unknown. */
   readonly #confirmed = new Map<string, number | null>();
+  /** Messages whose `put` definitely failed. */
+  readonly #refused = new Set<string>();
   readonly #abort = new AbortController();
 
   constructor(recorder: ChaosRecorder) {
@@ -34,6 +37,8 @@ export class QueueWorkload {
    * would miss the loss of a message whose acknowledgement got no answer and never took effect.
    */
   async audit({ node }: ChaosMachine): Promise<true> {
+    const revived = [...this.#refused].filter((body) => this.#confirmed.has(body));
+    if (revived.length > 0) throw new Error(`delivered although the put had definitely failed: ${revived.join(', ')}`);
     const {
       queue: { done },
       messages,
@@ -53,7 +58,7 @@ export class QueueWorkload {
         await machine.node.api.queues.put({ queue, messages: [{ body, key: body, retries: 100 }] }, { signal });
         this.#accepted.add(body);
       } catch (error) {
-        // The `put` was not acknowledged, so the message may or may not arrive.
+        if (isDefinite(error)) this.#refused.add(body);
         this.#recorder.log(`message ${body} was not put: ${String(error).slice(0, 150)}`);
       }
       await sleep(50 + random.below(300));

@@ -5,6 +5,7 @@ import { AckLedger, type ObservedItem } from '../../test/checkers/ack-ledger.ts'
 import { findSystemTool } from '../tools/system-tools.ts';
 import type { ChaosMachine } from './machines.ts';
 import type { ChaosRecorder } from './chaos-recorder.ts';
+import { isDefinite } from './outcomes.ts';
 
 const tasksPerJob = 2;
 /** Limit on unfinished jobs. More would only test the queue. */
@@ -62,9 +63,8 @@ export class TaskWorkload {
       this.ledger.acknowledge(String(job), this.#recorder.now);
       this.#recorder.operations.push({ ...operation, result: { job }, end: this.#recorder.now });
     } catch (error) {
-      // The submission was not acknowledged, so the job may or may not run.
       this.#recorder.log(`a job of ${machine.name} was not acknowledged: ${String(error).slice(0, 150)}`);
-      this.#recorder.operations.push({ ...operation, result: null, end: null });
+      if (!isDefinite(error)) this.#recorder.operations.push({ ...operation, result: null, end: null });
     } finally {
       this.#submitting--;
     }

@@ -3,6 +3,7 @@ import type { ContractRouterClient } from '@orpc/contract';
 import { FailureError, isFailure, type Failure } from '../domain/failure.ts';
 import type { SkeinContract } from './contract.ts';
 import { extractValidationIssues, badInputFailure } from './input-errors.ts';
+import { withInterruptedWrites } from './interrupted-writes.ts';
 import { withStatuses } from './older-nodes.ts';
 import type { JoinEvent } from './swarm.ts';
 import { msg } from '../language/msg.ts';
@@ -13,7 +14,8 @@ export type SkeinClient = ContractRouterClient<SkeinContract>;
 export const windowHeader = 'skein-window';
 
 /** A typed client over any link: MessagePort, WebSocket or HTTP. */
-export const createSkeinClient = (link: ClientLink<ClientContext>): SkeinClient => createORPCClient(withStatuses(link));
+export const createSkeinClient = (link: ClientLink<ClientContext>, lost?: { readonly aborted: boolean }): SkeinClient =>
+  createORPCClient(withStatuses(withInterruptedWrites(link, lost)));
 
 /**
  * Requests to join with an invitation link and waits for the outcome. `onWords` receives the verification words that

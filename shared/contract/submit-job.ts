@@ -71,7 +71,7 @@ export const namingPlan =
   (name: string, toFailure = failureOf) =>
   (error: unknown): never => {
     const failure = toFailure(error);
-    if (failure.code !== 'not-running') throw error;
+    if (failure.code !== 'not-running' && failure.code !== 'unknown-outcome') throw error;
     throw new FailureError({ ...failure, hint: msg('submit.planMayExist', { name }) }, { cause: error });
   };
 

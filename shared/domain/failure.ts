@@ -40,6 +40,9 @@ export type FailureCode = (typeof failureCodes)[number];
 /** What a node answers while it stops. */
 export const isInterruption = (code: FailureCode): boolean => code === 'unknown-outcome' || code === 'cancelled';
 
+/** Whether a write that failed with this code may have taken effect, or still may. After any other code it never does. */
+export const isIndeterminate = (code: FailureCode): boolean => isInterruption(code) || code === 'internal';
+
 /** Whether a failure passes when the majority is back, or the node has recovered. */
 export const isOutage = (code: FailureCode): boolean =>
   isInterruption(code) || ['no-quorum', 'no-coordinator', 'timed-out', 'disk-full', 'disk-failed'].includes(code);

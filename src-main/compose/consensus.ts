@@ -201,7 +201,7 @@ function buildConsensusStack(machine: MachineContext, opened: OpenedStorage): Co
     client: `${self}#${record.incarnation}.${record.boot}`,
     clock: systemClock,
     submit: createBatcher((requests) => driver.input({ type: 'requested', requests })),
-    hasCoordinator: () => node.coordinator !== null,
+    withdraw: (request, failure) => driver.input({ type: 'withdraw', request, failure }),
   });
   const reads: ReadIndex = new ReadIndex(createBatcher((ids) => driver.input({ type: 'read-requested', ids })));
   const refusal = () => machine.disk.refusal();

@@ -13,14 +13,19 @@ export interface RequestTrackerOptions {
   readonly clock: Clock;
   /** Passes a request to the node, which re-proposes it under the same id until it is applied. */
   readonly submit: (request: Request) => void;
-  /** Whether a coordinator is known; selects the failure for a timeout. */
-  readonly hasCoordinator: () => boolean;
+  /** Has the node refuse a request with `failure` if no coordinator was ever handed it. */
+  readonly withdraw?: (request: Request, failure: Failure) => void;
 }
 
 export interface ProposeOptions {
   /** Default 30 s. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
+  /**
+   * For a client's write, which should not take effect long after its caller was told that it failed. Never for a
+   * release, a settlement or a session entry: nobody would send those again.
+   */
+  readonly isWithdrawable?: boolean;
 }
 
 type ResultCallback = (result: Result<CommandResult>) => void;
@@ -29,8 +34,8 @@ export const proposeTimeoutMs = 30_000;
 
 /**
  * The client side of at-most-once requests (RIFL, SOSP 2015, section 4): numbers requests and matches applied results
- * with their callers. Giving up waiting does not withdraw a request: it may still take effect, and its number counts as
- * unanswered until it does.
+ * with their callers. A request whose caller has stopped waiting may still take effect unless the node could withdraw
+ * it, and its number counts as unanswered until it does.
  */
 export class RequestTracker {
   readonly #options: RequestTrackerOptions;
@@ -51,14 +56,10 @@ export class RequestTracker {
   }
 
   /**
-   * Resolves with the result of applying the command; a refusal is a failure. `unknown-outcome` and `no-coordinator`
-   * mean that it was not seen applied in time but still may be. `limit-reached` and `bad-input` mean that it was never
-   * sent.
+   * Resolves with the result of applying the command; a refusal is a failure. After `unknown-outcome` and `cancelled`
+   * the command may have taken effect, or still may. After any other failure it never does.
    */
-  propose(
-    command: Command,
-    { timeoutMs = proposeTimeoutMs, signal }: ProposeOptions = {},
-  ): Promise<Result<CommandResult>> {
+  propose(command: Command, { signal, ...options }: ProposeOptions = {}): Promise<Result<CommandResult>> {
     return new Promise((resolve) => {
       if (signal?.aborted === true) {
         resolve(fail('cancelled', msg('log.cancelledBeforeSending')));
@@ -67,7 +68,7 @@ export class RequestTracker {
       let stopWaiting: ((failure: Failure) => void) | null = null;
       const abort = (): void => stopWaiting?.(cancelled);
       signal?.addEventListener('abort', abort, { once: true });
-      stopWaiting = this.submit(command, timeoutMs, (result) => {
+      stopWaiting = this.submit(command, options, (result) => {
         signal?.removeEventListener('abort', abort);
         resolve(result);
       });
@@ -78,7 +79,11 @@ export class RequestTracker {
    * Like `propose`, with a callback that is called synchronously only if the request cannot be sent. Returns a function
    * that stops waiting.
    */
-  submit(command: Command, timeoutMs: number, answer: ResultCallback): (failure: Failure) => void {
+  submit(
+    command: Command,
+    { timeoutMs = proposeTimeoutMs, isWithdrawable = false }: Omit<ProposeOptions, 'signal'>,
+    answer: ResultCallback,
+  ): (failure: Failure) => void {
     const request = this.#createRequest(command);
     if (!request.ok) {
       answer(request);
@@ -89,12 +94,19 @@ export class RequestTracker {
       cancelTimer();
       answer(result);
     };
+    const giveUp = (ifWithdrawn: Failure, otherwise: Failure): void => {
+      // The swarm learns of a client from its first request, and takes one that has skipped it for an evicted one.
+      if (isWithdrawable && sequence > 1) this.#options.withdraw?.(request.value, ifWithdrawn);
+      // A withdrawal has settled the request by now, unless the disk holds back its event.
+      this.#stopWaiting(sequence, otherwise);
+    };
+    const seconds = Math.ceil(timeoutMs / 1_000);
     const cancelTimer = this.#options.clock.setTimer(timeoutMs, () =>
-      this.#stopWaiting(sequence, this.#timedOut(command, timeoutMs)),
+      giveUp(noCoordinator(command, seconds), noAnswer(command, seconds)),
     );
     this.#pending.set(sequence, settle);
     this.#options.submit(request.value);
-    return (failure) => this.#stopWaiting(sequence, failure);
+    return (failure) => giveUp(failure, failure);
   }
 
   /** Must be called with every event of the node. */
@@ -141,17 +153,19 @@ export class RequestTracker {
     // `settle` also cancels the timer, which has fired or is no longer needed.
     answer({ ok: false, failure });
   }
-
-  #timedOut(command: Command, timeoutMs: number): Failure {
-    const seconds = Math.ceil(timeoutMs / 1_000);
-    if (this.#options.hasCoordinator()) {
-      const message = msg('log.noAnswer', { type: command.type, seconds });
-      return { code: 'unknown-outcome', message, hint: msg('log.checkStateFirst') };
-    }
-    const message = msg('log.requestWithoutCoordinator', { seconds, type: command.type });
-    return { code: 'no-coordinator', message, hint: msg('log.waitForMajority') };
-  }
 }
+
+const noCoordinator = ({ type }: Command, seconds: number): Failure => ({
+  code: 'no-coordinator',
+  message: msg('log.requestWithoutCoordinator', { seconds, type }),
+  hint: msg('log.waitForMajority'),
+});
+
+const noAnswer = ({ type }: Command, seconds: number): Failure => ({
+  code: 'unknown-outcome',
+  message: msg('log.noAnswer', { type, seconds }),
+  hint: msg('log.checkStateFirst'),
+});
 
 const cancelled: Failure = {
   code: 'cancelled',

@@ -36,6 +36,15 @@ export const sessionTtlMs = 20_000;
 const requestTimeoutMs = 30_000;
 /** Effectively no timeout: wait for as long as the process lives. */
 const untilAnsweredMs = 1e12;
+/** The commands that the services let the node withdraw. */
+const clientWrites: ReadonlySet<Command['type']> = new Set([
+  'kv-transacted',
+  'messages-put',
+  'messages-retried',
+  'queue-purged',
+  'job-submitted',
+  'rank-pinned',
+]);
 const unfinishedJobsMax = 12;
 const manifest = contentHash('ab'.repeat(32));
 /** A dummy signature. The log requires one but does not verify it. */
@@ -268,7 +277,7 @@ export class SimClient {
     const { requests, world } = this.#options;
     const numbering = { sequence: 0 };
     this.#numbering = numbering;
-    requests.submit(command, timeoutMs, (result) => {
+    requests.submit(command, { timeoutMs, isWithdrawable: clientWrites.has(command.type) }, (result) => {
       world.acknowledged(this.#clientName, numbering.sequence, command, result);
       answer(result);
     });
@@ -515,10 +524,7 @@ export class SimClient {
     if (repeatedResultShare > 0 && chance(this.#repeats, repeatedResultShare)) this.#reportAgain(key, session);
     this.#request({ type: 'attempts-finished', session, results: [{ ...key, outcome, outputs: null }] }, (result) => {
       const again =
-        !result.ok &&
-        (result.failure.code === 'limit-reached' ||
-          result.failure.code === 'unknown-outcome' ||
-          result.failure.code === 'no-coordinator');
+        !result.ok && (result.failure.code === 'limit-reached' || result.failure.code === 'unknown-outcome');
       if (again && this.#isMine(key, session)) this.#later(1_000, () => this.#finish(key, session, outcome));
     });
   }

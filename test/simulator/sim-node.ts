@@ -178,7 +178,7 @@ export class SimNode {
         client.numbered(request.sequence);
         driver.input({ type: 'requested', requests: [request] });
       },
-      hasCoordinator: () => machine.coordinator !== null,
+      withdraw: (request, failure) => driver.input({ type: 'withdraw', request, failure }),
     });
     const reads = new ReadIndex((id) => driver.input({ type: 'read-requested', ids: [id] }));
     const client = new SimClient({

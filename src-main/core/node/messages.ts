@@ -116,6 +116,8 @@ export type NodeInput =
   | { readonly type: 'members-changed'; readonly members: readonly MemberRole[] }
   /** Requests of this node's own services, in order. Those of one event-loop turn are batched on their way to the log. */
   | { readonly type: 'requested'; readonly requests: readonly Request[] }
+  /** Refuses a request of this node with `failure`, unless it has been handed to a coordinator. */
+  | { readonly type: 'withdraw'; readonly request: Request; readonly failure: Failure }
   /** Linearizable reads of this node's own services; every id is new. Those of one event-loop turn share a round. */
   | { readonly type: 'read-requested'; readonly ids: readonly number[] }
   /** Hands coordination to voter `to`, or to the best voter if null. Ignored unless this node is the coordinator. */

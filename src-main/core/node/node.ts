@@ -220,6 +220,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'requested':
         this.#requestForwarder.onRequested(now, input.requests);
         break;
+      case 'withdraw':
+        this.#requestForwarder.withdraw(input.request, input.failure);
+        break;
       case 'read-requested':
         for (const id of input.ids) this.#linearizableReads.request(now, id);
         break;

@@ -20,6 +20,7 @@ export interface AnsweredRequest {
 interface OutstandingRequest {
   readonly request: Request;
   sentAt: Instant | null;
+  /** The last coordinator that was handed the request, which may be this node. Null only if none ever was. */
   sentTo: NodeId | null;
   /** How often the request was sent to the current coordinator without being applied here. */
   sends: number;
@@ -67,6 +68,11 @@ export class OutstandingRequests {
   /** Removes a request that was applied or permanently refused. */
   settle(client: string, sequence: number): void {
     this.#waiting.delete(`${client}/${sequence}`);
+  }
+
+  /** Removes a request that no coordinator can know of. Returns false for any other, which may still be chosen. */
+  withdraw(request: Request): boolean {
+    return this.#waiting.get(keyOf(request))?.sentTo === null && this.#waiting.delete(keyOf(request));
   }
 
   /** Marks a just-added request as sent. Calling `due` for each new request would scan all of them and not scale. */

@@ -62,6 +62,11 @@ export class RequestForwarder {
     this.#forward(coordinator, taken);
   }
 
+  withdraw(request: Request, failure: Failure): void {
+    if (this.#outstanding.withdraw(request))
+      this.#options.emit({ type: 'request-refused', sequence: request.sequence, failure });
+  }
+
   onMessage(now: Instant, from: NodeId, message: ProposalMessage): void {
     if (message.type === 'propose') {
       this.#admit(

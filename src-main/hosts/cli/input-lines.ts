@@ -1,8 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
-import { FailureError, isInterruption } from '../../../shared/domain/failure.ts';
+import { fail, FailureError, isInterruption } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 import { usage, type CliContext } from './cli-context.ts';
+import { formatCountOf } from './format.ts';
 import { reconnectorOf } from './reconnect.ts';
 import { readingStdin } from './unfinished-files.ts';
 import { catchUp } from '../operations/resuming-link.ts';
@@ -18,7 +19,9 @@ interface InputLine {
 
 type Send = (client: SkeinClient, texts: readonly string[]) => Promise<void>;
 
-interface LineLimits {
+interface LineOptions {
+  /** Whether sending a batch twice has the effect of sending it once. */
+  readonly isIdempotent?: boolean;
   readonly lineBytesMax: number;
   /** Limits per batch; a single line may exceed `batchBytesMax`. */
   readonly batchLinesMax?: number;
@@ -27,21 +30,24 @@ interface LineLimits {
 
 /**
  * Sends each non-empty line of `argument`, or of standard input for `-`, as soon as it is complete. Lines that arrive
- * together form one batch, and reading pauses until the batch is sent. A batch interrupted by an outage is resent.
+ * together form one batch, and reading pauses until the batch is sent. After an outage, a batch is resent only if
+ * it cannot arrive twice. Otherwise the input goes on, and the command fails at its end.
  */
-export function sendLines(context: CliContext, argument: string, limits: LineLimits, send: Send): Promise<void> {
-  if (argument !== '-') return sendBatches(context, lineBatches([argument], limits), send);
+export function sendLines(context: CliContext, argument: string, options: LineOptions, send: Send): Promise<void> {
+  if (argument !== '-') return sendBatches(context, lineBatches([argument], options), options, send);
   const input = context.world.stdin as AsyncIterable<Buffer | string>;
-  return readingStdin(context, () => sendBatches(context, lineBatches(input, limits), send));
+  return readingStdin(context, () => sendBatches(context, lineBatches(input, options), options, send));
 }
 
 async function sendBatches(
   context: CliContext,
   batches: AsyncGenerator<readonly InputLine[], undefined>,
+  { isIdempotent = false }: LineOptions,
   send: Send,
 ): Promise<void> {
   let batch: readonly InputLine[] | undefined;
   let sentThrough = 0;
+  let unconfirmed = 0;
   const { signal } = new AbortController();
   const next = (): Promise<IteratorResult<readonly InputLine[], undefined> | Error> =>
     batches.next().catch((error: unknown) => error as Error);
@@ -60,13 +66,17 @@ async function sendBatches(
             batch.map(({ text }) => text),
           );
         } catch (error) {
-          if (lost.aborted) return undefined;
           const { code } = context.failureOf(error);
+          const mayArriveTwice = isInterruption(code) && !isIdempotent;
+          if (lost.aborted && !mayArriveTwice) return undefined;
           if (sentThrough === 0 || !(code === 'no-coordinator' || isInterruption(code))) return error as Error;
-          context.note(
-            `The lines after line ${sentThrough} were not confirmed. They are sent again, and may arrive twice.`,
-          );
-          // Each try without a majority could add them once more.
+          if (mayArriveTwice) {
+            const [first, last = sentThrough] = [batch[0]?.number, batch.at(-1)?.number];
+            const lines = first === last ? `Line ${last}` : `Lines ${first} to ${last}`;
+            context.note(`${lines} may or may not arrive, and will not be sent again.`);
+            unconfirmed += batch.length;
+            [sentThrough, batch] = [last, undefined];
+          }
           await reconnectorOf(context).retry(signal, (node) => catchUp(node.client, signal));
           return undefined;
         }
@@ -83,11 +93,14 @@ async function sendBatches(
   } finally {
     await batches.return(undefined);
   }
+  if (unconfirmed === 0) return;
+  const message = `${formatCountOf(unconfirmed, 'line')} may not have arrived`;
+  throw new FailureError(fail('unknown-outcome', message, 'All other lines were sent.').failure);
 }
 
 async function* lineBatches(
   input: AsyncIterable<Buffer | string> | Iterable<string>,
-  { lineBytesMax, batchLinesMax = 1, batchBytesMax = Infinity }: LineLimits,
+  { lineBytesMax, batchLinesMax = 1, batchBytesMax = Infinity }: LineOptions,
 ): AsyncGenerator<readonly InputLine[], undefined> {
   let number = 0;
   let rest = Buffer.alloc(0);

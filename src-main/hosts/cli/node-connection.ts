@@ -36,7 +36,7 @@ export async function connectToNode(home: string, onWarning?: (warning: string) 
     });
   }
   return {
-    client: createSkeinClient(channel.link),
+    client: createSkeinClient(channel.link, lost.signal),
     closed: channel.closed,
     lost: lost.signal,
     output: async function* (location, signal) {

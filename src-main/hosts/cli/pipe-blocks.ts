@@ -149,8 +149,7 @@ class Pipe {
         .node()
         .then(({ client }) => client.tasks.cancel({ selector: String(job), reason: 'its pipe was closed' }))
         .catch((error: unknown) => {
-          if (context.failureOf(error).code === 'not-running')
-            context.note(`Job ${job} may still run: skein cancel ${job}`);
+          if (isUnanswered(context.failureOf(error))) context.note(`Job ${job} may still run: skein cancel ${job}`);
         });
       // A result that arrived later would create the temporary folder again.
       await Promise.allSettled([cancelled, waitForJob(context, String(job), cancelTimeoutMs)]);
@@ -158,7 +157,7 @@ class Pipe {
     // Only the first failure has been printed, but each may name a job.
     const report = (error: unknown): void => {
       const failure = context.failureOf(error);
-      if (error !== this.#printedError && failure.code === 'not-running') printFailure(context.world, failure, false);
+      if (error !== this.#printedError && isUnanswered(failure)) printFailure(context.world, failure, false);
     };
     await Promise.allSettled([...this.#unfinished].map((submitted) => submitted.then(cancel, report)));
   }
@@ -249,3 +248,6 @@ class Pipe {
     return (await repeatedHeader(common, { header, source: block, results: [result] })).length;
   }
 }
+
+const isUnanswered = ({ code }: { readonly code: string }): boolean =>
+  code === 'not-running' || code === 'unknown-outcome';

@@ -21,12 +21,6 @@ const endTimeoutMs = 5_000;
 /** The maximum number of tries for an idempotent call that loses its connection. */
 const idempotentTriesMax = 5;
 
-/**
- * The connection was lost during a call. Use this error for nothing else, since it is the only one that justifies a
- * retry.
- */
-class ConnectionLostError extends SkeinError {}
-
 interface Channel extends NodeChannel, Connection {}
 
 /** A link to a home's node that survives node restarts: each call reconnects if necessary. */
@@ -187,7 +181,7 @@ const isFrames = (answer: unknown): answer is AsyncIterableIterator<unknown> =>
 function errorOf(error: unknown, broken: Failure, signal: AbortSignal | undefined): Error {
   if (signal?.aborted === true && signal.reason instanceof Error) return signal.reason;
   if (error instanceof ORPCError || error instanceof FailureError) return new SkeinError(failureOf(error));
-  return new ConnectionLostError(broken, { cause: error });
+  return new SkeinError(broken, { cause: error });
 }
 
 const callInterrupted = (path: readonly string[]): Failure => ({
@@ -230,13 +224,18 @@ export async function connectWithRetry<Connection>(
   }
 }
 
-/** Retries an idempotent call if the connection was lost during it. */
+/** Retries an idempotent call whose outcome is unknown, as when the node stopped during it. */
 export async function retryIdempotent<Answer>(call: () => Promise<Answer>): Promise<Answer> {
+  let interruption: Error | undefined;
   for (let tries = 1; ; tries++) {
     try {
       return await call();
     } catch (error) {
-      if (!(error instanceof ConnectionLostError) || tries === idempotentTriesMax) throw error;
+      // A node that stays away does not undo an earlier try.
+      if (error instanceof SkeinError && error.code === 'not-running') throw interruption ?? error;
+      const isInterrupted = error instanceof SkeinError && error.code === 'unknown-outcome';
+      if (!isInterrupted || tries === idempotentTriesMax) throw error;
+      interruption = error;
     }
   }
 }

@@ -114,7 +114,7 @@ export class ServiceRegistrar {
     const { self: by, replica } = this.#options;
     const done = await replica.propose(
       { type: 'kv-transacted', by, compares: [], thenOperations: [operation], elseOperations: [] },
-      { timeoutMs: proposeTimeoutMs },
+      { timeoutMs: proposeTimeoutMs, isWithdrawable: operation.type === 'put' },
     );
     return done.ok ? null : done.failure;
   }

@@ -32,5 +32,5 @@ export async function pinMachine(peer: PinContext, node: NodeId, pin: Coordinati
   }
   const by = nodeRef(peer.membership, peer.self).name;
   const logPin = pin === 'never-coordinate' ? 'never' : pin;
-  unwrapResult(await peer.replica.propose({ type: 'rank-pinned', node, pin: logPin, by }));
+  unwrapResult(await peer.replica.propose({ type: 'rank-pinned', node, pin: logPin, by }, { isWithdrawable: true }));
 }

@@ -31,7 +31,7 @@ export async function deleteJob(
     throw new FailureError(
       fail('precondition-failed', msg('status.resultsUndelivered', { id }), msg('status.removeWithForce')).failure,
     );
-  unwrapResult(await peer.replica.propose({ type: 'job-deleted', job: id, submitter }));
+  unwrapResult(await peer.replica.propose({ type: 'job-deleted', job: id, submitter }, { isWithdrawable: true }));
 }
 
 interface CleanUpOptions extends Pick<DeleteDependencies, 'replica' | 'delivery'> {

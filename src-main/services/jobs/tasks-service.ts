@@ -439,7 +439,9 @@ function resolveSelector(peer: TasksDependencies, selector: string): { job: Job;
 }
 
 async function proposeChange(peer: TasksDependencies, command: Command): Promise<number> {
-  const answer = unwrapResult(await peer.replica.propose(command));
+  // Cancelling is a release: the job must end even if its user has gone by the time a majority is back.
+  const isWithdrawable = command.type !== 'tasks-cancelled';
+  const answer = unwrapResult(await peer.replica.propose(command, { isWithdrawable }));
   return answer.type === 'tasks-changed' ? answer.count : 0;
 }
 

@@ -156,7 +156,7 @@ async function transact(peer: KvDependencies, signal: AbortSignal, input: Transa
         thenOperations: input.thenOperations.map((operation) => operationOf(peer, operation)),
         elseOperations: input.elseOperations.map((operation) => operationOf(peer, operation)),
       },
-      { signal, timeoutMs: writeWaitMs },
+      { signal, timeoutMs: writeWaitMs, isWithdrawable: true },
     ),
   );
   if (outcome.type !== 'kv-transacted') throw unexpected(outcome);

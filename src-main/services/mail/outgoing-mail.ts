@@ -222,4 +222,4 @@ export class OutgoingMail {
 const withdrawn = fail('cancelled', msg('messaging.messageCancelled')).failure;
 const callerLeft = fail('cancelled', msg('messaging.stoppedWaiting')).failure;
 const expired = fail('timed-out', msg('messaging.undeliverable'), msg('messaging.sendAgain')).failure;
-const stopped = fail('not-running', msg('messaging.deliveryResumes')).failure;
+const stopped = fail('unknown-outcome', msg('messaging.deliveryResumes')).failure;

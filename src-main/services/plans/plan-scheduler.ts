@@ -207,7 +207,7 @@ export class PlanScheduler {
   }
 
   /**
-   * Submits a plan's job immediately. Throws if that fails; `no-coordinator` means that the job will be submitted
+   * Submits a plan's job immediately. Throws if that fails; `unknown-outcome` means that the job will be submitted
    * later.
    */
   async now(selector: string): Promise<{ readonly job: number; readonly steps?: Unrendered<Plan>[] }> {
@@ -515,7 +515,7 @@ export class PlanScheduler {
     const { clock, replica } = this.#options;
     const hasCoordinator = (): boolean => replica.status().coordinator !== null;
     while ((await pause(clock, runNowTimeoutMs, answered)) && hasCoordinator());
-    return fail('no-coordinator', msg('schedule.noCoordinator'), msg('schedule.startsWithMajority')).failure;
+    return fail('unknown-outcome', msg('schedule.noCoordinator'), msg('schedule.startsWithMajority')).failure;
   }
 
   #blockerOf(id: number): Text | null {

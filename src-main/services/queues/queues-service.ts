@@ -25,8 +25,6 @@ import type { FullMessageBody, LargeMessageBodies } from './large-bodies.ts';
 import { takeMessages } from './take-messages.ts';
 import { currentWording } from '../../../shared/language/stored-text.ts';
 
-const proposeTimeoutMs = 30_000;
-
 export interface QueuesDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
@@ -154,16 +152,15 @@ const isSuspect = ({ tries, retries, reason }: QueueMessage): boolean => tries >
 const isConsumerLoss = (reason: string): boolean =>
   codeOf(reason) === 'stored.consumerExited' || codeOf(reason) === 'stored.consumerMachineLost';
 
-async function propose(peer: QueuesDependencies, command: QueueCommand, signal: AbortSignal) {
-  return unwrapResult(await peer.replica.propose(command, { signal, timeoutMs: proposeTimeoutMs }));
-}
-
-const settle = (
+const settle = async (
   peer: QueuesDependencies,
   { queue, session, message, token }: Omit<QueueDelivery, 'owner'>,
   outcome: MessageOutcome,
   signal: AbortSignal,
-) => propose(peer, { type: 'message-settled', queue, session, message, token, outcome }, signal);
+) =>
+  unwrapResult(
+    await peer.replica.propose({ type: 'message-settled', queue, session, message, token, outcome }, { signal }),
+  );
 
 /**
  * Returns null if the body cannot be fetched now. The try is then settled as failed, and the message is delayed before
@@ -190,7 +187,7 @@ async function proposeAndCount(
   command: QueueCommand,
   signal: AbortSignal,
 ): Promise<{ count: number }> {
-  const result = await propose(peer, command, signal);
+  const result = unwrapResult(await peer.replica.propose(command, { signal, isWithdrawable: true }));
   return { count: result.type === 'messages-changed' ? result.count : 0 };
 }
 

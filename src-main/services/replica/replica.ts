@@ -8,6 +8,7 @@ import type { VoterConfig } from '../../core/paxos/voters.ts';
 import type { Command, CommandResult } from '../../core/state-machine/command.ts';
 import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
+import type { ProposeOptions } from '../../runtime/request-tracker.ts';
 
 /**
  * A timeout that never expires, for commands that must not be proposed twice: a second `session-opened` would count its
@@ -15,11 +16,7 @@ import type { AttemptKey } from '../../core/tasks/commands.ts';
  */
 export const noTimeoutMs = 1e12;
 
-export interface ProposeOptions {
-  /** Stops waiting after this long with `timed-out` or `unknown-outcome`. The command may still be chosen. */
-  readonly timeoutMs?: number;
-  readonly signal?: AbortSignal;
-}
+export type { ProposeOptions };
 
 /** This machine's copy of the replicated state, and the interface for changing it. */
 export interface Replica {
@@ -31,7 +28,7 @@ export interface Replica {
   status(): ReplicaStatus;
   /**
    * Returns the result of applying the command, which takes effect at most once however often it is resent. A refusal
-   * is returned as a failure.
+   * is returned as a failure. Only after `unknown-outcome` and `cancelled` may the command still take effect.
    */
   propose(command: Command, options?: ProposeOptions): Promise<Result<CommandResult>>;
   /**

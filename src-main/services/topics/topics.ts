@@ -153,7 +153,7 @@ export class Topics {
         thenOperations: [put],
         elseOperations: [],
       } as const;
-      const answer = unwrapResult(await replica.propose(command, { signal }));
+      const answer = unwrapResult(await replica.propose(command, { signal, isWithdrawable: true }));
       return answer.type === 'kv-transacted' ? answer.revision : 0;
     }
     const bytes = checkBodySize(body) + ','.length;

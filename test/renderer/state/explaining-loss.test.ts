@@ -12,13 +12,17 @@ test('a call and a subscription that the node’s end interrupts say so in Skein
     yield {};
     await never;
   });
-  new RPCHandler({ tasks: { list: os.handler(() => never), watch } }).upgrade(port1);
+  new RPCHandler({ tasks: { list: os.handler(() => never), watch }, kv: { put: os.handler(() => never) } }).upgrade(
+    port1,
+  );
   const client = createSkeinClient(explainingLoss(new RPCLink({ port: port2 })));
   const call = client.tasks.list().catch(failureOf);
+  const write = client.kv.put({ key: 'a', value: 'b' }).catch(failureOf);
   const frames = await client.tasks.watch();
   await frames.next();
   const next = frames.next().catch(failureOf);
   port1.close();
   const lost = { code: 'not-running', message: 'The connection to the Skein process on this machine was lost.' };
   expect([await call, await next]).toEqual([lost, lost]);
+  expect(await write).toMatchObject({ code: 'unknown-outcome' });
 });

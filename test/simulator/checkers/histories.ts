@@ -1,4 +1,4 @@
-import type { Result } from '../../../shared/domain/failure.ts';
+import { isIndeterminate, type Result } from '../../../shared/domain/failure.ts';
 import { lockName } from '../../../shared/domain/ids.ts';
 import type { KvAnswer } from '../../../src-main/core/kv/records.ts';
 import type { CommandResult, Request } from '../../../src-main/core/state-machine/command.ts';
@@ -74,6 +74,8 @@ export class HistoryChecker implements Checker {
     const drafts = this.#drafts.get(name) ?? [];
     this.#requestedAt.delete(name);
     this.#drafts.delete(name);
+    // A definite failure never happened, so the models cannot explain an effect that it has later.
+    if (!result.ok && !isIndeterminate(result.failure.code)) this.#seen.add(name);
     if (!result.ok) return;
     for (const [part, draft] of drafts.entries()) {
       draft.end = now;

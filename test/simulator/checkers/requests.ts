@@ -1,4 +1,4 @@
-import type { Result } from '../../../shared/domain/failure.ts';
+import { isIndeterminate, type FailureCode, type Result } from '../../../shared/domain/failure.ts';
 import type { CommandResult, Request } from '../../../src-main/core/state-machine/command.ts';
 import { toCanonicalJson } from './canonical-json.ts';
 import type { AgreedEntry, ReportViolation, Checker } from './checker.ts';
@@ -7,12 +7,16 @@ const nameOf = ({ client, sequence }: Pick<Request, 'client' | 'sequence'>): str
 
 /**
  * Checks P2: a request with a client id and sequence number takes effect at most once. Checks P3: every acknowledged
- * request is in the agreed log with the same result.
+ * request is in the agreed log with the same result, and a request that definitely failed never takes effect.
  */
 export class RequestChecker implements Checker {
   readonly name = 'requests';
   readonly #fail: ReportViolation;
-  readonly #effects = new Map<string, { readonly slot: number; readonly result: string }>();
+  readonly #effects = new Map<
+    string,
+    { readonly slot: number; readonly result: string; readonly isRefused: boolean }
+  >();
+  readonly #definiteFailures = new Map<string, FailureCode>();
 
   constructor(fail: ReportViolation) {
     this.#fail = fail;
@@ -24,7 +28,8 @@ export class RequestChecker implements Checker {
     const known = this.#effects.get(name);
     const resultJson = toCanonicalJson(result);
     if (known === undefined) {
-      this.#effects.set(name, { slot, result: resultJson });
+      this.#effects.set(name, { slot, result: resultJson, isRefused: result.type === 'refused' });
+      this.#checkNoEffect(name);
       return;
     }
     const forgotten = result.type === 'refused' && result.failure.code === 'unknown-outcome';
@@ -38,8 +43,12 @@ export class RequestChecker implements Checker {
 
   /** Checks the result that a client received for its request. */
   acknowledged(client: string, sequence: number, result: Result<CommandResult>): void {
-    if (!result.ok) return;
-    const known = this.#effects.get(nameOf({ client, sequence }));
+    const name = nameOf({ client, sequence });
+    if (!result.ok) {
+      if (!isIndeterminate(result.failure.code)) this.#definiteFailures.set(name, result.failure.code);
+      return this.#checkNoEffect(name);
+    }
+    const known = this.#effects.get(name);
     const resultJson = toCanonicalJson(result.value);
     if (known?.result !== resultJson) {
       this.#fail(
@@ -47,5 +56,11 @@ export class RequestChecker implements Checker {
         `${client}/${sequence} was answered ${resultJson}; the log has ${known?.result ?? 'nothing'}`,
       );
     }
+  }
+
+  #checkNoEffect(name: string): void {
+    const [code, effect] = [this.#definiteFailures.get(name), this.#effects.get(name)];
+    if (code !== undefined && effect?.isRefused === false)
+      this.#fail('failed has no effect', `${name} failed with ${code}, and takes effect at slot ${effect.slot}`);
   }
 }

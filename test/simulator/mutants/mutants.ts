@@ -6,6 +6,7 @@ import { lockJobMutants } from './lock-job-mutants.ts';
 import type { Mutant } from './mutant.ts';
 import { jobLogMutants } from './job-log-mutants.ts';
 import { memoryMutants } from './memory-mutants.ts';
+import { outcomeMutants } from './outcome-mutants.ts';
 import { stateMutants } from './state-mutants.ts';
 import { versionMutants } from './version-mutants.ts';
 
@@ -15,6 +16,7 @@ const paxos = 'src-main/core/paxos';
 export const mutants: readonly Mutant[] = [
   ...stateMutants,
   ...leaseMutants,
+  ...outcomeMutants,
   ...jobLogMutants,
   ...lockJobMutants,
   ...memoryMutants,

@@ -2,6 +2,7 @@ import { PassThrough } from 'node:stream';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { MessageOutcome } from '../../../shared/contract/queues.ts';
 import type { TopicEvent } from '../../../shared/contract/topics.ts';
+import { FailureError } from '../../../shared/domain/failure.ts';
 import type { OutputStream } from '../../../src-main/hosts/cli/cli-context.ts';
 import { runCli } from '../../../src-main/hosts/cli/run-cli.ts';
 import { anna, noon, stayOpen, type Fakes } from '../api/fake-services.ts';
@@ -56,6 +57,35 @@ describe('--each-line', () => {
     await soon(() => expect(bodies).toEqual(['one']));
     stdin.end(bytes.subarray(9));
     expect([await code, bodies]).toEqual([0, ['one', 'twö', 'last']]);
+  });
+
+  it.each([
+    ['queue put q', 'no-coordinator', 0, ['one', 'two', 'two', 'three']],
+    ['queue put q', 'unknown-outcome', 1, ['one', 'two', 'three']],
+    ['topic pub t', 'cancelled', 1, ['one', 'two', 'three']],
+    ['mail send anna box', 'unknown-outcome', 0, ['one', 'two', 'two', 'three']],
+  ] as const)('%s repeats a line after %s only if it cannot arrive twice', async (command, code, exitCode, tries) => {
+    bodies = [];
+    const receive = (body = ''): number => {
+      if (bodies.push(body) === 2) throw new FailureError({ code, message: 'an outage' });
+      return 1;
+    };
+    const provenance = { consistency: 'quorum', ageMs: 0, slot: 1 } as const;
+    cli = await cliHarness({
+      kv: { range: async () => ({ entries: [], total: 0, next: null, provenance }) },
+      queues: { put: async ({ messages }) => ({ count: receive(messages[0]?.body) }) },
+      topics: { publish: async ({ body }) => ({ number: receive(body) }) },
+      mail: { send: async ({ body }) => ({ id: receive(body), arrived: true, reason: '' }) },
+    });
+    const stdin = new PassThrough();
+    const running = run([...command.split(' '), '--each-line'], { stdin });
+    for (const line of ['one', 'two', 'three']) {
+      stdin.write(`${line}\n`);
+      await soon(() => expect(bodies).toContain(line));
+    }
+    stdin.end();
+    expect([await running.code, bodies]).toEqual([exitCode, tries]);
+    expect(running.errors.join('').includes('Line 2 may or may not arrive')).toBe(exitCode === 1);
   });
 
   it('names the invalid line and the last line that was sent', async () => {

@@ -10,11 +10,13 @@ const command: Command = { type: 'session-renewed', session: sessionId('a#i.1'),
 function start(hasCoordinator = true) {
   const clock = new HeldClock();
   const sent: Request[] = [];
-  const requests = new RequestTracker({
+  const requests: RequestTracker = new RequestTracker({
     client: 'a#i.1',
     clock,
     submit: (request) => sent.push(request),
-    hasCoordinator: () => hasCoordinator,
+    withdraw({ sequence }, failure) {
+      if (!hasCoordinator) requests.onEvent({ type: 'request-refused', sequence, failure });
+    },
   });
   const apply = (request: Request | undefined, result: CommandResult = { type: 'done' }): void => {
     if (request === undefined) throw new Error('nothing was sent');
@@ -67,11 +69,23 @@ describe('requests of this machine', () => {
     expect(sent[2]?.answeredBelow).toBe(2);
   });
 
-  it('fail with no-coordinator when there is none', async () => {
+  it('fail with no-coordinator only if withdrawn, which the first one and a release never are', async () => {
     const { requests, clock } = start(false);
-    const late = requests.propose(command, { timeoutMs: 1_000 });
+    const late = [true, true, false].map((isWithdrawable) =>
+      requests.propose(command, { timeoutMs: 1_000, isWithdrawable }),
+    );
     clock.pass(1_001);
-    expect(await late).toMatchObject({ ok: false, failure: { code: 'no-coordinator' } });
+    const codes = (await Promise.all(late)).map((result) => result.ok || result.failure.code);
+    expect([codes, requests.pendingCount]).toEqual([['unknown-outcome', 'no-coordinator', 'unknown-outcome'], 2]);
+  });
+
+  it('keep the code of a cancellation when they are withdrawn', async () => {
+    const { requests } = start(false);
+    void requests.propose(command);
+    const controller = new AbortController();
+    const waiting = requests.propose(command, { signal: controller.signal, isWithdrawable: true });
+    controller.abort();
+    expect([await waiting, requests.pendingCount]).toMatchObject([{ failure: { code: 'cancelled' } }, 1]);
   });
 
   it('can be cancelled before and after they are sent', async () => {

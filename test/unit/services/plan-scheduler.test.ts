@@ -272,7 +272,7 @@ describe('a schedule', () => {
     await add();
     replica.held = true;
     vi.spyOn(replica, 'status').mockReturnValue({ ...replica.status(), coordinator: null });
-    const asked = expect(plans.now('1')).rejects.toMatchObject({ failure: { code: 'no-coordinator' } });
+    const asked = expect(plans.now('1')).rejects.toMatchObject({ failure: { code: 'unknown-outcome' } });
     const waits = 'It waits until a majority of the machines can accept it.';
     await expect.poll(() => runs()[0]?.slice(1)).toEqual(['submitting', waits]);
     await clock.advance(30_000);

@@ -46,8 +46,7 @@ export const log = {
   'log.cancelledBeforeSending': 'The request was cancelled before it was sent.',
   'log.noAnswer': 'No answer to {type} within {seconds} s: it may have taken effect or may still do so.',
   'log.checkStateFirst': 'Check the current state before you try again.',
-  'log.requestWithoutCoordinator':
-    'No coordinator was found within {seconds} s for {type}. It takes effect once a coordinator is elected, if this machine is still running.',
+  'log.requestWithoutCoordinator': 'No coordinator was found within {seconds} s for {type}. Nothing was changed.',
   'log.waitForMajority': 'Wait until a majority of the voters is reachable.',
   'log.stoppedWaiting': 'Stopped waiting for the answer; the request may still take effect.',
   'log.requestLimit': 'This machine has {max} requests unanswered.',

@@ -48,6 +48,7 @@ export const node = {
   'node.leftSwarm': 'left the swarm',
   'node.joiningOrLeaving': 'This machine is joining or leaving a swarm right now.',
   'node.retrySoon': 'Try again in a moment.',
+  'node.writeInterrupted': 'Skein stopped on this machine before it answered. The request may have taken effect.',
   'node.outdatedProcess': 'The running node was started before the last update and does not support this.',
   'node.restartDaemon': 'Restart it: skein daemon stop, then skein daemon start',
 } as const;

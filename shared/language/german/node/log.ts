@@ -51,7 +51,7 @@ export const log: Record<keyof typeof english, string> = {
   'log.noAnswer': 'Keine Antwort auf {type} innerhalb von {seconds} s: Es kann schon gewirkt haben oder noch wirken.',
   'log.checkStateFirst': 'Sieh nach, wie es jetzt steht, bevor du es wiederholst.',
   'log.requestWithoutCoordinator':
-    'Innerhalb von {seconds} s fand sich kein Koordinator für {type}. Es wirkt, sobald es einen gibt, wenn dieser Rechner dann noch läuft.',
+    'Innerhalb von {seconds} s fand sich kein Koordinator für {type}. Es wurde nichts geändert.',
   'log.waitForMajority': 'Warte, bis eine Mehrheit der Wähler erreichbar ist.',
   'log.stoppedWaiting': 'Das Warten auf die Antwort wurde abgebrochen; die Anfrage kann noch wirken.',
   'log.requestLimit': 'Dieser Rechner hat {max} unbeantwortete Anfragen.',

@@ -52,6 +52,8 @@ export const node: Record<keyof typeof english, string> = {
   'node.leftSwarm': 'hat den Schwarm verlassen',
   'node.joiningOrLeaving': 'Dieser Rechner tritt gerade einem Schwarm bei oder verlässt ihn.',
   'node.retrySoon': 'Versuch es gleich noch einmal.',
+  'node.writeInterrupted':
+    'Skein wurde auf diesem Rechner beendet, bevor es antwortete. Die Anfrage kann gewirkt haben.',
   'node.outdatedProcess': 'Skein wurde hier vor der letzten Aktualisierung gestartet und kennt das nicht.',
   'node.restartDaemon': 'Starte diesen Rechner neu, um die Aktualisierung abzuschließen.',
 };

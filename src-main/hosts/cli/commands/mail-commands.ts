@@ -123,7 +123,7 @@ async function sendEachLine(
   let key = randomUUID();
   // Messages arrive in order, so the last receipt covers all earlier ones.
   const sent = { count: 0, arrived: true };
-  await sendLines(context, input, { lineBytesMax: inputBytesMax }, async (client, [body = '']) => {
+  await sendLines(context, input, { lineBytesMax: inputBytesMax, isIdempotent: true }, async (client, [body = '']) => {
     let receipt = await client.mail.send({ ...address, body, key });
     if (!receipt.arrived && sent.arrived)
       context.note(`${receipt.reason} The message stays in the outbox for up to a week and is sent automatically.`);

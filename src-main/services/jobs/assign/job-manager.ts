@@ -126,7 +126,7 @@ export class JobManager {
     return answer;
   }
 
-  /** A proposal cannot be withdrawn, and its caller would never learn of the job. */
+  /** A proposal that was sent cannot be withdrawn, and its caller would never learn of the job. */
   #cancelOnArrival(store: JobStore, id: JobId): void {
     const check = (): void => {
       if (store.state.tasks.job(id) === null) return;
@@ -162,12 +162,14 @@ export class JobManager {
     );
     if (answer.ok) return ok(answer.value.type === 'job-accepted' ? answer.value.job : undefined);
     if (!isRequired) return ok(undefined);
-    if (answer.failure.code !== 'no-coordinator') return answer;
+    // A number that is reserved later stays unused, so the submission has definitely failed.
+    const { code } = answer.failure;
+    if (code !== 'no-coordinator' && code !== 'unknown-outcome') return answer;
     return fail('no-coordinator', msg('status.needsMajorityToSubmit'), msg('log.waitForMajority'));
   }
 }
 
-/** A proposal cannot be withdrawn, so a job whose caller has left in the meantime is cancelled as soon as it is accepted. */
+/** A proposal that was sent cannot be withdrawn, so a job whose caller has left in the meantime is cancelled as soon as it is accepted. */
 async function submitAttended(
   store: JobStore,
   command: Command,

@@ -70,7 +70,7 @@ export class JobLog implements JobStore {
       this.#pending.set(request.sequence, request);
       send(request);
     };
-    this.#requests = new RequestTracker({ client: run, clock, submit, hasCoordinator: () => true });
+    this.#requests = new RequestTracker({ client: run, clock, submit });
   }
 
   get state(): SwarmState {

@@ -98,7 +98,7 @@ async function claim(
   signal: AbortSignal,
 ) {
   const asked = { type: 'messages-claimed', queue, session, owner, most: tasksPerJobMax } as const;
-  const answer = unwrapResult(await replica.propose(asked, { signal }));
+  const answer = unwrapResult(await replica.propose(asked, { signal, isWithdrawable: true }));
   if (answer.type !== 'messages-changed' || answer.count === 0) throw emptyQueueError(queue);
   return answer.count;
 }

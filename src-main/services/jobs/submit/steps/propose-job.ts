@@ -1,6 +1,6 @@
 import { namingJob } from '../../../../../shared/contract/submit-job.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
-import { fail, FailureError, unwrapResult, type FailureCode } from '../../../../../shared/domain/failure.ts';
+import { fail, FailureError, isIndeterminate, unwrapResult } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Job } from '../../../../core/tasks/job.ts';
@@ -14,14 +14,6 @@ import { workOf } from '../reuse/skip-up-to-date.ts';
 import { inputSizeHint } from '../store/input-size-hint.ts';
 import type { StoredJob } from './store-job.ts';
 import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
-
-/** The failures after which a proposal may still be chosen. */
-const indeterminateFailures: ReadonlySet<FailureCode> = new Set([
-  'unknown-outcome',
-  'no-coordinator',
-  'timed-out',
-  'cancelled',
-]);
 
 export type StartedJob = Pick<Job, 'id' | 'submitter' | 'spec' | 'taskCount' | 'manifest'>;
 
@@ -51,10 +43,16 @@ export async function proposeJob(
   };
   const proposed = await peer.jobs.submit(
     { type: 'job-submitted', ...job, signature, attended, undelivered: peer.delivery.owedJobs() },
-    { signal, onNumber, outlivesCaller: recorded !== undefined, ...(timeoutMs === undefined ? {} : { timeoutMs }) },
+    {
+      signal,
+      onNumber,
+      outlivesCaller: recorded !== undefined,
+      isWithdrawable: recorded === undefined,
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    },
   );
   // Release the job's files: on a full disk they would block whatever frees space.
-  if (!proposed.ok && !indeterminateFailures.has(proposed.failure.code)) await peer.submissions.forget(manifest);
+  if (!proposed.ok && !isIndeterminate(proposed.failure.code)) await peer.submissions.forget(manifest);
   else if (!proposed.ok && number !== undefined) throw new FailureError(namingJob(proposed.failure, number));
   const answer = unwrapResult(proposed);
   if (answer.type !== 'job-accepted') throw new FailureError(fail('internal', msg('submit.noJobNumber')).failure);

@@ -1,0 +1,31 @@
+import type { Mutant } from './mutant.ts';
+
+const outstanding = 'src-main/core/node/outstanding-requests.ts';
+
+/** Mutants of the rule that a request which definitely failed never takes effect. */
+export const outcomeMutants: readonly Mutant[] = [
+  {
+    name: 'pending-request-fails-definitely',
+    fault: 'a request that times out fails as retryable, although it may still be chosen',
+    file: 'src-main/runtime/request-tracker.ts',
+    original: 'noAnswer(command, seconds))',
+    mutated: 'noCoordinator(command, seconds))',
+    seedsMax: 100,
+  },
+  {
+    name: 'withdrawn-request-sent',
+    fault: 'a request is reported as withdrawn, and still goes to the next coordinator',
+    file: outstanding,
+    original: ' && this.#waiting.delete(keyOf(request));',
+    mutated: ';',
+    seedsMax: 100,
+  },
+  {
+    name: 'sent-request-withdrawn',
+    fault: 'a request counts as never sent because it is due to be sent again',
+    file: outstanding,
+    original: '?.sentTo === null &&',
+    mutated: '?.sentAt === null &&',
+    seedsMax: 600,
+  },
+];

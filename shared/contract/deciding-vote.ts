@@ -1,5 +1,5 @@
 import type { Overview } from './swarm.ts';
 
-/** Whether the other machines lose their majority if this one stops without handing over its vote. */
+/** Whether the others may lose their majority if this machine stops. One of several voters always leaves them one. */
 export const hasDecidingVote = ({ self, members, quorum }: Overview): boolean =>
-  members.total > 1 && quorum.reachable === quorum.needed && quorum.voters.some(({ node }) => node.id === self.id);
+  members.total > 1 && quorum.voters.length === 1 && quorum.voters[0]?.node.id === self.id;

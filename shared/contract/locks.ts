@@ -147,7 +147,8 @@ export const locks = {
     .output(eventIterator(lockHoldEventSchema)),
   /**
    * Acquires a lock that outlives this call, this process and its session: only `release` on this machine or a forced
-   * release frees it. Waits up to `waitMs` (0: no waiting); fails with `precondition-failed` or `timed-out`.
+   * release frees it, or this machine's removal from the swarm. Waits up to `waitMs` (0: no waiting); fails with
+   * `precondition-failed` or `timed-out`.
    */
   acquire: procedure
     .input(

@@ -190,6 +190,7 @@ const command = union('Command', 'type', {
       expectedToken: required(2, token),
       by: required(3, name),
       reason: required(4, reason),
+      node: optional(5, node),
     }),
   ],
   'kv-transacted': [

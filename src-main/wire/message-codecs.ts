@@ -204,6 +204,7 @@ export const nodeMessage = union('NodeMessage', 'type', {
     21,
     extensibleMessage('Departing', { departure: nullable(1, stringEnum('leave', 'shutdown', 'suspend')) }),
   ],
+  'seat-kept': [23, extensibleMessage('SeatKept', {})],
   propose: [30, message('Propose', { requests: list(1, request, outstandingRequestsMax) })],
   'propose-refused': [
     31,

@@ -107,11 +107,7 @@ export class MembershipFaults {
   #remove(random: Random): void {
     const node = pick(random, this.#world.nodes);
     if (!node.up || !this.#members.has(node.id) || !this.mayLose(node) || this.#members.size === 1) return;
-    this.#world.log(`${node.id} is removed`);
-    this.#members.delete(node.id);
-    this.#removedOnce.add(node.id);
-    this.#configurations.removed(node.id, node.incarnation);
-    this.#broadcastMembers(random);
+    this.revoke(node, random);
     // The machine keeps sending until it learns of its own removal.
     this.#world.queue.after(between(random, 500, 6_000), () => {
       if (this.#world.quiet || this.#members.has(node.id)) return;
@@ -120,6 +116,15 @@ export class MembershipFaults {
         if (!this.#members.has(node.id)) this.#admit(node);
       });
     });
+  }
+
+  /** Ends the machine's membership. The others learn of it within seconds. */
+  revoke(node: SimNode, random: Random): void {
+    this.#world.log(`${node.id} is removed`);
+    this.#members.delete(node.id);
+    this.#removedOnce.add(node.id);
+    this.#configurations.removed(node.id, node.incarnation);
+    this.#broadcastMembers(random);
   }
 
   /** A removed machine rejoins with a new identity. */

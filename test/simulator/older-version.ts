@@ -12,6 +12,7 @@ export function expectedFeatureLevel(command: Command): number {
   if ('capacity' in command && command.capacity.limits !== undefined) return 32;
   if (command.type === 'locks-requested' && command.ticketed === true) return 3;
   if (command.type === 'job-lock-queued' || command.type === 'results-rejected') return 36;
+  if (command.type === 'lock-force-released' && command.node !== undefined) return 38;
   if (command.type === 'job-deleted') return 35;
   if (command.type === 'tasks-taken') return 19;
   if (/^(message|queue|rest|sessions-renewed|job-arranged)/.test(command.type)) return 32;

@@ -202,6 +202,23 @@ export class SimClient {
     return this.#renewingSince !== null && this.#options.clock.now() - this.#renewingSince < sessionTtlMs / 4;
   }
 
+  /** Submits a command of a scripted scenario. */
+  submit(command: Command): void {
+    this.#request(command);
+  }
+
+  /** Calls `confirmed` if a linearizable read succeeds. */
+  confirmCoordinator(confirmed: () => void): void {
+    this.#options.reads.submit((result) => {
+      if (result.ok) confirmed();
+    });
+  }
+
+  resumeRenewing(): void {
+    this.#renews = true;
+    this.renew();
+  }
+
   stopRenewing(): void {
     this.#renews = false;
   }

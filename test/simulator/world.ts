@@ -51,6 +51,7 @@ import { formatNodeEffect, formatNodeEvent, formatNodeInput } from './format-tra
 import { SimNode } from './sim-node.ts';
 import { Transcript } from './transcript.ts';
 import { MembershipFaults } from './membership-faults.ts';
+import { LivenessScenarios } from './liveness-scenarios.ts';
 import { MixedVersions } from './mixed-versions.ts';
 
 export interface Violation {
@@ -133,6 +134,7 @@ export class World {
   readonly levels: FeatureLevelChecker;
   readonly #seed: number;
   readonly #household: HouseholdRun | null;
+  readonly #hasScenario: boolean;
   readonly #transcript: Transcript;
   /** Whether every step is logged. Household runs cover months, so they log steps only when the transcript is printed. */
   readonly #stepsShown: boolean;
@@ -161,6 +163,7 @@ export class World {
     const drill = kind === 'drill';
     this.#seed = seed;
     this.#household = household;
+    this.#hasScenario = kind === 'storm' && household === null;
     this.forks = new RandomStreams(seed);
     this.options =
       household === null
@@ -242,6 +245,7 @@ export class World {
     this.#faultsEndedAt = this.queue.now;
     this.#heal();
     this.#finish();
+    if (this.#hasScenario) this.#runScenario();
     const searched = this.#violation === null ? this.#histories.check() : { windows: 0, undecided: 0 };
     return {
       seed: this.#seed,
@@ -472,6 +476,14 @@ export class World {
     // A lock may just have been released, with its entry still in flight.
     for (let polls = 0; polls < 20 && !this.#areReplicasCaughtUp; polls++) this.runUntil(this.queue.now + 250);
     this.#compareReplicas();
+  }
+
+  /** The last part of the liveness check, for a swarm that has recovered completely. */
+  #runScenario(): void {
+    if (this.isBroken || this.#abandoned.size > 0 || this.#configurations.hasLostQuorumUnavoidably) return;
+    // Requests may time out again, since the scenario takes the majority away for a while.
+    this.#faultsEndedAt = Number.POSITIVE_INFINITY;
+    new LivenessScenarios(this, this.#membershipFaults).run();
   }
 
   get isBroken(): boolean {

@@ -61,6 +61,8 @@ export const app = {
   'app.shortcutsHint': 'Single-key shortcuts work when no field has the focus.',
   'app.status': 'Status',
   'app.statusTasks': '{running} running, {waiting} waiting',
+  'app.statusMayFail': '{count, plural, =0 {none may fail} other {# may fail}}',
+  'app.statusNeeds': 'relies on {name}',
   'app.statusPolicy': 'Here: {policy}',
   'app.liveUpdatesTooltip': 'Keeps the lists still while you read. Jobs go on. (Space)',
   'app.live': 'Pause live view',

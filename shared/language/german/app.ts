@@ -64,6 +64,8 @@ export const app: Record<keyof typeof english, string> = {
   'app.shortcutsHint': 'Einzelne Tasten wirken, solange kein Feld ausgewählt ist.',
   'app.status': 'Status',
   'app.statusTasks': '{running} laufend, {waiting} wartend',
+  'app.statusMayFail': '{count, plural, =0 {keiner darf} one {# darf} other {# dürfen}} ausfallen',
+  'app.statusNeeds': 'braucht {name}',
   'app.statusPolicy': 'Hier: {policy}',
   'app.liveUpdatesTooltip': 'Hält die Listen still, während du liest. Aufträge laufen weiter. (Leertaste)',
   'app.live': 'Live-Ansicht anhalten',

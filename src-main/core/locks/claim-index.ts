@@ -35,6 +35,11 @@ export class LockClaimIndex {
     return names === undefined ? [] : [...names].sort(compareText).map((name) => ({ session, owner, name }));
   }
 
+  /** The sessions that hold or wait for a lock, sorted. */
+  sessions(): readonly SessionId[] {
+    return [...this.#names.keys()].sort(compareText);
+  }
+
   ofSession(session: SessionId): readonly LockClaimKey[] {
     const owners = [...(this.#names.get(session)?.keys() ?? [])].sort(compareText);
     return owners.flatMap((owner) => this.ofOwner(session, owner));

@@ -1,4 +1,4 @@
-import type { FencingToken, LockName, SessionId, Slot } from '../../../shared/domain/ids.ts';
+import type { FencingToken, LockName, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
 
 /**
  * The requester within a session: `attempt:81.3#1` for a task, `client:<unique>` for a person or a script. A session
@@ -77,11 +77,16 @@ export type LockCommand =
       readonly owner: LockOwner;
       readonly token: FencingToken;
     }
-  /** A user takes the lock away from its holder. Refused unless the holder still has the token that the user saw. */
+  /**
+   * A user takes the lock away from its holder, or the coordinator from a former member. Refused unless the holder still
+   * has the token that they saw.
+   */
   | {
       readonly type: 'lock-force-released';
       readonly name: LockName;
       readonly expectedToken: FencingToken;
+      /** Limits the release to this machine. Readers and permits that were granted together share a token. */
+      readonly node?: NodeId | undefined;
       readonly by: string;
       readonly reason: string;
     }

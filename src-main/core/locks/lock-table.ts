@@ -92,6 +92,12 @@ export class LockTable {
     return [...this.#locks.values()].sort((left, right) => compareText(left.name, right.name));
   }
 
+  /** The locks that the matching sessions hold or wait for, even if those sessions have ended. */
+  claimedBy(matches: (session: SessionId) => boolean): readonly Lock[] {
+    const sessions = this.#claimIndex.sessions().filter(matches);
+    return sessions.flatMap((id) => this.#claimIndex.ofSession(id)).flatMap(({ name }) => this.get(name) ?? []);
+  }
+
   /** Every running lock delay, by lock name and slot. */
   delays(): readonly { readonly name: LockName; readonly delay: LockDelay }[] {
     return [...this.#delayed]
@@ -216,15 +222,16 @@ export class LockTable {
     return ok([{ type: 'downgraded', name, holder: reader }, ...this.#grantWaiting([lock], moment)]);
   }
 
-  /** Takes the lock from every holder whose token is `expected`. */
+  /** Takes the lock from every holder whose token is `expected`; with `only`, just from those on that machine. */
   forceRelease(
     name: LockName,
     expected: FencingToken,
     remark: string,
     moment: LockLogPosition,
+    only?: NodeId,
   ): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
-    const holders = lock?.holders.filter(({ token }) => token === expected) ?? [];
+    const holders = lock?.holders.filter(({ token, node }) => token === expected && node === (only ?? node)) ?? [];
     if (holders.length === 0) return notHeldFailure(name, expected, lock);
     const claims = holders.map(({ session, owner }) => ({ session, owner, name }));
     return ok(this.#endAll(claims, { cause: 'forced', invalidated: true, remark }, moment));

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { majority } from '../machine/quorum.ts';
+import { voterCounts } from '../paxos/voters.ts';
 import { findAnchor } from './anchor.ts';
 import type { VoterCandidate, VoterSeat, VoterSelectionInput } from './voter-selection-input.ts';
 import { byVoterPreference, mayInheritSoleVote } from './voter-preference.ts';
@@ -19,9 +20,12 @@ export const defaultVoterRank = 100;
  * never an even number, which would need one more machine online for no gain.
  *
  * A voter that left the swarm, lost its state directory or announced its departure is replaced at once by a settled
- * machine. A voter that is merely silent is replaced only by a machine that has been steady for `voterStableMs`: after
- * an equally long silence, or after `voterSilentMs` if one more silent voter would lose the quorum. Without a
- * replacement, the voters shrink to the anchor, if there is one.
+ * machine. If there is neither such a machine nor an anchor, one that only stops or sleeps keeps its seat while a
+ * majority stays, so that any majority of the machines can go on later.
+ *
+ * A voter that is merely silent is replaced only by a machine that has been steady for `voterStableMs`: after an equally
+ * long silence, or after `voterSilentMs` if one more silent voter would lose the quorum. Without a replacement, the
+ * voters shrink to the anchor, if there is one.
  */
 export function chooseVoters(input: VoterSelectionInput): readonly VoterSeat[] | null {
   const { seats, timing } = input;
@@ -35,21 +39,60 @@ export function chooseVoters(input: VoterSelectionInput): readonly VoterSeat[] |
   const settleMs = isSoleVoter(anchor, seats) ? timing.voterStableMs : timing.voterSettleMs;
   const settled = pool.filter(({ steadyMs }) => steadyMs >= settleMs);
   const steady = settled.filter(({ steadyMs }) => steadyMs >= timing.voterStableMs);
-  const size = wantedSize(input, staying, settled, steady);
+  const returning = anchor === null ? seats.filter((seat) => willReturn(input, seat) && !staying.includes(seat)) : [];
+  const sizeMax = wantedSize(input, [...staying, ...returning], settled, steady);
+  const fill = (size: number): readonly VoterSeat[] =>
+    fillSeats(input, { size, anchor, staying, joining: (size > 3 ? steady : settled).map(seatOf), returning });
   const chosen =
     seats.length === 1 && staying.length === 0
       ? replaceSoleVoter(input, pool)
-      : fillSeats(input, { size, anchor, staying, joining: (size > 3 ? steady : settled).map(seatOf) });
+      : returning.length === 0
+        ? fill(sizeMax)
+        : largestWithMajority(input, voterCounts.filter((size) => size <= sizeMax).map(fill));
   // A live machine that has not settled yet may soon fill the seat; waiting makes it one change instead of two.
-  const worthWaiting = chosen.length < seats.length && staying.length + pool.length >= seats.length;
+  const worthWaiting =
+    chosen.length < seats.length && staying.length + pool.length >= seats.length && hasStayingMajority(input, seats);
   if (chosen.length === 0 || worthWaiting) return null;
   const better = sameSeats(chosen, seats) ? improveVoters(input, steady, anchor) : chosen;
   return better !== null && hasCaughtUpMajority(input, better) ? better : null;
 }
 
 /**
- * For when the number of voters is right and none is departing: replaces silent voters, shrinks an endangered quorum,
- * or promotes the anchor.
+ * Whether a voter that only stops or sleeps need not wait, given that `chooseVoters` has no change: a majority stays
+ * without it, or no voter stays that could take over.
+ */
+export const mayDepartWithSeat = (input: VoterSelectionInput): boolean =>
+  hasStayingMajority(input, input.seats) || !input.seats.some((seat) => stays(input, seat) || isUnheard(input, seat));
+
+/** Returns the largest of these voter sets, given in ascending size, that works after all announced departures. */
+function largestWithMajority(
+  input: VoterSelectionInput,
+  sets: readonly (readonly VoterSeat[])[],
+): readonly VoterSeat[] {
+  const { seats } = input;
+  const largest = sets.findLast((voters) => hasStayingMajority(input, voters)) ?? seats;
+  if (largest === sets.at(-1)) return largest;
+  // Without a quorum the change would be chosen only once a voter is back, when it would do nothing but harm.
+  const hasQuorum = seats.filter((seat) => isLive(input, seat)).length >= majority(seats.length);
+  return hasQuorum && !seats.some((seat) => isUnheard(input, seat)) ? largest : [];
+}
+
+const isLive = ({ candidates, isMember }: VoterSelectionInput, { node, incarnation }: VoterSeat): boolean =>
+  isMember(node) && candidates.some((candidate) => candidate.node === node && candidate.incarnation === incarnation);
+
+const stays = (input: VoterSelectionInput, seat: VoterSeat): boolean =>
+  isLive(input, seat) && !input.departing.has(seat.node);
+
+/** Whether it is too early to tell that the voter is off: a new coordinator has yet to hear from everyone. */
+const isUnheard = ({ candidates, departing, absentMs, timing }: VoterSelectionInput, { node }: VoterSeat): boolean =>
+  !departing.has(node) && !candidates.some((other) => other.node === node) && absentMs(node) < timing.voterSettleMs;
+
+const hasStayingMajority = (input: VoterSelectionInput, voters: readonly VoterSeat[]): boolean =>
+  voters.filter((seat) => stays(input, seat)).length >= majority(voters.length);
+
+/**
+ * For when the number of voters is right and none has to be replaced: replaces silent voters, shrinks an endangered
+ * quorum, or promotes the anchor.
  */
 function improveVoters(
   input: VoterSelectionInput,
@@ -70,14 +113,19 @@ function eligibleLearners(input: VoterSelectionInput, staying: readonly VoterSea
     .sort(byVoterPreference(input));
 }
 
-function keepsSeat(input: VoterSelectionInput, { node, incarnation, rank }: VoterSeat): boolean {
-  const { candidates, isMember, departing, seats } = input;
-  const present = candidates.find((candidate) => candidate.node === node);
-  if (!isMember(node) || (present?.incarnation ?? incarnation) !== incarnation) return false;
-  const departure = departing.get(node);
-  if (departure === undefined) return true;
-  const alone = seats.length === 1 && departure !== 'leave';
-  return alone && !candidates.some((other) => isFit(input, other) && mayInheritSoleVote(input, other, { node, rank }));
+/** Whether the voter is here or can come back: it has not left, been removed or lost its state directory. */
+function willReturn({ candidates, isMember, departing }: VoterSelectionInput, seat: VoterSeat): boolean {
+  const { incarnation } = candidates.find(({ node }) => node === seat.node) ?? seat;
+  return isMember(seat.node) && incarnation === seat.incarnation && departing.get(seat.node) !== 'leave';
+}
+
+function keepsSeat(input: VoterSelectionInput, seat: VoterSeat): boolean {
+  const { candidates, departing, seats } = input;
+  if (!willReturn(input, seat)) return false;
+  if (!departing.has(seat.node)) return true;
+  return (
+    seats.length === 1 && !candidates.some((other) => isFit(input, other) && mayInheritSoleVote(input, other, seat))
+  );
 }
 
 function wantedSize(
@@ -97,13 +145,16 @@ interface Sizing {
   readonly anchor: VoterCandidate | null;
   readonly staying: readonly VoterSeat[];
   readonly joining: readonly VoterSeat[];
+  /** Voters that stop or sleep. They keep the seats that nobody else fills. */
+  readonly returning: readonly VoterSeat[];
 }
 
 /**
  * Picks `size` voters, staying ones before new ones. Among staying voters the anchor comes first, then live machines,
  * because a sole remaining voter must have the log.
  */
-function fillSeats(input: VoterSelectionInput, { size, anchor, staying, joining }: Sizing): readonly VoterSeat[] {
+function fillSeats(input: VoterSelectionInput, sizing: Sizing): readonly VoterSeat[] {
+  const { size, anchor, staying, joining, returning } = sizing;
   if (size === 1 && input.seats.length > 1 && anchor !== null) return [seatOf(anchor)];
   const order = ({ node }: VoterSeat): number => {
     const heard = findCaughtUp(input, node);
@@ -116,7 +167,7 @@ function fillSeats(input: VoterSelectionInput, { size, anchor, staying, joining 
   const sorted = [...staying].sort(
     (left, right) => order(left) - order(right) || byVoterPreference(input)(left, right),
   );
-  return [...sorted, ...joining].slice(0, size);
+  return [...sorted, ...joining, ...returning].slice(0, size);
 }
 
 /** Returns the node's candidate record; undefined if the machine is silent or lags. */

@@ -2,12 +2,12 @@ import { nodeId, type NodeId, type WallTime } from '../../../shared/domain/ids.t
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { level32 } from '../levels/feature-levels.ts';
+import { level32, upcomingLevel } from '../levels/feature-levels.ts';
 import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import type { Departure } from '../membership/voter-selection-input.ts';
 import type { Replica } from '../paxos/replica.ts';
-import { findVoter } from '../paxos/voters.ts';
+import { findVoter, type VoterConfig } from '../paxos/voters.ts';
 import type { UptimeTracker } from '../ranks/uptime-tracker.ts';
 import { withLoggedRanks } from '../ranks/rank-table.ts';
 import { isEssential } from '../state-machine/command-table.ts';
@@ -16,7 +16,7 @@ import type { SwarmState } from '../state-machine/state.ts';
 import type { SchedulerCommand } from '../tasks/commands.ts';
 import type { HeartbeatAudience } from './heartbeat-audience.ts';
 import { groupCommitMs, allowedDelayOf, type AllowedDelay } from './group-commit.ts';
-import type { CoordinatorMonitor } from './coordinator-monitor.ts';
+import type { CoordinatorMonitor, VoterView } from './coordinator-monitor.ts';
 import { pendingSlotTimers } from './pending-slot-timers.ts';
 import { HandOver, rankHandOverIntervalMs, preferredSuccessor, eligibleSuccessors } from './hand-over.ts';
 import type { LeaseExtender } from './lease-extender.ts';
@@ -73,6 +73,7 @@ export class CoordinatorLoop {
   #idleReviews = 0;
   /** Set while this machine is about to depart. */
   #departure: Departure | null = null;
+  #isSeatKept = false;
 
   constructor(options: CoordinatorLoopOptions) {
     this.#options = options;
@@ -82,10 +83,11 @@ export class CoordinatorLoop {
 
   /** Called on reaching a phase-1 quorum. Nothing is proposed before the barrier is chosen. */
   startTerm(now: Instant): void {
-    const { duties, leaseExtender, timing, arm } = this.#options;
+    const { self, duties, leaseExtender, timing, arm } = this.#options;
     this.#isIdle = false;
     this.#idleReviews = 0;
     duties.beginTerm(now);
+    duties.recordDeparture(self, this.#departure);
     leaseExtender.startTerm();
     arm('sessions', timing.sessionsMs);
     arm('placement', timing.placementMs);
@@ -96,10 +98,9 @@ export class CoordinatorLoop {
     return this.#handOver.successor;
   }
 
-  /** Whether a change of voters is pending or its stop-sign is in flight. */
-  get changingVoters(): boolean {
-    const { proposals, replica } = this.#options;
-    return proposals.wantedVoters !== null || replica.closing;
+  /** Whether the coordinator has answered this machine's departure: it keeps its seat, and may go. */
+  get isSeatKept(): boolean {
+    return this.#isSeatKept;
   }
 
   /** Starts a hand-over to voter `to`, or to the best voter if null. Does nothing if that voter cannot take over now. */
@@ -108,7 +109,9 @@ export class CoordinatorLoop {
     const { config, committed } = replica;
     if (config === null || !replica.serving || replica.closing) return;
     const voters = withLoggedRanks(config.voters, state().ranks);
-    const eligible = eligibleSuccessors(self, voters, committed, duties.progress);
+    const eligible = eligibleSuccessors(self, voters, committed, duties.progress).filter(
+      (node) => !duties.isDeparting(node),
+    );
     const successor = to === null ? eligible[0] : eligible.find((node) => node === to);
     if (successor !== undefined) this.#handOver.start(now, successor, reason);
   }
@@ -116,6 +119,7 @@ export class CoordinatorLoop {
   /** Announces that this machine is about to depart; null means that it stays or is back. */
   depart(now: Instant, departure: Departure | null): void {
     this.#departure = departure;
+    this.#isSeatKept = false;
     this.#announceDeparture(now);
   }
 
@@ -132,16 +136,26 @@ export class CoordinatorLoop {
   }
 
   /**
-   * Moves a departing voter's seat at once if possible. If the departing machine is this one, it at least hands over
+   * Moves a departing voter's seat at once, or tells it that it keeps the seat. Only the coordinator can tell: voters
+   * that stop together would each count on the other. If the departing machine is this one, it first hands over
    * coordination.
    */
   onDeparting(now: Instant, node: NodeId, departure: Departure | null): void {
-    const { self, duties, replica, proposals } = this.#options;
+    const { self, duties, replica, proposals, state, send } = this.#options;
     duties.recordDeparture(node, departure);
-    if (departure === null || !replica.serving) return;
+    if (departure === null || !replica.serving || replica.config === null) return;
     this.reviewVoters(now);
-    if (node !== self || proposals.wantedVoters !== null) return;
-    this.handOver(now, null, msg('log.aboutToDepart', { departure: departureLabels[departure] }));
+    if (proposals.wantedVoters !== null || replica.closing) return;
+    if (node === self) this.handOver(now, null, msg('log.aboutToDepart', { departure: departureLabels[departure] }));
+    if (departure === 'leave' || this.successor !== null) return;
+    if (!duties.keepsSeats(now, this.#voterView(replica.config))) return;
+    if (node === self) return this.onSeatKept();
+    const { levels } = state();
+    if ((levels.versionOf(node)?.supports ?? levels.level) >= upcomingLevel) send(node, { type: 'seat-kept' });
+  }
+
+  onSeatKept(): void {
+    this.#isSeatKept = this.#departure !== null && this.#departure !== 'leave';
   }
 
   /** Whether no client is waiting for the latest entries, so that the next heartbeat can announce their commit. */
@@ -172,12 +186,12 @@ export class CoordinatorLoop {
   }
 
   expireSessions(now: Instant): void {
-    const { replica, timing, duties, proposals, state, arm } = this.#options;
+    const { replica, timing, duties, proposals, state, members, arm } = this.#options;
     if (replica.phase !== 'leading') return;
     arm('sessions', timing.sessionsMs);
     if (!replica.serving || replica.quorumAt === null) return;
     for (const expiry of duties.overdueSessions(now, state(), replica.quorumAt)) proposals.addOwn(expiry);
-    for (const endTerm of duties.timers.overdue(now, pendingSlotTimers(state()))) proposals.addOwn(endTerm);
+    for (const endTerm of duties.timers.overdue(now, pendingSlotTimers(state(), members()))) proposals.addOwn(endTerm);
   }
 
   runPeriodicReview(now: Instant): void {
@@ -225,17 +239,22 @@ export class CoordinatorLoop {
     if (replica.serving && (!proposals.essentialOnly || isEssential(command))) proposals.addOwn(command);
   }
 
-  reviewVoters(now: Instant): void {
-    const { replica, duties, audience, proposals, members, state, evidence } = this.#options;
-    const { config, committed } = replica;
-    if (config === null) return;
-    const wanted = duties.voters(now, {
+  #voterView(config: VoterConfig): VoterView {
+    const { replica, members, state, evidence } = this.#options;
+    return {
       config,
-      committed,
+      committed: replica.committed,
       members: members(),
       ranks: state().ranks,
       hoursOf: (node) => evidence.hoursOf(node),
-    });
+    };
+  }
+
+  reviewVoters(now: Instant): void {
+    const { replica, duties, audience, proposals } = this.#options;
+    const { config } = replica;
+    if (config === null) return;
+    const wanted = duties.voters(now, this.#voterView(config));
     // A batched learner may have been silent for seconds, so it must answer a heartbeat before it becomes a voter.
     const unsure = (wanted ?? []).map(({ node }) => node).filter((node) => duties.isOverdue(now, node));
     const joining = unsure.filter((node) => findVoter(config, node) === undefined);

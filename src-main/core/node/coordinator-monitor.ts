@@ -1,7 +1,7 @@
 import type { NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import { LivenessTracker } from '../membership/liveness-tracker.ts';
-import type { VoterCandidate, Departure, VoterSeat } from '../membership/voter-selection-input.ts';
-import { chooseVoters, defaultVoterRank } from '../membership/voter-selection.ts';
+import type { VoterCandidate, Departure, VoterSeat, VoterSelectionInput } from '../membership/voter-selection-input.ts';
+import { chooseVoters, defaultVoterRank, mayDepartWithSeat } from '../membership/voter-selection.ts';
 import type { Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import { findVoter, type VoterConfig } from '../paxos/voters.ts';
@@ -22,6 +22,14 @@ interface WatchedSession {
   readonly isInherited: boolean;
 }
 
+export interface VoterView {
+  readonly config: VoterConfig;
+  readonly committed: Slot;
+  readonly members: ReadonlySet<NodeId>;
+  readonly ranks: RankTable;
+  readonly hoursOf: (node: NodeId) => number;
+}
+
 /** A session expiry that has not been applied within this time is proposed again. */
 const expiryRepeatMs = 2_000;
 
@@ -32,7 +40,7 @@ const expiryRepeatMs = 2_000;
 export class CoordinatorMonitor {
   readonly #self: { readonly node: NodeId; readonly incarnation: string };
   readonly #sessions = new Map<SessionId, WatchedSession>();
-  /** Timers for lock delays and delayed queue messages. */
+  /** Timers for lock delays, the locks of former members and delayed queue messages. */
   readonly timers = new SlotTimers();
 
   readonly #timing: NodeTiming;
@@ -66,7 +74,7 @@ export class CoordinatorMonitor {
     answer: { readonly committed: Slot; readonly incarnation: string },
     pauseMs = 0,
   ): void {
-    // A departing machine that answers after a gap is back. Until then its seat stays vacated, however soon it left.
+    // A departing machine that answers after a gap is back. Until then it counts as gone, however soon it left.
     if (this.#liveness.recordAck(now, node, answer, pauseMs)) this.#departing.delete(node);
   }
 
@@ -83,6 +91,10 @@ export class CoordinatorMonitor {
   recordDeparture(node: NodeId, departure: Departure | null): void {
     if (departure === null) this.#departing.delete(node);
     else this.#departing.set(node, departure);
+  }
+
+  isDeparting(node: NodeId): boolean {
+    return this.#departing.has(node);
   }
 
   /** How long a machine has answered without a gap; null if it is not live. */
@@ -147,16 +159,17 @@ export class CoordinatorMonitor {
   }
 
   /** Returns the voters that the swarm should have, or null if no change is needed. */
-  voters(
-    now: Instant,
-    view: {
-      readonly config: VoterConfig;
-      readonly committed: Slot;
-      readonly members: ReadonlySet<NodeId>;
-      readonly ranks: RankTable;
-      readonly hoursOf: (node: NodeId) => number;
-    },
-  ): readonly VoterSeat[] | null {
+  voters(now: Instant, view: VoterView): readonly VoterSeat[] | null {
+    return chooseVoters(this.#selectionInput(now, view));
+  }
+
+  /** Whether the voters that stop or sleep keep their seats, so that they have nothing to wait for. */
+  keepsSeats(now: Instant, view: VoterView): boolean {
+    const input = this.#selectionInput(now, view);
+    return chooseVoters(input) === null && mayDepartWithSeat(input);
+  }
+
+  #selectionInput(now: Instant, view: VoterView): VoterSelectionInput {
     const heard = this.#liveness.liveNodes(now).filter(({ node }) => node !== this.#self.node);
     const own = { ...this.#self, committed: view.committed, steadyMs: Number.POSITIVE_INFINITY };
     const candidates: VoterCandidate[] = [own, ...heard].map(({ node, incarnation, committed, steadyMs }) => ({
@@ -167,7 +180,7 @@ export class CoordinatorMonitor {
       lag: view.committed - committed,
       steadyMs,
     }));
-    return chooseVoters({
+    return {
       self: this.#self.node,
       seats: withLoggedRanks(view.config.voters, view.ranks),
       candidates,
@@ -176,6 +189,6 @@ export class CoordinatorMonitor {
       absentMs: (node) => this.#liveness.absentMs(now, node),
       hoursOf: view.hoursOf,
       timing: this.#timing,
-    });
+    };
   }
 }

@@ -162,7 +162,7 @@ export class Leadership {
   }
 
   onCoordinatorHeard(now: Instant, { coordinator, ballot, pauseMs }: HeardCoordinator): void {
-    const { self, bully, roleState, requestForwarder, consistencyChecker } = this.#options;
+    const { self, bully, work, roleState, requestForwarder, consistencyChecker } = this.#options;
     if (coordinator === self) return;
     bully.coordinatorHeard(now, coordinator, pauseMs);
     if (!roleState.follow(coordinator, ballot)) return;
@@ -170,6 +170,8 @@ export class Leadership {
     this.updateRole(msg('log.following'));
     requestForwarder.sendDue(now);
     consistencyChecker.onFollowing();
+    // A new coordinator must not count on this machine when it answers another's departure.
+    work.repeatDeparture(now);
   }
 
   /** Called on reaching a phase-1 quorum, which is announced at once with a heartbeat. Requests wait for the barrier. */

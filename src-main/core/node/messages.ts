@@ -40,6 +40,11 @@ export interface DepartingMessage {
   readonly departure: Departure | null;
 }
 
+/** The coordinator's answer to a voter that stops or sleeps: the voters stay as they are, and it need not wait. */
+interface SeatKeptMessage {
+  readonly type: 'seat-kept';
+}
+
 /** A member asks the coordinator for its commit index, for linearizable reads. Each attempt has its own number. */
 export type ReadMessage =
   | { readonly type: 'read-index'; readonly attempt: number }
@@ -78,6 +83,7 @@ export type NodeMessage =
   | PaxosMessage<LoggedRequest>
   | ProposalMessage
   | DepartingMessage
+  | SeatKeptMessage
   | ReadMessage
   | LeasesExtendedMessage
   | TakeOverMessage

@@ -154,9 +154,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   get singleCopies(): SingleCopyRange | null {
     return this.#replica.singleCopies;
   }
-  /** On the coordinator: whether a change of voters is pending. */
-  get changingVoters(): boolean {
-    return this.#coordinatorLoop.changingVoters;
+  /** On a departing voter: whether it keeps its seat, and may go. */
+  get isSeatKept(): boolean {
+    return this.#coordinatorLoop.isSeatKept;
   }
   /** This machine's latest checkpoint; null before the first. */
   get checkpoint(): Checkpoint | null {
@@ -321,6 +321,9 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         break;
       case 'departing':
         this.#coordinatorLoop.onDeparting(now, from, message.departure);
+        break;
+      case 'seat-kept':
+        if (from === this.coordinator?.node) this.#coordinatorLoop.onSeatKept();
         break;
       case 'read-index':
       case 'read-index-answer':

@@ -59,7 +59,9 @@ export function forceReleaseLock(
   command: CommandOf<'lock-force-released'>,
 ): ApplyResult {
   const remark = msgToStore('stored.forcedBy', { by: command.by, reason: command.reason }).slice(0, reasonCharsMax);
-  return toApplyResult(state.locks.forceRelease(command.name, command.expectedToken, remark, { slot, at }));
+  return toApplyResult(
+    state.locks.forceRelease(command.name, command.expectedToken, remark, { slot, at }, command.node),
+  );
 }
 
 const toApplyResult = (changes: Result<readonly LockChange[]>): ApplyResult =>

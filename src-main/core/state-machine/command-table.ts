@@ -10,6 +10,7 @@ import {
   firstJobLogLevel,
   level34,
   level3,
+  upcomingLevel,
 } from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
 import { tasksPerJobMax } from '../machine/limits.ts';
@@ -209,6 +210,8 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: workersMay(msgToStore('stored.forceRelease')),
     isOwn: anybody,
     whenFull: true,
+    requiredLevel: ({ type, node }) =>
+      node === undefined ? null : { level: upcomingLevel, what: msg('feature.command', { type }) },
     apply: locks.forceReleaseLock,
   },
   'lock-delay-ended': {

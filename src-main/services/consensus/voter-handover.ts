@@ -17,11 +17,9 @@ interface DepartingPeer {
 }
 
 /**
- * Announces this voter's departure and waits up to `withinMs` until the next configuration, without it, has a
- * coordinator. After that nobody needs this machine for the stop-sign. Returns whether the handover completed.
- *
- * Does not wait if no peer is connected, or if this machine remains the sole voter: it is then the coordinator, so it
- * knows at once whether another machine takes over the vote.
+ * Announces this voter's departure and waits up to `withinMs` until nobody needs it for a stop-sign: it is told that it
+ * keeps its seat, or the next configuration, without it, has a coordinator. Returns whether that happened. Does not wait
+ * if no peer is connected.
  */
 export async function handOverVote(
   peer: DepartingPeer,
@@ -29,9 +27,8 @@ export async function handOverVote(
 ): Promise<boolean> {
   if (!isVoter(peer) || !isConnected(peer)) return true;
   peer.announceDeparture(departure);
-  if (departure !== 'leave' && keepsSingleVote(peer)) return true;
   const deadline = clock.now() + withinMs;
-  while (!hasCoordinatorWithout(peer, peer.self)) {
+  while (!peer.replica.status().isSeatKept && !hasCoordinatorWithout(peer, peer.self)) {
     if (clock.now() >= deadline || !isConnected(peer)) return false;
     await new Promise<void>((resolve) => clock.setTimer(pollMs, resolve));
   }
@@ -41,11 +38,6 @@ export async function handOverVote(
 function isVoter({ self, replica }: DepartingPeer): boolean {
   const { config } = replica.status();
   return config !== null && findVoter(config, self) !== undefined;
-}
-
-function keepsSingleVote({ replica }: DepartingPeer): boolean {
-  const { config, changingVoters } = replica.status();
-  return config?.voters.length === 1 && !changingVoters;
 }
 
 const isConnected = (peer: DepartingPeer): boolean => peer.network.peers().some((link) => link.connected);

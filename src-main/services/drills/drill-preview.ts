@@ -1,7 +1,9 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { joined, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import type { Lock } from '../../core/locks/records.ts';
 import { quorumOf, findVoter } from '../../core/paxos/voters.ts';
+import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { noMajorityMessage } from '../common/feature-level-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
@@ -25,8 +27,8 @@ export function previewDrillEffects(
   const state = peer.replica.state();
   const session = state.sessions.ofNode(node);
   const tasks = state.tasks.runningOn(node).length;
-  const locks = state.locks.list().filter(({ holders }) => holders.some((holder) => holder.node === node));
-  const named = locks.slice(0, locksNamedMax).map((lock) => `“${lock.name}”`);
+  const locks = locksHeldBy(state, node, { keeps: false });
+  const kept = locksHeldBy(state, node, { keeps: true });
   const ttlMs = session?.ttlMs ?? 0;
   const delayMs = Math.max(0, ...locks.flatMap(({ holders }) => holders.map((holder) => holder.delayMs)));
   const stops = describeQuorumLoss(peer, node);
@@ -42,12 +44,27 @@ export function previewDrillEffects(
     locks.length === 0
       ? []
       : [
-          msg('drill.heldLocks', { locks: named.join(', ') }),
+          msg('drill.heldLocks', { locks: namesOf(locks) }),
           ...ifQuorum(msg('drill.locksExpire', { seconds: seconds(ttlMs + delayMs) })),
         ],
+    kept.length === 0 ? [] : [msg('drill.keptLocks', { locks: namesOf(kept) })],
   ];
   return { stops, effects: effects.flatMap((sentences) => (sentences.length === 0 ? [] : joined(sentences, ' '))) };
 }
+
+/** `keeps` selects the locks that outlive the machine's session, or the others. */
+export const locksHeldBy = (
+  { locks }: Pick<SwarmStateView, 'locks'>,
+  node: NodeId,
+  { keeps }: { readonly keeps: boolean },
+): readonly Lock[] =>
+  locks.list().filter(({ holders }) => holders.some((holder) => holder.node === node && holder.keeps === keeps));
+
+const namesOf = (locks: readonly Lock[]): string =>
+  locks
+    .slice(0, locksNamedMax)
+    .map(({ name }) => `“${name}”`)
+    .join(', ');
 
 const seconds = (ms: number): number => Math.round(ms / 1_000);
 

@@ -9,6 +9,7 @@ import type { SwarmStateView } from '../../core/state-machine/state.ts';
 import type { AttemptKey } from '../../core/tasks/commands.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { NodeRef } from '../common/name-resolution.ts';
+import { locksHeldBy } from './drill-preview.ts';
 import { summarizeDrillProgress, formatTaskRef, computeDrillVerdict } from './drill-verdict.ts';
 
 const pollMs = 250;
@@ -23,7 +24,7 @@ type Step = Unrendered<DrillReport>['steps'][number];
 export interface DrillTimelineOptions {
   readonly clock: Clock;
   readonly nameOf: (node: NodeId) => NodeRef;
-  readonly state: () => Pick<SwarmStateView, 'tasks'>;
+  readonly state: () => Pick<SwarmStateView, 'tasks' | 'locks'>;
   readonly coordinator: () => NodeId | null;
   readonly isHere: (node: NodeId) => boolean;
   readonly changed: () => void;
@@ -139,8 +140,14 @@ export class DrillTimeline {
     }
     if (change.type === 'lock-delay-ended' && this.#delayed.delete(change.name))
       this.#recordStep('lock', msg('drill.lockFree', { name: change.name }));
-    if (change.type === 'session-ended' && change.node === machine && change.expired)
-      this.#recordStep('given-up', msg('drill.machineLost', { name: nameOf(machine).name }));
+    if (change.type === 'session-ended' && change.node === machine && change.expired) {
+      const { name } = nameOf(machine);
+      const keepsLocks = locksHeldBy(this.#options.state(), machine, { keeps: true }).length > 0;
+      this.#recordStep(
+        'given-up',
+        keepsLocks ? msg('drill.machineLostKeepsLocks', { name }) : msg('drill.machineLost', { name }),
+      );
+    }
   }
 
   #wasOnMachine({ job, index }: AttemptKey): boolean {

@@ -45,7 +45,7 @@ export class NodeReplica implements Replica {
   }
 
   status(): ReplicaStatus {
-    const { role, coordinator, ballot, config, committed, singleCopies, checkpoint, outdated, changingVoters } =
+    const { role, coordinator, ballot, config, committed, singleCopies, checkpoint, outdated, isSeatKept } =
       this.#options.node;
     return {
       role,
@@ -54,7 +54,7 @@ export class NodeReplica implements Replica {
       config,
       committed,
       applied: committed,
-      changingVoters,
+      isSeatKept,
       singleCopies,
       comparedSlot: checkpoint?.slot ?? null,
       outdated,

@@ -56,8 +56,8 @@ export interface ReplicaStatus {
   readonly config: VoterConfig | null;
   readonly committed: Slot;
   readonly applied: Slot;
-  /** On the coordinator, whether a change of voters is in progress. */
-  readonly changingVoters: boolean;
+  /** On a departing voter, whether it keeps its seat and may go. */
+  readonly isSeatKept: boolean;
   /** On a sole voter, the entries that no other disk is known to hold. Null if there are none, and on any other machine. */
   readonly singleCopies: SingleCopyRange | null;
   /** The slot at which log and state were last compared with other machines; null before the first checkpoint. */

@@ -1,6 +1,7 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { DiskUsage } from '../../../shared/contract/disk.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
+import { nodeId } from '../../../shared/domain/ids.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
 import { joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -131,7 +132,12 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
   const quorum = quorumView(peer, connected);
   const reachable = members.filter((member) => connected.has(member.id)).length;
   const machine = machineFacts(peer, peer.self, swarmFacts(peer));
-  const health = withDiskNotice(local, faultNotice(peer), swarmHealth(peer, quorum, members.length), status.role);
+  const health = withDiskNotice(
+    local,
+    faultNotice(peer),
+    swarmHealth(peer, quorum, { total: members.length, reachable }),
+    status.role,
+  );
   return {
     version: local.version,
     self: {
@@ -193,7 +199,11 @@ function quorumView(peer: OverviewDependencies, connected: ReadonlySet<string>):
   return { voters, reachable, needed, mayFail: Math.max(0, reachable - needed) };
 }
 
-function swarmHealth(peer: OverviewDependencies, quorum: Unrendered<Overview>['quorum'], memberCount: number): Health {
+function swarmHealth(
+  peer: OverviewDependencies,
+  quorum: Unrendered<Overview>['quorum'],
+  members: Overview['members'],
+): Health {
   const { coordinator, config, outdated } = peer.replica.status();
   if (outdated !== null) return { state: 'degraded', message: outdatedNotice, localProblem: 'outdated' };
   const seconds = Math.round(peer.hints.coordinatorSilentMs() / 1_000);
@@ -218,7 +228,7 @@ function swarmHealth(peer: OverviewDependencies, quorum: Unrendered<Overview>['q
       message: msg('swarm.votersLostState', { seconds, pendingRecovery: pendingRecoveryText(peer) }),
     };
   if (coordinator === null) return { state: 'electing', message: msg('swarm.electing', { seconds }) };
-  if (memberCount === 1) return { state: 'alone', message: '' };
+  if (members.total === 1) return { state: 'alone', message: '' };
   const disputed = disputeText(peer);
   if (disputed !== null) return { state: 'degraded', message: disputed };
   const single = peer.replica.status().singleCopies;
@@ -246,6 +256,11 @@ function swarmHealth(peer: OverviewDependencies, quorum: Unrendered<Overview>['q
       }),
     };
   }
+  const [only] = quorum.voters.length === 1 ? quorum.voters : [];
+  // Three machines are expected to survive the loss of any one, unless their owner has chosen a home base.
+  const isShrunk = only !== undefined && members.total >= 3 && members.reachable < 3;
+  if (isShrunk && peer.replica.state().ranks.pinOf(nodeId(only.node.id)) !== 'home-base')
+    return { state: 'degraded', routine: true, message: msg('swarm.soleVoter', { name: only.node.name }) };
   return { state: 'healthy', message: '' };
 }
 

@@ -21,6 +21,14 @@
     return isCalm ? { word: t('app.readyForJobs'), tone: 'quiet' } : swarmStateLabels[overview.state];
   });
   const self = $derived(app.peers.view?.peers.find((peer) => peer.self));
+  /** With fewer than three machines there is never a spare voter, so the bar does not dwell on it. */
+  const tolerance = $derived.by(() => {
+    const { voters, mayFail } = overview.quorum;
+    if (overview.members.total < 3 || overview.coordinator === null || voters[0] === undefined) return null;
+    return voters.length === 1
+      ? t('app.statusNeeds', { name: voters[0].node.name })
+      : t('app.statusMayFail', { count: mayFail });
+  });
   const held = $derived(app.overview.heldBack + app.jobs.heldBack + app.locks.heldBack + app.peers.heldBack);
 </script>
 
@@ -42,6 +50,7 @@
   <span class="roomy"
     >{t('app.statusMachines', { reachable: overview.members.reachable, count: overview.members.total })}</span
   >
+  {#if tolerance !== null}<span class="wide" title={overview.message}>{tolerance}</span>{/if}
   <span class="wide"
     >{t('app.statusTasks', {
       running: formatNumber(taskTotalsOf(overview.tasks).running),

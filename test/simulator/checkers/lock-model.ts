@@ -79,7 +79,9 @@ export class LockModel {
         return this.#admit(slot);
       }
       case 'lock-force-released': {
-        const held = this.#held(command.name).filter(({ token }) => token === command.expectedToken);
+        const held = this.#held(command.name)
+          .filter(({ token }) => token === command.expectedToken)
+          .filter(({ claim }) => command.node === undefined || claim.session.startsWith(`${command.node}#`));
         return held.length === 0 ? null : this.#end(slot, (holding) => held.includes(holding), true);
       }
       case 'lock-delay-ended': {

@@ -1,5 +1,6 @@
 import { brokenMutants } from './broken-mutants.ts';
 import { deliveryMutants } from './delivery-mutants.ts';
+import { departureMutants } from './departure-mutants.ts';
 import { fairnessMutants } from './fairness-mutants.ts';
 import { leaseMutants } from './lease-mutants.ts';
 import { lockJobMutants } from './lock-job-mutants.ts';
@@ -17,6 +18,7 @@ export const mutants: readonly Mutant[] = [
   ...stateMutants,
   ...leaseMutants,
   ...outcomeMutants,
+  ...departureMutants,
   ...jobLogMutants,
   ...lockJobMutants,
   ...memoryMutants,

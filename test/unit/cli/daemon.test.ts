@@ -47,10 +47,16 @@ it('skein daemon stop says so if it could not count the tasks', async () => {
 it.each([
   { total: 2, reachable: 1, needed: 1, warns: true },
   { total: 3, reachable: 3, needed: 2, warns: false },
+  { total: 3, reachable: 2, needed: 2, warns: false },
   { total: 1, reachable: 1, needed: 1, warns: false },
 ])('skein daemon stop on a voter explains the vote if others need it: %j', async ({ total, warns, ...counts }) => {
   const frame = await fakeServices({}).swarm.overview({ signal: new AbortController().signal });
-  const quorum = { ...counts, mayFail: 0, voters: [{ node: frame.view.self, rank: 1, reachable: true }] };
+  const voters = Array.from({ length: 2 * counts.needed - 1 }, (_, index) => ({
+    node: index === 0 ? frame.view.self : { ...frame.view.self, id: `other-${index}` },
+    rank: 1,
+    reachable: index < counts.reachable,
+  }));
+  const quorum = { ...counts, mayFail: counts.reachable - counts.needed, voters };
   const view = { ...frame.view, members: { total, reachable: total }, quorum };
   const harness = await cliHarness({ swarm: { overview: async () => ({ ...frame, view }) } });
   onTestFinished(() => harness.stop());

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { lockName, sessionId, slot, wallTime } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import {
   previewDrillEffects,
@@ -53,5 +54,20 @@ it('lists the tasks and locks of the machine, with the time until others take th
   expect(english(previewDrillEffects(fakePeer(log, ['berta']), machine('berta')).effects)).toEqual([
     expect.stringContaining('They keep running'),
     'Locks that it holds: “deploy”.',
+  ]);
+});
+
+it('says that a lock taken by hand stays with the machine', () => {
+  const log = new Log();
+  log.open('berta');
+  const berta = machine('berta');
+  const claim = { session: sessionId(`${berta}#i.1`), node: berta, owner: 'client:1', label: '' };
+  const wishes = [{ name: lockName('scanner'), mode: { type: 'exclusive' } }] as const;
+  log.state.locks.requestAll(
+    { claim, wishes, wait: false, delayMs: 15_000, keeps: true },
+    { slot: slot(9), at: wallTime(0) },
+  );
+  expect(english(previewDrillEffects(fakePeer(log, ['anna']), berta).effects)).toEqual([
+    'Locks that were taken there by hand stay held until they are released or forced: “scanner”.',
   ]);
 });

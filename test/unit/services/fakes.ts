@@ -143,7 +143,7 @@ export class LocalReplica implements Replica {
       ballot: null,
       config: null,
       committed: at,
-      changingVoters: false,
+      isSeatKept: false,
       singleCopies: null,
       comparedSlot: null,
       outdated: null,

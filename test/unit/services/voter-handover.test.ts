@@ -13,8 +13,8 @@ interface VoterState {
   configId: number;
   /** Configuration of the ballot that is followed; null when no coordinator is heard. */
   followed: number | null;
-  /** This machine is the coordinator and has found replacement voters. */
-  changingVoters?: boolean;
+  /** The coordinator has answered that this machine keeps its seat. */
+  isSeatKept?: boolean;
 }
 
 /** Fakes a peer whose swarm reacts to its departure, and a clock that advances only while the handover waits. */
@@ -37,7 +37,7 @@ function setUp(begins: VoterState, reaction: (state: VoterState) => void, connec
     self: a,
     replica: {
       status: () => ({
-        changingVoters: state.changingVoters ?? false,
+        isSeatKept: state.isSeatKept ?? false,
         config: { epoch: 0, id: state.configId, firstSlot: slot(1), voters: state.voters.map(voter), cuts: [] },
         coordinator: state.followed === null ? null : b,
         ballot: state.followed === null ? null : { epoch: 0, config: state.followed, round: 1, rank: 1, voter: b },
@@ -64,6 +64,14 @@ describe('handing over a seat', () => {
     expect(elapsedMs()).toBe(250);
   });
 
+  it('ends as soon as the coordinator says that the seat is kept', async () => {
+    const { peer, clock, elapsedMs } = setUp({ voters: three, configId: 1, followed: 1 }, (state) => {
+      state.isSeatKept = true;
+    });
+    expect(await handOverVote(peer, { departure: 'shutdown', withinMs: 2_000, clock })).toBe(true);
+    expect(elapsedMs()).toBe(50);
+  });
+
   it('gives up in time when nobody takes the seat', async () => {
     const { peer, clock, elapsedMs } = setUp({ voters: three, configId: 1, followed: 1 }, () => undefined);
     expect(await handOverVote(peer, { departure: 'leave', withinMs: 1_000, clock })).toBe(false);
@@ -83,13 +91,13 @@ describe('handing over a seat', () => {
   });
 
   it('announces its departure as the only voter too, and waits only if another machine takes over', async () => {
-    const kept = setUp({ voters: [a], configId: 1, followed: 1 }, () => undefined);
+    const kept = setUp({ voters: [a], configId: 1, followed: 1, isSeatKept: true }, () => undefined);
     expect(await handOverVote(kept.peer, { departure: 'shutdown', withinMs: 1_000, clock: kept.clock })).toBe(true);
     expect(kept.said).toEqual(['shutdown']);
     expect(kept.elapsedMs()).toBe(0);
 
-    const taken = setUp({ voters: [a], configId: 1, followed: 1, changingVoters: true }, (state) =>
-      Object.assign(state, { voters: [b], configId: 2, followed: 2, changingVoters: false }),
+    const taken = setUp({ voters: [a], configId: 1, followed: 1 }, (state) =>
+      Object.assign(state, { voters: [b], configId: 2, followed: 2 }),
     );
     expect(await handOverVote(taken.peer, { departure: 'shutdown', withinMs: 1_000, clock: taken.clock })).toBe(true);
     expect(taken.elapsedMs()).toBe(50);

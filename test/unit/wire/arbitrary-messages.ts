@@ -156,6 +156,7 @@ const command = fc.oneof(
   variant('lock-delay-ended', { name, since: count }),
   variant('lock-released', { name, session, token: count }),
   variant('lock-force-released', { name, expectedToken: count, by: name, reason }),
+  variant('lock-force-released', { name, expectedToken: count, by: name, reason, node }),
   variant('kv-transacted', {
     by: node,
     compares: few(compare),
@@ -237,6 +238,7 @@ const byType: Readonly<Record<NodeMessage['type'], fc.Arbitrary<unknown>>> = {
   }),
   'epoch-promise': variant('epoch-promise', { epoch: count, committed: count, votes: few(vote) }),
   departing: variant('departing', { departure: or(fc.constantFrom('leave', 'shutdown', 'suspend')) }),
+  'seat-kept': variant('seat-kept', {}),
   'learn-request': variant('learn-request', { fromSlot: count }),
   'learn-reply': variant('learn-reply', { firstSlot: count, entries: few(entry), committed: count }),
   'snapshot-part': variant('snapshot-part', {

@@ -17,7 +17,7 @@ const ballot = { epoch: 0, config: 1, round: 2, rank: 100, voter: nodeId('a') };
 /** Message types that are never stored, so unknown fields in them may be skipped. */
 const openTypes: ReadonlySet<string> = new Set([
   ...['pre-vote', 'pre-vote-answer', 'election', 'answer', 'refuse', 'heartbeat', 'heartbeat-ack', 'learn-request'],
-  ...['snapshot-request', 'departing', 'propose-refused', 'read-index', 'checkpoint', 'divergence'],
+  ...['snapshot-request', 'departing', 'seat-kept', 'propose-refused', 'read-index', 'checkpoint', 'divergence'],
 ]);
 
 group('messages on the wire', () => {

@@ -67,6 +67,7 @@ export const stored = {
   'stored.takeOrPurge': 'Take some, or purge a queue.',
   'stored.consumerMachineLost': 'The machine that had it was lost.',
   'stored.consumerExited': 'The program that had it ended without finishing it.',
+  'stored.formerMember': 'its machine is no longer a member',
   'stored.forcedBy': 'by {by}: {reason}',
   'stored.attemptNotRunning': '{owner} is not running in session {session}',
   'stored.stopAttempt': 'Stop it: its result would be refused too.',

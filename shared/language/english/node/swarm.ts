@@ -43,6 +43,7 @@ export const swarm = {
     'No coordinator for {seconds} s, although enough machines can be reached: their disks may have been lost or restored from a backup. An admin can form a new majority, on the Consensus screen or with “skein recover”.{pendingRecovery}',
   'swarm.electing': 'No coordinator for {seconds} s: the machines are electing one.',
   'swarm.noSpareVoter': 'one more failure stops locks, queues and values',
+  'swarm.soleVoter': 'Only {name} votes until three machines are on: if it fails, locks, queues and values stop.',
   'swarm.spareVoters': '{count} more may fail',
   'swarm.votersUnreachable': '{missing} cannot be reached: {spare}.',
   'swarm.recoveryRequested': '{name} asks {request}: see the Consensus screen, or “skein recover”.',

@@ -6,6 +6,7 @@ export const drill: Record<keyof typeof english, string> = {
   'drill.tasksContinue': 'Sie laufen weiter, und andere beginnen sie frühestens nach {seconds} s ebenfalls.',
   'drill.heldLocks': 'Sperren, die er hält: {locks}.',
   'drill.locksExpire': 'Andere können sie nach etwa {seconds} s haben.',
+  'drill.keptLocks': 'Dort von Hand genommene Sperren bleiben, bis jemand sie zurückgibt oder entzieht: {locks}.',
   'drill.losesMajority':
     'Bis er zurück ist, sind für die Wahl eines Koordinators zu wenige Rechner online. <t>{effect}</t>',
   'drill.newCoordinator': '{name} koordiniert jetzt',
@@ -13,6 +14,7 @@ export const drill: Record<keyof typeof english, string> = {
   'drill.lateResultRefused': 'Ein verspätetes Ergebnis der Aufgabe {task} wurde abgelehnt: Ein neuerer Lauf zählt',
   'drill.lockFree': 'Die Sperre „{name}“ ist frei für andere',
   'drill.machineLost': '{name} wird aufgegeben: Andere bekommen seine Sperren',
+  'drill.machineLostKeepsLocks': '{name} wird aufgegeben, behält aber die dort von Hand genommenen Sperren',
   'drill.machineBack': '{name} ist zurück',
   'drill.machineNotBack': '{name} ist nicht zurückgekommen: Sieh nach, ob er läuft und im Netzwerk ist.',
   'drill.silenceNoticed': '{name} bemerkt, dass {other} schweigt',

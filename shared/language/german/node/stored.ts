@@ -67,6 +67,7 @@ export const stored: Record<keyof typeof english, string> = {
   'stored.takeOrPurge': 'Nimm einige heraus, oder leere eine Warteschlange.',
   'stored.consumerMachineLost': 'Der Rechner, der sie hatte, ging verloren.',
   'stored.consumerExited': 'Das Programm, das sie hatte, endete, ohne sie zu erledigen.',
+  'stored.formerMember': 'ihr Rechner ist kein Mitglied mehr',
   'stored.forcedBy': 'von {by}: {reason}',
   'stored.attemptNotRunning': '{owner} läuft nicht in Sitzung {session}',
   'stored.stopAttempt': 'Beende es: Sein Ergebnis würde auch abgelehnt.',

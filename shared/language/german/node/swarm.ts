@@ -47,6 +47,8 @@ export const swarm: Record<keyof typeof english, string> = {
     'Seit {seconds} s kein Koordinator, obwohl genug Rechner erreichbar sind: Ihre Daten gingen vielleicht verloren oder stammen aus einer Sicherung. Ein Admin kann auf der Seite „Konsens“ eine neue Mehrheit bilden.<t>{pendingRecovery}</t>',
   'swarm.electing': 'Seit {seconds} s kein Koordinator: Die Rechner wählen gerade einen.',
   'swarm.noSpareVoter': 'ein weiterer Ausfall hält Sperren, Warteschlangen und Werte an',
+  'swarm.soleVoter':
+    'Bis drei Rechner an sind, entscheidet {name} allein: Fällt er aus, stehen Sperren, Warteschlangen und Werte still.',
   'swarm.spareVoters': 'noch verkraftbar: {count}',
   'swarm.votersUnreachable': 'Nicht erreichbar: <t>{missing}</t>; <t>{spare}</t>.',
   'swarm.recoveryRequested': '{name} bittet <t>{request}</t>: Siehe die Seite „Konsens“.',

@@ -57,6 +57,8 @@ export function statusLines(context: CliContext, view: Overview): string[] {
   const { self, swarm, coordinator, quorum, members, log, tasks, locks, kept } = view;
   const now = context.world.wall();
   const tone = view.state === 'healthy' || view.state === 'alone' ? 'good' : 'warn';
+  const [only] = quorum.voters.length === 1 && members.total > 1 ? quorum.voters : [];
+  const reliance = only === undefined ? '' : `: the swarm relies on ${only.node.name}`;
   const rows: [string, string][] = [
     [
       'machine',
@@ -78,7 +80,7 @@ export function statusLines(context: CliContext, view: Overview): string[] {
     ],
     [
       'voters',
-      `${quorum.reachable} of ${quorum.voters.length} reachable, ${quorum.needed} needed, ${quorum.mayFail} may fail`,
+      `${quorum.reachable} of ${quorum.voters.length} reachable, ${quorum.needed} needed, ${quorum.mayFail} may fail${reliance}`,
     ],
     ['members', `${members.reachable} of ${members.total} reachable`],
     ...(view.versions === null ? [] : [['versions', view.versions.words] as [string, string]]),

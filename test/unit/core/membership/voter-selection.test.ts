@@ -110,10 +110,31 @@ describe('voter selection', () => {
     expect(choose(seats('abcde'), candidates('abcd'), { members: 'abcd' })).toBe('abc');
   });
 
-  it('removes a voter that announces that it is going to sleep', () => {
-    expect(choose(seats('abc'), candidates('abcd'), { departing: { b: 'suspend' } })).toBe('acd');
-    expect(choose(seats('abc'), candidates('abc'), { departing: { b: 'suspend' } })).toBe('a');
-    expect(choose(seats('abc'), candidates('abc'), { departing: { a: 'shutdown' } })).toBe('b');
+  it.each(['suspend', 'shutdown'] as const)('replaces a voter that announces a %s, or else keeps it', (departure) => {
+    expect(choose(seats('abc'), candidates('abcd'), { departing: { b: departure } })).toBe('acd');
+    expect(choose(seats('abc'), candidates('abc'), { departing: { b: departure } })).toBeNull();
+    expect(choose(seats('abc'), candidates('abc'), { departing: { a: departure } })).toBeNull();
+    expect(choose(seats('abcde'), candidates('abcde'), { departing: { d: departure, e: departure } })).toBeNull();
+  });
+
+  it('takes the seat from a voter that leaves for good', () => {
+    expect(choose(seats('abc'), candidates('abc'), { departing: { b: 'leave' } })).toBe('a');
+    expect(choose(seats('abc'), candidates('abc'), { departing: { a: 'suspend', b: 'leave' } })).toBe('c');
+  });
+
+  it('shrinks for the departure that would end the majority, and no further than it must', () => {
+    const two = { b: 'suspend', c: 'shutdown' } as const;
+    expect(choose(seats('abc'), candidates('abc'), { departing: two })).toBe('a');
+    expect(choose(seats('abc'), candidates('ab'), { departing: { a: 'suspend' }, absentMs: { c: 1_000 } })).toBe('b');
+    expect(choose(seats('abc'), candidates('abcd'), { departing: two })).toBe('abd');
+    const three = { ...two, d: 'suspend' } as const;
+    expect(choose(seats('abcde'), candidates('abcde'), { departing: three })).toBe('abe');
+    expect(choose(seats('abcde'), candidates('abcdefgh'), { departing: three })).toBe('aef');
+  });
+
+  it('does not shrink before it could have heard from every voter, nor once the quorum is gone', () => {
+    expect(choose(seats('abc'), candidates('ab'), { departing: { b: 'suspend' }, absentMs: { c: 999 } })).toBeNull();
+    expect(choose(seats('abc'), candidates('a'), { departing: { b: 'suspend' }, absentMs: { c: 1_000 } })).toBeNull();
   });
 
   it('keeps a sole voter that goes to sleep, unless a much higher-ranked machine is awake or the voter leaves for good', () => {
@@ -153,6 +174,9 @@ describe('voter selection with a home base', () => {
     expect(to(homeBase('b', { lag: 251 }))).toBeNull();
     expect(to(homeBase('b', { incarnation: 'b2', steadyMs }))).not.toBe('b');
     expect(to(homeBase('b'), { b: 'suspend' })).toBe('a');
+    expect(
+      choose(seats('abc'), [...candidates('ac'), homeBase('b', { steadyMs })], { departing: { b: 'suspend' } }),
+    ).toBeNull();
   });
 
   it('keeps the home base rather than the coordinator when voters announce their departure', () => {
@@ -237,7 +261,7 @@ describe('voter selection by overlapping online hours', () => {
   });
 
   it('shrinks to the machine seen online most, discounting the hours in which the coordinator saw itself', () => {
-    const departing = { c: 'suspend' } as const;
+    const departing = { c: 'leave' } as const;
     const kept = (b: number): string | null =>
       choose(seats('abc'), candidates('abc'), { departing, hours: { a: 100, b, c: 100 } });
     expect([kept(91), kept(90), kept(89)]).toEqual(['b', 'a', 'a']);
@@ -245,7 +269,7 @@ describe('voter selection by overlapping online hours', () => {
 
   it('keeps the coordinator when several voters remain', () => {
     const hours = { a: 100, b: 90, c: 90, d: 90, e: 90 };
-    expect(choose(seats('abcde'), candidates('abcde'), { departing: { e: 'suspend' }, hours })).toBe('abc');
+    expect(choose(seats('abcde'), candidates('abcde'), { departing: { e: 'leave' }, hours })).toBe('abc');
   });
 
   it('promotes the machines that are seen online most', () => {

@@ -32,11 +32,11 @@ function answerUntil(duties: CoordinatorMonitor, fromMs: number, toMs: number): 
 }
 
 group('a coordinator', () => {
-  it('removes a voter that announces its departure', () => {
+  it('removes a voter that announces that it leaves', () => {
     const { duties, at } = atWork();
     duties.beginTerm(at(0));
     answerUntil(duties, 0, 30_000);
-    duties.recordDeparture(boris, 'shutdown');
+    duties.recordDeparture(boris, 'leave');
     const voters = duties.voters(at(30_000), {
       config: three,
       committed: slot(9),
@@ -75,7 +75,7 @@ group('a coordinator', () => {
     expect(choose()).toBeNull();
   });
 
-  it('removes a voter that announced its departure and left before anyone could act', () => {
+  it('counts a voter that announced its departure as gone until it answers again', () => {
     const { duties, at } = atWork();
     const choose = (ms: number) =>
       duties.voters(at(ms), { config: three, committed: slot(9), members, ranks: new RankTable(), hoursOf });
@@ -83,6 +83,8 @@ group('a coordinator', () => {
     answerUntil(duties, 0, 30_000);
     duties.recordDeparture(boris, 'suspend');
     duties.forget(boris);
+    expect(choose(30_000)).toBeNull();
+    duties.recordDeparture(chloe, 'suspend');
     expect(choose(30_000)?.map(({ node }) => node)).toEqual([anna]);
     for (let ms = 40_000; ms <= 50_000; ms += lanTiming.heartbeatMs)
       for (const node of [boris, chloe]) duties.recordAck(at(ms), node, { committed: slot(9), incarnation });

@@ -267,7 +267,7 @@ NOTICES = {
     "connected": "Skein is connected again.",
     "node-stopped": "Skein's node has stopped. Waiting for it to start again.",
     "node-silent": "Skein's node does not answer. Waiting for it.",
-    "no-majority": "Skein reaches no majority of the voters. Waiting for it.",
+    "no-majority": "Skein reaches no majority of the voters.",
 }
 
 log = logging.getLogger("skein")
@@ -309,10 +309,11 @@ class StatusMonitor:
     def set(self, status: Status) -> None:
         with self._lock:
             previous, self.status = self.status, status
+            keeps_waiting = all(operation.has_begun for operation in self._operations)
         if status != previous and self._report is not None:
             self._report(status)
         elif status != previous:
-            log.warning(NOTICES[status])
+            log.warning(NOTICES[status] + (" Waiting for it." if status == "no-majority" and keeps_waiting else ""))
 
     def _beat(self) -> None:
         stale = 0
@@ -599,6 +600,8 @@ ANSWER_SECONDS = 1
 TRY_SECONDS = 30
 # The node sends a heartbeat every five seconds. If two are missed, it is hung and no longer renews the lease.
 SILENCE_SECONDS = 10
+# How long a participant whose work has used up the timeout gets to leave, and to learn whether the others have finished.
+LEAVE_SECONDS = 10
 
 
 class Lock:
@@ -637,11 +640,11 @@ class Locks(Client):
 
     def latch(self, name: str, work: Callable[[Lock], Result], *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Result:
         """Keeps one copy running. `work` must return when `lock.lost` is set, and is then called again with a new token.
-        `stop` sets `lock.lost` too, and ends the latch with `cancelled`.
+        `stop` sets `lock.lost` too, and ends the latch with `cancelled`. People start a latch at boot, so it also waits for a majority.
         """
         is_requeued = False
         while True:
-            with self._holding({**more, "name": name}, timeout, stop, is_requeued) as lock:
+            with self._holding({**more, "name": name}, timeout, stop, is_requeued, is_latch=True) as lock:
                 if stop is not None:
                     threading.Thread(target=_pass_on, args=(stop, lock.lost), daemon=True).start()
                 try:
@@ -656,14 +659,15 @@ class Locks(Client):
             is_requeued = more["wait"] = True
 
     @contextlib.contextmanager
-    def _holding(self, wanted: dict[str, Any], timeout: float | None, stop: threading.Event | None, is_requeued: bool) -> Iterator[Lock]:
+    def _holding(self, wanted: dict[str, Any], timeout: float | None, stop: threading.Event | None, is_requeued: bool, is_latch: bool = False) -> Iterator[Lock]:
         if timeout is not None and timeout <= 0:
             # As in `threading.Lock`, -1 means forever.
             wanted, timeout = {**wanted, "wait": timeout < 0}, None
         elif timeout is None and "waitMs" in wanted:
             timeout = wanted["waitMs"] / 1000
         limit = timeout + ANSWER_SECONDS if timeout is not None else None if wanted.get("wait", True) else TRY_SECONDS
-        request = LockRequest(self._monitor, stop, limit, f"the lock {wanted['name']}", is_requeued)
+        has_begun = is_requeued or (is_latch and wanted.get("wait", True))
+        request = LockRequest(self._monitor, stop, limit, f"the lock {wanted['name']}", has_begun)
         frames = request.follow("locks/hold", lambda: wanted if timeout is None else {**wanted, "waitMs": max(0, round(1000 * (timeout - request.age)))})
         grant = next((frame for frame in frames if frame["type"] == "granted"), None)
         if grant is None:
@@ -698,7 +702,7 @@ class Locks(Client):
             raise operation.stopped()
 
         inside = Operation(self._monitor, stop, timeout, awaited)
-        leaving = Operation(self._monitor, stop, timeout, awaited, has_begun=True)
+        leaving = Operation(self._monitor, stop, timeout, f"the others to finish at the barrier {name}", has_begun=True)
         frames = states(inside)
         next(state for state in frames if state["round"])
         inside.stop, inside.timeout = threading.Event(), None
@@ -711,8 +715,14 @@ class Locks(Client):
             _hang_up(inside.line)
             reader.join()
         given["isDone"] = True
+        if timeout is not None:
+            leaving.timeout = max(timeout, leaving.age + LEAVE_SECONDS)
         with contextlib.closing(states(leaving)) as frames:
-            next(state for state in frames if state["place"] == "finished" and not state["unfinished"])
+            for state in frames:
+                if state["place"] == "finished":
+                    if not state["unfinished"]:
+                        return
+                    leaving.timeout = timeout
 
 
 def _watch_for_loss(frames: Iterator[Any], lock: Lock) -> None:
@@ -844,7 +854,12 @@ class Messages(Client):
         """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived."""
         operation = Operation(self._monitor, stop, None if wait else 2 * RESTART_SECONDS, f"the message to {machine}")
         # With this key, a repeated call delivers the message only once.
-        receipt = operation.ask("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
+        try:
+            receipt = operation.ask("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
+        except SkeinError as error:
+            if wait or error.code != "timed-out":
+                raise
+            raise SkeinError("unknown-outcome", f"The node did not confirm the message to {machine}.", "It may be in the outbox: skein mail outbox") from error
         return Receipt(receipt["id"], receipt["arrived"], receipt["reason"])
 
     def receive(self, box: str, *, stop: threading.Event | None = None) -> Iterator[Mail]:

@@ -20,6 +20,8 @@ ANSWER_SECONDS = 1
 TRY_SECONDS = 30
 # The node sends a heartbeat every five seconds. If two are missed, it is hung and no longer renews the lease.
 SILENCE_SECONDS = 10
+# How long a participant whose work has used up the timeout gets to leave, and to learn whether the others have finished.
+LEAVE_SECONDS = 10
 
 
 class Lock:
@@ -58,11 +60,11 @@ class Locks(Client):
 
     def latch(self, name: str, work: Callable[[Lock], Result], *, timeout: float | None = None, stop: threading.Event | None = None, **more: Any) -> Result:
         """Keeps one copy running. `work` must return when `lock.lost` is set, and is then called again with a new token.
-        `stop` sets `lock.lost` too, and ends the latch with `cancelled`.
+        `stop` sets `lock.lost` too, and ends the latch with `cancelled`. People start a latch at boot, so it also waits for a majority.
         """
         is_requeued = False
         while True:
-            with self._holding({**more, "name": name}, timeout, stop, is_requeued) as lock:
+            with self._holding({**more, "name": name}, timeout, stop, is_requeued, is_latch=True) as lock:
                 if stop is not None:
                     threading.Thread(target=_pass_on, args=(stop, lock.lost), daemon=True).start()
                 try:
@@ -77,14 +79,15 @@ class Locks(Client):
             is_requeued = more["wait"] = True
 
     @contextlib.contextmanager
-    def _holding(self, wanted: dict[str, Any], timeout: float | None, stop: threading.Event | None, is_requeued: bool) -> Iterator[Lock]:
+    def _holding(self, wanted: dict[str, Any], timeout: float | None, stop: threading.Event | None, is_requeued: bool, is_latch: bool = False) -> Iterator[Lock]:
         if timeout is not None and timeout <= 0:
             # As in `threading.Lock`, -1 means forever.
             wanted, timeout = {**wanted, "wait": timeout < 0}, None
         elif timeout is None and "waitMs" in wanted:
             timeout = wanted["waitMs"] / 1000
         limit = timeout + ANSWER_SECONDS if timeout is not None else None if wanted.get("wait", True) else TRY_SECONDS
-        request = LockRequest(self._monitor, stop, limit, f"the lock {wanted['name']}", is_requeued)
+        has_begun = is_requeued or (is_latch and wanted.get("wait", True))
+        request = LockRequest(self._monitor, stop, limit, f"the lock {wanted['name']}", has_begun)
         frames = request.follow("locks/hold", lambda: wanted if timeout is None else {**wanted, "waitMs": max(0, round(1000 * (timeout - request.age)))})
         grant = next((frame for frame in frames if frame["type"] == "granted"), None)
         if grant is None:
@@ -119,7 +122,7 @@ class Locks(Client):
             raise operation.stopped()
 
         inside = Operation(self._monitor, stop, timeout, awaited)
-        leaving = Operation(self._monitor, stop, timeout, awaited, has_begun=True)
+        leaving = Operation(self._monitor, stop, timeout, f"the others to finish at the barrier {name}", has_begun=True)
         frames = states(inside)
         next(state for state in frames if state["round"])
         inside.stop, inside.timeout = threading.Event(), None
@@ -132,8 +135,14 @@ class Locks(Client):
             _hang_up(inside.line)
             reader.join()
         given["isDone"] = True
+        if timeout is not None:
+            leaving.timeout = max(timeout, leaving.age + LEAVE_SECONDS)
         with contextlib.closing(states(leaving)) as frames:
-            next(state for state in frames if state["place"] == "finished" and not state["unfinished"])
+            for state in frames:
+                if state["place"] == "finished":
+                    if not state["unfinished"]:
+                        return
+                    leaving.timeout = timeout
 
 
 def _watch_for_loss(frames: Iterator[Any], lock: Lock) -> None:

@@ -27,7 +27,7 @@ NOTICES = {
     "connected": "Skein is connected again.",
     "node-stopped": "Skein's node has stopped. Waiting for it to start again.",
     "node-silent": "Skein's node does not answer. Waiting for it.",
-    "no-majority": "Skein reaches no majority of the voters. Waiting for it.",
+    "no-majority": "Skein reaches no majority of the voters.",
 }
 
 log = logging.getLogger("skein")
@@ -69,10 +69,11 @@ class StatusMonitor:
     def set(self, status: Status) -> None:
         with self._lock:
             previous, self.status = self.status, status
+            keeps_waiting = all(operation.has_begun for operation in self._operations)
         if status != previous and self._report is not None:
             self._report(status)
         elif status != previous:
-            log.warning(NOTICES[status])
+            log.warning(NOTICES[status] + (" Waiting for it." if status == "no-majority" and keeps_waiting else ""))
 
     def _beat(self) -> None:
         stale = 0

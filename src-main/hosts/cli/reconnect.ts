@@ -12,10 +12,11 @@ const outageNotices = {
   'node-stopped':
     'The node has stopped. Waiting for it to start again (skein daemon start). Press Ctrl+C to stop waiting.',
   'node-silent': 'The node does not answer. Waiting for it.',
-  'no-majority': 'No majority of the voters is reachable (skein status). This command keeps waiting.',
+  'no-majority': 'No majority of the voters is reachable (skein status).',
 } as const;
 
-function noticeOf(status: Status, previous: Status): string {
+function noticeOf(status: Status, previous: Status, keepsWaiting: boolean): string {
+  if (status === 'no-majority' && keepsWaiting) return `${outageNotices[status]} This command keeps waiting.`;
   if (status !== 'connected') return outageNotices[status];
   return previous === 'no-majority' ? 'The majority is back.' : 'The node is back.';
 }
@@ -24,7 +25,7 @@ function noticeOf(status: Status, previous: Status): string {
 const reconnectors = new WeakMap<CliContext, Reconnector<NodeConnection>>();
 
 export function reconnectorOf(context: CliContext): Reconnector<NodeConnection> {
-  const reconnector =
+  const reconnector: Reconnector<NodeConnection> =
     reconnectors.get(context) ??
     new Reconnector({
       connect: () => context.node(),
@@ -33,7 +34,7 @@ export function reconnectorOf(context: CliContext): Reconnector<NodeConnection> 
       onStatus(status, previous) {
         // A progress line may be in the way.
         if (context.world.stderr.isTTY === true) context.world.stderr.write('\r\u001B[K');
-        context.note(noticeOf(status, previous));
+        context.note(noticeOf(status, previous, reconnector.keepsWaiting));
       },
     });
   reconnectors.set(context, reconnector);

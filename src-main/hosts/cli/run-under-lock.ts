@@ -47,7 +47,7 @@ export async function holdAndRun(
   const onWaiting = (position: number): void => context.note(`Waiting for “${name}”, place ${position} in the queue.`);
   try {
     for (let isRequeued = false; ; isRequeued = true) {
-      const grant = await acquireLock(reconnectorOf(context), request, { signal, onWaiting, isRequeued });
+      const grant = await acquireLock(reconnectorOf(context), request, { signal, onWaiting, isLatch, isRequeued });
       isRunning = true;
       const outcome = await runCommand(context, { ...grant, name }, argv, signal).finally(grant.release);
       isRunning = false;

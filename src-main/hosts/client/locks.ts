@@ -21,7 +21,7 @@ export const createLocks = (link: NodeLink): Pick<Skein, 'lock' | 'latch' | 'bar
   async latch(name, work, { signal: cancelled, ...request } = {}) {
     const signal = link.withCloseSignal(cancelled);
     for (let isRequeued = false; ; isRequeued = true) {
-      const grant = await acquireLock(link.reconnector, { ...request, name }, { signal, isRequeued });
+      const grant = await acquireLock(link.reconnector, { ...request, name }, { signal, isLatch: true, isRequeued });
       const outcome = await workUnder(grant, name, (lock) =>
         work({ ...lock, signal: AbortSignal.any([lock.signal, signal]) }),
       );

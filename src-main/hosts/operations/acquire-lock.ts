@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
+import { lockUnconfirmed } from '../../../shared/contract/interrupted-writes.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { Cancellation } from './cancellation.ts';
@@ -29,6 +30,8 @@ interface WaitOptions {
   /** Cancels the wait, but does not release the lock. */
   readonly signal: AbortSignal;
   readonly onWaiting?: (position: number) => void;
+  /** People start a latch at boot, so it also waits for its node and for a majority, unless it only tries. */
+  readonly isLatch?: boolean;
   /** For a latch that has lost the lock. It queues again, even if it did not wait at first. */
   readonly isRequeued?: boolean;
 }
@@ -53,8 +56,14 @@ export function acquireLock(reconnector: Reconnector, asked: LockRequest, option
 export function acquirePersistentLock(reconnector: Reconnector, request: LockRequest, signal: AbortSignal) {
   const { wait, ...fields } = request;
   const requestId = randomUUID();
-  return waitWithinTimeout(reconnector, request, { signal }, ({ client }, { waitMs = Number.MAX_SAFE_INTEGER, call }) =>
-    client.locks.acquire({ ...fields, requestId, waitMs: wait === false ? 0 : waitMs }, { signal: call.signal }),
+  // Only the node can tell that the request has left the queue.
+  const unanswered = lockUnconfirmed(request.name);
+  return waitWithinTimeout(
+    reconnector,
+    request,
+    { signal, unanswered },
+    ({ client }, { waitMs = Number.MAX_SAFE_INTEGER, call }) =>
+      client.locks.acquire({ ...fields, requestId, waitMs: wait === false ? 0 : waitMs }, { signal: call.signal }),
   );
 }
 
@@ -68,12 +77,14 @@ interface Attempt {
 async function waitWithinTimeout<Result>(
   reconnector: Reconnector,
   { name, wait, waitMs }: LockRequest,
-  { signal, isRequeued = false }: WaitOptions,
+  { signal, isLatch = false, isRequeued = false, unanswered }: WaitOptions & { readonly unanswered?: Failure },
   request: (node: Connection, attempt: Attempt) => Promise<Result | undefined>,
 ): Promise<Result> {
   const call = new Cancellation(signal);
   const timedOut = (): Error => reconnector.access.toError(timeoutFailure(name, waitMs));
-  call.abortAfter(waitMs === undefined ? (wait === false ? tryMs : undefined) : waitMs + answerMs, timedOut);
+  call.abortAfter(waitMs === undefined ? (wait === false ? tryMs : undefined) : waitMs + answerMs, () =>
+    unanswered === undefined ? timedOut() : reconnector.access.toError(unanswered),
+  );
   let startedAt: number | undefined;
   const attempt = (node: Connection, progress: Progress): Promise<Result | undefined> => {
     const now = Math.floor(performance.now());
@@ -85,7 +96,7 @@ async function waitWithinTimeout<Result>(
     });
   };
   try {
-    return await reconnector.run(call.signal, attempt, { hasBegun: isRequeued });
+    return await reconnector.run(call.signal, attempt, { hasBegun: isRequeued || (isLatch && wait !== false) });
   } finally {
     call.detach();
   }

@@ -29,6 +29,7 @@ export class Cancellation extends AbortController {
   }
 
   abortAfter(ms: number | undefined, reason: () => unknown): void {
+    this.#cancelDeadline?.();
     if (ms !== undefined) this.#cancelDeadline = setLongTimeout(() => this.abort(reason()), ms);
   }
 

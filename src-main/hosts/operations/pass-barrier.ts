@@ -13,6 +13,9 @@ interface BarrierOptions {
   readonly onState?: (state: BarrierState) => void;
 }
 
+/** How long a participant whose work has used up the timeout gets to leave, and to learn whether the others have finished. */
+const leaveMs = 10_000;
+
 /** Runs `work` once all parties have arrived, and returns its result once all have finished. */
 export async function passBarrier<Result>(
   reconnector: Reconnector,
@@ -37,9 +40,14 @@ export async function passBarrier<Result>(
       { hasBegun: isDone },
     );
 
-  const waiting = new Cancellation(signal);
-  waiting.abortAfter(waitMs, () => reconnector.access.toError(timeoutFailure(barrier)));
-  const inside = new Cancellation(waiting.signal);
+  const startedAt = performance.now();
+  const leftMs = (leastMs: number): number | undefined =>
+    waitMs === undefined ? undefined : Math.max(leastMs, waitMs - (performance.now() - startedAt));
+  const inside = new Cancellation(signal);
+  inside.abortAfter(waitMs, () => reconnector.access.toError(notArrived(barrier)));
+  const leaving = new Cancellation(signal);
+  const limitLeaving = (leastMs: number): void =>
+    leaving.abortAfter(leftMs(leastMs), () => reconnector.access.toError(notFinished(barrier)));
   try {
     await new Promise<void>((opened, failed) => {
       attend(false, inside.signal, ({ round }) => {
@@ -50,16 +58,26 @@ export async function passBarrier<Result>(
     inside.detach();
     const result = await work();
     inside.end();
-    await attend(true, waiting.signal, ({ place, unfinished }) => place === 'finished' && unfinished === 0);
+    limitLeaving(leaveMs);
+    await attend(true, leaving.signal, ({ place, unfinished }) => {
+      if (place === 'finished' && unfinished > 0) limitLeaving(0);
+      return place === 'finished' && unfinished === 0;
+    });
     return result;
   } finally {
     inside.end();
-    waiting.end();
+    leaving.end();
   }
 }
 
-const timeoutFailure = ({ name, parties }: Pick<BarrierOptions, 'name' | 'parties'>): Failure => ({
+const notArrived = ({ name, parties }: Pick<BarrierOptions, 'name' | 'parties'>): Failure => ({
   code: 'timed-out',
   message: `Timed out waiting for ${parties} participants at the barrier ${name}.`,
   hint: `See who has arrived: skein kv range barrier/${name}/`,
+});
+
+const notFinished = ({ name }: Pick<BarrierOptions, 'name'>): Failure => ({
+  code: 'timed-out',
+  message: `Timed out waiting for the others to finish at the barrier ${name}. All had arrived, and this one has finished.`,
+  hint: `See who is still working: skein kv range barrier/${name}/`,
 });

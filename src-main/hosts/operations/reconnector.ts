@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isInterruption, isOutage, type Failure, type FailureCode } from '../../../shared/domain/failure.ts';
 import { unlessAborted } from './cancellation.ts';
-import { StatusMonitor, type Connection, type Status } from './status-monitor.ts';
+import { StatusMonitor, type Connection, type Progress, type Status } from './status-monitor.ts';
 
 const retryMs = 200;
 
-export type { Connection };
+export type { Connection, Progress };
 
 /** How the command line, or the library, reaches its node and represents errors. */
 export interface NodeAccess<Node extends Connection> {
@@ -14,11 +14,6 @@ export interface NodeAccess<Node extends Connection> {
   failureOf(error: unknown): Failure;
   toError(failure: Failure): Error;
   readonly onStatus?: ((status: Status, previous: Status) => void) | undefined;
-}
-
-/** Until an operation has begun, it fails like a single call. */
-export interface Progress {
-  hasBegun: boolean;
 }
 
 /**
@@ -34,13 +29,17 @@ export class Reconnector<Node extends Connection = Connection> {
     this.#monitor = new StatusMonitor(access.onStatus);
   }
 
+  get keepsWaiting(): boolean {
+    return this.#monitor.keepsWaiting;
+  }
+
   /** Runs `attempt` until it returns a value. Throws the reason of `signal` once that aborts. */
   async run<Result>(
     signal: AbortSignal,
     attempt: (node: Node, progress: Progress) => Promise<Result | undefined>,
     progress: Progress = { hasBegun: false },
   ): Promise<Result> {
-    this.#monitor.operationBegan();
+    this.#monitor.add(progress);
     try {
       for (;;) {
         const node = await this.#connect(signal, progress);
@@ -53,7 +52,7 @@ export class Reconnector<Node extends Connection = Connection> {
         await this.#pause(signal, progress);
       }
     } finally {
-      this.#monitor.operationEnded();
+      this.#monitor.remove(progress);
     }
   }
 
@@ -68,7 +67,7 @@ export class Reconnector<Node extends Connection = Connection> {
     subscribe: (node: Node) => AsyncIterable<Frame>,
     progress: Progress = { hasBegun: false },
   ): AsyncGenerator<Frame, void, void> {
-    this.#monitor.operationBegan();
+    this.#monitor.add(progress);
     try {
       for (;;) {
         const node = await this.#connect(signal, progress);
@@ -85,7 +84,7 @@ export class Reconnector<Node extends Connection = Connection> {
     } catch (error) {
       if (!signal.aborted) throw error;
     } finally {
-      this.#monitor.operationEnded();
+      this.#monitor.remove(progress);
     }
   }
 
@@ -111,6 +110,7 @@ export class Reconnector<Node extends Connection = Connection> {
         return node;
       } catch (error) {
         if (signal.aborted || !hasBegun || !this.hasCode(error, 'not-running')) throw error;
+        this.#monitor.connectionRefused();
       }
       await unlessAborted(sleep(retryMs), signal);
     }

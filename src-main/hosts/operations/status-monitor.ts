@@ -8,6 +8,11 @@ export interface Connection {
 
 export type Status = 'connected' | 'node-stopped' | 'node-silent' | 'no-majority';
 
+/** Until an operation has begun, it fails like a single call. */
+export interface Progress {
+  hasBegun: boolean;
+}
+
 const heartbeatMs = 2_000;
 /** Neither an election nor a busy moment is worth a report. */
 const badHeartbeatsMin = 2;
@@ -17,7 +22,7 @@ export class StatusMonitor {
   readonly #report: ((status: Status, previous: Status) => void) | undefined;
   #status: Status = 'connected';
   #node: Connection | null = null;
-  #operations = 0;
+  readonly #operations = new Set<Progress>();
   #timer: NodeJS.Timeout | null = null;
   #pending: AbortController | null = null;
   #unanswered = 0;
@@ -27,15 +32,20 @@ export class StatusMonitor {
     this.#report = report;
   }
 
-  operationBegan(): void {
-    this.#operations += 1;
+  /** Whether every operation outlasts a missing majority. */
+  get keepsWaiting(): boolean {
+    return [...this.#operations].every(({ hasBegun }) => hasBegun);
+  }
+
+  add(operation: Progress): void {
+    this.#operations.add(operation);
     if (this.#report !== undefined) this.#timer ??= setInterval(() => void this.#beat(), heartbeatMs).unref();
   }
 
-  operationEnded(): void {
-    this.#operations -= 1;
+  remove(operation: Progress): void {
+    this.#operations.delete(operation);
     // An open call would keep the process alive.
-    if (this.#operations === 0) this.#pending?.abort();
+    if (this.#operations.size === 0) this.#pending?.abort();
   }
 
   connected(node: Connection): void {
@@ -43,16 +53,20 @@ export class StatusMonitor {
     if (this.#status === 'node-stopped') this.#set('connected');
   }
 
+  connectionRefused(): void {
+    this.#set('node-stopped');
+  }
+
   checkConnection(): void {
     if (this.#node?.lost.aborted === true) this.#set('node-stopped');
   }
 
   async #beat(): Promise<void> {
-    if (this.#operations === 0 && this.#timer !== null) {
+    if (this.#operations.size === 0 && this.#timer !== null) {
       clearInterval(this.#timer);
       this.#timer = null;
     }
-    if (this.#operations === 0 || this.#node === null) return;
+    if (this.#operations.size === 0 || this.#node === null) return;
     if (this.#node.lost.aborted) return this.checkConnection();
     if (this.#pending !== null) return ++this.#unanswered >= badHeartbeatsMin ? this.#set('node-silent') : undefined;
     const { signal } = (this.#pending = new AbortController());

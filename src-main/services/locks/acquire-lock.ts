@@ -1,4 +1,4 @@
-import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, isIndeterminate, type Failure } from '../../../shared/domain/failure.ts';
 import { fencingToken, type FencingToken, type LockName, type SessionId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -61,13 +61,15 @@ function commandOf(request: LockAcquireRequest): LockCommand {
 
 /**
  * Requests a lock and waits for the grant. Throws a FailureError if it is refused, or `cancelled` if `signal` aborts.
- * `waiting` receives the position in the wait queue.
+ * `waiting` receives the position in the wait queue. After a failure, `leaving` receives whether the log has confirmed
+ * that the request holds nothing.
  */
 export async function acquireLock(
   replica: Replica,
   request: LockAcquireRequest,
   signal: AbortSignal,
   waiting: (position: number) => void,
+  leaving?: (hasLeft: Promise<boolean>) => void,
 ): Promise<HeldLock> {
   const watch = new GrantWatch(replica, request);
   // The proposal ignores `signal`: a request still in flight cannot be removed from the wait queue, and would join it
@@ -87,7 +89,10 @@ export async function acquireLock(
     return { claim: request, token, lost: watch.lost, forget: () => watch.stop(), release };
   } catch (error) {
     watch.stop();
-    void proposal.then((answer) => (answer.ok ? abandon(replica, request) : undefined));
+    const hasLeft = proposal.then((answer) =>
+      answer.ok ? abandon(replica, request, noTimeoutMs) : !isIndeterminate(answer.failure.code),
+    );
+    leaving?.(hasLeft);
     throw error;
   }
 }
@@ -126,15 +131,15 @@ async function releaseLock(
   const command: LockCommand = { type: 'locks-released', session, owner, names, token };
   const isReleased = !isLost && (await replica.propose(command, { timeoutMs: releaseWaitMs })).ok;
   // One of several locks may have been revoked without this machine knowing yet, so the others are released one by one.
-  if (!isReleased && names.length > 1) await abandon(replica, request);
+  if (!isReleased && names.length > 1) await abandon(replica, request, releaseWaitMs);
 }
 
-async function abandon(replica: Replica, request: LockAcquireRequest): Promise<void> {
+async function abandon(replica: Replica, request: LockAcquireRequest, timeoutMs: number): Promise<boolean> {
   const { session, owner } = request;
   const ends = requestedLockNames(request).map((name) =>
-    replica.propose({ type: 'lock-abandoned', name, session, owner }, { timeoutMs: releaseWaitMs }),
+    replica.propose({ type: 'lock-abandoned', name, session, owner }, { timeoutMs }),
   );
-  await Promise.all(ends);
+  return (await Promise.all(ends)).every(({ ok }) => ok);
 }
 
 export const lockWaitCancelled = (name: LockName): Failure =>

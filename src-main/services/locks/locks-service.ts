@@ -1,4 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { lockUnconfirmed } from '../../../shared/contract/interrupted-writes.ts';
 import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, type SessionId } from '../../../shared/domain/ids.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
@@ -21,6 +23,7 @@ import type { ExclusiveLocks } from './exclusive-locks.ts';
 import {
   acquireLock,
   acrossSessions,
+  lockWaitCancelled,
   requestedLockNames,
   noSession,
   releaseWaitMs,
@@ -37,6 +40,9 @@ type HoldInput = Parameters<SkeinServices['locks']['hold']>[0];
 
 /** The locks held through this node, keyed by token and name. */
 type Holds = Map<string, { readonly session: SessionId; readonly owner: string }>;
+
+/** By owner, the requests for persistent locks that are being taken back, and whether the log confirms that. */
+type Withdrawals = Map<string, Promise<boolean>>;
 
 /** How long a caller has to stop and disconnect after it is notified of a lost lock. */
 const callerStopTimeoutMs = 10_000;
@@ -56,6 +62,7 @@ export function createLocksService(
 ): Omit<SkeinServices['locks'], 'barrier'> {
   const guarded = new GuardedProcesses(guard);
   const holds: Holds = new Map();
+  const withdrawals: Withdrawals = new Map();
   const listFrame = (): LocksFrame => {
     const peer = requirePeer(holder);
     return { sequence: changes.sequence, provenance: provenanceOf(peer), view: locksView(peer) };
@@ -76,7 +83,7 @@ export function createLocksService(
     },
     hold: (input, call) => hold(holder, input, call.signal, guarded, holds),
     acquire: (input, { signal }) =>
-      acquirePersistent(requirePeer(holder), input, AbortSignal.any([signal, holder.replaced])),
+      acquirePersistent(requirePeer(holder), input, AbortSignal.any([signal, holder.replaced]), withdrawals),
     release: async ({ names, token }, { signal }) => {
       const peer = requirePeer(holder);
       const session = await heldSession(peer, signal);
@@ -219,33 +226,47 @@ const aborted = (signal: AbortSignal): Promise<void> =>
         signal.addEventListener('abort', () => resolve(), { once: true });
       });
 
-/** Acquires a lock that stays held after the call returns. A caller that stops waiting acquires nothing. */
+/** Acquires a lock that stays held after the call returns. After `timed-out` the caller holds nothing. */
 async function acquirePersistent(
   peer: LocksDependencies,
   input: Parameters<SkeinServices['locks']['acquire']>[0],
   signal: AbortSignal,
+  withdrawals: Withdrawals,
 ): Promise<{ token: number; names: string[] }> {
   const { requestId } = input;
   const request = await toLockRequest(peer, input, { wait: input.waitMs > 0, keeps: true, requestId }, signal);
+  // A short timeout limits the wait for other holders, not that for the log.
+  const deadline = deadlineAfter(input.waitMs);
   const timeout = deadlineAfter(Math.max(input.waitMs, releaseWaitMs));
+  const onWaiting = (): void => void aborted(deadline.signal).then(timeout.expire);
   const giveUp = AbortSignal.any([signal, timeout.signal]);
+  let withdrawal = withdrawals.get(request.owner);
+  const onLeaving = (hasLeft: Promise<boolean>): void => {
+    withdrawal = hasLeft.finally(() => withdrawals.delete(request.owner));
+    withdrawals.set(request.owner, withdrawal);
+  };
   try {
     const token = await acrossSessions(peer, request, giveUp, async (again) => {
+      // The withdrawal of an earlier try would release what this one is granted.
+      await Promise.race([withdrawal, aborted(giveUp)]);
+      if (giveUp.aborted) throw new FailureError(lockWaitCancelled(request.name));
       // A grant outlives the session that asked for it.
       const earlier = peer.replica
         .state()
         .locks.get(request.name)
         ?.holders.find(({ owner }) => owner === request.owner);
       if (earlier !== undefined) return earlier.token;
-      const held = await acquireLock(peer.replica, again, giveUp, () => undefined);
+      const held = await acquireLock(peer.replica, again, giveUp, onWaiting, onLeaving);
       held.forget();
       return held.token;
     });
     return { token, names: requestedLockNames(request).map(String) };
   } catch (error) {
-    if (timeout.signal.aborted && !signal.aborted) throw new FailureError(timeoutFailure(input.name, input.waitMs));
-    throw input.waitMs > 0 ? error : withHolder(peer, request, error);
+    if (!timeout.signal.aborted || signal.aborted) throw input.waitMs > 0 ? error : withHolder(peer, request, error);
+    const hasLeft = await Promise.race([withdrawal ?? true, sleep(releaseWaitMs, false, { ref: false })]);
+    throw new FailureError(hasLeft ? timeoutFailure(input.name, input.waitMs) : lockUnconfirmed(input.name));
   } finally {
+    deadline.cancel();
     timeout.cancel();
   }
 }
@@ -278,9 +299,10 @@ async function heldSession(peer: LocksDependencies, signal: AbortSignal): Promis
   throw new FailureError(noSession);
 }
 
-function deadlineAfter(waitMs: number): { readonly signal: AbortSignal; cancel(): void } {
+function deadlineAfter(waitMs: number): { readonly signal: AbortSignal; readonly expire: () => void; cancel(): void } {
   const late = new AbortController();
-  return { signal: late.signal, cancel: setLongTimeout(() => late.abort(), waitMs, { ref: false }) };
+  const expire = (): void => late.abort();
+  return { signal: late.signal, expire, cancel: setLongTimeout(expire, waitMs, { ref: false }) };
 }
 
 const timeoutFailure = (name: string, waitMs: number): Failure =>

@@ -15,6 +15,8 @@ function commandOf(operation: string, name: string): string[] {
     hold: ['lock', name, ...lead],
     latch: ['lock', 'latch', name, ...lead],
     barrier: ['lock', 'barrier', name, '--parties', '2', ...work('echo ran')],
+    timed_barrier: ['lock', 'barrier', name, '--parties', '2', '--timeout', '8s', ...work('echo ran')],
+    enqueue: ['queue', 'put', name, 'pay'],
     watch: ['kv', 'watch', '--key', name],
     take: ['queue', 'take', name, ...work('echo $(cat)')],
     subscribe: ['topic', 'sub', name],

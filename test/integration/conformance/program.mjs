@@ -27,6 +27,8 @@ const operations = {
   hold: () => skein.lock(name, lead, { delayMs: 0 }),
   latch: () => skein.latch(name, lead, { ...options, delayMs: 0 }),
   barrier: () => skein.barrier(name, 2, () => work('ran'), options),
+  timed_barrier: () => skein.barrier(name, 2, () => work('ran'), { ...options, waitMs: 8_000 }),
+  enqueue: () => skein.enqueue(name, 'pay', options),
   async watch() {
     for await (const { entry } of skein.changes({ ...options, key: name })) say(entry.value);
   },

@@ -41,9 +41,17 @@ def latch():
     skein.latch(name, lead, delayMs=0)
 
 
-def barrier():
-    with skein.barrier(name, 2):
+def barrier(**options):
+    with skein.barrier(name, 2, **options):
         work("ran")
+
+
+def timed_barrier():
+    barrier(timeout=8)
+
+
+def enqueue():
+    skein.enqueue(name, "pay")
 
 
 def watch():

@@ -1,4 +1,5 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { fencingToken, lockName } from '../../../shared/domain/ids.ts';
 import { createLocksService } from '../../../src-main/services/locks/locks-service.ts';
 import { ChangeNotifier } from '../../../src-main/services/common/live-view.ts';
 import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
@@ -98,6 +99,53 @@ describe('a lock held through an API call', () => {
     // The session was renewed again at once.
     replica.release();
     expect((await first).value).toMatchObject({ type: 'granted' });
+  });
+
+  describe('until it is released', () => {
+    const acquire = (requestId: string, waitMs: number, { signal } = new AbortController()) =>
+      locks.acquire({ ...holdRequest, requestId, waitMs }, { signal });
+    const lock = () => replica.state().locks.get(lockName('store'));
+
+    it('has left the queue when it fails with timed-out', async () => {
+      await acquire('first', 0);
+      await expect(acquire('second', 1)).rejects.toMatchObject({ failure: { code: 'timed-out' } });
+      expect(lock()?.waiters).toEqual([]);
+    });
+
+    it('has an unknown outcome if it is granted while this machine is cut off', async () => {
+      const { token } = await acquire('first', 0);
+      const failure = acquire('second', 200).catch((error: unknown) => error);
+      await settled();
+      const session = sessionManager.held!;
+      replica.held = true;
+      const propose = vi.spyOn(replica, 'propose');
+      await expect.poll(() => propose.mock.calls.at(-1)?.[0].type).toBe('lock-abandoned');
+      replica.apply({
+        type: 'locks-released',
+        session,
+        owner: 'release',
+        names: [lockName('store')],
+        token: fencingToken(token),
+      });
+      replica.apply({ type: 'session-closed', session });
+      replica.release();
+      expect(await failure).toMatchObject({ failure: { code: 'unknown-outcome' } });
+      expect(lock()?.holders).toMatchObject([{ owner: 'client:second' }]);
+    });
+
+    it('is not released by the withdrawal of an earlier try', async () => {
+      replica.held = true;
+      const first = acquire('same', 0, leaving).catch(() => null);
+      await settled();
+      leaving.abort();
+      await first;
+      const second = acquire('same', 0);
+      await settled();
+      replica.release();
+      const { token } = await second;
+      await settled();
+      expect(lock()?.holders).toMatchObject([{ token }]);
+    });
   });
 
   it('waits for a session that is about to be renewed', async () => {

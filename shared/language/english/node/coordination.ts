@@ -26,6 +26,7 @@ export const coordination = {
   'coordination.invalidLockName': 'A lock name has 1 to 200 characters and no control characters.',
   'coordination.grantedTooLate': 'the lock was granted after the lease may have expired',
   'coordination.lockTimedOut': 'The lock {name} was not granted within {waitMs} ms.',
+  'coordination.lockUnconfirmed': 'The request for the lock {name} got no answer in time. This machine may hold it.',
   'coordination.seeHolder': 'See who holds it with “skein lock list”.',
   'coordination.forLabel': 'for “{label}”',
   'coordination.lockHeldBy': 'The lock {name} is held by {machine}{purpose}.',

@@ -30,6 +30,8 @@ export const coordination: Record<keyof typeof english, string> = {
   'coordination.invalidLockName': 'Der Name einer Sperre hat 1 bis 200 Zeichen und keine Steuerzeichen.',
   'coordination.grantedTooLate': 'die Zusage kam, als auf die Frist kein Verlass mehr war',
   'coordination.lockTimedOut': 'Die Sperre {name} wurde nicht innerhalb von {waitMs} ms erteilt.',
+  'coordination.lockUnconfirmed':
+    'Die Anfrage nach der Sperre {name} blieb ohne Antwort. Vielleicht hält dieser Rechner sie.',
   'coordination.seeHolder': 'Die Seite „Sperren“ zeigt, wer sie hält.',
   'coordination.forLabel': 'für „{label}“',
   'coordination.lockHeldBy': 'Die Sperre {name} hält gerade {machine}<t>{purpose}</t>.',

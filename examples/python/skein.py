@@ -762,10 +762,16 @@ class Message(_MessageFields, total=False):
     file: str
 
 
-class Post(NamedTuple):
+class _PostFields(NamedTuple):
     sender: str
     at: datetime.datetime
     body: str
+
+
+class Post(_PostFields):
+    """Unpacks as `sender, at, body`; the topic is only an attribute."""
+
+    topic: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -774,6 +780,7 @@ class Missed:
 
     sender: str | None
     count: int
+    topic: str = dataclasses.field(default="", compare=False)
 
 
 class Receipt(NamedTuple):
@@ -844,11 +851,15 @@ class Messages(Client):
     def publish(self, topic: str, body: str, *, order: Literal["none", "sender", "causal", "total"] = "sender") -> None:
         self.ask("topics/publish", topic=topic, body=body, order=order)
 
-    def subscribe(self, topic: str, *, since: float = 0, stop: threading.Event | None = None) -> Iterator[Post | Missed]:
-        """Yields what is published after this call, beginning with the retained posts of the last `since` seconds."""
-        events = Operation(self._monitor, stop).resume("topics/subscribe", topic=topic, sinceMs=round(1000 * since))
+    def subscribe(self, topic: str, *, prefix: bool = False, since: float = 0, stop: threading.Event | None = None) -> Iterator[Post | Missed]:
+        """Yields what is published after this call, beginning with the retained posts of the last `since` seconds.
+
+        With `prefix`, follows every topic that starts with `topic`, including new ones.
+        """
+        family = {"prefix": True} if prefix else {}
+        events = Operation(self._monitor, stop).resume("topics/subscribe", topic=topic, sinceMs=round(1000 * since), **family)
         next(events, None)
-        return map(_topic_event, events)
+        return map(lambda event: _topic_event(event, event.get("topic", topic)), events)
 
     def send(self, machine: str, box: str, body: str, *, wait: bool = False, stop: threading.Event | None = None) -> Receipt:
         """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived."""
@@ -877,9 +888,13 @@ def _reason_of(error: Exception) -> str:
     return (str(error) or type(error).__name__).encode("utf-16-le", "replace")[:800].decode("utf-16-le", "ignore")
 
 
-def _topic_event(event: Any) -> Post | Missed:
+def _topic_event(event: Any, topic: str) -> Post | Missed:
     sender = event["sender"] and event["sender"]["name"]
-    return Missed(sender, event["count"]) if event["type"] == "missed" else Post(sender, _time_of(event), event["body"])
+    if event["type"] == "missed":
+        return Missed(sender, event["count"], topic)
+    post = Post(sender, _time_of(event), event["body"])
+    post.topic = topic
+    return post
 
 
 def _time_of(frame: Any) -> datetime.datetime:

@@ -173,6 +173,13 @@ async function disturbNetwork(context: FaultContext, kind: FaultKind, machine: C
     }
   }
   await sleep(forMs);
+  // What a machine accepted while it was cut off is nowhere else.
+  const losesPower = kind === 'partition' && random.below(2) === 0;
+  if (losesPower) {
+    recorder.fault('kill', `${machine.name}, while it is cut off`);
+    await machine.kill();
+  }
   // This also heals overlapping network faults early, which is just another valid change of the network.
   network.heal();
+  if (losesPower) await restartAndWait([machine]);
 }

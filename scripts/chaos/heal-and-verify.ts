@@ -20,7 +20,7 @@ export async function healAndVerify(
   workloads: ChaosWorkloads,
   recorder: ChaosRecorder,
 ): Promise<void> {
-  const { tasks, calls, mail, queue, topic } = workloads;
+  const { tasks, calls, mail, queue, topic, posts } = workloads;
   network?.heal();
   for (const machine of machines) {
     machine.freeze(false);
@@ -63,6 +63,9 @@ export async function healAndVerify(
     until(`${topic.behind(machines).join(', ')} to hear it`, mailMs, () =>
       Promise.resolve(topic.behind(machines).length === 0 ? true : null),
     ),
+  );
+  await must('every accepted post has arrived or is reported', () =>
+    until('the posts', mailMs, () => Promise.resolve(posts.silentlyLost('outside the window') === 0 ? true : null)),
   );
   await must('all machines tell the same', () =>
     until('the same views everywhere', agreeMs, () => sameViews(machines)),

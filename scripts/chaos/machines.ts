@@ -52,6 +52,7 @@ export class ChaosMachine {
   diskFailed = false;
   /** The disk was filled under the current process. It may exit by itself, or recover once there is space. */
   diskFilled = false;
+  isDiskFull = false;
 
   constructor(options: {
     index: number;
@@ -121,7 +122,7 @@ export class ChaosMachine {
   }
 
   async fillDisk(): Promise<void> {
-    this.diskFilled = true;
+    this.diskFilled = this.isDiskFull = true;
     const { bavail, bsize } = await statfs(this.node.home);
     const ballast = Buffer.alloc(1024 * 1024);
     for (let left = Number(bavail) * Number(bsize), part = 0; left > 0; left -= ballast.length, part++) {
@@ -135,6 +136,7 @@ export class ChaosMachine {
   }
 
   freeDisk(): void {
+    this.isDiskFull = false;
     for (const name of readdirSync(this.node.home))
       if (name.startsWith('ballast-')) rmSync(join(this.node.home, name), { force: true });
   }

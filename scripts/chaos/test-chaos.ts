@@ -67,15 +67,19 @@ async function chaos(requested: ChaosOptions, program: string, inside: boolean):
   );
   let used = 'nothing was used to the end';
   try {
-    const { tasks, calls, mail, queue, topic } = await injectFaultsAndHeal(options, machines, recorder);
+    const { tasks, calls, mail, queue, topic, posts } = await injectFaultsAndHeal(options, machines, recorder);
     const done = new Map([
       ['jobs acknowledged', tasks.ledger.size],
       ['calls answered', calls.answered],
       ['messages read', mail.confirmed],
       ['messages of a queue done', queue.confirmed],
       ['posts heard', topic.receivedCount],
+      ['posts accepted without the log', posts.acceptedCount],
     ]);
     used = [...done].map(([what, count]) => `${count} ${what}`).join(', ');
+    const lost = posts.silentlyLost('outside the window');
+    used += `, ${lost} silently lost, and ${posts.silentlyLost('anywhere') - lost} within the window`;
+    if (lost > 0) recorder.violation(`${lost} posts were lost silently`);
     for (const [what, count] of done) if (count === 0) recorder.violation(`no ${what}`);
     for (const problem of tasks.problems()) recorder.violation(problem);
     for (const message of mail.open) recorder.violation(`message ${message} is lost`);

@@ -11,7 +11,7 @@ import { connectAll } from './machine-clients.ts';
 import { QueueWorkload } from './queue-workload.ts';
 import type { ChaosRecorder } from './chaos-recorder.ts';
 import { TaskWorkload } from './task-workload.ts';
-import { TopicWorkload } from './topic-workload.ts';
+import { StoredPostWorkload, TopicWorkload } from './topic-workload.ts';
 
 const lockClientsPerNode = 2;
 /** Longer than any client call may take. */
@@ -24,6 +24,7 @@ export class ChaosWorkloads {
   readonly mail: MailboxWorkload;
   readonly queue: QueueWorkload;
   readonly topic: TopicWorkload;
+  readonly posts: StoredPostWorkload;
   #isProducing = true;
   #isOver = false;
   #producersDone: Promise<unknown> = Promise.resolve();
@@ -35,6 +36,7 @@ export class ChaosWorkloads {
     this.mail = mail;
     this.queue = new QueueWorkload(recorder);
     this.topic = new TopicWorkload(recorder);
+    this.posts = new StoredPostWorkload(recorder);
   }
 
   static async start({ swarm, all }: ChaosCluster, recorder: ChaosRecorder, seed: number): Promise<ChaosWorkloads> {
@@ -58,6 +60,7 @@ export class ChaosWorkloads {
         mail.send(program, randomOf(index, 6), running),
         workloads.queue.put(machine, randomOf(index, 2), running),
         workloads.topic.publish(machine, randomOf(index, 4), running),
+        workloads.posts.publish(machine, seededRandom(seed * 1_000 + 900 + index), running),
         workloads.tasks.submit(machine, randomOf(index, 9), running),
       ];
     });
@@ -73,6 +76,7 @@ export class ChaosWorkloads {
         mail.read(program, random(7)),
         workloads.queue.take(machine, random(3)),
         workloads.topic.listen(machine),
+        workloads.posts.listen(program),
         runKvWorkload({ ...client('keys'), random: random(8) }),
         machine.supervise(() => !workloads.#isOver),
       ];
@@ -95,7 +99,7 @@ export class ChaosWorkloads {
   /** Stops all workloads. The wait is bounded, so that a call that never returns is a violation instead of a hang. */
   async stop(): Promise<void> {
     this.#isOver = true;
-    for (const load of [this.mail, this.queue, this.topic]) load.stop();
+    for (const load of [this.mail, this.queue, this.topic, this.posts]) load.stop();
     await until('every client to end', stopTimeoutMs, () => this.#allDone.then(() => true));
   }
 }

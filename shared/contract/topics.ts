@@ -14,6 +14,9 @@ export const topicSchema = z.object({
   order: orderSchema,
   /** The number of posts that this machine retains. */
   kept: z.number(),
+  /** The posts that have entered this machine's history, and those that it had to skip. Older nodes report neither. */
+  received: z.optional(z.number()),
+  missed: z.optional(z.number()),
   perMinute: z.number(),
   lastAt: wallTimeSchema,
   lastBy: nodeRefSchema,
@@ -28,6 +31,8 @@ export const topicEventSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('listening'), cursor: z.optional(cursorSchema) }),
   z.object({
     type: z.literal('post'),
+    /** Present in a subscription with `prefix`. */
+    topic: z.optional(z.string()),
     sender: nodeRefSchema,
     at: wallTimeSchema,
     order: orderSchema,
@@ -43,7 +48,12 @@ export const topicEventSchema = z.discriminatedUnion('type', [
    * `count` posts were lost permanently. `sender` is null if they came from several senders and this subscriber was too
    * slow.
    */
-  z.object({ type: z.literal('missed'), sender: z.nullable(nodeRefSchema), count: z.number() }),
+  z.object({
+    type: z.literal('missed'),
+    topic: z.optional(z.string()),
+    sender: z.nullable(nodeRefSchema),
+    count: z.number(),
+  }),
 ]);
 export type TopicEvent = z.infer<typeof topicEventSchema>;
 
@@ -83,6 +93,8 @@ export const topics = {
     .input(
       z.object({
         topic: nameSchema,
+        /** Follows every topic whose name starts with `topic`, including new ones. */
+        prefix: z.optional(z.boolean()),
         sinceMs: z._default(z.int().check(z.gte(0)), 0),
         from: z.optional(z.int().check(z.gte(0))),
         /**

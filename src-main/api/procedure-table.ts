@@ -8,6 +8,7 @@ import type { Failure } from '../../shared/domain/failure.ts';
 import { fail, ok, type Result } from '../../shared/domain/failure.ts';
 import { msg } from '../../shared/language/msg.ts';
 import type { Call, SkeinServices } from './service-interfaces.ts';
+import { wildcardWarnings } from './topic-wildcards.ts';
 import { checkUnknownFields } from './unknown-fields.ts';
 
 /** A procedure of the contract bound to its service method, with its input and output validation. */
@@ -16,7 +17,7 @@ export interface BoundProcedure {
   call(input: unknown, call: Call): AsyncIterable<unknown> | Promise<unknown>;
   /** Validates the input and fills in defaults; fails with `bad-input`, naming the problem. */
   check(input: unknown): Result<unknown>;
-  /** Fails for an unknown field that must not be ignored, and returns warnings for the others. */
+  /** Fails for an unknown field that must not be ignored, and returns warnings for the others and for likely mistakes. */
   checkFields?(input: unknown): Result<readonly string[]>;
   /** Parses a result, or a subscription frame, with the output schema. Throws if it does not match. */
   shape?(answer: unknown): unknown;
@@ -50,7 +51,10 @@ function bindProcedure(path: string, procedure: AnyContractProcedure, method: Me
   return {
     shape,
     call: (input, call) => method(input, call),
-    checkFields: (input) => checkUnknownFields(path, schema as $ZodType, input),
+    checkFields: (input) => {
+      const warnings = checkUnknownFields(path, schema as $ZodType, input);
+      return warnings.ok ? ok([...warnings.value, ...wildcardWarnings(path, input)]) : warnings;
+    },
     check: (input) => {
       const checked = schema['~standard'].validate(input);
       if (checked instanceof Promise) return fail('internal', msg('input.asyncSchema'));

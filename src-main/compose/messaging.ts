@@ -2,6 +2,8 @@ import type { NodeId } from '../../shared/domain/ids.ts';
 import { openJournal } from '../adapters/disk/segment-journal.ts';
 import { localSockets } from '../adapters/system/local-sockets.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
+import { lineLogs } from '../formats/records.ts';
+import { LineLog } from '../store/line-log.ts';
 import type { MachineContext } from './consensus.ts';
 import type { StackWithJobs } from './job-logs.ts';
 import { ServiceConnector } from '../services/calls/service-connector.ts';
@@ -51,11 +53,13 @@ export async function createMailParts(
 }
 
 /** Builds publish/subscribe topics. */
-export function createTopics(
+export async function createTopics(
   { changes, logger, identity }: MachineContext,
   { self, record, network, replica, membership, rpc }: StackWithJobs,
-): Topics {
-  return new Topics({
+  home: SwarmHome,
+): Promise<Topics> {
+  const topics = new Topics({
+    log: new LineLog(lineLogs.ownPosts, home.root, ''),
     signer: identity,
     swarm: membership.swarm,
     source: `${self}#${record.incarnation}.${record.boot}`,
@@ -68,6 +72,8 @@ export function createTopics(
     roleOf: (id) => membership.member(id)?.role ?? null,
     changed: () => changes.changed(),
   });
+  await topics.restore();
+  return topics;
 }
 
 /** Builds the components for service calls and port forwarding. */

@@ -199,7 +199,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   const sending = await createSendingParts(machine, base, files, opening.home);
   const mail = await createMailParts(machine, base, opening.home);
   const messages = createMessageParts(machine, base, files);
-  const topics = createTopics(machine, base);
+  const topics = await createTopics(machine, base, opening.home);
   const table = await OwnDhtRecords.open({
     home: opening.home.root,
     clock: systemClock,
@@ -310,7 +310,6 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
       mail.outgoing,
       mail.incoming,
       messages.resultMessages,
-      topics,
       table,
       hints,
       reports,
@@ -326,7 +325,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     ])
       part.stop();
     files.environmentParts.packages.stop();
-    await Promise.all([files.linkRates.stop(), files.taskActivities.stop()]);
+    await Promise.all([topics.stop(), files.linkRates.stop(), files.taskActivities.stop()]);
     await delivery.stop();
     await files.recorder.stop();
     await recovery.stop();

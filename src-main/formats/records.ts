@@ -383,6 +383,7 @@ export const lineLogs = {
     file: '.skein-undo/*',
     about: 'what each job changed in your folders, and copies of the files that it replaced or removed, for seven days',
   },
+  ownPosts: { file: '.skein-posts', about: 'the recent posts that this machine has published on topics' },
 } satisfies Record<string, HomeEntry>;
 
 export const machineEntries: readonly HomeEntry[] = [
@@ -404,6 +405,7 @@ export const swarmEntries: readonly HomeEntry[] = [
   ...Object.values(swarmRecords),
   lineLogs.submission,
   lineLogs.manifestParts,
+  lineLogs.ownPosts,
   { file: 'journal/', about: 'the consensus log, its snapshots and this machine’s votes' },
   { file: 'suspect/', about: 'the last three journals that were quarantined as untrustworthy' },
   { file: 'attempts/', about: 'the working folders and output of tasks that run or ran here' },

@@ -35,10 +35,11 @@ export const mailBatchMessagesMax = 256;
 /** The most body characters in one batch, unless a single message is longer. */
 export const mailBatchCharsMax = 512 * KiB;
 export const postSourceCharsMax = 200;
+export const postSourcesMax = 500;
 /** The number of the last post that has been read from each source. */
 export const postMarks = z
   .record(text(postSourceCharsMax), count)
-  .check(z.refine((marks) => Object.keys(marks).length <= 500));
+  .check(z.refine((marks) => Object.keys(marks).length <= postSourcesMax));
 
 export const swarmRequests = {
   /** Asks for a new connection to the sender, which cannot see its own firewall. `arrives` is null if it has no address. */
@@ -195,6 +196,7 @@ export const swarmRequests = {
     who: anyMember,
     request: message(256 * KiB, z.object({ marks: byName(orElse(postMarks, null)) })),
     response: message(8 * MiB, z.object({ posts: z.array(z.unknown()) })),
+    timeoutMs: 60_000,
   }),
   subscriberCount: defineRequest({
     service: 'topic-listeners',

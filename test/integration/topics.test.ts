@@ -110,3 +110,17 @@ it('a burst of posts arrives once and in order, also on a machine that was away 
   const late = await listen(cleo, 'burst', { sinceMs: 600_000 });
   await expect.poll(() => [live, late], { timeout: waitMs }).toEqual([texts, texts]);
 }, 90_000);
+
+it('the history survives a power cut of all machines, including a post whose publisher was alone', async () => {
+  const [ada, ben, cleo] = [nodeAt(0), nodeAt(1), nodeAt(2)];
+  await publish(ada, 'power', 'one');
+  await Promise.all([ben.stop(), cleo.stop()]);
+  const online = async () => (await ada.api.peers.list()).view.peers.filter(({ state }) => state === 'online');
+  await expect.poll(online, { timeout: waitMs }).toHaveLength(1);
+  await publish(ada, 'power', 'two');
+  await ada.kill();
+  await Promise.all([ada.start(), ben.start()]);
+  await publish(ada, 'power', 'three');
+  const heard = await listen(ben, 'power', { sinceMs: 600_000 });
+  await expect.poll(() => heard, { timeout: waitMs }).toEqual(['one', 'two', 'three']);
+}, 90_000);

@@ -37,9 +37,12 @@ export interface PostGap {
 export const reorderTimeoutMs = 2_000;
 const bufferedPostsMax = 1_000;
 
+type SourceFilter = (source: PostSource) => boolean;
+
 interface BufferedPost {
   readonly post: TopicPost;
   readonly since: Instant;
+  readonly awaitsUnknown: SourceFilter;
 }
 
 /**
@@ -64,15 +67,27 @@ export class TopicOrderBuffer {
     if (!this.#read.has(source)) this.#read.set(source, 0);
   }
 
-  /** Adds a post and returns the events that can be delivered now. */
-  accept(post: TopicPost, now: Instant): readonly TopicDelivery[] {
+  hasRead({ source, number }: TopicPost): boolean {
+    return number <= (this.#read.get(source) ?? 0);
+  }
+
+  /** The machines whose posts are waiting, and which are most likely to have what is missing. */
+  get waitingSenders(): readonly NodeId[] {
+    return this.#waiting.map(({ post }) => post.sender);
+  }
+
+  /**
+   * Adds a post and returns the events that can be delivered now. Of the sources in its `after` that this machine has
+   * never heard from, it waits only for those that `awaitsUnknown` accepts, since their posts may be gone everywhere.
+   */
+  accept(post: TopicPost, now: Instant, awaitsUnknown: SourceFilter = () => false): readonly TopicDelivery[] {
     const { source, number } = post;
     const read = this.#read.get(source);
-    const isKnown = read !== undefined && number <= read;
-    if (isKnown || this.#waiting.some((each) => each.post.source === source && each.post.number === number)) return [];
+    if (this.hasRead(post) || this.#waiting.some((each) => each.post.source === source && each.post.number === number))
+      return [];
     // The first post seen from a source is the starting point; earlier ones do not count as missed.
     if (read === undefined) this.#read.set(source, number - 1);
-    this.#waiting.push({ post, since: now });
+    this.#waiting.push({ post, since: now, awaitsUnknown });
     return this.drain(now);
   }
 
@@ -80,7 +95,7 @@ export class TopicOrderBuffer {
   drain(now: Instant): readonly TopicDelivery[] {
     const events: TopicDelivery[] = [];
     for (;;) {
-      const at = this.#waiting.findIndex(({ post }) => this.#isNext(post) && this.#hasCausalPredecessors(post));
+      const at = this.#waiting.findIndex((each) => this.#isNext(each.post) && this.#hasCausalPredecessors(each));
       const late = at >= 0 ? at : this.#overdue(now);
       const [next] = late < 0 ? [] : this.#waiting.splice(late, 1);
       if (next === undefined) return events;
@@ -113,22 +128,25 @@ export class TopicOrderBuffer {
     return number === (this.#read.get(source) ?? 0) + 1;
   }
 
-  /** Sources that this machine has never heard from are not waited for. */
-  #hasCausalPredecessors({ after, source }: TopicPost): boolean {
+  #hasCausalPredecessors({ post: { after, source }, awaitsUnknown }: BufferedPost): boolean {
     return Object.entries(after).every(([other, number]) => {
       const read = this.#read.get(other);
-      return other === source || read === undefined || read >= number;
+      return other === source || (read === undefined ? !awaitsUnknown(other) : read >= number);
     });
   }
 
-  /** Returns the buffer index of the earliest post of a source that has timed out, or of any if the buffer is full; -1 for none. */
+  /** Returns the buffer index of a post that has timed out, or of any if the buffer is full, or of its earliest predecessor; -1 for none. */
   #overdue(now: Instant): number {
     const isFull = this.#waiting.length > bufferedPostsMax;
     let found = this.#waiting.findIndex(({ since }) => isFull || now - since >= reorderTimeoutMs);
-    this.#waiting.forEach(({ post }, at) => {
-      const best = this.#waiting[found]?.post;
-      if (best?.source === post.source && post.number < best.number) found = at;
-    });
+    const moveToEarlier = (lastBefore: (best: TopicPost, source: PostSource) => number): void =>
+      this.#waiting.forEach(({ post }, at) => {
+        const best = this.#waiting[found]?.post;
+        if (best !== undefined && post.number <= lastBefore(best, post.source)) found = at;
+      });
+    if (found < 0) return found;
+    moveToEarlier((best, source) => best.after[source] ?? 0);
+    moveToEarlier((best, source) => (source === best.source ? best.number - 1 : 0));
     return found;
   }
 }

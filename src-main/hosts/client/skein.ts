@@ -64,14 +64,16 @@ export type EnqueueOptions = Cancellable & Omit<Parameters<Contract['queues']['p
 export type PublishOptions = Cancellable & Pick<Parameters<Contract['topics']['publish']>[0], 'order'>;
 
 export interface SubscribeOptions extends Cancellable {
+  /** Follows every topic that starts with the given name, including new ones. */
+  readonly prefix?: boolean | undefined;
   /** Starts with the retained posts of this many past milliseconds. */
   readonly sinceMs?: number | undefined;
 }
 
 /** A post, or the number of posts that are lost for good. `from` names the machine, unless there were several. */
 export type TopicEvent =
-  | { readonly type: 'post'; readonly from: string; readonly at: Date; readonly body: string }
-  | { readonly type: 'missed'; readonly from: string | null; readonly count: number };
+  | { readonly type: 'post'; readonly topic: string; readonly from: string; readonly at: Date; readonly body: string }
+  | { readonly type: 'missed'; readonly topic: string; readonly from: string | null; readonly count: number };
 
 type JobFields = Omit<Submission, 'argv' | 'cwd' | 'isFollowed' | 'ticket'>;
 

@@ -7,13 +7,15 @@ export const createTopics = (api: Contract): Pick<Skein, 'publish' | 'subscribe'
     await api.topics.publish({ ...options, topic, body }, { signal });
   },
   subscribe: async (topic, { signal, ...start } = {}) =>
-    eventsOf(await api.topics.subscribe({ ...start, topic }, { signal })),
+    eventsOf(await api.topics.subscribe({ ...start, topic }, { signal }), topic),
 });
 
-async function* eventsOf(events: AsyncIterable<NodeEvent>): AsyncGenerator<TopicEvent, void, void> {
+async function* eventsOf(events: AsyncIterable<NodeEvent>, name: string): AsyncGenerator<TopicEvent, void, void> {
   for await (const event of events) {
+    if (event.type === 'listening') continue;
+    const { topic = name } = event;
     if (event.type === 'post')
-      yield { type: 'post', from: event.sender.name, at: new Date(event.at), body: event.body };
-    if (event.type === 'missed') yield { type: 'missed', from: event.sender?.name ?? null, count: event.count };
+      yield { type: 'post', topic, from: event.sender.name, at: new Date(event.at), body: event.body };
+    else yield { type: 'missed', topic, from: event.sender?.name ?? null, count: event.count };
   }
 }

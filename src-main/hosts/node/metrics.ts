@@ -11,7 +11,7 @@ export const metricsContentType = Registry.PROMETHEUS_CONTENT_TYPE;
 
 /** The swarm as this machine sees it now, in the text format of Prometheus. */
 export async function renderMetrics(
-  services: Pick<SkeinServices, 'swarm' | 'peers' | 'tasks' | 'queues' | 'services' | 'mail'>,
+  services: Pick<SkeinServices, 'swarm' | 'peers' | 'tasks' | 'queues' | 'topics' | 'services' | 'mail'>,
   call: Call,
 ): Promise<string> {
   const registry = new Registry();
@@ -82,6 +82,30 @@ export async function renderMetrics(
     queues.flatMap((queue) =>
       (['ready', 'taken', 'failed'] as const).map((state) => [{ queue: queue.name, state }, queue[state]] as const),
     ),
+  );
+
+  const { topics } = (await services.topics.list(call)).view;
+  const perTopic = (valueOf: (topic: (typeof topics)[number]) => number): Samples =>
+    topics.map((topic) => [{ topic: topic.name }, valueOf(topic)]);
+  add(
+    'skein_topic_posts_retained',
+    'Posts in this machine’s history of a topic.',
+    perTopic(({ kept }) => kept),
+  );
+  add(
+    'skein_topic_posts_total',
+    'Posts that have reached this machine.',
+    perTopic(({ received = 0 }) => received),
+  );
+  add(
+    'skein_topic_posts_missed_total',
+    'Posts that this machine had to skip.',
+    perTopic(({ missed = 0 }) => missed),
+  );
+  add(
+    'skein_topic_last_post_time_seconds',
+    'Time of the latest post, in Unix time.',
+    perTopic(({ lastAt }) => lastAt / 1_000),
   );
 
   const instances = (await services.services.list(call)).view.services.flatMap((service) =>

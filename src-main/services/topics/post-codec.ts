@@ -23,7 +23,7 @@ export const unorderedSource = (source: PostSource): PostSource => `${source}${u
 
 export const isUnordered = ({ source }: Pick<TopicPost, 'source'>): boolean => source.endsWith(unordered);
 
-export const encodePost = ({ topic, post }: AddressedPost): Uint8Array =>
+export const encodePost = ({ topic, post }: AddressedPost): Buffer =>
   Buffer.from(JSON.stringify(messageOf({ topic, post })), 'utf8');
 
 /** The signed message in which a post travels. */

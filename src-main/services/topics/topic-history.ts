@@ -17,11 +17,14 @@ export type TopicHistoryItem =
     }
   | { readonly type: 'missed'; readonly sender: NodeId; readonly count: number };
 
-const itemsMax = 1_000;
-const charsMax = 1_024 * 1_024;
+export const topicsMax = 200;
+export const itemsMax = 1_000;
+export const charsMax = 1_024 * 1_024;
 
 /** A bounded buffer of a topic's latest items, in the order in which this machine delivered them. */
 export class TopicHistory {
+  /** Counts the items that have left the buffer too. */
+  readonly totals = { received: 0, missed: 0 };
   #items: TopicHistoryItem[] = [];
   #chars = 0;
   /** Position of the oldest item still in the buffer; positions are consecutive. */
@@ -37,6 +40,8 @@ export class TopicHistory {
 
   add(item: TopicHistoryItem): void {
     this.#items.push(item);
+    if (item.type === 'post') this.totals.received += 1;
+    else this.totals.missed += item.count;
     this.#chars += lengthOf(item);
     while (this.#items.length > itemsMax || this.#chars > charsMax) {
       const oldest = this.#items.shift();

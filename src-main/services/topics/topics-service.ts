@@ -7,8 +7,9 @@ import type { PeerHints } from '../common/peer-hints.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import type { Replica } from '../replica/replica.ts';
-import { sequenceSourceOf, TopicCursor, totalCountFields } from './topic-cursor.ts';
-import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
+import { Subscription } from './subscription.ts';
+import { sequenceSourceOf, totalCountFields } from './topic-cursor.ts';
+import type { TopicHistoryItem } from './topic-history.ts';
 import type { Topics } from './topics.ts';
 
 const minuteMs = 60_000;
@@ -44,61 +45,61 @@ export function createTopicsService(
       const machines = await topics.listeners.query(topic);
       return { machines: machines.map(({ node, count }) => ({ ...nodeRef(membership, node), count })) };
     },
-    subscribe: ({ topic, sinceMs, from: number, cursor: resumed }, { signal }) => {
-      let read = resumed;
+    subscribe: (request, { signal }) => {
+      let { cursor } = request;
       return fromEachPeer(holder, signal, async function* ({ topics, membership }, until) {
-        const cursor = read ? new TopicCursor(read) : new TopicCursor(topics.cursorBeforeHistory(topic), Date.now());
-        const start = (history: TopicHistory): number => {
-          const first = history.end - history.items.length;
-          if (read !== undefined) return first;
-          const position = Math.min(
-            sinceMs === 0 ? history.end : history.positionAtTime(Date.now() - sinceMs),
-            number === undefined ? history.end : history.positionOfPost(number),
-          );
-          for (const skipped of history.items.slice(0, position - first)) cursor.advance(skipped);
-          return position;
-        };
-        for await (const items of topics.listen(topic, start, until))
-          for (const item of items) {
-            if (item === 'listening') yield { type: 'listening', cursor: cursor.read };
-            else if (typeof item === 'number') {
-              cursor.dropped(item);
-              yield { type: 'missed', sender: null, count: item };
-            } else for (const delivered of cursor.advance(item)) yield toSubscriberEvent(membership, delivered);
-          }
-        read = cursor.read;
+        const subscription = new Subscription({ ...request, cursor });
+        const unsubscribe = topics.subscribe(subscription);
+        try {
+          yield { type: 'listening', cursor: subscription.cursor };
+          for await (const batch of subscription.read(until))
+            for (const [topic, item] of batch) yield toSubscriberEvent(membership, subscription, topic, item);
+        } finally {
+          unsubscribe();
+        }
+        cursor = subscription.cursor;
       });
     },
   };
 }
 
-function toSubscriberEvent(membership: MembershipSet, item: TopicHistoryItem): TopicEvent {
+function toSubscriberEvent(
+  membership: MembershipSet,
+  subscription: Subscription,
+  topic: string,
+  item: TopicHistoryItem | number,
+): TopicEvent {
+  const named = subscription.request.prefix === true && { topic };
+  if (typeof item === 'number') return { type: 'missed', ...named, sender: null, count: item };
   const sender = nodeRef(membership, item.sender);
-  if (item.type === 'missed') return { type: 'missed', sender, count: item.count };
+  if (item.type === 'missed') return { type: 'missed', ...named, sender, count: item.count };
   const { at, order, number, body, totalCount } = item;
   const source = sequenceSourceOf(item);
   return {
     type: 'post',
+    ...named,
     sender,
     at,
     order,
     number,
     body,
-    ...(source === undefined ? {} : { source }),
-    ...(totalCount !== undefined && { cursor: totalCountFields(number, totalCount) }),
+    ...(source === undefined ? {} : { source: subscription.keyOf(topic, source) }),
+    ...(totalCount !== undefined && { cursor: subscription.cursorFields(topic, totalCountFields(number, totalCount)) }),
   };
 }
 
 function topicViews({ topics, membership }: TopicsDependencies): TopicView[] {
   const now = Date.now();
   return [...topics.histories]
-    .flatMap(([name, { items }]): TopicView[] => {
+    .flatMap(([name, { items, totals }]): TopicView[] => {
       const posts = items.filter((item) => item.type === 'post');
       const last = posts.at(-1);
       if (last === undefined) return [];
       const perMinute = posts.filter(({ at }) => at > now - minuteMs).length;
       const { order, at: lastAt } = last;
-      return [{ name, order, kept: posts.length, perMinute, lastAt, lastBy: nodeRef(membership, last.sender) }];
+      return [
+        { name, order, kept: posts.length, ...totals, perMinute, lastAt, lastBy: nodeRef(membership, last.sender) },
+      ];
     })
     .sort((left, right) => right.lastAt - left.lastAt);
 }

@@ -1,21 +1,24 @@
 import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
-import { kvKey, slot, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts';
+import { kvKey, ownerOf, slot, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { revisionOf, type KvChange } from '../../core/kv/records.ts';
+import { prefixRange } from '../../core/kv/sorted-keys.ts';
 import { level34 } from '../../core/levels/feature-levels.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { TopicOrderBuffer, type TopicDelivery, type TopicPost } from '../../core/topics/topic-order-buffer.ts';
 import type { RequestOf } from '../../formats/request-type.ts';
 import { postsPerMessageMax, requests } from '../../formats/requests.ts';
+import { postSourcesMax } from '../../formats/swarm-requests.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Signer } from '../../swarm/signature.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
 import type { Replica } from '../replica/replica.ts';
+import { OwnPosts, type OwnPostsOptions } from './own-posts.ts';
 import {
   bodyBytesMax,
   checkBodySize,
@@ -28,17 +31,18 @@ import {
   unorderedSource,
   type AddressedPost,
 } from './post-codec.ts';
+import { PostNumbers } from './post-numbers.ts';
 import { SubscriberCounts } from './subscriber-counts.ts';
+import type { Subscription } from './subscription.ts';
 import { sequenceSourceOf, totalCountFields } from './topic-cursor.ts';
-import { TopicHistory, type TopicHistoryItem } from './topic-history.ts';
+import { TopicHistory, topicsMax, type TopicHistoryItem } from './topic-history.ts';
 
 export const postsTopic = 'skein/posts/1';
 /** Posts with the order `total` are stored as changes of one key per topic. */
 const keyPrefix = 'skein/topics/';
 
-const topicsMax = 200;
-/** Items buffered for a slow subscriber. Beyond this, it misses the oldest. */
-const unreadMax = 5_000;
+/** How many evicted topics keep their marks, so that their posts are not fetched and delivered again. */
+const evictedMax = 2_000;
 const reviewMs = 200;
 const firstPollMs = 500;
 const idlePollMs = 5_000;
@@ -53,17 +57,17 @@ const catchUpPeersMax = 2;
 interface Topic {
   readonly feed: TopicOrderBuffer;
   readonly history: TopicHistory;
-  readonly listeners: Set<(item: TopicHistoryItem) => void>;
-  /** The number of this machine's latest ordered post; `unordered` counts its unordered ones. */
-  number: number;
-  unordered: number;
 }
+
+type Marks = RequestOf<typeof requests.missedPosts>['marks'];
 
 export interface TopicsOptions {
   readonly signer: Signer;
   readonly swarm: SwarmId;
   /** Identifies this run of this node. */
   readonly source: string;
+  /** Stores this machine's posts. */
+  readonly log: OwnPostsOptions['log'];
   readonly broadcast: Broadcast;
   readonly rpc: PeerRpc;
   readonly replica: Replica;
@@ -76,18 +80,24 @@ export interface TopicsOptions {
 
 /**
  * Publish/subscribe among members. Every machine retains the latest posts of all topics, for its subscribers and for
- * machines that were offline.
+ * machines that were offline. Only the publisher stores a post on disk.
  */
 export class Topics {
   readonly listeners: SubscriberCounts;
   readonly #options: TopicsOptions;
   readonly #topics = new Map<string, Topic>();
+  readonly #evicted = new Map<string, TopicOrderBuffer>();
+  readonly #subscriptions = new Set<Subscription>();
+  readonly #own: OwnPosts;
+  readonly #numbers = { ordered: new PostNumbers(), unordered: new PostNumbers() };
+  /** Members that may have posts that no other machine has. */
+  readonly #toAsk = new Set<NodeId>();
   /** Posts received before the first catch-up; null afterwards. */
   #bufferedPosts: AddressedPost[] | null = [];
   /** The posts of this turn of the event loop, which share one signature. */
   #batch: { name: string; order: TopicOrder; bodies: string[]; bytes: number; firstNumber: Promise<number> } | null =
     null;
-  #wasAlone = true;
+  #wereConnected: readonly NodeId[] = [];
   #lastPostAt: Instant;
   #lastCatchUpAt: Instant;
   #roundRobin = 0;
@@ -99,16 +109,25 @@ export class Topics {
 
   constructor(options: TopicsOptions) {
     this.#options = options;
+    this.#own = new OwnPosts({ ...options, self: options.signer.id });
     this.#lastPostAt = this.#lastCatchUpAt = options.clock.now();
     options.broadcast.subscribe(postsTopic, (from, bytes) => {
       for (const received of decodePosts(options.swarm, bytes, from))
         if (this.#mayPublish(received)) this.#accept(received);
     });
-    options.rpc.serve(requests.missedPosts, ({ marks }) => ({ posts: this.#postsAfter(marks) }));
+    options.rpc.serve(requests.missedPosts, ({ marks }, { peer }) => {
+      if (this.#lacksPostsOf(peer, marks)) this.#toAsk.add(peer);
+      return { posts: this.#postsAfter(marks) };
+    });
     this.listeners = new SubscriberCounts({
       ...{ self: options.signer.id, rpc: options.rpc, connected: options.connected },
-      countHere: (name) => this.#topics.get(name)?.listeners.size ?? 0,
+      countHere: (name) => this.#subscribersOf(name).length,
     });
+  }
+
+  /** Puts the posts of earlier runs into the history. */
+  async restore(): Promise<void> {
+    for (const post of await this.#own.load()) this.#acceptPast(post);
   }
 
   start(): void {
@@ -118,10 +137,12 @@ export class Topics {
     this.#schedulePoll(firstPollMs);
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     this.#isStopped = true;
     this.#cancel?.();
     this.#unsubscribe?.();
+    await this.#batch?.firstNumber.catch(() => undefined);
+    await this.#own.close();
   }
 
   /** This machine's history of each topic, by name. */
@@ -129,12 +150,30 @@ export class Topics {
     return new Map([...this.#topics].map(([name, { history }]) => [name, history]));
   }
 
+  /** Gives a subscription the history that it asks for, and new items until the returned function is called. */
+  subscribe(subscription: Subscription): () => void {
+    const { topic, prefix, sinceMs, from, cursor } = subscription.request;
+    if (prefix !== true) {
+      // Without its marks, an evicted topic's history is fetched again.
+      if (sinceMs > 0 || from !== undefined || cursor !== undefined) this.#evicted.delete(topic);
+      this.#topic(topic);
+    }
+    const { kv } = this.#options.replica.state();
+    const inLog = kv.list(prefixRange(keyPrefix + topic), kv.size).map(({ key }) => key.slice(keyPrefix.length));
+    for (const name of new Set([...this.#topics.keys(), ...this.#evicted.keys(), ...inLog])) {
+      if (!subscription.follows(name)) continue;
+      const history = this.#topics.get(name)?.history ?? new TopicHistory();
+      subscription.replay(name, history, this.#cursorBefore(name, history));
+    }
+    this.#subscriptions.add(subscription);
+    return () => this.#subscriptions.delete(subscription);
+  }
+
   /** The cursor of a subscriber that starts before the retained posts. */
-  cursorBeforeHistory(name: string): Record<string, number> {
-    const { feed, history } = this.#topic(name);
+  #cursorBefore(name: string, history: TopicHistory): Record<string, number> {
     const retained = new Set(history.items.map((item) => item.type === 'post' && sequenceSourceOf(item)));
     const total = this.#options.replica.state().kv.get(kvKey(`${keyPrefix}${name}`));
-    const marks = Object.entries(feed.marks).filter(([source]) => !retained.has(source));
+    const marks = Object.entries(this.#feedOf(name)?.marks ?? {}).filter(([source]) => !retained.has(source));
     return { ...Object.fromEntries(marks), ...totalCountFields(0, total?.version ?? 0) };
   }
 
@@ -156,6 +195,7 @@ export class Topics {
       const answer = unwrapResult(await replica.propose(command, { signal, isWithdrawable: true }));
       return answer.type === 'kv-transacted' ? answer.revision : 0;
     }
+    if (this.#isStopped) throw new FailureError(fail('cancelled', msg('messaging.postWhileStopping')).failure);
     const bytes = checkBodySize(body) + ','.length;
     const postsMax = replica.state().levels.level >= level34 ? postsPerMessageMax : 1;
     let batch = this.#batch;
@@ -174,15 +214,19 @@ export class Topics {
     }
     batch.bytes += bytes;
     const position = batch.bodies.push(body) - 1;
-    return (await batch.firstNumber) + position;
+    const number = (await batch.firstNumber) + position;
+    if (order === 'none') return number;
+    if (this.#isStopped || this.#options.connected().length === 0) await this.#own.sync().catch(notStored);
+    else if (this.#own.isBehind) await this.#own.sync().catch(() => undefined);
+    return number;
   }
 
   /** Signs and broadcasts posts as one message. Returns the number of the first. */
   #send(name: string, order: TopicOrder, bodies: readonly string[]): number {
     const { signer, swarm, source, broadcast, clock } = this.#options;
     const topic = this.#topic(name);
-    const after = order === 'causal' ? topic.feed.marks : {};
-    const number = (topic[order === 'none' ? 'unordered' : 'number'] += bodies.length) - bodies.length + 1;
+    const number = this.#numbers[order === 'none' ? 'unordered' : 'ordered'].take(name, bodies.length);
+    const after = order === 'none' ? {} : this.#predecessorsOf(name, order, number);
     const draft = {
       sender: signer.id,
       source: order === 'none' ? unorderedSource(source) : source,
@@ -191,45 +235,31 @@ export class Topics {
       after,
     };
     const posts = signPosts(signer, swarm, name, { ...draft, body: bodies.length === 1 ? bodies.join() : bodies });
-    if (posts[0] !== undefined) broadcast.publish(postsTopic, encodePost(posts[0]));
+    if (posts[0] === undefined) return number;
+    const encoded = encodePost(posts[0]);
+    broadcast.publish(postsTopic, encoded);
+    if (order !== 'none') this.#own.add(posts, encoded);
     for (const { post } of posts)
       if (order === 'none') this.#deliverUnordered(name, post);
       else this.#deliver(name, topic.feed.accept(post, clock.now()));
     return number;
   }
 
-  /**
-   * Yields batches of a topic's items from the position that `from` returns, and new ones as they arrive, until `signal` aborts. A
-   * number is a count of items dropped unread.
-   */
-  async *listen(
-    name: string,
-    from: (history: TopicHistory) => number,
-    signal: AbortSignal,
-  ): AsyncGenerator<readonly (TopicHistoryItem | number | 'listening')[]> {
-    const topic = this.#topic(name);
-    let wake = (): void => undefined;
-    const stop = (): void => wake();
-    const unread = topic.history.from(from(topic.history));
-    let dropped = 0;
-    const listener = (item: TopicHistoryItem): void => {
-      if (unread.push(item) > unreadMax) dropped += unread.splice(0, postsPerMessageMax).length;
-      wake();
-    };
-    topic.listeners.add(listener);
-    signal.addEventListener('abort', stop, { once: true });
-    try {
-      yield ['listening'];
-      while (!signal.aborted) {
-        if (unread.length === 0) await new Promise<void>((resolve) => (wake = resolve));
-        const items = [...(dropped > 0 ? [dropped] : []), ...unread.splice(0, postsPerMessageMax)];
-        dropped = 0;
-        yield items;
-      }
-    } finally {
-      signal.removeEventListener('abort', stop);
-      topic.listeners.delete(listener);
-    }
+  /** A run's first post follows the last one of the run before, so that subscribers notice if they lack that. */
+  #predecessorsOf(name: string, order: TopicOrder, number: number): TopicPost['after'] {
+    const previous = number === 1 ? this.#own.messageEnds(name).at(-1) : undefined;
+    const own = previous === undefined ? {} : { [previous.source]: previous.number };
+    if (order !== 'causal') return own;
+    const read = Object.entries(this.#topic(name).feed.marks).slice(2 - postSourcesMax);
+    return { ...Object.fromEntries(read), ...own, [this.#options.source]: number - 1 };
+  }
+
+  #subscribersOf(name: string): readonly Subscription[] {
+    return [...this.#subscriptions].filter((subscription) => subscription.follows(name));
+  }
+
+  #feedOf(name: string): TopicOrderBuffer | undefined {
+    return this.#topics.get(name)?.feed ?? this.#evicted.get(name);
   }
 
   #mayPublish({ post: { sender } }: AddressedPost): boolean {
@@ -240,19 +270,25 @@ export class Topics {
   #topic(name: string): Topic {
     const known = this.#topics.get(name);
     if (known !== undefined) return known;
-    if (this.#topics.size >= topicsMax) {
-      const quiet = [...this.#topics].find(([, { listeners }]) => listeners.size === 0);
-      if (quiet !== undefined) this.#topics.delete(quiet[0]);
-    }
-    const topic: Topic = {
-      feed: new TopicOrderBuffer(),
-      history: new TopicHistory(),
-      listeners: new Set(),
-      number: 0,
-      unordered: 0,
-    };
+    const topic: Topic = { feed: this.#evicted.get(name) ?? new TopicOrderBuffer(), history: new TopicHistory() };
+    this.#evicted.delete(name);
+    this.#makeRoom();
     this.#topics.set(name, topic);
     return topic;
+  }
+
+  /** A family may have any number of topics, so only a subscription by name keeps a topic's history. */
+  #makeRoom(): void {
+    for (const [name, { feed }] of this.#topics) {
+      if (this.#topics.size < topicsMax) break;
+      if (feed.isWaiting || this.#subscribersOf(name).some(({ request }) => request.topic === name)) continue;
+      this.#topics.delete(name);
+      this.#evicted.set(name, feed);
+    }
+    for (const name of this.#evicted.keys()) {
+      if (this.#evicted.size <= evictedMax) break;
+      this.#evicted.delete(name);
+    }
   }
 
   #accept({ topic: name, post }: AddressedPost): void {
@@ -266,7 +302,8 @@ export class Topics {
     const { feed } = this.#topic(name);
     // The source may have begun while this machine was away, so its earlier posts are fetched first.
     feed.trackSource(post.source);
-    this.#deliver(name, feed.accept(post, this.#options.clock.now()));
+    const isEarlierRun = (other: string): boolean => post.number === 1 && ownerOf(other) === post.sender;
+    this.#deliver(name, feed.accept(post, this.#options.clock.now(), isEarlierRun));
     if (feed.isWaiting && !this.#isPollingFast) this.#schedulePoll(reviewMs);
   }
 
@@ -280,17 +317,15 @@ export class Topics {
       if (one.type === 'missed') this.#append(name, one);
       else {
         const { post } = one;
-        const order = Object.keys(post.after).length === 0 ? 'sender' : 'causal';
-        this.#append(name, { type: 'post', order, post, ...displayFields(post) });
+        this.#append(name, { type: 'post', order: orderOf(post), post, ...displayFields(post) });
       }
     }
   }
 
   #append(name: string, item: TopicHistoryItem): void {
-    const { history, listeners } = this.#topic(name);
-    history.add(item);
+    this.#topic(name).history.add(item);
     this.#lastPostAt = this.#options.clock.now();
-    for (const listener of listeners) listener(item);
+    for (const subscription of this.#subscriptions) if (subscription.follows(name)) subscription.add(name, item);
     this.#options.changed();
   }
 
@@ -326,83 +361,140 @@ export class Topics {
   }
 
   /**
-   * Schedules a poll that catches up from other machines: after starting or being alone, and whenever posts are
+   * Schedules a poll that catches up from other machines: from each one that has connected, and whenever posts are
    * missing.
    */
   #schedulePoll(afterMs: number): void {
-    const { clock, connected, logger } = this.#options;
+    const { clock, connected } = this.#options;
     this.#cancel?.();
     this.#isPollingFast = afterMs === reviewMs;
     this.#cancel = clock.setTimer(afterMs, () => {
-      const isAlone = connected().length === 0;
-      const mustCatchUp = !isAlone && this.#wasAlone;
-      this.#wasAlone = isAlone;
+      const nodes = connected();
+      const isAlone = nodes.length === 0;
+      for (const node of nodes) if (!this.#wereConnected.includes(node)) this.#toAsk.add(node);
+      this.#wereConnected = nodes;
       const now = clock.now();
-      if (mustCatchUp) this.#lastPostAt = now;
-      const isWaiting = [...this.#topics.values()].some(({ feed }) => feed.isWaiting);
+      if (nodes.some((node) => this.#toAsk.has(node))) this.#lastPostAt = now;
+      const senders = new Set([...this.#topics.values()].flatMap(({ feed }) => feed.waitingSenders));
       const isDue =
         now - this.#lastCatchUpAt >= (now - this.#lastPostAt < activeWindowMs ? idlePollMs : activeWindowMs);
-      const asked =
-        mustCatchUp || isWaiting ? this.#catchUp(catchUpPeersMax) : isDue ? this.#catchUp(1) : Promise.resolve();
-      void asked
-        .catch((cause: unknown) => logger.debug('could not fetch missed posts', { cause: String(cause) }))
-        .finally(() => {
-          // A live post accepted before the first catch-up would hide the earlier posts of its sender for good.
-          if (!isAlone) {
-            const early = this.#bufferedPosts ?? [];
-            this.#bufferedPosts = null;
-            for (const one of early) this.#accept(one);
-          }
-          for (const [name, { feed }] of this.#topics) this.#deliver(name, feed.drain(now));
-          if (this.#isStopped) return;
-          const isStillWaiting = [...this.#topics.values()].some(({ feed }) => feed.isWaiting);
-          this.#schedulePoll(isStillWaiting ? reviewMs : isAlone ? firstPollMs : idlePollMs);
-        });
+      const first = nodes.filter((node) => this.#toAsk.has(node) || senders.has(node));
+      this.#toAsk.clear();
+      void this.#catchUp(
+        new Set([...first, ...this.#nextInTurn(nodes, senders.size > 0 ? catchUpPeersMax : Number(isDue))]),
+      ).finally(() => {
+        // A live post accepted before the first catch-up would hide the earlier posts of its sender for good.
+        if (!isAlone) {
+          const early = this.#bufferedPosts ?? [];
+          this.#bufferedPosts = null;
+          for (const one of early) this.#accept(one);
+        }
+        for (const [name, { feed }] of this.#topics) this.#deliver(name, feed.drain(now));
+        if (this.#isStopped) return;
+        const isStillWaiting = [...this.#topics.values()].some(({ feed }) => feed.isWaiting);
+        this.#schedulePoll(isStillWaiting ? reviewMs : isAlone ? firstPollMs : idlePollMs);
+      });
     });
   }
 
-  /** Asks `count` other machines for missed posts, in round-robin order. */
-  async #catchUp(count: number): Promise<void> {
-    const { rpc, connected, swarm, clock } = this.#options;
-    this.#lastCatchUpAt = clock.now();
-    const nodes = connected();
+  /** Returns `count` of the machines, in round-robin order. */
+  #nextInTurn(nodes: readonly NodeId[], count: number): readonly NodeId[] {
+    if (count === 0) return [];
     const first = this.#roundRobin++ % Math.max(1, nodes.length);
-    const marks = Object.fromEntries([...this.#topics].map(([name, { feed }]) => [name, feed.marks]));
-    for (const node of [...nodes.slice(first), ...nodes.slice(0, first)].slice(0, count)) {
-      const { posts } = await rpc.ask(requests.missedPosts, node, { marks });
-      for (const post of posts.flatMap((value) => parseSignedPosts(swarm, value)))
-        if (this.#mayPublish(post)) this.#acceptCaughtUp(post);
+    return [...nodes.slice(first), ...nodes.slice(0, first)].slice(0, count);
+  }
+
+  /** Asks these machines for missed posts, one after the other. One that fails is asked again with the next poll. */
+  async #catchUp(nodes: ReadonlySet<NodeId>): Promise<void> {
+    const { rpc, swarm, clock, logger } = this.#options;
+    for (const node of nodes) {
+      this.#lastCatchUpAt = clock.now();
+      try {
+        const { posts } = await rpc.ask(requests.missedPosts, node, { marks: this.#marks() });
+        for (const post of posts.flatMap((value) => parseSignedPosts(swarm, value)))
+          if (this.#mayPublish(post)) this.#acceptPast(post);
+      } catch (cause) {
+        this.#toAsk.add(node);
+        logger.debug('could not fetch missed posts', { cause: String(cause) });
+      }
     }
   }
 
-  /** Accepts a post from a catch-up. An evicted topic is not recreated this way, or each catch-up would evict another. */
-  #acceptCaughtUp({ topic: name, post }: AddressedPost): void {
+  /** What this machine has read, as far as it fits in a request. The posts of the other topics are sent again. */
+  #marks(): Marks {
+    let bytes = JSON.stringify({ marks: {} }).length;
+    const names = [...this.#topics.keys(), ...[...this.#evicted.keys()].reverse()];
+    const all = names.map((name) => [name, this.#feedOf(name)?.marks ?? {}] as const);
+    const fits = (entry: object): boolean =>
+      (bytes += Buffer.byteLength(JSON.stringify(entry))) <= requests.missedPosts.request.bytesMax;
+    return Object.fromEntries(all.filter(fits));
+  }
+
+  /** Whether a member's marks name posts of its own that this machine has not read. */
+  #lacksPostsOf(node: NodeId, marks: Marks): boolean {
+    return Object.entries(marks).some(([name, theirs]) => {
+      if (!this.#wantsPast(name)) return false;
+      const ours = this.#feedOf(name)?.marks;
+      return Object.entries(theirs ?? {}).some(
+        ([source, number]) => ownerOf(source) === node && number > (ours?.[source] ?? 0),
+      );
+    });
+  }
+
+  /** Old posts evict no topic unless somebody follows them, or each catch-up would evict another. */
+  #wantsPast(name: string): boolean {
+    return this.#topics.has(name) || this.#topics.size < topicsMax || this.#subscribersOf(name).length > 0;
+  }
+
+  /** Accepts a post from a catch-up or from the disk. What it replies to may come from another machine, a little later. */
+  #acceptPast({ topic: name, post }: AddressedPost): void {
     const { source, clock } = this.#options;
-    const hasCapacity = this.#topics.has(name) || this.#topics.size < topicsMax;
-    if (hasCapacity && post.source !== source && !isUnordered(post))
-      this.#deliver(name, this.#topic(name).feed.accept(post, clock.now()));
+    if (post.source === source || isUnordered(post) || !this.#wantsPast(name)) return;
+    if (this.#feedOf(name)?.hasRead(post) === true) return;
+    this.#deliver(
+      name,
+      this.#topic(name).feed.accept(post, clock.now(), () => true),
+    );
   }
 
   /** The posts that another member has not read yet, as many as fit in a response. */
-  #postsAfter(marks: RequestOf<typeof requests.missedPosts>['marks']): object[] {
+  #postsAfter(marks: Marks): object[] {
     const { bytesMax } = requests.missedPosts.response;
     const posts: object[] = [];
     let bytes = JSON.stringify({ posts }).length;
-    for (const [topic, { history }] of this.#topics) {
+    for (const topic of new Set([...this.#topics.keys(), ...this.#own.topics])) {
       const read = marks[topic];
-      for (const item of history.items) {
-        if (item.type !== 'post' || item.post === null) continue;
-        const { source, number } = item.post;
-        if ((read?.[source] ?? 0) >= number) continue;
-        const message = messageOf({ topic, post: item.post });
-        if (message === posts.at(-1)) continue;
-        if (bytes <= bytesMax) bytes += encodePost({ topic, post: item.post }).length + ','.length;
-        if (bytes > bytesMax) break;
-        posts.push(message);
+      const sent = new Set<string>();
+      for (const post of this.#retainedPosts(topic)) {
+        if ((read?.[post.source] ?? 0) >= post.number || sent.has(post.signature)) continue;
+        bytes += encodePost({ topic, post }).length + ','.length;
+        if (bytes > bytesMax) return posts;
+        sent.add(post.signature);
+        posts.push(messageOf({ topic, post }));
       }
     }
     return posts;
   }
+
+  /** A topic's history, between the stored posts that have left it and those that still wait to enter it. */
+  #retainedPosts(topic: string): readonly TopicPost[] {
+    const items = this.#topics.get(topic)?.history.items ?? [];
+    const delivered = items.flatMap((item) => (item.type === 'post' ? (item.post ?? []) : []));
+    const firstOf = new Map(delivered.toReversed().map(({ source, number }) => [source, number]));
+    const stored = this.#own.messageEnds(topic);
+    const older = stored.filter(({ source, number }) => number < (firstOf.get(source) ?? Infinity));
+    return [...older, ...delivered, ...stored];
+  }
 }
+
+/** The post has reached this machine's subscribers, so the failure is not definite. */
+function notStored(cause: unknown): never {
+  const hint = cause instanceof FailureError ? cause.failure.message : undefined;
+  throw new FailureError(fail('unknown-outcome', msg('messaging.postNotStored'), hint).failure, { cause });
+}
+
+/** With the order `sender`, a post follows at most an earlier run of its publisher. */
+const orderOf = ({ after, source, sender }: TopicPost): TopicOrder =>
+  Object.keys(after).some((other) => other === source || ownerOf(other) !== sender) ? 'causal' : 'sender';
 
 const displayFields = ({ sender, at, number, body }: AddressedPost['post']) => ({ sender, at, number, body });

@@ -20,6 +20,7 @@ function commandOf(operation: string, name: string): string[] {
     watch: ['kv', 'watch', '--key', name],
     take: ['queue', 'take', name, ...work('echo $(cat)')],
     subscribe: ['topic', 'sub', name],
+    family: ['topic', 'sub', '--prefix', `${name}/`],
     mail: ['mail', 'read', name, '--follow', ...work('echo $(cat)')],
     serve: ['serve', name, '--', 'echo', 'served'],
     job: ['wait', name],
@@ -47,6 +48,7 @@ export async function prepareClients(cwd: string, home: string) {
     return {
       /** The last column of each line. */
       lines: () => output.match(/[^\t\n]+(?=\n)/g)?.slice() ?? [],
+      output: () => output,
       errors: () => errors,
       exit: () => child.exitCode ?? child.signalCode,
       kill: (signal: NodeJS.Signals) => child.kill(signal),

@@ -116,12 +116,12 @@ async function reader(program: Program, send: (text: string) => Promise<unknown>
   return { program, meanwhile: () => send('2'), expectToGoOn: () => send('3').then(() => hasRead('1', '2', '3')) };
 }
 
-const follower = (operation: string, send: (scene: Scene, text: string) => Promise<unknown>) =>
+const follower = (operation: string, send: (scene: Scene, text: string) => Promise<unknown>, topic?: string) =>
   async function (scene: Scene): Promise<Running> {
     const program = scene.start(operation);
     await eventually(() => send(scene, 'ready').then(() => expect(program.lines()).toContain('ready')));
     const hasNoListener = async () =>
-      expect((await scene.own.api.topics.listeners({ topic: scene.name })).machines).toEqual([]);
+      expect((await scene.own.api.topics.listeners({ topic: topic ?? scene.name })).machines).toEqual([]);
     return {
       ...(await reader(program, (text) => send(scene, text))),
       expectNothingLeft: () => eventually(hasNoListener),
@@ -137,6 +137,26 @@ export const operations: Record<string, (scene: Scene) => Promise<Running>> = {
   'working inside a barrier': barrier(true),
   'watching values': follower('watch', ({ other, name }, text) => other.put(name, text)),
   'subscribing to a topic': follower('subscribe', ({ other, name }, text) => other.publish(name, text)),
+  async 'following a family of topics'(scene) {
+    // Each post is the first of a new topic, and has a twin outside the family.
+    const running = await follower(
+      'family',
+      async ({ other, name }, text) => {
+        await other.publish(`${name}-${text}`, 'outside');
+        await other.publish(`${name}/${text}`, text);
+      },
+      `${scene.name}/1`,
+    )(scene);
+    expect(running.program.output()).toContain(`${scene.name}/1\tbase\t1\n`);
+    return running;
+  },
+  async 'subscribing to a name that looks like a pattern'(scene) {
+    const name = `${scene.name}/#`;
+    const literal = follower('subscribe', ({ other }, text) => other.publish(name, text), name);
+    const running = await literal({ ...scene, start: (operation) => scene.start(operation, name) });
+    await eventually(() => expect(running.program.errors()).toMatch(/no wildcards.*--prefix/));
+    return running;
+  },
   async 'taking messages'(scene) {
     const { name, other, start } = scene;
     const running = await reader(start('take'), (text) => other.enqueue(name, text), true);

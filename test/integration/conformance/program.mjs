@@ -37,6 +37,10 @@ const operations = {
     for await (const event of await skein.api.topics.subscribe({ topic: name }, options))
       if (event.type !== 'listening') say(event.body);
   },
+  async family() {
+    for await (const { topic, from, body } of await skein.subscribe(`${name}/`, { ...options, prefix: true }))
+      say(`${topic}\t${from}\t${body}`);
+  },
   async mail() {
     for await (const message of skein.receive(name, options)) {
       await work(message.body);

@@ -70,6 +70,12 @@ def subscribe():
             print(event["body"])
 
 
+def family():
+    for post in skein.subscribe(f"{name}/", prefix=True):
+        sender, _, body = post
+        print(post.topic, sender, body, sep="\t")
+
+
 def mail():
     for message in skein.receive(name):
         work(message.body)

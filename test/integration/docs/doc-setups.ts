@@ -206,6 +206,11 @@ export const setups: readonly Setup[] = [
   },
   { for: /^skein queue (show|retry) /, before: 'skein queue put photos holiday.jpg' },
   {
+    for: /^skein topic sub --prefix /,
+    keepsRunning: true,
+    after: `eventually eval 'on laptop skein topic pub home/door open; grep home/door "$OUT"'`,
+  },
+  {
     for: /^skein topic sub /,
     keepsRunning: true,
     after: `eventually eval 'on laptop skein topic pub builds done; grep done "$OUT"'`,

@@ -95,11 +95,12 @@ it('serves metrics only with the token, in a form that promtool accepts', { time
   expect((await fetch(url)).status).toBe(401);
   const text = await sh(
     `skein serve echo -- cat >&2 & trap "kill $!" EXIT; until echo x | skein call echo >&2; do sleep 0.2; done
-    skein mail send ada notes hello >&2; skein queue put work x >&2; curl -sf -H "Authorization: Bearer $(cat $SKEIN_HOME/api-token)" ${url} | tee metrics`,
+    skein mail send ada notes hello >&2; skein queue put work x >&2; skein topic pub news x >&2; curl -sf -H "Authorization: Bearer $(cat $SKEIN_HOME/api-token)" ${url} | tee metrics`,
   );
   expect(text).toMatch(/^skein_machine_up\{machine="bob",id="\w+"\} 1$/m);
   expect(text).toContain('skein_queue_messages{queue="work",state="ready"} 1');
   expect(text).toMatch(/^skein_service_calls_done_total\{service="echo",machine="ada",.*\} 1$/m);
+  expect(text).toContain('skein_topic_posts_total{topic="news"} 1');
   expect(text).toContain('skein_mailbox_messages{box="notes"} 1');
   await sh(`${unpackedTool('promtool', 'prometheus') ?? skip('promtool is not installed')} check metrics < metrics`);
 });

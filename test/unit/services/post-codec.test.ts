@@ -6,6 +6,7 @@ import type { Signer } from '../../../src-main/swarm/signature.ts';
 import { failingInEnglish } from '../failing-in-english.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { LocalReplica, ManualClock, silentLogger } from './fakes.ts';
+import { MemoryLog } from './memory-log.ts';
 import { StreamSwitch } from './paired-streams.ts';
 import { level34 } from '../../../src-main/core/levels/feature-levels.ts';
 import { waitFor } from '../../wait-for.ts';
@@ -61,9 +62,7 @@ describe('among machines', () => {
   beforeEach(() => {
     [hearers, running] = [[], []];
   });
-  afterEach(() => {
-    for (const topics of running) topics.stop();
-  });
+  afterEach(() => Promise.all(running.map((topics) => topics.stop())));
 
   async function machine(signer: Signer, more: Partial<TopicsOptions> = {}): Promise<Topics> {
     const topics = new Topics({
@@ -72,6 +71,7 @@ describe('among machines', () => {
         publish: (_topic, bytes) => hearers.forEach((hear) => hear(signer.id, bytes)),
         subscribe: (_topic, hear) => void hearers.push(hear),
       },
+      log: new MemoryLog(),
       rpc: network.rpcOf(signer.id),
       replica: new LocalReplica(),
       connected: () => [],

@@ -11,6 +11,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'status.jobIsHeld': 'it <t>{held}</t>',
   'swarm.machineIdle': '{name} has room for tasks while job {job} waits: <t>{why}</t>.',
   'swarm.machinesIdle': '{count} machines have room for tasks while job {job} waits: <t>{why}</t>.',
+  'messaging.noWildcards':
+    'Topics have no wildcards, so this hears only the topic named “{topic}”, and no others that start with “{start}”.',
   'coordination.readAgain': 'Open it again to see its current value.',
   'coordination.seeHolder': 'The Locks page shows who holds it.',
   'coordination.listLocks': 'The Locks page shows all of them.',

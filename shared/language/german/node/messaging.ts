@@ -77,6 +77,11 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.postTooLarge': 'Der Beitrag hat als JSON-Zeichenkette {bytes} Bytes; die Grenze ist {max}.',
   'messaging.encodeBinaryData':
     'Die meisten Steuerzeichen brauchen sechs Bytes. Kodiere Binärdaten vorher, etwa mit base64.',
+  'messaging.postNotStored':
+    'Der Beitrag wurde veröffentlicht, ließ sich aber nicht speichern. Andere Rechner bekommen ihn vielleicht nie.',
+  'messaging.postWhileStopping': 'Der Beitrag wurde nicht veröffentlicht, weil Skein gerade beendet wird.',
+  'messaging.noWildcards':
+    'Themen kennen keine Platzhalter. Zu hören ist nur das Thema „{topic}“ und kein anderes, das mit „{start}“ beginnt.',
   'messaging.observersMayNotPublish': 'Beobachter dürfen Themen lesen, aber nichts veröffentlichen.',
   'messaging.callInterrupted': 'der Aufruf von <t>{service}</t> ist abgebrochen und hat vielleicht trotzdem gewirkt',
   'messaging.checkOutcome': 'Die Seite „Dienste“ zeigt, wer ihn anbietet. Sieh erst nach, bevor du noch einmal fragst.',

@@ -38,6 +38,7 @@ export function addTopicCommands(program: Command, run: ActionFactory): void {
     .command('sub')
     .argument('<name>', 'topic name')
     .description('print messages, one per line, until Ctrl+C')
+    .option('--prefix', 'follow every topic that starts with this name, and print each message’s topic first')
     .option('--since <duration>', 'also print retained messages from this long ago')
     .option('--from <number>', 'also print messages starting at this number (--json shows the numbers)')
     .action(run(subscribe));
@@ -82,6 +83,7 @@ async function publish(
 }
 
 interface SubscribeFlags {
+  readonly prefix?: boolean;
   readonly since?: string;
   readonly from?: string;
 }
@@ -89,22 +91,26 @@ interface SubscribeFlags {
 async function subscribe(context: CliContext, flags: SubscribeFlags, name: string): Promise<number> {
   const sinceMs = flags.since === undefined ? 0 : parseDuration(flags.since, '--since');
   const from = parseIntegerOption('--from', flags.from, 0, Number.MAX_SAFE_INTEGER);
+  const subject = flags.prefix === true ? `topics that start with “${name}”` : `“${name}”`;
   return withConfirmedOutput(context, async ({ signal, print }) => {
     for await (const event of await resumingClient(context).topics.subscribe(
-      { topic: name, sinceMs, from },
+      { topic: name, prefix: flags.prefix, sinceMs, from },
       { signal },
     )) {
-      if (event.type === 'listening') context.note(`Listening to “${name}”. Press Ctrl+C to stop.`);
+      if (event.type === 'listening') context.note(`Listening to ${subject}. Press Ctrl+C to stop.`);
       else if (event.type === 'missed') {
         if (!context.outJson('TopicNews', event)) context.note(formatMissed(event));
       } else {
         const { source: _source, cursor: _cursor, ...post } = event;
-        if (!(await print('TopicNews', post, `${post.sender.name}\t${post.body.replaceAll('\n', '\\n')}`))) break;
+        if (!(await print('TopicNews', post, formatPost(event)))) break;
       }
     }
     return undefined;
   });
 }
 
-const formatMissed = ({ sender, count }: Extract<TopicEvent, { type: 'missed' }>): string =>
-  `${count} ${sender === null ? '' : `from ${sender.name} `}did not arrive.`;
+const formatPost = ({ topic, sender, body }: Extract<TopicEvent, { type: 'post' }>): string =>
+  `${topic === undefined ? '' : `${topic}\t`}${sender.name}\t${body.replaceAll('\n', '\\n')}`;
+
+const formatMissed = ({ topic, sender, count }: Extract<TopicEvent, { type: 'missed' }>): string =>
+  `${count} ${sender === null ? '' : `from ${sender.name} `}${topic === undefined ? '' : `on “${topic}” `}did not arrive.`;

@@ -1,0 +1,223 @@
+import { backoffMs } from '../../../shared/domain/backoff.ts';
+import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
+import type { PostSource, TopicPost } from '../../core/topics/topic-order-buffer.ts';
+import type { Instant } from '../../core/machine/time.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
+import type { LineLog } from '../../store/line-log.ts';
+import { decodePosts, encodePost, type AddressedPost } from './post-codec.ts';
+import { charsMax, itemsMax, topicsMax } from './topic-history.ts';
+
+/** The time within which an accepted post is on disk, as docs/topics.md states it. */
+const windowMs = 200;
+/** Posts are collected for this long, which leaves most of the window to the disk. */
+const collectMs = 50;
+const retry = { firstMs: 1_000, longestMs: 60_000 };
+/** Each run is a source, which every catch-up and every causal post of the topic has to name. */
+const runsMax = 32;
+/** The file is rewritten when it has grown to twice the size of the retained posts plus this. */
+const slackBytes = 4 * 1_024 * 1_024;
+const linesPerWrite = 512;
+
+/** Consecutive posts that share a signature, and a line of the file. */
+interface Message {
+  readonly first: AddressedPost;
+  readonly last: TopicPost;
+  readonly count: number;
+  readonly chars: number;
+  readonly bytes: number;
+}
+
+interface StoredTopic {
+  /** The last message of a run outlasts the limits, because its number tells subscribers how many they have missed. */
+  readonly runs: Map<PostSource, { readonly earlier: Message[]; latest: Message }>;
+  /** The size of the earlier messages. */
+  count: number;
+  chars: number;
+}
+
+export interface OwnPostsOptions {
+  readonly log: Pick<LineLog, 'lines' | 'append' | 'replace' | 'close'>;
+  readonly self: NodeId;
+  readonly swarm: SwarmId;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * This machine's recent ordered posts, on disk. They are retained apart from the history, where the posts of others
+ * could displace them before any member has fetched them.
+ */
+export class OwnPosts {
+  readonly #options: OwnPostsOptions;
+  /** The topic with the latest post comes last. */
+  readonly #topics = new Map<string, StoredTopic>();
+  #retainedBytes = 0;
+  /** Null unless the file is known to be intact. The next write then replaces it, which also syncs its folder. */
+  #fileBytes: number | null = null;
+  #unwritten: string[] = [];
+  /** When the first post was added of those that wait for a write, and of those that are being written. */
+  #unwrittenSince: Instant | null = null;
+  #writingSince: Instant | null = null;
+  #nextWrite: Promise<void> | null = null;
+  #lastWrite: Promise<void> = Promise.resolve();
+  #failures = 0;
+  #cancelTimer: (() => void) | null = null;
+  #isClosed = false;
+
+  constructor(options: OwnPostsOptions) {
+    this.#options = options;
+  }
+
+  /** Reads the file, and returns the retained posts. Damaged lines are skipped. Never rejects. */
+  async load(): Promise<readonly AddressedPost[]> {
+    const { log, swarm, self, logger } = this.#options;
+    let hasVerified = false;
+    const read: AddressedPost[] = [];
+    const postsOf = new WeakMap<AddressedPost, readonly AddressedPost[]>();
+    try {
+      for await (const { at, line } of log.lines()) {
+        // One signature shows that the file belongs to this swarm. Checking all would delay the start.
+        const posts = decodePosts(swarm, line, hasVerified ? self : undefined);
+        if (posts[0]?.post.sender !== self) continue;
+        hasVerified = true;
+        this.#fileBytes = at + line.length;
+        postsOf.set(posts[0], posts);
+        this.#retain(posts, line.length);
+      }
+    } catch (cause) {
+      logger.warn('could not read the stored posts', { cause: String(cause) });
+    }
+    for (const { first } of this.#messages()) read.push(...(postsOf.get(first) ?? []));
+    return read;
+  }
+
+  get topics(): Iterable<string> {
+    return this.#topics.keys();
+  }
+
+  /** The last post of each retained message of a topic, oldest first. */
+  messageEnds(topic: string): readonly TopicPost[] {
+    return messagesOf(this.#topics.get(topic)).map(({ last }) => last);
+  }
+
+  /** Whether the disk works, but has fallen behind the window. */
+  get isBehind(): boolean {
+    const since = this.#writingSince ?? this.#unwrittenSince;
+    return this.#failures === 0 && since !== null && this.#options.clock.now() - since >= windowMs;
+  }
+
+  /** Adds the posts of one message, and writes it soon. */
+  add(posts: readonly AddressedPost[], encoded: Buffer): void {
+    this.#retain(posts, encoded.length);
+    if (this.#fileBytes !== null) this.#unwritten.push(encoded.toString());
+    this.#unwrittenSince ??= this.#options.clock.now();
+    this.#syncAfter(collectMs);
+  }
+
+  /** Resolves once all posts that were added are on disk. Throws `disk-full` or `disk-failed`. */
+  sync(): Promise<void> {
+    if (this.#unwrittenSince === null || this.#isClosed) return this.#lastWrite;
+    const write = () => this.#write();
+    return (this.#nextWrite ??= this.#lastWrite = this.#lastWrite.then(write, write));
+  }
+
+  /** Writes what is left if it can. Never rejects. */
+  async close(): Promise<void> {
+    const written = this.sync();
+    this.#isClosed = true;
+    this.#cancelTimer?.();
+    await written.catch(() => undefined);
+    await this.#options.log.close();
+  }
+
+  #syncAfter(afterMs: number): void {
+    if (this.#isClosed) return;
+    this.#cancelTimer ??= this.#options.clock.setTimer(afterMs, () => void this.sync().catch(() => undefined));
+  }
+
+  #clearTimer(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
+  }
+
+  async #write(): Promise<void> {
+    const { log, logger } = this.#options;
+    const [lines, before] = [this.#unwritten.splice(0), this.#fileBytes];
+    [this.#writingSince, this.#unwrittenSince, this.#nextWrite] = [this.#unwrittenSince, null, null];
+    this.#clearTimer();
+    try {
+      if (before === null || before > 2 * this.#retainedBytes + slackBytes) {
+        this.#fileBytes = this.#retainedBytes;
+        await log.replace(textOf(this.#messages()));
+      } else {
+        const text = lines.join('\n');
+        this.#fileBytes = before + Buffer.byteLength(text);
+        await log.append(text, true);
+      }
+      this.#failures = 0;
+    } catch (cause) {
+      if (++this.#failures === 1) logger.warn('could not store posts', { cause: String(cause) });
+      [this.#fileBytes, this.#unwritten, this.#unwrittenSince] = [null, [], this.#writingSince];
+      this.#clearTimer();
+      this.#syncAfter(backoffMs(retry, this.#failures));
+      throw cause;
+    } finally {
+      this.#writingSince = null;
+    }
+  }
+
+  #messages(): Message[] {
+    return [...this.#topics.values()].flatMap(messagesOf);
+  }
+
+  #retain(posts: readonly AddressedPost[], bytes: number): void {
+    const [first, last] = [posts[0], posts.at(-1)?.post];
+    if (first === undefined || last === undefined) return;
+    const chars = posts.reduce((sum, { post }) => sum + post.body.length, 0);
+    const latest = { first, last, count: posts.length, chars, bytes };
+    const topic: StoredTopic = this.#topics.get(first.topic) ?? { runs: new Map(), count: 0, chars: 0 };
+    this.#topics.delete(first.topic);
+    this.#topics.set(first.topic, topic);
+    this.#retainedBytes += bytes;
+    const run = topic.runs.get(last.source);
+    if (run === undefined) topic.runs.set(last.source, { earlier: [], latest });
+    else {
+      topic.count += run.latest.count;
+      topic.chars += run.latest.chars;
+      run.earlier.push(run.latest);
+      run.latest = latest;
+    }
+    this.#trim(topic);
+    for (const [name, oldest] of this.#topics) {
+      if (this.#topics.size <= topicsMax) break;
+      for (const message of messagesOf(oldest)) this.#retainedBytes -= message.bytes;
+      this.#topics.delete(name);
+    }
+  }
+
+  #trim(topic: StoredTopic): void {
+    for (const [source, { earlier, latest }] of topic.runs) {
+      const isTooOld = topic.runs.size > runsMax;
+      while (isTooOld || topic.count > itemsMax || topic.chars > charsMax) {
+        const oldest = earlier.shift();
+        if (oldest === undefined) break;
+        topic.count -= oldest.count;
+        topic.chars -= oldest.chars;
+        this.#retainedBytes -= oldest.bytes;
+      }
+      if (isTooOld && topic.runs.delete(source)) this.#retainedBytes -= latest.bytes;
+    }
+  }
+}
+
+const messagesOf = (topic: StoredTopic | undefined): Message[] =>
+  [...(topic?.runs.values() ?? [])].flatMap(({ earlier, latest }) => [...earlier, latest]);
+
+async function* textOf(messages: Message[]): AsyncGenerator<string> {
+  while (messages.length > 0)
+    yield messages
+      .splice(0, linesPerWrite)
+      .map(({ first }) => `${encodePost(first).toString()}\n`)
+      .join('');
+}

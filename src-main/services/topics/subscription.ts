@@ -1,0 +1,118 @@
+import { postsPerMessageMax } from '../../formats/requests.ts';
+import { TopicCursor, totalCountFields } from './topic-cursor.ts';
+import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
+
+/** Items buffered for a slow subscriber. Beyond this, it misses the oldest. */
+const unreadMax = 5_000;
+/** No topic's name has control characters. */
+const separator = '\t';
+
+export interface SubscriptionRequest {
+  readonly topic: string;
+  /** Whether `topic` is the start of the names. */
+  readonly prefix?: boolean | undefined;
+  readonly sinceMs: number;
+  readonly from?: number | undefined;
+  readonly cursor?: Readonly<Record<string, number>> | undefined;
+}
+
+/** A number is a count of items that were dropped unread. */
+type Delivery = readonly [topic: string, item: TopicHistoryItem | number];
+
+/** One subscriber's position in a topic or a family of topics, and what it has not read yet. */
+export class Subscription {
+  readonly request: SubscriptionRequest;
+  readonly #cursors = new Map<string, TopicCursor>();
+  readonly #backlog: { topic: string; item: TopicHistoryItem; at: number }[] = [];
+  readonly #unread: { topic: string; item: TopicHistoryItem }[] = [];
+  readonly #dropped = new Map<string, number>();
+  #wake = (): void => undefined;
+
+  constructor(request: SubscriptionRequest) {
+    this.request = request;
+    const byTopic = Map.groupBy(Object.entries(request.cursor ?? {}), ([key]) =>
+      request.prefix === true ? key.slice(0, key.indexOf(separator)) : request.topic,
+    );
+    for (const [topic, entries] of byTopic) {
+      const read = entries.map(([key, number]) => [key.slice(this.keyOf(topic, '').length), number] as const);
+      this.#cursors.set(topic, new TopicCursor(Object.fromEntries(read)));
+    }
+  }
+
+  /** The cursor with which a subscriber resumes. */
+  get cursor(): Record<string, number> {
+    return Object.fromEntries(
+      [...this.#cursors].flatMap(([topic, { read }]) => Object.entries(this.cursorFields(topic, read))),
+    );
+  }
+
+  /** A source numbers each topic separately, so the cursor of a family names both. */
+  keyOf(topic: string, source: string): string {
+    return this.request.prefix === true ? `${topic}${separator}${source}` : source;
+  }
+
+  cursorFields(topic: string, read: Readonly<Record<string, number>>): Record<string, number> {
+    return Object.fromEntries(Object.entries(read).map(([source, number]) => [this.keyOf(topic, source), number]));
+  }
+
+  follows(topic: string): boolean {
+    return this.request.prefix === true ? topic.startsWith(this.request.topic) : topic === this.request.topic;
+  }
+
+  /** Queues the requested part of a topic's history. `before` is the cursor that precedes all of it. */
+  replay(topic: string, history: TopicHistory, before: Readonly<Record<string, number>>): void {
+    const { sinceMs, from, cursor: resumed } = this.request;
+    const first = history.end - history.items.length;
+    let position = first;
+    if (resumed === undefined) {
+      position = Math.min(
+        sinceMs === 0 ? history.end : history.positionAtTime(Date.now() - sinceMs),
+        from === undefined ? history.end : history.positionOfPost(from),
+      );
+      const cursor = new TopicCursor(before, Date.now());
+      for (const skipped of history.items.slice(0, position - first)) cursor.advance(skipped);
+      this.#cursors.set(topic, cursor);
+    }
+    // Topics are merged by time, but each keeps its order even if the clocks of its publishers differ.
+    let at = 0;
+    for (const item of history.from(position)) {
+      if (item.type === 'post') at = Math.max(at, item.at);
+      this.#backlog.push({ topic, item, at });
+    }
+  }
+
+  add(topic: string, item: TopicHistoryItem): void {
+    if (this.#unread.push({ topic, item }) > unreadMax)
+      for (const lost of this.#unread.splice(0, postsPerMessageMax))
+        this.#dropped.set(lost.topic, (this.#dropped.get(lost.topic) ?? 0) + 1);
+    this.#wake();
+  }
+
+  /** Yields the replayed items, and then new ones as they arrive, until `signal` aborts. The cursor moves as a batch is read. */
+  async *read(signal: AbortSignal): AsyncGenerator<Iterable<Delivery>> {
+    const stop = (): void => this.#wake();
+    signal.addEventListener('abort', stop, { once: true });
+    try {
+      yield this.#advance(this.#backlog.splice(0).sort((one, other) => one.at - other.at));
+      while (!signal.aborted) {
+        if (this.#unread.length === 0) await new Promise<void>((resolve) => (this.#wake = resolve));
+        const dropped = [...this.#dropped].map(([topic, item]) => ({ topic, item }));
+        this.#dropped.clear();
+        yield this.#advance([...dropped, ...this.#unread.splice(0, postsPerMessageMax)]);
+      }
+    } finally {
+      signal.removeEventListener('abort', stop);
+    }
+  }
+
+  *#advance(items: readonly { topic: string; item: Delivery[1] }[]): Generator<Delivery> {
+    for (const { topic, item } of items) {
+      const cursor = this.#cursors.get(topic) ?? new TopicCursor(totalCountFields(0, 0));
+      this.#cursors.set(topic, cursor);
+      if (typeof item === 'number') {
+        cursor.dropped(item);
+        yield [topic, item];
+      } else for (const delivered of cursor.advance(item)) yield [topic, delivered];
+    }
+  }
+}

@@ -1,5 +1,6 @@
+import { ownerOf } from '../../../shared/domain/ids.ts';
 import { postsPerMessageMax } from '../../formats/requests.ts';
-import { TopicCursor, totalCountFields } from './topic-cursor.ts';
+import { sequenceSourceOf, TopicCursor, totalCountFields } from './topic-cursor.ts';
 import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
 
 /** Items buffered for a slow subscriber. Beyond this, it misses the oldest. */
@@ -25,6 +26,7 @@ export class Subscription {
   readonly #cursors = new Map<string, TopicCursor>();
   readonly #backlog: { topic: string; item: TopicHistoryItem; at: number }[] = [];
   readonly #unread: { topic: string; item: TopicHistoryItem }[] = [];
+  readonly #missedWhileAway: Delivery[] = [];
   readonly #dropped = new Map<string, number>();
   #wake = (): void => undefined;
 
@@ -59,8 +61,10 @@ export class Subscription {
     return this.request.prefix === true ? topic.startsWith(this.request.topic) : topic === this.request.topic;
   }
 
-  /** Queues the requested part of a topic's history. `before` is the cursor that precedes all of it. */
-  replay(topic: string, history: TopicHistory, before: Readonly<Record<string, number>>): void {
+  /** Queues the requested part of a topic's history. `marks` and `totalCount` tell how many posts the topic has had. */
+  replay(topic: string, history: TopicHistory, marks: Readonly<Record<string, number>>, totalCount: number): void {
+    const retained = new Set(history.items.map((item) => item.type === 'post' && sequenceSourceOf(item)));
+    const gone = Object.entries(marks).filter(([source]) => !retained.has(source));
     const { sinceMs, from, cursor: resumed } = this.request;
     const first = history.end - history.items.length;
     let position = first;
@@ -69,9 +73,14 @@ export class Subscription {
         sinceMs === 0 ? history.end : history.positionAtTime(Date.now() - sinceMs),
         from === undefined ? history.end : history.positionOfPost(from),
       );
-      const cursor = new TopicCursor(before, Date.now());
+      const cursor = new TopicCursor({ ...Object.fromEntries(gone), ...totalCountFields(0, totalCount) }, Date.now());
       for (const skipped of history.items.slice(0, position - first)) cursor.advance(skipped);
       this.#cursors.set(topic, cursor);
+    }
+    // These sources may never post again, so no gap would show what a resuming subscriber has missed.
+    for (const [source, number] of gone) {
+      const count = this.#cursorOf(topic).skipTo(source, number);
+      if (count > 0) this.#missedWhileAway.push([topic, { type: 'missed', sender: ownerOf(source), count }]);
     }
     // Topics are merged by time, but each keeps its order even if the clocks of its publishers differ.
     let at = 0;
@@ -93,6 +102,7 @@ export class Subscription {
     const stop = (): void => this.#wake();
     signal.addEventListener('abort', stop, { once: true });
     try {
+      yield this.#missedWhileAway;
       yield this.#advance(this.#backlog.splice(0).sort((one, other) => one.at - other.at));
       while (!signal.aborted) {
         if (this.#unread.length === 0) await new Promise<void>((resolve) => (this.#wake = resolve));
@@ -105,10 +115,15 @@ export class Subscription {
     }
   }
 
+  #cursorOf(topic: string): TopicCursor {
+    const cursor = this.#cursors.get(topic) ?? new TopicCursor(totalCountFields(0, 0));
+    this.#cursors.set(topic, cursor);
+    return cursor;
+  }
+
   *#advance(items: readonly { topic: string; item: Delivery[1] }[]): Generator<Delivery> {
     for (const { topic, item } of items) {
-      const cursor = this.#cursors.get(topic) ?? new TopicCursor(totalCountFields(0, 0));
-      this.#cursors.set(topic, cursor);
+      const cursor = this.#cursorOf(topic);
       if (typeof item === 'number') {
         cursor.dropped(item);
         yield [topic, item];

@@ -34,6 +34,13 @@ export class TopicCursor {
     return Object.fromEntries(this.#read);
   }
 
+  /** Moves past a source's posts up to `number`. Returns how many of them were unread. */
+  skipTo(source: string, number: number): number {
+    const last = this.#read.get(source) ?? 0;
+    if (number > last) this.#read.set(source, number);
+    return Math.max(0, number - last);
+  }
+
   dropped(count: number): void {
     this.#reported += count;
   }

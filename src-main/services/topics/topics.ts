@@ -34,7 +34,6 @@ import {
 import { PostNumbers } from './post-numbers.ts';
 import { SubscriberCounts } from './subscriber-counts.ts';
 import type { Subscription } from './subscription.ts';
-import { sequenceSourceOf, totalCountFields } from './topic-cursor.ts';
 import { TopicHistory, topicsMax, type TopicHistoryItem } from './topic-history.ts';
 
 export const postsTopic = 'skein/posts/1';
@@ -163,18 +162,15 @@ export class Topics {
     for (const name of new Set([...this.#topics.keys(), ...this.#evicted.keys(), ...inLog])) {
       if (!subscription.follows(name)) continue;
       const history = this.#topics.get(name)?.history ?? new TopicHistory();
-      subscription.replay(name, history, this.#cursorBefore(name, history));
+      subscription.replay(
+        name,
+        history,
+        this.#feedOf(name)?.marks ?? {},
+        kv.get(kvKey(keyPrefix + name))?.version ?? 0,
+      );
     }
     this.#subscriptions.add(subscription);
     return () => this.#subscriptions.delete(subscription);
-  }
-
-  /** The cursor of a subscriber that starts before the retained posts. */
-  #cursorBefore(name: string, history: TopicHistory): Record<string, number> {
-    const retained = new Set(history.items.map((item) => item.type === 'post' && sequenceSourceOf(item)));
-    const total = this.#options.replica.state().kv.get(kvKey(`${keyPrefix}${name}`));
-    const marks = Object.entries(this.#feedOf(name)?.marks ?? {}).filter(([source]) => !retained.has(source));
-    return { ...Object.fromEntries(marks), ...totalCountFields(0, total?.version ?? 0) };
   }
 
   /** Returns the post's number. Throws if publication cannot be confirmed. */

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
 import { PostNumbers } from '../../../src-main/services/topics/post-numbers.ts';
-import { Subscription } from '../../../src-main/services/topics/subscription.ts';
+import { Subscription, type SubscriptionRequest } from '../../../src-main/services/topics/subscription.ts';
 import { Topics } from '../../../src-main/services/topics/topics.ts';
 import { waitFor } from '../../wait-for.ts';
 import { createSigner } from '../swarm/signers.ts';
@@ -48,9 +48,9 @@ class Machine {
   }
 
   /** Returns an array that gets the body of each post, and the number of those that were missed. */
-  listen(topic = 'news', prefix = false): (string | number)[] {
+  listen(topic = 'news', more: Partial<SubscriptionRequest> = {}): (string | number)[] {
     const heard: (string | number)[] = [];
-    const subscription = new Subscription({ topic, prefix, sinceMs: 0, from: 1 });
+    const subscription = new Subscription({ topic, sinceMs: 0, from: 1, ...more });
     this.topics.subscribe(subscription);
     void (async () => {
       for await (const batch of subscription.read(ending.signal))
@@ -163,6 +163,13 @@ test('posts beyond the limit are reported, also those of an earlier run, and the
   await hears(heard, [1, 'two', 612, ...bodies.slice(612)]);
 });
 
+test('a subscriber that resumes is told of posts that have left the history, although their publisher is silent', async () => {
+  for (const body of ['one', 'two', 'three']) await ada.publish(body);
+  await hears(ben.listen(), ['one', 'two', 'three']);
+  await Promise.all(numbered(1_000).map((body) => ben.publish(body)));
+  await hears(ben.listen('news', { cursor: { [`${ada.signer.id}#1`]: 1 } }), [2, ...numbered(1_000)]);
+});
+
 test('after all machines were off, a reply still follows its question', async () => {
   await ben.publish('question', 'news', 'causal');
   await hears(ada.listen(), ['question']);
@@ -200,7 +207,7 @@ test('no number is used again even when the topic is forgotten', () => {
 });
 
 test('a family may have more topics than a machine retains', async () => {
-  const heard = ben.listen('home/', true);
+  const heard = ben.listen('home/', { prefix: true });
   await ada.publish('outside', 'homework');
   for (const name of numbered(250)) await ada.publish(name, `home/${name}`);
   ada.isCutOff = true;

@@ -75,7 +75,7 @@ export const messaging = {
   'messaging.postNotStored': 'The post was published, but could not be stored. Other machines may never get it.',
   'messaging.postWhileStopping': 'The post was not published, because the node is stopping.',
   'messaging.noWildcards':
-    'Topics have no wildcards, so this hears only the topic named “{topic}”. To follow all that start with “{start}”, subscribe to that as a prefix (--prefix, or the option “prefix”).',
+    'Topics have no wildcards, so this hears only the topic named “{topic}”. To follow all that start with “{start}”, subscribe to that with --prefix, or with the option “prefix” in a program.',
   'messaging.observersMayNotPublish': 'Observers can read topics but cannot publish.',
   'messaging.callInterrupted': 'the call to {service} was interrupted and may have taken effect',
   'messaging.checkOutcome':

@@ -33,6 +33,7 @@ import { StickinessChecker } from './checkers/coordinator-stickiness.ts';
 import { TaskChecker } from './checkers/tasks.ts';
 import { SimDiskFaults } from './disk-faults.ts';
 import { ForcedRecovery } from './forced-recovery.ts';
+import { writeWhileCutOff } from './cut-off-write.ts';
 import { EventQueue } from './event-queue.ts';
 import { chance, exponential, RandomStreams } from './random-streams.ts';
 import { householdOptions, households, type HouseholdRunOptions } from './household-profiles.ts';
@@ -484,6 +485,7 @@ export class World {
     // Requests may time out again, since the scenario takes the majority away for a while.
     this.#faultsEndedAt = Number.POSITIVE_INFINITY;
     new LivenessScenarios(this, this.#membershipFaults).run();
+    writeWhileCutOff(this);
   }
 
   get isBroken(): boolean {

@@ -11,7 +11,9 @@ const noticeMs = 10_000;
  */
 export function writeWhileCutOff(world: World): void {
   const wait = (forMs: number): void => world.runUntil(world.queue.now + forMs);
-  const writer = world.nodes.find(({ id, up, clock, machine }) => up && !clock.asleep && machine?.coordinator?.node !== id);
+  const writer = world.nodes.find(
+    ({ id, up, clock, machine }) => up && !clock.asleep && machine?.coordinator?.node !== id,
+  );
   if (writer === undefined) return;
   const others = world.nodes.filter((node) => node !== writer).map(({ id }) => id);
   const write = (value: string): void => {

@@ -231,8 +231,9 @@ export async function retryIdempotent<Answer>(call: () => Promise<Answer>): Prom
     try {
       return await call();
     } catch (error) {
-      // A node that stays away does not undo an earlier try.
-      if (error instanceof SkeinError && error.code === 'not-running') throw interruption ?? error;
+      // A node that stays away, or has lost its disk, does not undo an earlier try.
+      if (error instanceof SkeinError && ['not-running', 'disk-full', 'disk-failed'].includes(error.code))
+        throw interruption ?? error;
       const isInterrupted = error instanceof SkeinError && error.code === 'unknown-outcome';
       if (!isInterrupted || tries === idempotentTriesMax) throw error;
       interruption = error;

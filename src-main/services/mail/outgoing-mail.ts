@@ -1,4 +1,4 @@
-import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, toFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { isSameText, type Text } from '../../../shared/language/message.ts';
@@ -106,7 +106,7 @@ export class OutgoingMail {
         : store.commit();
     // Start sending while the local write is still in progress.
     this.#startRoute(to);
-    const [receipt] = await Promise.all([answer, written]);
+    const [receipt] = await Promise.all([answer, written.catch(notStored)]);
     return receipt;
   }
 
@@ -217,6 +217,12 @@ export class OutgoingMail {
     this.#reasons.delete(id);
     for (const caller of [...this.#callers]) if (caller.id === id) caller.answer(answer);
   }
+}
+
+/** The message was already on its way when the disk refused it. */
+function notStored(error: unknown): never {
+  const { message } = toFailure(error);
+  throw new FailureError(fail('unknown-outcome', message, msg('messaging.mayHaveArrived')).failure, { cause: error });
 }
 
 const withdrawn = fail('cancelled', msg('messaging.messageCancelled')).failure;

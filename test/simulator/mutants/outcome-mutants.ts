@@ -22,10 +22,10 @@ export const outcomeMutants: readonly Mutant[] = [
   },
   {
     name: 'sent-request-withdrawn',
-    fault: 'a request counts as never sent because it is due to be sent again',
+    fault: 'a request is withdrawn although a coordinator was handed it',
     file: outstanding,
     original: '?.sentTo === null &&',
-    mutated: '?.sentAt === null &&',
-    seedsMax: 600,
+    mutated: ' !== undefined &&',
+    seedsMax: 100,
   },
 ];

@@ -105,6 +105,13 @@ describe('a message to another machine', () => {
     expect(there.bodies()).toEqual(['hello']);
   });
 
+  it('has an unknown outcome if the disk of the sender fails while it is on its way', async () => {
+    here.disk.fault = ({ type }) => (type === 'sync' ? { code: 'EIO' } : null);
+    expect(await failureOf(here.send(ben, 'hello'))).toMatchObject({ code: 'unknown-outcome' });
+    here.disk.fault = () => null;
+    await machines.until('it to arrive', () => there.bodies().length === 1);
+  });
+
   it('that was queued is sent automatically when a disk that failed at start-up recovers', async () => {
     machines.network.cut.add(ben);
     await here.send(ben, 'hello');

@@ -222,7 +222,9 @@ export class OutgoingMail {
 /** The message was already on its way when the disk refused it. */
 function notStored(error: unknown): never {
   const { message } = toFailure(error);
-  throw new FailureError(fail('unknown-outcome', message, msg('messaging.mayHaveArrived')).failure, { cause: error });
+  throw new FailureError(fail('unknown-outcome', message, msg('messaging.checkArrivalFirst')).failure, {
+    cause: error,
+  });
 }
 
 const withdrawn = fail('cancelled', msg('messaging.messageCancelled')).failure;

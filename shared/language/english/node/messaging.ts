@@ -52,7 +52,7 @@ export const messaging = {
   'messaging.stoppedWaiting': 'Stopped waiting for the answer. The message will still be delivered.',
   'messaging.undeliverable': 'It could not be delivered within a week.',
   'messaging.sendAgain': 'Send it again.',
-  'messaging.mayHaveArrived': 'The message may have arrived all the same. Check that before you send it again.',
+  'messaging.checkArrivalFirst': 'The message may have arrived all the same. Check that before you send it again.',
   'messaging.deliveryResumes': 'This machine is shutting down. Delivery resumes when it is started again.',
   'messaging.tooFewReplicas':
     'Only {count} of the {required} machines that should store this message can accept it now.',

@@ -56,7 +56,7 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.stoppedWaiting': 'Niemand wartet mehr auf die Antwort. Die Nachricht geht ihren Weg.',
   'messaging.undeliverable': 'Sie konnte eine Woche lang nicht zugestellt werden.',
   'messaging.sendAgain': 'Schick sie noch einmal.',
-  'messaging.mayHaveArrived': 'Die Nachricht kann trotzdem angekommen sein. Sieh nach, bevor du sie erneut sendest.',
+  'messaging.checkArrivalFirst': 'Die Nachricht kann trotzdem angekommen sein. Sieh nach, bevor du sie erneut sendest.',
   'messaging.deliveryResumes':
     'Skein wird auf diesem Rechner beendet. Die Nachricht geht weiter, wenn es wieder läuft.',
   'messaging.tooFewReplicas':

@@ -297,7 +297,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
     const copies = succeeds(unlessAborted(handOverCopies(peer, clock, deadline), deadline));
     const [isTakenOver] = await Promise.all([handOverVote(peer, { departure, withinMs, clock }), copies]);
     if (isTakenOver) return;
-    logger.warn('no machine replaced this one as a voter; the swarm has one voter fewer', {
+    logger.warn('no coordinator confirmed the departure of this voter; the others may lack a majority', {
       departure,
     });
   }

@@ -48,7 +48,7 @@ function formerMembersLocks(
         if (isShared && levels.level < upcomingLevel) return [];
         const release = { name, expectedToken: token, by: 'Skein', reason: msgToStore('stored.formerMember') };
         const end = { type: 'lock-force-released', ...release, ...(isShared ? { node } : {}) } as const;
-        return [{ key: `former member ${node}/${token}/${name}`, delayMs: membershipSyncMs, end }];
+        return [{ key: `former-member/${node}/${token}/${name}`, delayMs: membershipSyncMs, end }];
       }),
     );
 }

@@ -79,7 +79,7 @@ async function chaos(requested: ChaosOptions, program: string, inside: boolean):
     used = [...done].map(([what, count]) => `${count} ${what}`).join(', ');
     const lost = posts.silentlyLost('outside the window');
     used += `, ${lost} silently lost, and ${posts.silentlyLost('anywhere') - lost} within the window`;
-    if (lost > 0) recorder.violation(`${lost} posts were lost silently`);
+    if (lost > 0) recorder.violation(`${lost} posts were lost silently, among: ${posts.absent}`);
     for (const [what, count] of done) if (count === 0) recorder.violation(`no ${what}`);
     for (const problem of tasks.problems()) recorder.violation(problem);
     for (const message of mail.open) recorder.violation(`message ${message} is lost`);

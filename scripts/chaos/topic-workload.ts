@@ -82,6 +82,7 @@ interface AcceptedPost {
   readonly topic: string;
   readonly sender: string;
   readonly body: string;
+  readonly at: number;
   /** Cleared once the publisher's process and disk have survived the window. */
   isInWindow: boolean;
 }
@@ -100,6 +101,16 @@ export class StoredPostWorkload {
 
   get acceptedCount(): number {
     return this.#accepted.length;
+  }
+
+  /** Names the accepted posts that some subscriber has not received. */
+  get absent(): string {
+    const isAbsent = (post: AcceptedPost): boolean =>
+      this.#subscribers.some(({ topic, bodies }) => topic === post.topic && !bodies.has(post.body));
+    return this.#accepted
+      .filter(isAbsent)
+      .map(({ body, at }) => `${body} at ${at.toFixed(0)} ms`)
+      .join(', ');
   }
 
   /** How often a subscriber has neither received an accepted post nor been told of its loss. */
@@ -121,18 +132,18 @@ export class StoredPostWorkload {
   async publish(machine: ChaosMachine, random: Random, running: () => boolean): Promise<void> {
     for (let number = 1; running(); number++) {
       const order = random.below(2) === 0 ? 'sender' : 'causal';
-      const post = { topic: order, sender: machine.name, body: `${machine.name} ${number}`, isInWindow: true };
+      const body = `${machine.name} ${number}`;
       try {
         const { pid, api } = machine.node;
         const signal = AbortSignal.timeout(callMs);
-        await api.topics.publish({ topic: order, body: post.body, order }, { signal });
+        await api.topics.publish({ topic: order, body, order }, { signal });
+        const post = { topic: order, sender: machine.name, body, at: this.#recorder.now, isInWindow: true };
         this.#accepted.push(post);
-        const acceptedAt = this.#recorder.now;
         void sleep(windowMs).then(() => {
-          post.isInWindow = machine.disturbedSince(acceptedAt, pid) || machine.diskFailed || machine.isDiskFull;
+          post.isInWindow = machine.disturbedSince(post.at, pid) || machine.diskFailed || machine.isDiskFull;
         });
       } catch (error) {
-        this.#recorder.log(`post ${post.body} was not taken: ${String(error).slice(0, 150)}`);
+        this.#recorder.log(`post ${body} was not taken: ${String(error).slice(0, 150)}`);
       }
       await sleep(20 + random.below(600));
     }

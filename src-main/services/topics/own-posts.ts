@@ -10,7 +10,7 @@ import { charsMax, itemsMax, topicsMax } from './topic-history.ts';
 
 /** The time within which an accepted post is on disk, as docs/topics.md states it. */
 const windowMs = 200;
-/** Posts are collected for this long, which leaves most of the window to the disk. */
+/** Writes start at least this far apart, so that a stream of posts shares them. The rest of the window is for the disk. */
 const collectMs = 50;
 const retry = { firstMs: 1_000, longestMs: 60_000 };
 /** Each run is a source, which every catch-up and every causal post of the topic has to name. */
@@ -59,6 +59,9 @@ export class OwnPosts {
   /** When the first post was added of those that wait for a write, and of those that are being written. */
   #unwrittenSince: Instant | null = null;
   #writingSince: Instant | null = null;
+  #lastWriteAt = -Infinity;
+  /** Whether the last write took so long that the next may miss the window, as on an overloaded machine. */
+  #isSlow = false;
   #nextWrite: Promise<void> | null = null;
   #lastWrite: Promise<void> = Promise.resolve();
   #failures = 0;
@@ -101,18 +104,21 @@ export class OwnPosts {
     return messagesOf(this.#topics.get(topic)).map(({ last }) => last);
   }
 
-  /** Whether the disk works, but has fallen behind the window. */
+  /** Whether the disk works, but cannot be relied on to keep the window. */
   get isBehind(): boolean {
     const since = this.#writingSince ?? this.#unwrittenSince;
-    return this.#failures === 0 && since !== null && this.#options.clock.now() - since >= windowMs;
+    return this.#failures === 0 && since !== null && (this.#isSlow || this.#options.clock.now() - since >= windowMs);
   }
 
   /** Adds the posts of one message, and writes it soon. */
   add(posts: readonly AddressedPost[], encoded: Buffer): void {
     this.#retain(posts, encoded.length);
     if (this.#fileBytes !== null) this.#unwritten.push(encoded.toString());
-    this.#unwrittenSince ??= this.#options.clock.now();
-    this.#syncAfter(collectMs);
+    const now = this.#options.clock.now();
+    this.#unwrittenSince ??= now;
+    const waitMs = this.#lastWriteAt + collectMs - now;
+    if (waitMs > 0 || this.#failures > 0) this.#syncAfter(Math.max(0, waitMs));
+    else if (this.#nextWrite === null) this.sync().catch(() => undefined);
   }
 
   /** Resolves once all posts that were added are on disk. Throws `disk-full` or `disk-failed`. */
@@ -142,7 +148,8 @@ export class OwnPosts {
   }
 
   async #write(): Promise<void> {
-    const { log, logger } = this.#options;
+    const { log, logger, clock } = this.#options;
+    this.#lastWriteAt = clock.now();
     const [lines, before] = [this.#unwritten.splice(0), this.#fileBytes];
     [this.#writingSince, this.#unwrittenSince, this.#nextWrite] = [this.#unwrittenSince, null, null];
     this.#clearTimer();
@@ -156,6 +163,7 @@ export class OwnPosts {
         await log.append(text, true);
       }
       this.#failures = 0;
+      this.#isSlow = clock.now() - this.#lastWriteAt >= windowMs / 2;
     } catch (cause) {
       if (++this.#failures === 1) logger.warn('could not store posts', { cause: String(cause) });
       [this.#fileBytes, this.#unwritten, this.#unwrittenSince] = [null, [], this.#writingSince];

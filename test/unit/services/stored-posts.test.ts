@@ -113,12 +113,12 @@ test('a stored post is fetched soon after its publisher is back, although no oth
   expect(heard).toEqual(['two']);
 });
 
-test('with a member connected, posts share one write within 200 ms, and an idle machine writes nothing', async () => {
+test('with a member connected, the first post is written at once, the next share a write within 200 ms, and an idle machine writes nothing', async () => {
   for (const body of numbered(20)) await ada.publish(body);
   await ada.publish('not stored', 'news', 'none');
-  expect(ada.log.writes).toBe(0);
-  await pass(200);
   expect(ada.log.writes).toBe(1);
+  await pass(200);
+  expect(ada.log.writes).toBe(2);
   await Promise.all([ada.boot(), ben.boot()]);
   await hears(ben.listen(), numbered(20));
   await pass(70_000);
@@ -138,6 +138,15 @@ test('publishing waits for a disk that has fallen behind', async () => {
   disk.resolve(undefined);
   await second;
   expect(ada.log.text).toContain('"two"');
+});
+
+test('after a slow write, publishing waits for the next one', async () => {
+  ada.log.disk = () => new Promise((resolve) => clock.setTimer(150, resolve));
+  await ada.publish('one');
+  await pass(1_000);
+  const stored = ada.publish('two').then(() => ada.log.text);
+  await pass(1_000);
+  expect(await stored).toContain('"two"');
 });
 
 test('a failed write is reported to a publisher that is alone, and repeated', async () => {

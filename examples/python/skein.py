@@ -51,6 +51,12 @@ import weakref
 
 RETRY_SECONDS = 0.2
 RESTART_SECONDS = 30
+# Windows takes two seconds to report a refused connection.
+DIAL_SECONDS = 3
+# A node that runs reports a timeout itself, so that it cannot cross an answer. Its caller waits this much longer.
+ANSWER_SECONDS = 1
+# Procedures that change nothing. Any other counts as a write.
+READS = re.compile("/(get|range|list|show|usage|overview|explain|preview|read|watch)")
 BROKEN = (ConnectionError, http.client.HTTPException)
 # Needs no descriptor of its own. Windows has only `select`.
 Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
@@ -78,49 +84,119 @@ def home_folder() -> pathlib.Path:
     return home / ".local" / "share" / "skein"
 
 
-class Line(socket.socket):
-    """A socket whose reads can be given up: `check` is called regularly with the seconds of silence, and may raise."""
+Check = Callable[[float], None]
 
-    check: Callable[[float], None] | None = None
+
+class Line(socket.socket):
+    """A socket whose waits can be given up: `check` is called regularly with the seconds of silence, and may raise."""
+
+    check: Check | None = None
+
+    def __init__(self) -> None:
+        with _forking:
+            super().__init__()
+            _lines.add(self)
 
     def recv_into(self, *args: Any, **kwargs: Any) -> int:
+        self._wait(selectors.EVENT_READ)
+        return super().recv_into(*args, **kwargs)
+
+    def send_checked(self, data: bytes) -> None:
+        """Like `sendall`, but only while no other thread uses the socket."""
+        rest, timeout = memoryview(data), self.gettimeout()
+        while rest:
+            self.setblocking(False)
+            with contextlib.suppress(BlockingIOError):
+                rest = rest[self.send(rest) :]
+            self.settimeout(timeout)
+            if rest:
+                self._wait(selectors.EVENT_WRITE)
+
+    def _wait(self, event: int) -> None:
         silence = 0.0
         while self.check is not None:
             with Selector() as selector:
-                selector.register(self, selectors.EVENT_READ)
+                selector.register(self, event)
                 if selector.select(RETRY_SECONDS):
                     break
             silence += RETRY_SECONDS
             self.check(silence)
             if silence > (self.gettimeout() or silence):
                 raise socket.timeout("timed out")
-        return super().recv_into(*args, **kwargs)
+
+
+_lines: weakref.WeakSet[Line] = weakref.WeakSet()
+_forking = threading.RLock()
+
+
+def _disconnect_child() -> None:
+    """What a program holds lasts as long as its connection, which a forked child must neither keep open nor shut down.
+    The child's copies become connections that have ended."""
+    _forking.release()
+    ended, peer = socket.socketpair()
+    with ended, peer:
+        for line in _lines:
+            if line.fileno() >= 0:
+                with contextlib.suppress(OSError):
+                    os.dup2(ended.fileno(), line.fileno(), inheritable=False)
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(before=_forking.acquire, after_in_parent=_forking.release, after_in_child=_disconnect_child)
+
+
+class Deadline:
+    """The timeout of a single call, as a `Check`. Once a write has been sent, its outcome is unknown."""
+
+    def __init__(self, seconds: float, awaited: str, is_write: bool = False) -> None:
+        self.ends_at = time.monotonic() + seconds
+        self.awaited, self.is_write, self.is_sent = awaited, is_write, False
+
+    def __call__(self, silence: float = 0) -> None:
+        if time.monotonic() < self.ends_at:
+            return
+        if self.is_write and self.is_sent:
+            raise unconfirmed(self.awaited) from None
+        raise SkeinError("timed-out", f"Timed out waiting for {self.awaited}.") from None
+
+
+def unconfirmed(awaited: str) -> SkeinError:
+    return SkeinError("unknown-outcome", f"Timed out waiting for {awaited}, which may still take effect.", "Look whether it has before you ask again.")
 
 
 class Connection:
-    def __init__(self, home: str | os.PathLike[str] | None = None) -> None:
-        self.home = pathlib.Path(home or home_folder())
-        self._connect(patience=0).close()
+    def __init__(self, home: str | os.PathLike[str] | None = None, timeout: float | None = None) -> None:
+        self.home, self.timeout = pathlib.Path(home or home_folder()), timeout
+        self._connect(0, self._deadline(None, "the node")).close()
 
-    def ask(self, procedure: str, **given: Any) -> Any:
+    def ask(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Any:
         """Calls a procedure, such as `kv/get`, and returns its result."""
-        naming = self._naming_job(given) if procedure in ("tasks/submit", "tasks/submitPrivate") else contextlib.nullcontext()
-        with naming, _whole(), self._begin(procedure, given) as answer:
-            return json.load(answer)
+        deadline = self._deadline(timeout, procedure, not READS.search(procedure))
+        naming = self._naming_job(given, deadline) if procedure in ("tasks/submit", "tasks/submitPrivate") else contextlib.nullcontext()
+        with naming, _whole():
+            connection = self._connect(RESTART_SECONDS, deadline)
+            if deadline is not None:
+                deadline.is_sent = True
+            with self._post(connection, procedure, given) as answer:
+                return json.load(answer)
+
+    def _deadline(self, timeout: float | None, awaited: str, is_write: bool = False) -> Deadline | None:
+        seconds = self.timeout if timeout is None else timeout
+        return None if seconds is None else Deadline(seconds, awaited, is_write)
 
     @contextlib.contextmanager
-    def _naming_job(self, submission: dict[str, Any]) -> Iterator[None]:
+    def _naming_job(self, submission: dict[str, Any], deadline: Deadline | None) -> Iterator[None]:
         """Gives the submission a ticket. If the node then dies, the error names the job that may exist."""
         with contextlib.ExitStack() as stack:
             frames: Iterator[Any] = iter(())
             ticket = submission.setdefault("ticket", os.urandom(16).hex())
             try:
                 with _whole():
-                    frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket})))
+                    frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket}, deadline, RESTART_SECONDS)))
                     next(frames, None)
             except SkeinError as error:
                 # Older nodes lack this procedure.
-                if error.code in ("not-running", "unknown-outcome"):
+                if error.code in ("not-running", "unknown-outcome", "timed-out"):
                     raise
             try:
                 yield
@@ -131,31 +207,38 @@ class Connection:
                         raise SkeinError(error.code, "The node did not confirm the job.", hint) from error
                 raise
 
-    def _begin(self, procedure: str, given: Any, check: Callable[[float], None] | None = None) -> Any:
-        """Calls a procedure. With `check`, the caller decides how long to wait, also for a node that does not run."""
-        body = json.dumps(given, default=_as_json).encode()
-        connection = self._connect(RESTART_SECONDS if check is None else 0)
-        with Line(fileno=connection.sock.detach()) as line:
-            connection.sock, line.check = line, check
-            connection.request("POST", f"/api/v1/{procedure}", body, {"authorization": f"Bearer {self.token}", "content-type": "application/json"})
+    def _begin(self, procedure: str, given: Any, check: Check | None, patience: float = 0) -> Any:
+        """Calls a procedure. With `check`, the caller decides how long to wait for the answer."""
+        return self._post(self._connect(patience, check), procedure, given)
+
+    def _post(self, connection: http.client.HTTPConnection, procedure: str, given: Any) -> Any:
+        with connection.sock as line:
+            body = json.dumps(given, default=_as_json).encode()
+            headers = {"authorization": f"Bearer {self.token}", "content-type": "application/json", "content-length": str(len(body))}
+            connection.request("POST", f"/api/v1/{procedure}", None, headers)
+            (line.sendall if line.check is None else line.send_checked)(body)
             answer = _accepted(connection.getresponse(), line)
         for warning in answer.headers.get_all("skein-warning", []):
             warnings.warn(warning, stacklevel=3)
         return answer
 
-    def _open(self, method: str, path: str, body: Any, headers: dict[str, str], problems: list[Exception]) -> Any:
+    def _open(self, method: str, path: str, body: Any, headers: dict[str, str], problems: list[Exception], check: Check | None) -> Any:
         """Sends the body concurrently, since a service may respond before reading all of it. Its errors go to `problems`."""
-        connection = self._connect(RESTART_SECONDS)
+        connection = self._connect(RESTART_SECONDS, check)
         with connection.sock as line:
             framing, parts = _framed(body)
             connection.request(method, path, None, {**headers, **framing, "authorization": f"Bearer {self.token}"})
             threading.Thread(target=_send, args=(line, parts, problems), daemon=True).start()
-            answer: Any = connection.getresponse()
+            try:
+                answer: Any = connection.getresponse()
+            except BaseException:
+                _hang_up(line)  # The sender may be blocked, and would keep the call open.
+                raise
             # A closed socket lasts as long as a file of it does. This one lets a sender be interrupted after the response has ended.
             answer.keeper = line.makefile("rb")
         return _accepted(answer, line)
 
-    def _connect(self, patience: float) -> http.client.HTTPConnection:
+    def _connect(self, patience: float, check: Check | None = None) -> http.client.HTTPConnection:
         """Connects to the node, waiting up to `patience` seconds for it to restart."""
         until = time.monotonic() + patience
         while True:
@@ -163,21 +246,44 @@ class Connection:
                 self.address = json.loads((self.home / "control.json").read_text())["web"]
                 self.token = (self.home / "api-token").read_text().strip()
                 connection = http.client.HTTPConnection(urllib.parse.urlsplit(self.address).netloc)
-                connection.connect()
+                connection.sock = _dial(connection.host, connection.port, check)
                 return connection
+            except socket.timeout:
+                pass
             except (FileNotFoundError, ConnectionError, json.JSONDecodeError):
                 if time.monotonic() >= until:
                     raise SkeinError("not-running", f"No node runs on {self.home}.", "Start it: skein daemon start") from None
                 time.sleep(RETRY_SECONDS)
+            if check is not None:
+                check(patience + time.monotonic() - until)
+
+
+def _dial(host: str, port: int, check: Check | None) -> Line:
+    line = Line()
+    try:
+        line.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        # A frozen node accepts connections only until its backlog is full.
+        line.settimeout(DIAL_SECONDS)
+        line.connect((host, port))
+    except BaseException:
+        line.close()
+        raise
+    line.settimeout(socket.getdefaulttimeout())
+    line.check = check
+    return line
 
 
 def _accepted(answer: Any, line: socket.socket) -> Any:
-    if answer.status >= 400:
+    # 304 is no redirect, but the answer to a conditional request.
+    if answer.status >= 300 and answer.status != 304:
         with answer:
             text, exit_code = answer.read().decode(errors="replace"), answer.getheader("skein-exit-code")
         _hang_up(line)
         if exit_code is not None:
             raise SkeinError(f"http-{answer.status}", f"The command ended with exit code {exit_code}.", text)
+        if answer.status < 400:
+            location = answer.getheader("location")
+            raise SkeinError(f"http-{answer.status}", f"The service answered {answer.status} {answer.reason}", f"Redirects are not followed. It points to: {location}" if location else "")
         raise _failure(text or answer.reason, f"http-{answer.status}")
     answer.line = line
     return answer
@@ -277,7 +383,7 @@ class Stopped(SkeinError):
     """The caller's `stop` event is set."""
 
 
-def silence_limit(seconds: float) -> Callable[[float], None]:
+def silence_limit(seconds: float) -> Check:
     def check(silence: float) -> None:
         if silence >= seconds:
             raise SkeinError("timed-out", "The node does not answer.")
@@ -349,6 +455,19 @@ class Operation:
     def age(self) -> float:
         return time.monotonic() - self._started_at
 
+    @property
+    def time_left(self) -> float | None:
+        return None if self.timeout is None else self.timeout - self.age
+
+    def write(self, procedure: str, **given: Any) -> Any:
+        """Like `ask`, for a call that may take effect after its timeout."""
+        try:
+            return self.ask(procedure, **given)
+        except SkeinError as error:
+            if error.code != "timed-out":
+                raise
+            raise unconfirmed(self._awaited) from None
+
     def ask(self, procedure: str, **given: Any) -> Any:
         """Repeats an idempotent call until it is answered."""
         while True:
@@ -390,7 +509,7 @@ class Operation:
         if self.stop is not None and self.stop.is_set():
             raise self.stopped()
         if self.timeout is not None and self.age >= self.timeout:
-            raise SkeinError("timed-out", f"Timed out waiting for {self._awaited}.") from None
+            raise SkeinError("timed-out", f"Timed out waiting for {self._awaited or 'the node'}.") from None
 
     def stopped(self) -> Stopped:
         return Stopped("cancelled", f"Stopped waiting for {self._awaited or 'the node'}.")
@@ -447,45 +566,49 @@ class Client(Connection):
 
     _monitor: StatusMonitor
 
-    def watch(self, procedure: str, **given: Any) -> Generator[Any, None, None]:
+    def watch(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Generator[Any, None, None]:
         """Yields the frames of a streaming procedure, such as `kv/watch`, through outages and until you stop reading."""
         if RESUMABLE.fullmatch(procedure):
-            yield from self.follow(procedure, **given)
+            yield from self.follow(procedure, timeout=timeout, **given)
         else:
-            with self._begin(procedure, given) as answer:
+            with self._begin(procedure, given, None if timeout is None else Deadline(timeout, procedure), RESTART_SECONDS) as answer:
                 yield from _frames(answer)
 
-    def follow(self, procedure: str, **given: Any) -> Generator[Any, None, None]:
+    def follow(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Generator[Any, None, None]:
         """Like `watch`, but also repeats a procedure that ends with its node, such as `locks/hold`."""
-        return Operation(self._monitor).resume(procedure, **given)
+        return Operation(self._monitor, None, timeout, procedure).resume(procedure, **given)
 
 
 OVER = {"succeeded", "failed", "cancelled", "timed-out"}
 
 
 class Commands(Client):
-    def submit(self, command: Iterable[object], files: Iterable[object] | None = None, lines: Iterable[object] | None = None, cwd: str | os.PathLike[str] = ".", **more: Any) -> Job:
-        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`, such as `project=True`."""
+    def submit(self, command: Iterable[object], files: Iterable[object] | None = None, lines: Iterable[object] | None = None, cwd: str | os.PathLike[str] = ".", *, timeout: float | None = None, **more: Any) -> Job:
+        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`, such as `project=True`.
+        `timeout` limits this call, and `timeoutMs` each task.
+        """
         if files is not None:
             more["each"] = {"type": "files", "globs": [files] if isinstance(files, str) else [str(one) for one in files]}
         elif lines is not None:
             more["each"] = {"type": "lines", "lines": [str(line) for line in lines]}
         argv = [str(word) for word in command]
-        return Job(self, self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), **more)["job"])
+        return Job(self, self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)["job"])
 
     def job(self, id: int) -> Job:
         """Returns a job that was submitted earlier."""
         return Job(self, id)
 
     @contextlib.contextmanager
-    def attach(self, task: str) -> Iterator[BinaryIO]:
+    def attach(self, task: str, *, timeout: float | None = None) -> Iterator[BinaryIO]:
         """Waits until a task that was submitted with `interactive="pipe"` runs, and yields its standard input and output."""
-        with contextlib.closing(self._connect(RESTART_SECONDS)) as connection, connection.sock.makefile("rwb") as pipe:
+        deadline = None if timeout is None else Deadline(timeout, f"task {task}")
+        with contextlib.closing(self._connect(RESTART_SECONDS, deadline)) as connection, connection.sock.makefile("rwb") as pipe:
             headers = {"authorization": f"Bearer {self.token}", "connection": "upgrade", "upgrade": "skein-attach"}
             connection.request("GET", f"/api/attach/{task}/stdio", headers=headers)
             if b" 101 " not in pipe.readline():
                 raise SkeinError("not-found", f"Task {task} has ended.")
             http.client.parse_headers(pipe)
+            connection.sock.check = None
             yield cast(BinaryIO, pipe)
 
 
@@ -523,8 +646,8 @@ class Job:
                 return {**job, "state": "failed"} if fails else job
         raise AssertionError("a followed subscription does not end")
 
-    def cancel(self, reason: str = "") -> None:
-        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason)
+    def cancel(self, reason: str = "", *, timeout: float | None = None) -> None:
+        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason, timeout=timeout)
 
     def _following(self, timeout: float | None) -> Operation:
         return Operation(self.skein._monitor, timeout=timeout, awaited=f"job {self.id}", has_begun=True)
@@ -545,11 +668,15 @@ class Task:
         self.machine = last and last["node"]["name"]
         self._output = last and {"selector": f"{task['job']}.{task['index']}", "attempt": last["number"]}
 
-    def text(self, stream: str = "stdout") -> str:
+    def text(self, stream: str = "stdout", *, timeout: float | None = None) -> str:
         """Returns the task's standard output, or its standard error if given "stderr"."""
         parts, offset, until, code_page = [], 0, time.monotonic() + 30, None
+        deadline = self.skein._deadline(timeout, "the task's output")
         while self._output:
-            part = self.skein.ask("tasks/readLog", **self._output, stream=stream, offset=offset, bytesMax=2**20, encoding="base64")
+            if deadline is not None:
+                deadline()
+                timeout = deadline.ends_at - time.monotonic()
+            part = self.skein.ask("tasks/readLog", **self._output, stream=stream, offset=offset, bytesMax=2**20, encoding="base64", timeout=timeout)
             if part["missingBytes"] or part["droppedBytes"]:
                 raise SkeinError("limit-reached", f"{self.label} wrote more than is kept.", "Have it write a file.")
             if part["source"] == "none":
@@ -594,8 +721,6 @@ def run_handler(handler: Callable[[Any], Any], argument: Any) -> Any:
 
 Result = TypeVar("Result")
 
-# A node that runs reports a timeout itself, so that it cannot cross a grant.
-ANSWER_SECONDS = 1
 # The timeout of a request that does not wait for other holders.
 TRY_SECONDS = 30
 # The node sends a heartbeat every five seconds. If two are missed, it is hung and no longer renews the lease.
@@ -792,17 +917,17 @@ class Receipt(NamedTuple):
 
 
 class Mail:
-    def __init__(self, frame: Any, operation: Operation) -> None:
+    def __init__(self, frame: Any, report: Callable[[float | None], Operation]) -> None:
         self.id: int = frame["id"]
         self.sender: str = frame["from"]["name"]
         self.at = _time_of(frame)
         self.body: str = frame["body"]
         self.is_confirmed = False
-        self._operation = operation
+        self._report = report
 
-    def confirm(self) -> None:
+    def confirm(self, *, timeout: float | None = None) -> None:
         """Removes the message from its mailbox."""
-        self._operation.ask("mail/confirm", id=self.id)
+        self._report(timeout).write("mail/confirm", id=self.id)
         self.is_confirmed = True
 
 
@@ -815,17 +940,18 @@ class Report(Operation):
 
 
 class Messages(Client):
-    def enqueue(self, queue: str, body: str, **more: Any) -> bool:
+    def enqueue(self, queue: str, body: str, *, timeout: float | None = None, **more: Any) -> bool:
         """Adds a message; `more` is `key`, `priority`, `retries`, `delayMs` or `file`. Returns False if the `key` is there already."""
-        return bool(self.ask("queues/put", queue=queue, messages=[{"body": body, **more}])["count"])
+        return bool(self.ask("queues/put", queue=queue, messages=[{"body": body, **more}], timeout=timeout)["count"])
 
-    def take(self, queue: str, work: Callable[[Message], object] | Callable[[dict[str, Any]], object], *, stop: threading.Event | None = None) -> None:
+    def take(self, queue: str, work: Callable[[Message], object] | Callable[[dict[str, Any]], object], *, stop: threading.Event | None = None, timeout: float | None = None) -> None:
         """Calls `work` with each message in turn, until `stop` is set. Returning acknowledges the message; raising has it redelivered."""
-        with contextlib.closing(Operation(self._monitor, stop).resume("queues/take", queue=queue, callsBegin=True)) as messages:
+        taking = Operation(self._monitor, stop, timeout, f"messages of {queue}")
+        with contextlib.closing(taking.resume("queues/take", queue=queue, callsBegin=True)) as messages:
             for message in messages:
                 delivery = {"queue": queue, "id": message["id"], "token": message["token"]}
                 # After `begin`, a message that crashes this process uses up a try. Older nodes have no `begin` and send no mark.
-                if "mark" in message and not self._report("queues/begin", delivery, stop):
+                if "mark" in message and not self._report("queues/begin", delivery, stop, taking.time_left):
                     continue
                 try:
                     run_handler(work, message)
@@ -835,7 +961,7 @@ class Messages(Client):
                     raise
                 except Exception as error:
                     outcome = {"type": "failed", "reason": _reason_of(error)}
-                if not self._report("queues/settle", {**delivery, "outcome": outcome}, stop):
+                if not self._report("queues/settle", {**delivery, "outcome": outcome}, stop, taking.time_left):
                     log.warning("Message %s of %s may have gone back to the queue, and may be processed again.", delivery["id"], queue)
 
     def _report(self, procedure: str, given: dict[str, Any], stop: threading.Event | None, timeout: float | None = None) -> bool:
@@ -848,36 +974,38 @@ class Messages(Client):
                 raise
             return False
 
-    def publish(self, topic: str, body: str, *, order: Literal["none", "sender", "causal", "total"] = "sender") -> None:
-        self.ask("topics/publish", topic=topic, body=body, order=order)
+    def publish(self, topic: str, body: str, *, order: Literal["none", "sender", "causal", "total"] = "sender", timeout: float | None = None) -> None:
+        self.ask("topics/publish", topic=topic, body=body, order=order, timeout=timeout)
 
-    def subscribe(self, topic: str, *, prefix: bool = False, since: float = 0, stop: threading.Event | None = None) -> Iterator[Post | Missed]:
+    def subscribe(self, topic: str, *, prefix: bool = False, since: float = 0, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Post | Missed]:
         """Yields what is published after this call, beginning with the retained posts of the last `since` seconds.
 
         With `prefix`, follows every topic that starts with `topic`, including new ones.
         """
         family = {"prefix": True} if prefix else {}
-        events = Operation(self._monitor, stop).resume("topics/subscribe", topic=topic, sinceMs=round(1000 * since), **family)
+        events = Operation(self._monitor, stop, timeout, f"posts of {topic}").resume("topics/subscribe", topic=topic, sinceMs=round(1000 * since), **family)
         next(events, None)
         return map(lambda event: _topic_event(event, event.get("topic", topic)), events)
 
-    def send(self, machine: str, box: str, body: str, *, wait: bool = False, stop: threading.Event | None = None) -> Receipt:
+    def send(self, machine: str, box: str, body: str, *, wait: bool = False, stop: threading.Event | None = None, timeout: float | None = None) -> Receipt:
         """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived."""
-        operation = Operation(self._monitor, stop, None if wait else 2 * RESTART_SECONDS, f"the message to {machine}")
+        if timeout is None and not wait:
+            timeout = 2 * RESTART_SECONDS if self.timeout is None else self.timeout
+        operation = Operation(self._monitor, stop, timeout, f"the message to {machine}")
         # With this key, a repeated call delivers the message only once.
-        try:
-            receipt = operation.ask("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
-        except SkeinError as error:
-            if wait or error.code != "timed-out":
-                raise
-            raise SkeinError("unknown-outcome", f"The node did not confirm the message to {machine}.", "It may be in the outbox: skein mail outbox") from error
+        receipt = operation.write("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
         return Receipt(receipt["id"], receipt["arrived"], receipt["reason"])
 
-    def receive(self, box: str, *, stop: threading.Event | None = None) -> Iterator[Mail]:
+    def receive(self, box: str, *, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Mail]:
         """Yields the messages in one of this machine's mailboxes, including future ones. Confirm each before the next."""
-        with contextlib.closing(Operation(self._monitor, stop).resume("mail/read", box=box)) as frames:
+        reading = Operation(self._monitor, stop, timeout, f"messages in {box}")
+
+        def report(seconds: float | None) -> Operation:
+            return Report(self._monitor, stop, reading.time_left if seconds is None else seconds, "the confirmation", has_begun=True)
+
+        with contextlib.closing(reading.resume("mail/read", box=box)) as frames:
             for frame in (each for each in frames if each["type"] == "message"):
-                mail = Mail(frame, Operation(self._monitor, stop, has_begun=True))
+                mail = Mail(frame, report)
                 yield mail
                 if not mail.is_confirmed:
                     raise SkeinError("precondition-failed", f"Message {mail.id} of {box} was not confirmed.", "Call its confirm() before the next one.")
@@ -943,7 +1071,7 @@ class Offer:
 
 class Services(Client):
     def call(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> bytes:
-        """Calls a service and returns the response body as bytes."""
+        """Calls a service and returns the response body as bytes. An error status or a redirect raises, with a code such as `http-307`."""
         return b"".join(self.stream(service, request, path, timeout, method=method, headers=headers, on=on))
 
     def stream(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> Iterator[bytes]:
@@ -954,6 +1082,8 @@ class Services(Client):
         # The header itself carries Skein's token. The node puts this one in its place.
         if "authorization" in fields:
             fields["skein-authorization"] = fields.pop("authorization")
+        timeout = self.timeout if timeout is None else timeout
+        deadline = Deadline(timeout + ANSWER_SECONDS, f"the answer of {service}, which may have received the call") if timeout else None
         if timeout is not None:
             fields["skein-timeout-ms"] = str(int(timeout * 1000))
         if on is not None:
@@ -964,7 +1094,7 @@ class Services(Client):
         began = time.monotonic()
         problems: list[Exception] = []
         try:
-            with self._open(method.upper(), target, request, fields, problems) as answer:
+            with self._open(method.upper(), target, request, fields, problems, deadline) as answer:
                 try:
                     yield from iter(answer.read1, b"")
                     if answer.length:
@@ -979,11 +1109,15 @@ class Services(Client):
             message = f"The answer of {service} broke off: its command failed, or the connection was lost."
             raise SkeinError("unknown-outcome", message, "See what “skein serve” has printed there.") from None
 
-    def offer(self, service: str, port: int, **more: Any) -> Offer:
-        """Registers the HTTP server on this port until the offer is closed or this program exits. Returns once it is announced."""
+    def offer(self, service: str, port: int, *, timeout: float | None = None, **more: Any) -> Offer:
+        """Registers the HTTP server on this port until the offer is closed or this program exits. Returns once it is announced,
+        which may take up to `timeout` seconds.
+        """
         stop = threading.Event()
-        states = Operation(self._monitor, stop).resume("services/offer", name=service, target={"port": port}, **more)
+        operation = Operation(self._monitor, stop, self.timeout if timeout is None else timeout, f"the service {service} to be offered")
+        states = operation.resume("services/offer", name=service, target={"port": port}, **more)
         next(state for state in states if state["isOffered"])
+        operation.timeout = None
         return Offer(service, states, stop)
 
 
@@ -996,41 +1130,41 @@ class Change(NamedTuple):
 
 
 class Values(Client):
-    def get(self, key: str) -> str | None:
+    def get(self, key: str, *, timeout: float | None = None) -> str | None:
         """Returns a key's value, or None. The read reflects every write that completed before it."""
-        entry = self.ask("kv/get", key=key)["entry"]
+        entry = self.ask("kv/get", key=key, timeout=timeout)["entry"]
         return entry and entry["value"]
 
-    def put(self, key: str, value: str, *, lock: Lock | None = None, with_session: bool = False) -> None:
+    def put(self, key: str, value: str, *, lock: Lock | None = None, with_session: bool = False, timeout: float | None = None) -> None:
         """With `lock`, raises `precondition-failed` unless that is still held. `with_session` ends the key with this node."""
         if lock is None:
-            self.ask("kv/put", key=key, value=value, withSession=with_session)
+            self.ask("kv/put", key=key, value=value, withSession=with_session, timeout=timeout)
         else:
-            self._write_fenced(lock, type="put", key=key, value=value, withSession=with_session)
+            self._write_fenced(lock, timeout, type="put", key=key, value=value, withSession=with_session)
 
-    def delete(self, key: str, *, lock: Lock | None = None) -> bool:
+    def delete(self, key: str, *, lock: Lock | None = None, timeout: float | None = None) -> bool:
         """Returns whether the key existed."""
-        return bool(self.ask("kv/delete", key=key)["deleted"] if lock is None else self._write_fenced(lock, type="delete", key=key)["previous"])
+        return bool(self.ask("kv/delete", key=key, timeout=timeout)["deleted"] if lock is None else self._write_fenced(lock, timeout, type="delete", key=key)["previous"])
 
-    def compare_and_set(self, key: str, before: str | None, value: str) -> bool:
+    def compare_and_set(self, key: str, before: str | None, value: str, *, timeout: float | None = None) -> bool:
         """Sets the key only if its value is `before` (None: it does not exist). Returns whether it did."""
         try:
-            self.ask("kv/compareAndSet", key=key, expected=before, value=value)
+            self.ask("kv/compareAndSet", key=key, expected=before, value=value, timeout=timeout)
             return True
         except SkeinError as error:
             if error.code != "precondition-failed":
                 raise
             return False
 
-    def changes(self, prefix: str | None = None, *, key: str | None = None, from_revision: int | None = None, stop: threading.Event | None = None) -> Iterator[Change]:
+    def changes(self, prefix: str | None = None, *, key: str | None = None, from_revision: int | None = None, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Change]:
         """Yields every change after this call. Raises `precondition-failed` if the next ones are no longer retained."""
         given = {"prefix": prefix, "key": key, "fromRevision": from_revision}
-        frames = Operation(self._monitor, stop).resume("kv/watch", **{name: value for name, value in given.items() if value is not None})
+        frames = Operation(self._monitor, stop, timeout, "changes").resume("kv/watch", **{name: value for name, value in given.items() if value is not None})
         return _changes(itertools.chain(list(itertools.islice(frames, 1)), frames))
 
-    def watch_value(self, key: str, *, stop: threading.Event | None = None) -> Iterator[str | None]:
+    def watch_value(self, key: str, *, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[str | None]:
         """Yields a key's value now and whenever it changes. After a long outage it goes on with the latest."""
-        operation, revision = Operation(self._monitor, stop), None
+        operation, revision = Operation(self._monitor, stop, timeout, f"changes of {key}"), None
         with contextlib.suppress(Stopped):
             while True:
                 read = operation.ask("kv/get", key=key)
@@ -1047,8 +1181,8 @@ class Values(Client):
                     if error.code != "precondition-failed":
                         raise
 
-    def _write_fenced(self, lock: Lock, **operation: Any) -> Any:
-        done = self.ask("kv/transact", compares=[{"type": "lock", "name": lock.name, "token": lock.token}], thenOperations=[operation])
+    def _write_fenced(self, lock: Lock, timeout: float | None, **operation: Any) -> Any:
+        done = self.ask("kv/transact", compares=[{"type": "lock", "name": lock.name, "token": lock.token}], thenOperations=[operation], timeout=timeout)
         if not done["succeeded"]:
             message = f"{operation['key']} was not written: the lock {lock.name} is no longer held with token {lock.token}."
             raise SkeinError("precondition-failed", message, "Take the lock again and read the value anew.")
@@ -1068,8 +1202,10 @@ __all__ = ["Body", "Change", "Job", "Lock", "Mail", "Message", "Missed", "OVER",
 class Skein(Commands, Locks, Messages, Services, Values):
     """Whatever waits, watches, consumes or serves goes on through outages. `on_status` is called, from any thread, when that is
     cut off or connected again. Without it, the logger "skein" gets a warning.
+
+    Every method that asks the node takes a `timeout` in seconds. The one given here is the default for single calls, but not for waits.
     """
 
-    def __init__(self, home: str | os.PathLike[str] | None = None, *, on_status: Callable[[Status], object] | None = None) -> None:
-        super().__init__(home)
+    def __init__(self, home: str | os.PathLike[str] | None = None, *, on_status: Callable[[Status], object] | None = None, timeout: float | None = None) -> None:
+        super().__init__(home, timeout)
         self._monitor = StatusMonitor(self, on_status)

@@ -10,35 +10,39 @@ import os
 import time
 from typing import Any, BinaryIO, Iterable, Iterator, cast
 
-from ._connection import RESTART_SECONDS, SkeinError
+from ._connection import RESTART_SECONDS, Deadline, SkeinError
 from ._outages import Client, Operation
 
 OVER = {"succeeded", "failed", "cancelled", "timed-out"}
 
 
 class Commands(Client):
-    def submit(self, command: Iterable[object], files: Iterable[object] | None = None, lines: Iterable[object] | None = None, cwd: str | os.PathLike[str] = ".", **more: Any) -> Job:
-        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`, such as `project=True`."""
+    def submit(self, command: Iterable[object], files: Iterable[object] | None = None, lines: Iterable[object] | None = None, cwd: str | os.PathLike[str] = ".", *, timeout: float | None = None, **more: Any) -> Job:
+        """Submits a job: a single task, or one per matching file or per line. `more` is passed on to `tasks/submit`, such as `project=True`.
+        `timeout` limits this call, and `timeoutMs` each task.
+        """
         if files is not None:
             more["each"] = {"type": "files", "globs": [files] if isinstance(files, str) else [str(one) for one in files]}
         elif lines is not None:
             more["each"] = {"type": "lines", "lines": [str(line) for line in lines]}
         argv = [str(word) for word in command]
-        return Job(self, self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), **more)["job"])
+        return Job(self, self.ask("tasks/submit", argv=argv, cwd=os.path.abspath(cwd), timeout=timeout, **more)["job"])
 
     def job(self, id: int) -> Job:
         """Returns a job that was submitted earlier."""
         return Job(self, id)
 
     @contextlib.contextmanager
-    def attach(self, task: str) -> Iterator[BinaryIO]:
+    def attach(self, task: str, *, timeout: float | None = None) -> Iterator[BinaryIO]:
         """Waits until a task that was submitted with `interactive="pipe"` runs, and yields its standard input and output."""
-        with contextlib.closing(self._connect(RESTART_SECONDS)) as connection, connection.sock.makefile("rwb") as pipe:
+        deadline = None if timeout is None else Deadline(timeout, f"task {task}")
+        with contextlib.closing(self._connect(RESTART_SECONDS, deadline)) as connection, connection.sock.makefile("rwb") as pipe:
             headers = {"authorization": f"Bearer {self.token}", "connection": "upgrade", "upgrade": "skein-attach"}
             connection.request("GET", f"/api/attach/{task}/stdio", headers=headers)
             if b" 101 " not in pipe.readline():
                 raise SkeinError("not-found", f"Task {task} has ended.")
             http.client.parse_headers(pipe)
+            connection.sock.check = None
             yield cast(BinaryIO, pipe)
 
 
@@ -76,8 +80,8 @@ class Job:
                 return {**job, "state": "failed"} if fails else job
         raise AssertionError("a followed subscription does not end")
 
-    def cancel(self, reason: str = "") -> None:
-        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason)
+    def cancel(self, reason: str = "", *, timeout: float | None = None) -> None:
+        self.skein.ask("tasks/cancel", selector=str(self.id), reason=reason, timeout=timeout)
 
     def _following(self, timeout: float | None) -> Operation:
         return Operation(self.skein._monitor, timeout=timeout, awaited=f"job {self.id}", has_begun=True)
@@ -98,11 +102,15 @@ class Task:
         self.machine = last and last["node"]["name"]
         self._output = last and {"selector": f"{task['job']}.{task['index']}", "attempt": last["number"]}
 
-    def text(self, stream: str = "stdout") -> str:
+    def text(self, stream: str = "stdout", *, timeout: float | None = None) -> str:
         """Returns the task's standard output, or its standard error if given "stderr"."""
         parts, offset, until, code_page = [], 0, time.monotonic() + 30, None
+        deadline = self.skein._deadline(timeout, "the task's output")
         while self._output:
-            part = self.skein.ask("tasks/readLog", **self._output, stream=stream, offset=offset, bytesMax=2**20, encoding="base64")
+            if deadline is not None:
+                deadline()
+                timeout = deadline.ends_at - time.monotonic()
+            part = self.skein.ask("tasks/readLog", **self._output, stream=stream, offset=offset, bytesMax=2**20, encoding="base64", timeout=timeout)
             if part["missingBytes"] or part["droppedBytes"]:
                 raise SkeinError("limit-reached", f"{self.label} wrote more than is kept.", "Have it write a file.")
             if part["source"] == "none":

@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import pathlib
+import re
 import selectors
 import socket
 import sys
@@ -15,10 +16,17 @@ import threading
 import time
 import urllib.parse
 import warnings
+import weakref
 from typing import Any, Callable, Iterable, Iterator
 
 RETRY_SECONDS = 0.2
 RESTART_SECONDS = 30
+# Windows takes two seconds to report a refused connection.
+DIAL_SECONDS = 3
+# A node that runs reports a timeout itself, so that it cannot cross an answer. Its caller waits this much longer.
+ANSWER_SECONDS = 1
+# Procedures that change nothing. Any other counts as a write.
+READS = re.compile("/(get|range|list|show|usage|overview|explain|preview|read|watch)")
 BROKEN = (ConnectionError, http.client.HTTPException)
 # Needs no descriptor of its own. Windows has only `select`.
 Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
@@ -46,49 +54,119 @@ def home_folder() -> pathlib.Path:
     return home / ".local" / "share" / "skein"
 
 
-class Line(socket.socket):
-    """A socket whose reads can be given up: `check` is called regularly with the seconds of silence, and may raise."""
+Check = Callable[[float], None]
 
-    check: Callable[[float], None] | None = None
+
+class Line(socket.socket):
+    """A socket whose waits can be given up: `check` is called regularly with the seconds of silence, and may raise."""
+
+    check: Check | None = None
+
+    def __init__(self) -> None:
+        with _forking:
+            super().__init__()
+            _lines.add(self)
 
     def recv_into(self, *args: Any, **kwargs: Any) -> int:
+        self._wait(selectors.EVENT_READ)
+        return super().recv_into(*args, **kwargs)
+
+    def send_checked(self, data: bytes) -> None:
+        """Like `sendall`, but only while no other thread uses the socket."""
+        rest, timeout = memoryview(data), self.gettimeout()
+        while rest:
+            self.setblocking(False)
+            with contextlib.suppress(BlockingIOError):
+                rest = rest[self.send(rest) :]
+            self.settimeout(timeout)
+            if rest:
+                self._wait(selectors.EVENT_WRITE)
+
+    def _wait(self, event: int) -> None:
         silence = 0.0
         while self.check is not None:
             with Selector() as selector:
-                selector.register(self, selectors.EVENT_READ)
+                selector.register(self, event)
                 if selector.select(RETRY_SECONDS):
                     break
             silence += RETRY_SECONDS
             self.check(silence)
             if silence > (self.gettimeout() or silence):
                 raise socket.timeout("timed out")
-        return super().recv_into(*args, **kwargs)
+
+
+_lines: weakref.WeakSet[Line] = weakref.WeakSet()
+_forking = threading.RLock()
+
+
+def _disconnect_child() -> None:
+    """What a program holds lasts as long as its connection, which a forked child must neither keep open nor shut down.
+    The child's copies become connections that have ended."""
+    _forking.release()
+    ended, peer = socket.socketpair()
+    with ended, peer:
+        for line in _lines:
+            if line.fileno() >= 0:
+                with contextlib.suppress(OSError):
+                    os.dup2(ended.fileno(), line.fileno(), inheritable=False)
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(before=_forking.acquire, after_in_parent=_forking.release, after_in_child=_disconnect_child)
+
+
+class Deadline:
+    """The timeout of a single call, as a `Check`. Once a write has been sent, its outcome is unknown."""
+
+    def __init__(self, seconds: float, awaited: str, is_write: bool = False) -> None:
+        self.ends_at = time.monotonic() + seconds
+        self.awaited, self.is_write, self.is_sent = awaited, is_write, False
+
+    def __call__(self, silence: float = 0) -> None:
+        if time.monotonic() < self.ends_at:
+            return
+        if self.is_write and self.is_sent:
+            raise unconfirmed(self.awaited) from None
+        raise SkeinError("timed-out", f"Timed out waiting for {self.awaited}.") from None
+
+
+def unconfirmed(awaited: str) -> SkeinError:
+    return SkeinError("unknown-outcome", f"Timed out waiting for {awaited}, which may still take effect.", "Look whether it has before you ask again.")
 
 
 class Connection:
-    def __init__(self, home: str | os.PathLike[str] | None = None) -> None:
-        self.home = pathlib.Path(home or home_folder())
-        self._connect(patience=0).close()
+    def __init__(self, home: str | os.PathLike[str] | None = None, timeout: float | None = None) -> None:
+        self.home, self.timeout = pathlib.Path(home or home_folder()), timeout
+        self._connect(0, self._deadline(None, "the node")).close()
 
-    def ask(self, procedure: str, **given: Any) -> Any:
+    def ask(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Any:
         """Calls a procedure, such as `kv/get`, and returns its result."""
-        naming = self._naming_job(given) if procedure in ("tasks/submit", "tasks/submitPrivate") else contextlib.nullcontext()
-        with naming, _whole(), self._begin(procedure, given) as answer:
-            return json.load(answer)
+        deadline = self._deadline(timeout, procedure, not READS.search(procedure))
+        naming = self._naming_job(given, deadline) if procedure in ("tasks/submit", "tasks/submitPrivate") else contextlib.nullcontext()
+        with naming, _whole():
+            connection = self._connect(RESTART_SECONDS, deadline)
+            if deadline is not None:
+                deadline.is_sent = True
+            with self._post(connection, procedure, given) as answer:
+                return json.load(answer)
+
+    def _deadline(self, timeout: float | None, awaited: str, is_write: bool = False) -> Deadline | None:
+        seconds = self.timeout if timeout is None else timeout
+        return None if seconds is None else Deadline(seconds, awaited, is_write)
 
     @contextlib.contextmanager
-    def _naming_job(self, submission: dict[str, Any]) -> Iterator[None]:
+    def _naming_job(self, submission: dict[str, Any], deadline: Deadline | None) -> Iterator[None]:
         """Gives the submission a ticket. If the node then dies, the error names the job that may exist."""
         with contextlib.ExitStack() as stack:
             frames: Iterator[Any] = iter(())
             ticket = submission.setdefault("ticket", os.urandom(16).hex())
             try:
                 with _whole():
-                    frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket})))
+                    frames = _frames(stack.enter_context(self._begin("tasks/watchSubmission", {"ticket": ticket}, deadline, RESTART_SECONDS)))
                     next(frames, None)
             except SkeinError as error:
                 # Older nodes lack this procedure.
-                if error.code in ("not-running", "unknown-outcome"):
+                if error.code in ("not-running", "unknown-outcome", "timed-out"):
                     raise
             try:
                 yield
@@ -99,31 +177,38 @@ class Connection:
                         raise SkeinError(error.code, "The node did not confirm the job.", hint) from error
                 raise
 
-    def _begin(self, procedure: str, given: Any, check: Callable[[float], None] | None = None) -> Any:
-        """Calls a procedure. With `check`, the caller decides how long to wait, also for a node that does not run."""
-        body = json.dumps(given, default=_as_json).encode()
-        connection = self._connect(RESTART_SECONDS if check is None else 0)
-        with Line(fileno=connection.sock.detach()) as line:
-            connection.sock, line.check = line, check
-            connection.request("POST", f"/api/v1/{procedure}", body, {"authorization": f"Bearer {self.token}", "content-type": "application/json"})
+    def _begin(self, procedure: str, given: Any, check: Check | None, patience: float = 0) -> Any:
+        """Calls a procedure. With `check`, the caller decides how long to wait for the answer."""
+        return self._post(self._connect(patience, check), procedure, given)
+
+    def _post(self, connection: http.client.HTTPConnection, procedure: str, given: Any) -> Any:
+        with connection.sock as line:
+            body = json.dumps(given, default=_as_json).encode()
+            headers = {"authorization": f"Bearer {self.token}", "content-type": "application/json", "content-length": str(len(body))}
+            connection.request("POST", f"/api/v1/{procedure}", None, headers)
+            (line.sendall if line.check is None else line.send_checked)(body)
             answer = _accepted(connection.getresponse(), line)
         for warning in answer.headers.get_all("skein-warning", []):
             warnings.warn(warning, stacklevel=3)
         return answer
 
-    def _open(self, method: str, path: str, body: Any, headers: dict[str, str], problems: list[Exception]) -> Any:
+    def _open(self, method: str, path: str, body: Any, headers: dict[str, str], problems: list[Exception], check: Check | None) -> Any:
         """Sends the body concurrently, since a service may respond before reading all of it. Its errors go to `problems`."""
-        connection = self._connect(RESTART_SECONDS)
+        connection = self._connect(RESTART_SECONDS, check)
         with connection.sock as line:
             framing, parts = _framed(body)
             connection.request(method, path, None, {**headers, **framing, "authorization": f"Bearer {self.token}"})
             threading.Thread(target=_send, args=(line, parts, problems), daemon=True).start()
-            answer: Any = connection.getresponse()
+            try:
+                answer: Any = connection.getresponse()
+            except BaseException:
+                _hang_up(line)  # The sender may be blocked, and would keep the call open.
+                raise
             # A closed socket lasts as long as a file of it does. This one lets a sender be interrupted after the response has ended.
             answer.keeper = line.makefile("rb")
         return _accepted(answer, line)
 
-    def _connect(self, patience: float) -> http.client.HTTPConnection:
+    def _connect(self, patience: float, check: Check | None = None) -> http.client.HTTPConnection:
         """Connects to the node, waiting up to `patience` seconds for it to restart."""
         until = time.monotonic() + patience
         while True:
@@ -131,21 +216,44 @@ class Connection:
                 self.address = json.loads((self.home / "control.json").read_text())["web"]
                 self.token = (self.home / "api-token").read_text().strip()
                 connection = http.client.HTTPConnection(urllib.parse.urlsplit(self.address).netloc)
-                connection.connect()
+                connection.sock = _dial(connection.host, connection.port, check)
                 return connection
+            except socket.timeout:
+                pass
             except (FileNotFoundError, ConnectionError, json.JSONDecodeError):
                 if time.monotonic() >= until:
                     raise SkeinError("not-running", f"No node runs on {self.home}.", "Start it: skein daemon start") from None
                 time.sleep(RETRY_SECONDS)
+            if check is not None:
+                check(patience + time.monotonic() - until)
+
+
+def _dial(host: str, port: int, check: Check | None) -> Line:
+    line = Line()
+    try:
+        line.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        # A frozen node accepts connections only until its backlog is full.
+        line.settimeout(DIAL_SECONDS)
+        line.connect((host, port))
+    except BaseException:
+        line.close()
+        raise
+    line.settimeout(socket.getdefaulttimeout())
+    line.check = check
+    return line
 
 
 def _accepted(answer: Any, line: socket.socket) -> Any:
-    if answer.status >= 400:
+    # 304 is no redirect, but the answer to a conditional request.
+    if answer.status >= 300 and answer.status != 304:
         with answer:
             text, exit_code = answer.read().decode(errors="replace"), answer.getheader("skein-exit-code")
         _hang_up(line)
         if exit_code is not None:
             raise SkeinError(f"http-{answer.status}", f"The command ended with exit code {exit_code}.", text)
+        if answer.status < 400:
+            location = answer.getheader("location")
+            raise SkeinError(f"http-{answer.status}", f"The service answered {answer.status} {answer.reason}", f"Redirects are not followed. It points to: {location}" if location else "")
         raise _failure(text or answer.reason, f"http-{answer.status}")
     answer.line = line
     return answer

@@ -8,14 +8,12 @@ import os
 import threading
 from typing import Any, Callable, Generator, Iterator, TypeVar
 
-from ._connection import BROKEN, RETRY_SECONDS, SkeinError, _hang_up
+from ._connection import ANSWER_SECONDS, BROKEN, RETRY_SECONDS, SkeinError, _hang_up
 from ._handlers import run_handler
 from ._outages import Client, Operation, log, silence_limit
 
 Result = TypeVar("Result")
 
-# A node that runs reports a timeout itself, so that it cannot cross a grant.
-ANSWER_SECONDS = 1
 # The timeout of a request that does not wait for other holders.
 TRY_SECONDS = 30
 # The node sends a heartbeat every five seconds. If two are missed, it is hung and no longer renews the lease.

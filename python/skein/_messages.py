@@ -59,17 +59,17 @@ class Receipt(NamedTuple):
 
 
 class Mail:
-    def __init__(self, frame: Any, operation: Operation) -> None:
+    def __init__(self, frame: Any, report: Callable[[float | None], Operation]) -> None:
         self.id: int = frame["id"]
         self.sender: str = frame["from"]["name"]
         self.at = _time_of(frame)
         self.body: str = frame["body"]
         self.is_confirmed = False
-        self._operation = operation
+        self._report = report
 
-    def confirm(self) -> None:
+    def confirm(self, *, timeout: float | None = None) -> None:
         """Removes the message from its mailbox."""
-        self._operation.ask("mail/confirm", id=self.id)
+        self._report(timeout).write("mail/confirm", id=self.id)
         self.is_confirmed = True
 
 
@@ -82,17 +82,18 @@ class Report(Operation):
 
 
 class Messages(Client):
-    def enqueue(self, queue: str, body: str, **more: Any) -> bool:
+    def enqueue(self, queue: str, body: str, *, timeout: float | None = None, **more: Any) -> bool:
         """Adds a message; `more` is `key`, `priority`, `retries`, `delayMs` or `file`. Returns False if the `key` is there already."""
-        return bool(self.ask("queues/put", queue=queue, messages=[{"body": body, **more}])["count"])
+        return bool(self.ask("queues/put", queue=queue, messages=[{"body": body, **more}], timeout=timeout)["count"])
 
-    def take(self, queue: str, work: Callable[[Message], object] | Callable[[dict[str, Any]], object], *, stop: threading.Event | None = None) -> None:
+    def take(self, queue: str, work: Callable[[Message], object] | Callable[[dict[str, Any]], object], *, stop: threading.Event | None = None, timeout: float | None = None) -> None:
         """Calls `work` with each message in turn, until `stop` is set. Returning acknowledges the message; raising has it redelivered."""
-        with contextlib.closing(Operation(self._monitor, stop).resume("queues/take", queue=queue, callsBegin=True)) as messages:
+        taking = Operation(self._monitor, stop, timeout, f"messages of {queue}")
+        with contextlib.closing(taking.resume("queues/take", queue=queue, callsBegin=True)) as messages:
             for message in messages:
                 delivery = {"queue": queue, "id": message["id"], "token": message["token"]}
                 # After `begin`, a message that crashes this process uses up a try. Older nodes have no `begin` and send no mark.
-                if "mark" in message and not self._report("queues/begin", delivery, stop):
+                if "mark" in message and not self._report("queues/begin", delivery, stop, taking.time_left):
                     continue
                 try:
                     run_handler(work, message)
@@ -102,7 +103,7 @@ class Messages(Client):
                     raise
                 except Exception as error:
                     outcome = {"type": "failed", "reason": _reason_of(error)}
-                if not self._report("queues/settle", {**delivery, "outcome": outcome}, stop):
+                if not self._report("queues/settle", {**delivery, "outcome": outcome}, stop, taking.time_left):
                     log.warning("Message %s of %s may have gone back to the queue, and may be processed again.", delivery["id"], queue)
 
     def _report(self, procedure: str, given: dict[str, Any], stop: threading.Event | None, timeout: float | None = None) -> bool:
@@ -115,36 +116,38 @@ class Messages(Client):
                 raise
             return False
 
-    def publish(self, topic: str, body: str, *, order: Literal["none", "sender", "causal", "total"] = "sender") -> None:
-        self.ask("topics/publish", topic=topic, body=body, order=order)
+    def publish(self, topic: str, body: str, *, order: Literal["none", "sender", "causal", "total"] = "sender", timeout: float | None = None) -> None:
+        self.ask("topics/publish", topic=topic, body=body, order=order, timeout=timeout)
 
-    def subscribe(self, topic: str, *, prefix: bool = False, since: float = 0, stop: threading.Event | None = None) -> Iterator[Post | Missed]:
+    def subscribe(self, topic: str, *, prefix: bool = False, since: float = 0, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Post | Missed]:
         """Yields what is published after this call, beginning with the retained posts of the last `since` seconds.
 
         With `prefix`, follows every topic that starts with `topic`, including new ones.
         """
         family = {"prefix": True} if prefix else {}
-        events = Operation(self._monitor, stop).resume("topics/subscribe", topic=topic, sinceMs=round(1000 * since), **family)
+        events = Operation(self._monitor, stop, timeout, f"posts of {topic}").resume("topics/subscribe", topic=topic, sinceMs=round(1000 * since), **family)
         next(events, None)
         return map(lambda event: _topic_event(event, event.get("topic", topic)), events)
 
-    def send(self, machine: str, box: str, body: str, *, wait: bool = False, stop: threading.Event | None = None) -> Receipt:
+    def send(self, machine: str, box: str, body: str, *, wait: bool = False, stop: threading.Event | None = None, timeout: float | None = None) -> Receipt:
         """Sends a message to a mailbox on one machine. With `wait`, returns only when it has arrived."""
-        operation = Operation(self._monitor, stop, None if wait else 2 * RESTART_SECONDS, f"the message to {machine}")
+        if timeout is None and not wait:
+            timeout = 2 * RESTART_SECONDS if self.timeout is None else self.timeout
+        operation = Operation(self._monitor, stop, timeout, f"the message to {machine}")
         # With this key, a repeated call delivers the message only once.
-        try:
-            receipt = operation.ask("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
-        except SkeinError as error:
-            if wait or error.code != "timed-out":
-                raise
-            raise SkeinError("unknown-outcome", f"The node did not confirm the message to {machine}.", "It may be in the outbox: skein mail outbox") from error
+        receipt = operation.write("mail/send", to=machine, box=box, body=body, wait=wait, key=str(uuid.uuid4()))
         return Receipt(receipt["id"], receipt["arrived"], receipt["reason"])
 
-    def receive(self, box: str, *, stop: threading.Event | None = None) -> Iterator[Mail]:
+    def receive(self, box: str, *, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Mail]:
         """Yields the messages in one of this machine's mailboxes, including future ones. Confirm each before the next."""
-        with contextlib.closing(Operation(self._monitor, stop).resume("mail/read", box=box)) as frames:
+        reading = Operation(self._monitor, stop, timeout, f"messages in {box}")
+
+        def report(seconds: float | None) -> Operation:
+            return Report(self._monitor, stop, reading.time_left if seconds is None else seconds, "the confirmation", has_begun=True)
+
+        with contextlib.closing(reading.resume("mail/read", box=box)) as frames:
             for frame in (each for each in frames if each["type"] == "message"):
-                mail = Mail(frame, Operation(self._monitor, stop, has_begun=True))
+                mail = Mail(frame, report)
                 yield mail
                 if not mail.is_confirmed:
                     raise SkeinError("precondition-failed", f"Message {mail.id} of {box} was not confirmed.", "Call its confirm() before the next one.")

@@ -12,7 +12,7 @@ import time
 import weakref
 from typing import Any, Callable, Generator, Literal
 
-from ._connection import BROKEN, RESTART_SECONDS, RETRY_SECONDS, Connection, Line, SkeinError, _frames
+from ._connection import BROKEN, RESTART_SECONDS, RETRY_SECONDS, Check, Connection, Deadline, Line, SkeinError, _frames, unconfirmed
 
 Status = Literal["connected", "node-stopped", "node-silent", "no-majority"]
 
@@ -37,7 +37,7 @@ class Stopped(SkeinError):
     """The caller's `stop` event is set."""
 
 
-def silence_limit(seconds: float) -> Callable[[float], None]:
+def silence_limit(seconds: float) -> Check:
     def check(silence: float) -> None:
         if silence >= seconds:
             raise SkeinError("timed-out", "The node does not answer.")
@@ -109,6 +109,19 @@ class Operation:
     def age(self) -> float:
         return time.monotonic() - self._started_at
 
+    @property
+    def time_left(self) -> float | None:
+        return None if self.timeout is None else self.timeout - self.age
+
+    def write(self, procedure: str, **given: Any) -> Any:
+        """Like `ask`, for a call that may take effect after its timeout."""
+        try:
+            return self.ask(procedure, **given)
+        except SkeinError as error:
+            if error.code != "timed-out":
+                raise
+            raise unconfirmed(self._awaited) from None
+
     def ask(self, procedure: str, **given: Any) -> Any:
         """Repeats an idempotent call until it is answered."""
         while True:
@@ -150,7 +163,7 @@ class Operation:
         if self.stop is not None and self.stop.is_set():
             raise self.stopped()
         if self.timeout is not None and self.age >= self.timeout:
-            raise SkeinError("timed-out", f"Timed out waiting for {self._awaited}.") from None
+            raise SkeinError("timed-out", f"Timed out waiting for {self._awaited or 'the node'}.") from None
 
     def stopped(self) -> Stopped:
         return Stopped("cancelled", f"Stopped waiting for {self._awaited or 'the node'}.")
@@ -207,14 +220,14 @@ class Client(Connection):
 
     _monitor: StatusMonitor
 
-    def watch(self, procedure: str, **given: Any) -> Generator[Any, None, None]:
+    def watch(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Generator[Any, None, None]:
         """Yields the frames of a streaming procedure, such as `kv/watch`, through outages and until you stop reading."""
         if RESUMABLE.fullmatch(procedure):
-            yield from self.follow(procedure, **given)
+            yield from self.follow(procedure, timeout=timeout, **given)
         else:
-            with self._begin(procedure, given) as answer:
+            with self._begin(procedure, given, None if timeout is None else Deadline(timeout, procedure), RESTART_SECONDS) as answer:
                 yield from _frames(answer)
 
-    def follow(self, procedure: str, **given: Any) -> Generator[Any, None, None]:
+    def follow(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Generator[Any, None, None]:
         """Like `watch`, but also repeats a procedure that ends with its node, such as `locks/hold`."""
-        return Operation(self._monitor).resume(procedure, **given)
+        return Operation(self._monitor, None, timeout, procedure).resume(procedure, **given)

@@ -9,7 +9,7 @@ import time
 import urllib.parse
 from typing import Any, Iterable, Iterator, Mapping, Union
 
-from ._connection import BROKEN, SkeinError, _hang_up
+from ._connection import ANSWER_SECONDS, BROKEN, Deadline, SkeinError, _hang_up
 from ._outages import Client, Operation, log
 
 Body = Union[bytes, str, Iterable[bytes], Iterable[str], None]
@@ -54,7 +54,7 @@ class Offer:
 
 class Services(Client):
     def call(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> bytes:
-        """Calls a service and returns the response body as bytes."""
+        """Calls a service and returns the response body as bytes. An error status or a redirect raises, with a code such as `http-307`."""
         return b"".join(self.stream(service, request, path, timeout, method=method, headers=headers, on=on))
 
     def stream(self, service: str, request: Body = b"", path: str = "/", timeout: float | None = None, *, method: str = "POST", headers: Mapping[str, str] | None = None, on: str | None = None) -> Iterator[bytes]:
@@ -65,6 +65,8 @@ class Services(Client):
         # The header itself carries Skein's token. The node puts this one in its place.
         if "authorization" in fields:
             fields["skein-authorization"] = fields.pop("authorization")
+        timeout = self.timeout if timeout is None else timeout
+        deadline = Deadline(timeout + ANSWER_SECONDS, f"the answer of {service}, which may have received the call") if timeout else None
         if timeout is not None:
             fields["skein-timeout-ms"] = str(int(timeout * 1000))
         if on is not None:
@@ -75,7 +77,7 @@ class Services(Client):
         began = time.monotonic()
         problems: list[Exception] = []
         try:
-            with self._open(method.upper(), target, request, fields, problems) as answer:
+            with self._open(method.upper(), target, request, fields, problems, deadline) as answer:
                 try:
                     yield from iter(answer.read1, b"")
                     if answer.length:
@@ -90,9 +92,13 @@ class Services(Client):
             message = f"The answer of {service} broke off: its command failed, or the connection was lost."
             raise SkeinError("unknown-outcome", message, "See what “skein serve” has printed there.") from None
 
-    def offer(self, service: str, port: int, **more: Any) -> Offer:
-        """Registers the HTTP server on this port until the offer is closed or this program exits. Returns once it is announced."""
+    def offer(self, service: str, port: int, *, timeout: float | None = None, **more: Any) -> Offer:
+        """Registers the HTTP server on this port until the offer is closed or this program exits. Returns once it is announced,
+        which may take up to `timeout` seconds.
+        """
         stop = threading.Event()
-        states = Operation(self._monitor, stop).resume("services/offer", name=service, target={"port": port}, **more)
+        operation = Operation(self._monitor, stop, self.timeout if timeout is None else timeout, f"the service {service} to be offered")
+        states = operation.resume("services/offer", name=service, target={"port": port}, **more)
         next(state for state in states if state["isOffered"])
+        operation.timeout = None
         return Offer(service, states, stop)

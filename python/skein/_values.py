@@ -21,41 +21,41 @@ class Change(NamedTuple):
 
 
 class Values(Client):
-    def get(self, key: str) -> str | None:
+    def get(self, key: str, *, timeout: float | None = None) -> str | None:
         """Returns a key's value, or None. The read reflects every write that completed before it."""
-        entry = self.ask("kv/get", key=key)["entry"]
+        entry = self.ask("kv/get", key=key, timeout=timeout)["entry"]
         return entry and entry["value"]
 
-    def put(self, key: str, value: str, *, lock: Lock | None = None, with_session: bool = False) -> None:
+    def put(self, key: str, value: str, *, lock: Lock | None = None, with_session: bool = False, timeout: float | None = None) -> None:
         """With `lock`, raises `precondition-failed` unless that is still held. `with_session` ends the key with this node."""
         if lock is None:
-            self.ask("kv/put", key=key, value=value, withSession=with_session)
+            self.ask("kv/put", key=key, value=value, withSession=with_session, timeout=timeout)
         else:
-            self._write_fenced(lock, type="put", key=key, value=value, withSession=with_session)
+            self._write_fenced(lock, timeout, type="put", key=key, value=value, withSession=with_session)
 
-    def delete(self, key: str, *, lock: Lock | None = None) -> bool:
+    def delete(self, key: str, *, lock: Lock | None = None, timeout: float | None = None) -> bool:
         """Returns whether the key existed."""
-        return bool(self.ask("kv/delete", key=key)["deleted"] if lock is None else self._write_fenced(lock, type="delete", key=key)["previous"])
+        return bool(self.ask("kv/delete", key=key, timeout=timeout)["deleted"] if lock is None else self._write_fenced(lock, timeout, type="delete", key=key)["previous"])
 
-    def compare_and_set(self, key: str, before: str | None, value: str) -> bool:
+    def compare_and_set(self, key: str, before: str | None, value: str, *, timeout: float | None = None) -> bool:
         """Sets the key only if its value is `before` (None: it does not exist). Returns whether it did."""
         try:
-            self.ask("kv/compareAndSet", key=key, expected=before, value=value)
+            self.ask("kv/compareAndSet", key=key, expected=before, value=value, timeout=timeout)
             return True
         except SkeinError as error:
             if error.code != "precondition-failed":
                 raise
             return False
 
-    def changes(self, prefix: str | None = None, *, key: str | None = None, from_revision: int | None = None, stop: threading.Event | None = None) -> Iterator[Change]:
+    def changes(self, prefix: str | None = None, *, key: str | None = None, from_revision: int | None = None, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[Change]:
         """Yields every change after this call. Raises `precondition-failed` if the next ones are no longer retained."""
         given = {"prefix": prefix, "key": key, "fromRevision": from_revision}
-        frames = Operation(self._monitor, stop).resume("kv/watch", **{name: value for name, value in given.items() if value is not None})
+        frames = Operation(self._monitor, stop, timeout, "changes").resume("kv/watch", **{name: value for name, value in given.items() if value is not None})
         return _changes(itertools.chain(list(itertools.islice(frames, 1)), frames))
 
-    def watch_value(self, key: str, *, stop: threading.Event | None = None) -> Iterator[str | None]:
+    def watch_value(self, key: str, *, stop: threading.Event | None = None, timeout: float | None = None) -> Iterator[str | None]:
         """Yields a key's value now and whenever it changes. After a long outage it goes on with the latest."""
-        operation, revision = Operation(self._monitor, stop), None
+        operation, revision = Operation(self._monitor, stop, timeout, f"changes of {key}"), None
         with contextlib.suppress(Stopped):
             while True:
                 read = operation.ask("kv/get", key=key)
@@ -72,8 +72,8 @@ class Values(Client):
                     if error.code != "precondition-failed":
                         raise
 
-    def _write_fenced(self, lock: Lock, **operation: Any) -> Any:
-        done = self.ask("kv/transact", compares=[{"type": "lock", "name": lock.name, "token": lock.token}], thenOperations=[operation])
+    def _write_fenced(self, lock: Lock, timeout: float | None, **operation: Any) -> Any:
+        done = self.ask("kv/transact", compares=[{"type": "lock", "name": lock.name, "token": lock.token}], thenOperations=[operation], timeout=timeout)
         if not done["succeeded"]:
             message = f"{operation['key']} was not written: the lock {lock.name} is no longer held with token {lock.token}."
             raise SkeinError("precondition-failed", message, "Take the lock again and read the value anew.")

@@ -35,8 +35,10 @@ __all__ = ["Body", "Change", "Job", "Lock", "Mail", "Message", "Missed", "OVER",
 class Skein(Commands, Locks, Messages, Services, Values):
     """Whatever waits, watches, consumes or serves goes on through outages. `on_status` is called, from any thread, when that is
     cut off or connected again. Without it, the logger "skein" gets a warning.
+
+    Every method that asks the node takes a `timeout` in seconds. The one given here is the default for single calls, but not for waits.
     """
 
-    def __init__(self, home: str | os.PathLike[str] | None = None, *, on_status: Callable[[Status], object] | None = None) -> None:
-        super().__init__(home)
+    def __init__(self, home: str | os.PathLike[str] | None = None, *, on_status: Callable[[Status], object] | None = None, timeout: float | None = None) -> None:
+        super().__init__(home, timeout)
         self._monitor = StatusMonitor(self, on_status)

@@ -51,6 +51,7 @@ const filesBySubject = {
   'values and client libraries': [
     'integration/client',
     'integration/conformance/nothing-ignored',
+    'integration/conformance/owners-and-deadlines',
     'integration/python-module',
   ],
   'queues, topics and mail': ['integration/queues', 'integration/topics', 'integration/mail'],

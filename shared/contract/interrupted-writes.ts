@@ -18,7 +18,7 @@ const writes: { readonly [Area in keyof SkeinContract]?: readonly (keyof SkeinCo
   topics: ['publish'],
 };
 
-const isWrite = ([area = '', name = '']: readonly string[]): boolean =>
+export const isWrite = ([area = '', name = '']: readonly string[]): boolean =>
   (writes as Record<string, readonly string[] | undefined>)[area]?.includes(name) === true;
 
 const interrupted = fail('unknown-outcome', msg('node.writeInterrupted'), msg('log.checkStateFirst')).failure;

@@ -39,7 +39,11 @@ export const callInterruptedFailure = (service: string): Failure => ({
 export const callTimedOutFailure = (timeoutMs: number): Failure => ({
   code: 'timed-out',
   message: msg('messaging.callTimedOut', { timeoutMs }),
+  hint: msg('messaging.checkOutcome'),
 });
+
+/** 304 is no redirect, but the answer to a conditional request. */
+export const isRedirect = (status: number): boolean => status >= 300 && status < 400 && status !== 304;
 
 /** The failure for a response whose command failed after it had started writing output. */
 export const truncatedResponseFailure = (service: string, exitCode: string): Failure => ({

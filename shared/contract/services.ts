@@ -78,7 +78,7 @@ export const services = {
     .output(eventIterator(z.object({ instance: z.string(), isOffered: z.boolean(), reason: textSchema }))),
   /**
    * Calls an HTTP service: POST with a `body`, otherwise GET. Waits for 30 seconds, and returns the first 65,536
-   * characters of the answer. `exitCode` is 0 unless the service is a command that failed.
+   * characters of the answer. `exitCode` is 0 unless the service is a command that failed. A redirect fails the call.
    */
   call: procedure
     .input(

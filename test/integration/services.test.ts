@@ -96,7 +96,10 @@ it('a call that nobody waits for any more ends its program', async () => {
   skein(nodeAt(1), 'serve', 'slow', '--', 'sh', '-c', `trap 'echo > ${path}; exit' TERM; sleep 60 & wait`);
   await waitForInstances('slow', ['ben']);
   const [code, , said] = await call(nodeAt(0), '', 'slow', '--timeout', '500ms');
-  expect([code, said]).toEqual([8, 'skein: No answer came within 500 ms.\n']);
+  expect([code, said]).toEqual([
+    8,
+    expect.stringMatching(/^skein: No answer came within 500 ms\.\n.*check the outcome.*\n$/),
+  ]);
   await until('the program to end', waitMs, () =>
     readFile(path).then(
       () => true as const,

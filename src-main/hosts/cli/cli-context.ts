@@ -100,10 +100,16 @@ export interface ContextOptions {
 export function createContext(world: CliEnvironment, options: ContextOptions): CliContext {
   let connection: NodeConnection | null = null;
   let connecting: Promise<NodeConnection> | null = null;
+  const closing = new AbortController();
   const connect = async (): Promise<NodeConnection> => {
     // Imported lazily so that commands which need no node do not pay for loading the module.
     const { connectToNode } = await import('./node-connection.ts');
-    return (connection = await connectToNode(options.home, (warning) => context.note(`skein: ${warning}`)));
+    closing.signal.throwIfAborted();
+    return (connection = await connectToNode(
+      options.home,
+      (warning) => context.note(`skein: ${warning}`),
+      closing.signal,
+    ));
   };
   const context: CliContext = {
     world,
@@ -147,6 +153,8 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
       return { code: 'internal', message: error instanceof Error ? error.message : String(error) };
     },
     close() {
+      // As `not-running`, an action that outlasts its timeout would wait for the node.
+      closing.abort(new FailureError({ code: 'cancelled', message: 'the command has ended' }));
       connection?.close();
       connecting?.then((late) => late.close()).catch(() => undefined);
     },

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { ActionFactory } from './command-action.ts';
 import { groupCommands } from './help-groups.ts';
+import { addRequestTimeouts } from './request-timeout.ts';
 
 type AddCommands = (program: Command, run: ActionFactory) => void;
 
@@ -102,5 +103,6 @@ export async function addCommands(program: Command, run: ActionFactory, name: st
   const group = groups.find(({ names }) => name !== undefined && names.includes(name) && !needAll.includes(name));
   const adds = await Promise.all((group === undefined ? groups : [group]).map(({ load }) => load()));
   for (const add of adds) add(program, run);
+  addRequestTimeouts(program);
   groupCommands(program);
 }

@@ -1,5 +1,5 @@
 import { request as httpRequest } from 'node:http';
-import { connectTimeoutMs, controlPath, notRunning } from './control-socket-path.ts';
+import { connectTimeoutMs, controlPath, NoAnswerError, notRunning } from './control-socket-path.ts';
 
 const responseBytesMax = 65_536;
 
@@ -32,7 +32,7 @@ export async function controlRequest(
         });
       },
     );
-    request.on('timeout', () => request.destroy(new Error(`no answer within ${connectTimeoutMs} ms`)));
+    request.on('timeout', () => request.destroy(new NoAnswerError()));
     request.on('error', (error) => reject(notRunning(home, error)));
     request.end();
   });

@@ -3,6 +3,9 @@ import { recordedControlPath } from '../control-record.ts';
 
 export const connectTimeoutMs = 5_000;
 
+/** The node has accepted a connection, but has not answered within `connectTimeoutMs`. */
+export class NoAnswerError extends Error {}
+
 /**
  * The control socket path that this home's node has recorded. If there is none, returns the default path, or on Windows
  * a pipe that does not exist.
@@ -20,6 +23,12 @@ export function notRunning(home: string, error: unknown): FailureError {
       hint: 'Use your own home folder (--home or SKEIN_HOME).',
     });
   }
+  if (error instanceof NoAnswerError)
+    return new FailureError({
+      code: 'not-running',
+      message: `the node of ${home} does not answer`,
+      hint: 'Its process is suspended or overloaded. Try again, or end that process and run: skein daemon start',
+    });
   const detail = code === 'ENOENT' || code === 'ECONNREFUSED' || code === undefined ? '' : ` (${message})`;
   return new FailureError(
     { code: 'not-running', message: `no node runs on ${home}${detail}`, hint: 'Start it with: skein daemon start' },

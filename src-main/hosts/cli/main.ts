@@ -59,23 +59,27 @@ function stdinKind(): CliEnvironment['stdinKind'] {
   }
 }
 
-void runCli({
-  argv: rawArgv(),
-  env: process.env,
-  // Lazy, so that commands without paths also work in a deleted folder.
-  get cwd() {
-    return rawCwd();
-  },
-  // Lazy, so that standard input is opened only by commands that read it.
-  get stdin() {
-    return process.stdin;
-  },
-  stdinKind: stdinKind(),
-  stdout: process.stdout,
-  stderr: process.stderr,
-  onInterrupt,
-  onReaderGone,
-  wall: Date.now,
-}).then((exitCode) => {
+async function main(): Promise<void> {
+  if (process.argv[2] === '--kill-guarded') return (await import('./command-guard.ts')).killGuarded();
+  const exitCode = await runCli({
+    argv: rawArgv(),
+    env: process.env,
+    // Lazy, so that commands without paths also work in a deleted folder.
+    get cwd() {
+      return rawCwd();
+    },
+    // Lazy, so that standard input is opened only by commands that read it.
+    get stdin() {
+      return process.stdin;
+    },
+    stdinKind: stdinKind(),
+    stdout: process.stdout,
+    stderr: process.stderr,
+    onInterrupt,
+    onReaderGone,
+    wall: Date.now,
+  });
   process.exitCode = isUnwritable ? exitCodes.runBroken : exitCode;
-});
+}
+
+void main();

@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { createReadStream } from 'node:fs';
 import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,7 +21,7 @@ interface MessageRun {
   /** Stops the command without counting the message as failed. */
   readonly signal: AbortSignal;
   readonly timeoutMs?: number | undefined;
-  /** Makes the node kill the command if this process dies. `watch` resolves with false if the command must not continue. */
+  /** Makes the node kill the command before it redelivers the message. `watch` resolves with false if the command must not continue. */
   readonly guard?: { readonly mark: string; watch(pid: number): Promise<boolean> } | undefined;
 }
 
@@ -34,7 +33,6 @@ export async function runForMessage({ world, command }: CliContext, run: Message
   const { message, output, signal, timeoutMs, guard } = run;
   if (signal.aborted) return { type: 'back' };
   const env = { ...world.env, ...run.variables };
-  if (guard !== undefined) env['SKEIN_TREE'] = [env['SKEIN_TREE'], guard.mark].filter(Boolean).join(',');
   const group = startGroup({ argv: command ?? [], cwd: world.cwd, env, isPiped: true, mark: guard?.mark });
 
   // The first reason to stop decides the outcome, whatever exit code the command then gives.
@@ -45,10 +43,7 @@ export async function runForMessage({ world, command }: CliContext, run: Message
   const cleanUps = [() => signal.removeEventListener('abort', requeue)];
   if (timeoutMs !== undefined)
     cleanUps.push(setLongTimeout(() => stop(failed(`took over ${formatTimeSpan(timeoutMs)}`)), timeoutMs));
-  if (group.pid !== undefined) {
-    if (guard === undefined) cleanUps.push(killWithThisProcess(group.pid));
-    else void guard.watch(group.pid).then((isGuarded) => isGuarded || requeue(), requeue);
-  }
+  if (group.pid !== undefined) void guard?.watch(group.pid).then((isGuarded) => isGuarded || requeue(), requeue);
   cleanUps.push(feedInput(group, message, (error) => stop(failed(`the message cannot be read: ${error.message}`))));
   const copied = copyOutput(group, output);
   void group.exit.then(async ({ code, problem }) => {
@@ -92,19 +87,4 @@ async function copyOutput(group: ProcessGroup, output: ConfirmedOutput): Promise
     return false;
   }
   return isWritten;
-}
-
-/**
- * Kills a process group if this process dies before calling the returned function. For commands that hold no lease, and so cannot
- * use the node's guard: mail is read without a majority. On Windows the job object does this.
- */
-function killWithThisProcess(pid: number): () => void {
-  if (process.platform === 'win32') return () => undefined;
-  const watcher = spawn('/bin/sh', ['-c', `read -r _ || kill -9 -${pid}`], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-  });
-  watcher.on('error', () => undefined).unref();
-  watcher.stdin.on('error', () => undefined);
-  return () => void watcher.stdin.end('\n');
 }

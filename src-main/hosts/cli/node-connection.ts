@@ -23,8 +23,12 @@ export interface NodeConnection {
  * Connects to the node running on `home`. Throws `not-running` if none responds and `unsupported-version` if its
  * contract version differs.
  */
-export async function connectToNode(home: string, onWarning?: (warning: string) => void): Promise<NodeConnection> {
-  const channel = await openChannel(home, onWarning);
+export async function connectToNode(
+  home: string,
+  onWarning?: (warning: string) => void,
+  signal?: AbortSignal,
+): Promise<NodeConnection> {
+  const channel = await openChannel(home, onWarning, signal);
   const lost = new AbortController();
   void channel.closed.then(() => lost.abort());
   if (channel.contract !== contractVersion) {
@@ -55,11 +59,15 @@ export async function connectToNode(home: string, onWarning?: (warning: string) 
   };
 }
 
-async function openChannel(home: string, onWarning?: (warning: string) => void): Promise<NodeChannel> {
+async function openChannel(
+  home: string,
+  onWarning?: (warning: string) => void,
+  signal?: AbortSignal,
+): Promise<NodeChannel> {
   const path = await controlPath(home);
   try {
     return (
-      (await openTextChannel(path, { endTimeoutMs: 0, onWarning })) ??
+      (await openTextChannel(path, { endTimeoutMs: 0, onWarning, signal })) ??
       (await (await import('./web-socket-channel.ts')).openWebSocketChannel(path))
     );
   } catch (error) {

@@ -2,11 +2,15 @@ import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process'
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
+import { guardCommand } from './command-guard.ts';
 import { exitCodes } from './exit-codes.ts';
 import { hasTerminal, shareTerminal } from './terminal-sharing.ts';
-import { withMarkDescriptor } from '../../adapters/process/tracked-tree.ts';
+import { TrackedTree, withMarkDescriptor } from '../../adapters/process/tracked-tree.ts';
 import { containTree, killedExitCode, killTree } from '../../windows/job-object.ts';
 import { resolveSpawnArguments } from '../../windows/resolve-command.ts';
+
+/** The node asks a command under a lease to exit when this process dies, and gives it this long. */
+const leaseGraceMs = 2_000;
 
 export interface GroupExit {
   readonly code: number;
@@ -41,18 +45,21 @@ export interface GroupRequest {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Whether stdin and stdout are piped to the caller instead of inherited. */
   readonly isPiped?: boolean;
-  /** The marker by which the node identifies the process tree and, on Windows, finds its job object. */
+  /** For a command under a lease: the marker by which the node identifies its process tree and, on Windows, finds its job object. */
   readonly mark?: string | undefined;
 }
 
 /**
  * Starts a process in its own group (a job object on Windows). If there is a terminal, a process that is not piped
  * stays in this process's group: Node can create a group only together with a session, and a new session has no
- * /dev/tty.
+ * /dev/tty. The process and its descendants do not outlive this one.
  */
 export function startGroup(request: GroupRequest): ProcessGroup {
   const sharesTerminal = request.isPiped !== true && hasTerminal();
   const mark = request.mark ?? randomUUID();
+  // Keep the enclosing tree marks, so that killing the outer process tree also finds this child.
+  const env = { ...request.env, SKEIN_TREE: [request.env['SKEIN_TREE'], mark].filter(Boolean).join(',') };
+  const guard = guardCommand(mark, request.mark === undefined ? 0 : leaseGraceMs);
   let child: ChildProcess;
   try {
     const { file, args, ...quoting } = resolveSpawnArguments(request.argv, request.cwd, request.env);
@@ -60,7 +67,7 @@ export function startGroup(request: GroupRequest): ProcessGroup {
       spawn(file, args, {
         ...quoting,
         cwd: request.cwd,
-        env: request.env,
+        env,
         stdio,
         // Hide windows only for piped commands: a server may have no console to share, while a command run under a lock
         // may need its windows.
@@ -70,11 +77,14 @@ export function startGroup(request: GroupRequest): ProcessGroup {
     if (sharesTerminal) child = withMarkDescriptor(mark, start);
     else child = start(request.isPiped === true ? ['pipe', 'pipe', 'inherit'] : 'inherit');
   } catch (error) {
+    guard.ended();
     const exit = Promise.resolve(notStarted(request, error as NodeJS.ErrnoException));
     const nothing = (): void => undefined;
     return { pid: undefined, exit, input: null, output: null, signal: nothing, interrupt: nothing, stop: nothing };
   }
   const tree = child.pid === undefined ? null : { pid: child.pid, mark };
+  if (tree !== null) guard.started(tree.pid);
+  child.once('close', () => guard.ended());
   const closeJob = tree === null ? null : containTree(tree);
   let hasExited = false;
   const exit = new Promise<GroupExit>((resolve) => {
@@ -93,8 +103,11 @@ export function startGroup(request: GroupRequest): ProcessGroup {
     });
   });
   const shared = sharesTerminal && tree !== null ? shareTerminal(tree, exit) : null;
+  /** A command that has to be stopped loses even the descendants that left its group. One that exits by itself may leave a daemon. */
+  let stopped: TrackedTree | null = null;
   const signal = (name: NodeJS.Signals): void => {
     if (shared !== null) shared.signal(name);
+    else if (stopped !== null) stopped.signal(name);
     else if (process.platform !== 'win32') signalGroup(child, name);
     else if (tree !== null && !hasExited) killTree(tree);
   };
@@ -111,6 +124,7 @@ export function startGroup(request: GroupRequest): ProcessGroup {
       else signal(name);
     },
     stop(graceMs) {
+      if (tree !== null && !hasExited && process.platform !== 'win32') stopped ??= new TrackedTree(tree);
       signal('SIGTERM');
       // The first process may exit while others in its group keep running, so the group always gets a final SIGKILL.
       const timer = setTimeout(() => signal('SIGKILL'), hasExited ? 0 : graceMs);

@@ -3,6 +3,10 @@ import { assert } from '../../../shared/assert.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { responseKinds, warningId, type ResponseFrame, type CallFrame } from '../../../shared/contract/rpc-frames.ts';
 import { english } from '../../../shared/language/message.ts';
+import { ended } from '../operations/cancellation.ts';
+
+/** How long a call that was aborted, as by a timeout, waits for its final frame. */
+const abortTimeoutMs = 250;
 
 /** An open channel for text messages, independent of the underlying transport. */
 export interface RpcTransport {
@@ -58,19 +62,19 @@ export class RpcLink implements ClientLink<ClientContext> {
     return new Promise<unknown>((resolve, reject) => {
       let frames: FrameQueue | null = null;
       let endTimer: NodeJS.Timeout | undefined;
-      const end = (error: Error | null): void => {
+      const end = (error: Error | null, timeoutMs = endTimeoutMs): void => {
         if (!this.#pending.has(id)) return;
         this.#push([id]);
         const giveUp = (): void => {
           settled();
           frames?.end(error);
         };
-        if (endTimeoutMs === 0) giveUp();
-        else if (endTimeoutMs !== undefined) endTimer ??= setTimeout(giveUp, endTimeoutMs);
+        if (timeoutMs === 0) giveUp();
+        else if (timeoutMs !== undefined) endTimer ??= setTimeout(giveUp, timeoutMs);
       };
       const cancel = (): void => {
         const error = abortError(signal);
-        end(error);
+        end(error, error === ended ? endTimeoutMs : endTimeoutMs && abortTimeoutMs);
         if (frames === null) reject(error);
       };
       const settled = (): void => {

@@ -14,6 +14,7 @@ import { addCommands, mayNeedMajority } from './command-registry.ts';
 import { exitCodeOf, exitCodes } from './exit-codes.ts';
 import { printFailure } from './failure-output.ts';
 import { suggestCommand } from './command-suggestions.ts';
+import { withRequestTimeout } from './request-timeout.ts';
 import { choosePaint } from './terminal-colours.ts';
 import { warnIfNoMajority } from './wait-notice.ts';
 
@@ -37,10 +38,11 @@ export async function runCli(world: CliEnvironment): Promise<number> {
     (action) =>
     async (...args) => {
       const owner = args.at(-1) as Command;
-      context = createContext(world, { ...contextOptions(world, program.opts<GlobalFlags>()), command });
+      const own = (context = createContext(world, { ...contextOptions(world, program.opts<GlobalFlags>()), command }));
       type Action = (context: CliContext, flags: object, ...rest: unknown[]) => Promise<number>;
       const unwatch = mayNeedMajority(program.args) ? warnIfNoMajority(context) : undefined;
-      exitCode = await (action as unknown as Action)(context, owner.opts(), ...args.slice(0, -2)).finally(unwatch);
+      const act = () => (action as unknown as Action)(own, owner.opts(), ...args.slice(0, -2));
+      exitCode = await withRequestTimeout(own, owner, act).finally(unwatch);
     };
   try {
     const { operands } = program.parseOptions([...before]);

@@ -80,9 +80,7 @@ async function runCommand(
   const isHeld = mark === undefined || (await succeeds(client.locks.guard({ name, token }, { signal: interrupted })));
   interrupted.throwIfAborted();
   if (!isHeld) return null;
-  // Keep the enclosing tree marks, so that killing the outer process tree also finds this child.
-  const trees = [world.env['SKEIN_TREE'], mark].filter((each) => each !== undefined).join(',');
-  const env = { ...world.env, SKEIN_LOCK: name, SKEIN_FENCING_TOKEN: String(token), SKEIN_TREE: trees };
+  const env = { ...world.env, SKEIN_LOCK: name, SKEIN_FENCING_TOKEN: String(token) };
   const group = startGroup({ argv, cwd: world.cwd, env, mark });
   const unhook = world.onInterrupt((signal) => group.interrupt(signal));
   return awaitOutcome(context, held, group, interrupted).finally(unhook);

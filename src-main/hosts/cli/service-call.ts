@@ -1,10 +1,17 @@
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { serviceCallHeaders, serviceCallPath, callTimedOutFailure } from '../../../shared/contract/service-calls.ts';
+import {
+  serviceCallHeaders,
+  serviceCallPath,
+  callTimedOutFailure,
+  isRedirect,
+} from '../../../shared/contract/service-calls.ts';
 import { failureSchema } from '../../../shared/contract/common-schemas.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import { encodeTarget } from '../call-target.ts';
+import { answerMs } from '../operations/cancellation.ts';
 import { writeAndFlush, type CliContext } from './cli-context.ts';
 import { controlPath, notRunning } from './control-socket-path.ts';
 import { exitCodes } from './exit-codes.ts';
@@ -26,29 +33,44 @@ export interface ServiceCallRequest {
  */
 export async function callService(context: CliContext, request: ServiceCallRequest): Promise<number> {
   const stop = new AbortController();
-  context.world.onInterrupt(() => stop.abort());
+  context.world.onInterrupt(() => stop.abort(interrupted()));
   const input = request.passesInput ? forwardableStdin(context.world) : null;
   const sentAt = performance.now();
+  const timeoutMs = Number(request.headers[serviceCallHeaders.timeoutMs]);
+  const timedOut = (): FailureError => new FailureError(callTimedOutFailure(timeoutMs));
+  // Only waits for the node count: a slow reader may still take an answer that arrived in time.
+  const limitWait = (): (() => void) | undefined =>
+    timeoutMs > 0
+      ? setLongTimeout(() => stop.abort(timedOut()), Math.max(0, sentAt + timeoutMs - performance.now()) + answerMs)
+      : undefined;
+  let endWait = limitWait();
   let isAccepted = false;
   try {
     const response = await sendRequest(context, request, input, stop.signal);
     if (response.headers[serviceCallHeaders.failure] !== undefined) throw new FailureError(await readFailure(response));
     try {
-      for await (const bytes of response as AsyncIterable<Buffer>) await writeAndFlush(context.world.stdout, bytes);
+      for await (const bytes of response as AsyncIterable<Buffer>) {
+        endWait?.();
+        await writeAndFlush(context.world.stdout, bytes);
+        endWait = limitWait();
+      }
     } catch (cause) {
-      if (stop.signal.aborted) throw interrupted();
-      const timeoutMs = Number(request.headers[serviceCallHeaders.timeoutMs]);
+      stop.signal.throwIfAborted();
       const isLate = timeoutMs > 0 && performance.now() - sentAt >= timeoutMs;
       throw new FailureError(isLate ? callTimedOutFailure(timeoutMs) : truncatedResponse, { cause });
     }
     const commandExit = response.headers[serviceCallHeaders.exitCode] ?? response.trailers[serviceCallHeaders.exitCode];
     if (commandExit !== undefined) return Number(commandExit);
     const status = response.statusCode ?? 0;
-    isAccepted = status < 400;
+    isAccepted = status < 400 && !isRedirect(status);
     if (isAccepted) return exitCodes.done;
     context.note(`“${request.name}” answered ${status} ${response.statusMessage ?? ''}`.trimEnd());
+    const { location } = response.headers;
+    if (isRedirect(status) && location !== undefined)
+      context.note(`  Redirects are not followed. It points to: ${location}`);
     return exitCodes.error;
   } finally {
+    endWait?.();
     // A web server may accept an upload before it has read it. In every other case the remaining input is not needed.
     if (!isAccepted) input?.destroy();
   }
@@ -75,7 +97,9 @@ async function sendRequest(
   });
   return new Promise((resolve, reject) => {
     outgoing.once('response', resolve);
-    outgoing.on('error', (error) => reject(signal.aborted ? interrupted() : notRunning(context.home, error)));
+    outgoing.on('error', (error) =>
+      reject(signal.aborted ? (signal.reason as Error) : notRunning(context.home, error)),
+    );
     if (input === null) return void outgoing.end();
     // Send the headers now, so that the call and its deadline start even if no input arrives yet.
     outgoing.flushHeaders();

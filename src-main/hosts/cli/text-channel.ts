@@ -4,7 +4,7 @@ import { lightweightRpcPath, callTextProtocol } from '../../../shared/contract/r
 import { RpcLink, type RpcLinkOptions } from './rpc-link.ts';
 import { contractHeader, contractVersion } from '../../../shared/contract/version.ts';
 import { onLines } from '../text-lines.ts';
-import { connectTimeoutMs } from './control-socket-path.ts';
+import { connectTimeoutMs, NoAnswerError } from './control-socket-path.ts';
 
 /** An open RPC channel to a node, whichever protocol it uses. */
 export interface NodeChannel {
@@ -29,6 +29,8 @@ const upgradeRequest = [
 interface TextChannelOptions extends RpcLinkOptions {
   /** If true, the channel keeps this process alive only while a call is pending. */
   readonly letsExit?: boolean;
+  /** Gives up connecting. It does not close a channel that is open. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
@@ -37,8 +39,12 @@ interface TextChannelOptions extends RpcLinkOptions {
  */
 export function openTextChannel(path: string, options: TextChannelOptions): Promise<NodeChannel | null> {
   return new Promise((resolve, reject) => {
+    options.signal?.throwIfAborted();
     const socket = connect({ path });
     const closed = new Promise<void>((done) => socket.once('close', () => done()));
+    const giveUp = (): void => void socket.destroy();
+    options.signal?.addEventListener('abort', giveUp);
+    void closed.then(() => options.signal?.removeEventListener('abort', giveUp));
     let contract = contractVersion;
     let onMessage: ((message: string) => void) | null = null;
     const readHeaderLine = (text: string): void => {
@@ -50,6 +56,7 @@ export function openTextChannel(path: string, options: TextChannelOptions): Prom
       if (name === contractHeader) contract = Number(value);
       if (name !== '') return;
       socket.setTimeout(0);
+      options.signal?.removeEventListener('abort', giveUp);
       const link = new RpcLink(
         {
           send: (message) => socket.write(`${message}\n`),
@@ -64,7 +71,7 @@ export function openTextChannel(path: string, options: TextChannelOptions): Prom
       resolve({ link, contract, closed, close: () => socket.ref().setTimeout(closeTimeoutMs).end() });
     };
     onLines(socket, messageCharsMax, (text) => (onMessage ?? readHeaderLine)(text));
-    socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`no answer within ${connectTimeoutMs} ms`)));
+    socket.setTimeout(connectTimeoutMs, () => socket.destroy(new NoAnswerError()));
     // Once the channel is open, errors are reported by its closing.
     socket.on('error', reject);
     void closed.then(() => reject(new Error('the node closed the connection')));

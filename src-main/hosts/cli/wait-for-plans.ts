@@ -4,6 +4,7 @@ import { fail, FailureError } from '../../../shared/domain/failure.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import { planRunLabels } from '../../../shared/domain/plan.ts';
 import { english } from '../../../shared/language/message.ts';
+import { Cancellation, unlessAborted } from '../operations/cancellation.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import { formatLocalTime, formatTimeSpan } from './format.ts';
@@ -21,15 +22,13 @@ export async function waitForPlans(
 ): Promise<number> {
   const deadline = performance.now() + (timeoutMs ?? 0);
   const remainingMs = () => (timeoutMs === null ? null : Math.max(0, deadline - performance.now()));
-  const { client } = await context.node();
-  const plans = await Promise.all(ids.map(async (selector) => (await client.plans.show({ selector })).plan));
-  for (const { id, when } of plans)
-    if (when.type === 'every' || when.type === 'watch')
-      throw usage(
-        `plan ${id} repeats, so it never finishes`,
-        when.type === 'every' ? `To run it now and wait: skein plan now ${id} --wait` : `See: skein plan show ${id}`,
-      );
+  const lookup = new Cancellation(undefined);
+  lookup.abortAfter(
+    timeoutMs ?? undefined,
+    () => new FailureError({ code: 'timed-out', message: 'the node does not answer' }),
+  );
   try {
+    const plans = await unlessAborted(finitePlans(context, ids), lookup.signal).finally(() => lookup.detach());
     const { exitCode, jobs } = await followPlans(context, plans, { remainingMs });
     context.outJson('Jobs', { jobs });
     return exitCode;
@@ -41,6 +40,18 @@ export async function waitForPlans(
       hint: `It continues. See it with: skein plans; wait again with: skein wait ${ids.join(' ')}`,
     });
   }
+}
+
+async function finitePlans(context: CliContext, ids: readonly string[]): Promise<readonly Plan[]> {
+  const { client } = await context.node();
+  const plans = await Promise.all(ids.map(async (selector) => (await client.plans.show({ selector })).plan));
+  for (const { id, when } of plans)
+    if (when.type === 'every' || when.type === 'watch')
+      throw usage(
+        `plan ${id} repeats, so it never finishes`,
+        when.type === 'every' ? `To run it now and wait: skein plan now ${id} --wait` : `See: skein plan show ${id}`,
+      );
+  return plans;
 }
 
 interface FollowOptions {

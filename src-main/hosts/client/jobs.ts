@@ -7,7 +7,7 @@ import { FailureError } from '../../../shared/domain/failure.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { decodeOutput } from '../../windows/code-page.ts';
 import { isDelivering, isOver, selectedState } from '../cli/job-outcome.ts';
-import { Cancellation } from '../operations/cancellation.ts';
+import { anySignal, Cancellation } from '../operations/cancellation.ts';
 import { createResumingLink } from '../operations/resuming-link.ts';
 import type { Cancellable, Contract, Failure, Job, Task } from './contract.ts';
 import { failureOfError, framesOf, retryIdempotent, type NodeLink } from './node-link.ts';
@@ -31,7 +31,11 @@ export const createJobs = (api: Contract, link: NodeLink): Pick<Skein, 'submit' 
           : {};
     await link.open(signal);
     const { job, warnings = [] } = await submitJob(
-      api.tasks,
+      {
+        submit: api.tasks.submit,
+        submitPrivate: api.tasks.submitPrivate,
+        watchSubmission: (input, own) => api.tasks.watchSubmission(input, { signal: anySignal(own.signal, signal) }),
+      },
       {
         ...more,
         ...each,
@@ -82,8 +86,8 @@ function jobOf(api: Contract, link: NodeLink, id: number, warnings: readonly str
       return latest;
     },
     results: ({ signal } = {}) => results(api, following, selector, link.withCloseSignal(signal)),
-    async cancel(reason = '') {
-      await api.tasks.cancel({ selector, reason });
+    async cancel(reason = '', options = {}) {
+      await api.tasks.cancel({ selector, reason }, options);
     },
   };
 }
@@ -127,10 +131,14 @@ function resultOf(api: Contract, { job, index, label, state, attempts }: Task, s
     exitCode: last?.exitCode ?? null,
     machine: last?.node.name ?? null,
     // A task that was cancelled before it started has no output.
-    text: async (stream = 'stdout') =>
+    text: async (stream = 'stdout', options = {}) =>
       last === undefined
         ? ''
-        : readOutputText(api, { selector: `${job}.${index}`, attempt: last.number, stream }, signal),
+        : readOutputText(
+            api,
+            { selector: `${job}.${index}`, attempt: last.number, stream },
+            anySignal(signal, options.signal),
+          ),
   };
 }
 

@@ -1,7 +1,7 @@
 import { types } from 'node:util';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { acquireLock, type Grant } from '../operations/acquire-lock.ts';
-import { unlessAborted } from '../operations/cancellation.ts';
+import { anySignal, unlessAborted } from '../operations/cancellation.ts';
 import { passBarrier } from '../operations/pass-barrier.ts';
 import type { NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
@@ -22,9 +22,7 @@ export const createLocks = (link: NodeLink): Pick<Skein, 'lock' | 'latch' | 'bar
     const signal = link.withCloseSignal(cancelled);
     for (let isRequeued = false; ; isRequeued = true) {
       const grant = await acquireLock(link.reconnector, { ...request, name }, { signal, isLatch: true, isRequeued });
-      const outcome = await workUnder(grant, name, (lock) =>
-        work({ ...lock, signal: AbortSignal.any([lock.signal, signal]) }),
-      );
+      const outcome = await workUnder(grant, name, (lock) => work({ ...lock, signal: anySignal(signal, lock.signal) }));
       if (!('loss' in outcome)) return outcome.result;
       link.warn(outcome.loss.message);
     }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type { Contract } from './contract.ts';
-import { framesOf, retryIdempotent, type NodeLink } from './node-link.ts';
+import { sendReport } from '../operations/cancellation.ts';
+import type { Cancellable, Contract } from './contract.ts';
+import { framesOf, retryIdempotent, unconfirmed, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
 import type { MailReceipt, ReceivedMessage, Skein } from './skein.ts';
 
@@ -8,10 +9,13 @@ export const createMail = (api: Contract, link: NodeLink): Pick<Skein, 'send' | 
   send(machine, box, body, { signal, ...options } = {}): Promise<MailReceipt> {
     // The idempotency key makes retries deliver the message only once.
     const message = { ...options, to: machine, box, body, key: randomUUID() };
-    if (options.wait !== true) return retryIdempotent(() => api.mail.send(message, { signal }));
-    return link.reconnector.run(link.withCloseSignal(signal), ({ client }) =>
-      client.mail.send(message, signal && { signal }),
-    );
+    const sent =
+      options.wait === true
+        ? link.reconnector.run(link.withCloseSignal(signal), ({ client }) =>
+            client.mail.send(message, signal && { signal }),
+          )
+        : retryIdempotent(() => api.mail.send(message, { signal }));
+    return sent.catch(unconfirmed('mail.send'));
   },
   receive: (box, { signal } = {}) => receive(api, link, box, link.withCloseSignal(signal)),
 });
@@ -26,10 +30,11 @@ async function* receive(
     if (next.type !== 'message') continue;
     const { id, from, at, body } = next;
     let isConfirmed = false;
-    const confirm = async (): Promise<void> => {
+    const confirm = async (options: Cancellable = {}): Promise<void> => {
       // A reader that has been told to stop may still confirm its last message.
-      if (signal.aborted) await retryIdempotent(() => api.mail.confirm({ id }));
-      else await link.reconnector.retry(signal, ({ client }) => client.mail.confirm({ id }));
+      await sendReport(signal, options.signal, (limit) =>
+        link.reconnector.retry(limit, ({ client }) => client.mail.confirm({ id }, { signal: limit })),
+      ).catch(unconfirmed('mail.confirm'));
       isConfirmed = true;
     };
     yield { id, from: from.name, at: new Date(at), body, confirm };

@@ -19,7 +19,10 @@ export { SkeinError } from './skein-error.ts';
 /** Connects to the node running on this machine. Throws a `SkeinError` with code `not-running` if there is none. */
 export async function connect(options: ConnectOptions = {}): Promise<Skein> {
   const link = new NodeLink(homeFolder(options.home, process.env), options);
-  await link.open(undefined, 0);
+  await link.open(options.signal, 0).catch(async (error: unknown) => {
+    await link.close();
+    throw error;
+  });
   const api: Contract = createORPCClient<Contract>(link);
   const caller = new ServiceCaller(link);
   return {

@@ -2,7 +2,7 @@ import { request as httpRequest } from 'node:http';
 import type { Socket } from 'node:net';
 import { callInterruptedFailure, serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { isFailure, type Failure } from '../../../shared/domain/failure.ts';
-import { controlPath } from '../cli/control-socket-path.ts';
+import { connectTimeoutMs, controlPath, NoAnswerError } from '../cli/control-socket-path.ts';
 import { muxFrameKinds, CallMux, muxProtocol, type MuxFrameKind } from '../call-mux.ts';
 import { SkeinError } from './skein-error.ts';
 import { StreamedBody } from './streamed-body.ts';
@@ -87,12 +87,14 @@ export class MuxClient {
  * Opens a multiplexed connection. Resolves with null if the node's release does not support it, and rejects if no node
  * is running.
  */
-export async function openMuxClient(home: string): Promise<MuxClient | null> {
+export async function openMuxClient(home: string, signal?: AbortSignal): Promise<MuxClient | null> {
   const socketPath = await controlPath(home);
   return new Promise((resolve, reject) => {
     const headers = { host: 'localhost', connection: 'Upgrade', upgrade: muxProtocol };
-    httpRequest({ socketPath, path: serviceCallPath, headers, agent: false })
-      .on('upgrade', (_answer, socket, head) => resolve(new MuxClient(socket, head)))
+    const request = httpRequest({ socketPath, path: serviceCallPath, headers, agent: false, signal });
+    request
+      .setTimeout(connectTimeoutMs, () => request.destroy(new NoAnswerError()))
+      .on('upgrade', (_answer, socket, head) => resolve(new MuxClient(socket.setTimeout(0), head)))
       .on('response', (answer) => {
         answer.resume();
         resolve(null);

@@ -2,11 +2,12 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createORPCClient, ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { failureOf } from '../../../shared/contract/client.ts';
+import { isWrite } from '../../../shared/contract/interrupted-writes.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
 import { FailureError, toFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { controlPath, notRunning } from '../cli/control-socket-path.ts';
 import { openTextChannel, type NodeChannel } from '../cli/text-channel.ts';
-import { unlessAborted } from '../operations/cancellation.ts';
+import { anySignal, unlessAborted } from '../operations/cancellation.ts';
 import { Reconnector, type Connection } from '../operations/reconnector.ts';
 import type { Cancellable } from './contract.ts';
 import { SkeinError } from './skein-error.ts';
@@ -54,7 +55,7 @@ export class NodeLink implements ClientLink<ClientContext> {
 
   /** Returns a signal that aborts when `signal` aborts or the link is closed. */
   withCloseSignal(signal: AbortSignal | undefined): AbortSignal {
-    return signal === undefined ? this.closed : AbortSignal.any([signal, this.closed]);
+    return anySignal(this.closed, signal);
   }
 
   /** Resolves when the connection is closed and its pending calls have ended. */
@@ -82,14 +83,17 @@ export class NodeLink implements ClientLink<ClientContext> {
   }
 
   async call(path: readonly string[], input: unknown, { signal }: Cancellable): Promise<unknown> {
-    if (createCursor(path.join('.'), input) === null) return callOn(await this.open(signal), path, input, signal);
-    return this.#resuming.call(path, input, { context: {}, signal: this.withCloseSignal(signal) });
+    const procedure = path.join('.');
+    if (createCursor(procedure, input) !== null)
+      return this.#resuming.call(path, input, { context: {}, signal: this.withCloseSignal(signal) });
+    const answer = callOn(await this.open(signal), path, input, signal);
+    return signal !== undefined && isWrite(path) ? answer.catch(unconfirmed(procedure)) : answer;
   }
 
   /** Makes one connection attempt, shared by all calls that wait for a channel. */
   async #dial(): Promise<Channel> {
     try {
-      const channel = await openChannel(this.home, once(this.warn));
+      const channel = await openChannel(this.home, once(this.warn), this.closed);
       const lost = new AbortController();
       setMaxListeners(0, lost.signal);
       void channel.closed.then(() => {
@@ -131,11 +135,36 @@ async function callOn({ link }: NodeChannel, path: readonly string[], input: unk
   }
 }
 
-async function openChannel(home: string, onWarning: (warning: string) => void): Promise<NodeChannel> {
+const isTimeout = (error: unknown): error is Error => error instanceof Error && error.name === 'TimeoutError';
+
+/**
+ * Returns a catch handler for a write that has been sent, whose outcome is unknown after a timeout. The error keeps the name
+ * `TimeoutError`, by which programs recognize their signal.
+ */
+export const unconfirmed =
+  (procedure: string) =>
+  (cause: unknown): never => {
+    if (!isTimeout(cause)) throw cause;
+    const message = `${procedure} timed out, and may still take effect`;
+    throw Object.assign(new SkeinError({ ...callInterrupted([procedure]), message }, { cause }), { name: cause.name });
+  };
+
+async function openChannel(
+  home: string,
+  onWarning: (warning: string) => void,
+  signal: AbortSignal,
+): Promise<NodeChannel> {
   let channel: NodeChannel | null;
   try {
-    channel = await openTextChannel(await controlPath(home), { letsExit: true, framesMax, endTimeoutMs, onWarning });
+    channel = await openTextChannel(await controlPath(home), {
+      letsExit: true,
+      framesMax,
+      endTimeoutMs,
+      onWarning,
+      signal,
+    });
   } catch (error) {
+    signal.throwIfAborted();
     throw new SkeinError(notRunning(home, error).failure, { cause: error });
   }
   if (channel !== null && channel.contract === contractVersion) return channel;
@@ -235,7 +264,7 @@ export async function retryIdempotent<Answer>(call: () => Promise<Answer>): Prom
       if (error instanceof SkeinError && ['not-running', 'disk-full', 'disk-failed'].includes(error.code))
         throw interruption ?? error;
       const isInterrupted = error instanceof SkeinError && error.code === 'unknown-outcome';
-      if (!isInterrupted || tries === idempotentTriesMax) throw error;
+      if (!isInterrupted || isTimeout(error) || tries === idempotentTriesMax) throw error;
       interruption = error;
     }
   }

@@ -1,4 +1,5 @@
-import { serviceCallHeaders } from '../../../shared/contract/service-calls.ts';
+import { callTimedOutFailure, serviceCallHeaders } from '../../../shared/contract/service-calls.ts';
+import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import { encodeMachine, encodeTarget } from '../call-target.ts';
 import { headBytesMax, headersFromLines, headersToLines, packHead, partBytesMax, unpackHead } from '../call-mux.ts';
 import { openMuxClient, type MuxResponse, type MuxClient } from './mux-client.ts';
@@ -6,7 +7,8 @@ import { callByHttp } from './http-call.ts';
 import { connectWithRetry, type NodeLink } from './node-link.ts';
 import type { CallOptions } from './skein.ts';
 import { isWithoutBody } from './fetch-conversion.ts';
-import { unlessAborted } from '../operations/cancellation.ts';
+import { SkeinError } from './skein-error.ts';
+import { answerMs, anySignal, unlessAborted } from '../operations/cancellation.ts';
 
 /**
  * Calls services through the node. It never resends a request: the node itself fails over to another machine when that
@@ -18,12 +20,23 @@ export class ServiceCaller {
 
   constructor(link: NodeLink) {
     this.#link = link;
-    link.closed.addEventListener('abort', () => void this.#mux?.then((mux) => mux?.close()));
+    link.closed.addEventListener('abort', () => void this.#mux?.then((mux) => mux?.close()).catch(() => undefined));
   }
 
-  async call(
+  call(service: string, options: CallOptions = {}): Promise<Response> {
+    const { timeoutMs = 0, signal } = options;
+    if (!(timeoutMs > 0)) return this.#send(service, options);
+    const deadline = new AbortController();
+    const timeOut = (): void => deadline.abort(new SkeinError(callTimedOutFailure(timeoutMs)));
+    // The timer outlasts this method if the body of the response is still on its way.
+    const clearDeadline = setLongTimeout(timeOut, timeoutMs + answerMs, { ref: false });
+    return this.#send(service, { ...options, signal: anySignal(deadline.signal, signal) }, clearDeadline);
+  }
+
+  async #send(
     service: string,
-    { path = '/', method, headers, body = null, timeoutMs, on, policy, signal }: CallOptions = {},
+    { path = '/', method, headers, body = null, timeoutMs, on, policy, signal }: CallOptions,
+    onWholeResponse?: () => void,
   ): Promise<Response> {
     const url = new URL(encodeTarget(path.replace(/^\/*/, '/')), 'http://localhost');
     const request = new Request(url, {
@@ -44,7 +57,9 @@ export class ServiceCaller {
     const isShort = bytes.length <= partBytesMax && head.length <= headBytesMax;
     const mux = isShort ? await connectWithRetry(this.#link, signal, () => unlessAborted(this.#open(), signal)) : null;
     if (mux === null) return callByHttp(this.#link, { service, request, body: bytes, signal });
-    return responseOf(await mux.request({ service, head, body: bytes, signal }), request.method);
+    const response = await mux.request({ service, head, body: bytes, signal });
+    if (response.streamed === null) onWholeResponse?.();
+    return responseOf(response, request.method);
   }
 
   /** The multiplexed connection shared by all calls; null if the node does not support it. */
@@ -55,7 +70,7 @@ export class ServiceCaller {
 
   async #dial(): Promise<MuxClient | null> {
     try {
-      const mux = await openMuxClient(this.#link.home);
+      const mux = await openMuxClient(this.#link.home, this.#link.closed);
       mux?.onClose(() => (this.#mux = null));
       return mux;
     } catch (error) {

@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { CallSlots, readAheadBytes } from '../call-slots.ts';
 import { listenPrivately, type PrivateSocket } from '../private-socket.ts';
+import { Cancellation } from '../operations/cancellation.ts';
 import type { ServiceHandlerConfig } from './service-handler.ts';
 import type { Contract } from './contract.ts';
 import { handleHttpCall } from './http-handler.ts';
@@ -20,10 +21,10 @@ export async function offerService(
   link: NodeLink,
   name: string,
   handler: ServiceHandlerConfig['handler'],
-  { slots = 256, onError = writeError, ...terms }: OfferOptions = {},
+  { slots = 256, onError = writeError, signal: cancelled, ...terms }: OfferOptions = {},
 ): Promise<Offer> {
   const socket = await listen({ handler, onError, slots: new CallSlots(slots) });
-  const closing = new AbortController();
+  const closing = new Cancellation(cancelled);
   const signal = link.withCloseSignal(closing.signal);
   const subscribe = async () => {
     await link.open(signal, Infinity);
@@ -37,6 +38,8 @@ export async function offerService(
   } catch (error) {
     await socket.close();
     throw error;
+  } finally {
+    closing.detach();
   }
   const registered = drain(registration);
   let isAwaited = false;
@@ -53,7 +56,7 @@ export async function offerService(
       return registered;
     },
     async close() {
-      closing.abort();
+      closing.end();
       await ended;
       await socket.close();
     },

@@ -1,6 +1,7 @@
 import type { Cancellable, Contract, Job, KvChange, Submission, Task } from './contract.ts';
 
-export interface ConnectOptions {
+/** Aborting `signal` cancels only the first attempt to connect. */
+export interface ConnectOptions extends Cancellable {
   /** The node's home folder. Defaults to the same one as the command line: `SKEIN_HOME`, or the user's data folder. */
   readonly home?: string | undefined;
   /**
@@ -102,7 +103,7 @@ export interface SubmittedJob {
   done(options?: WaitOptions): Promise<Job>;
   /** Yields the task results in task order, each as soon as that task has finished and its files are delivered. */
   results(options?: Cancellable): AsyncIterable<TaskResult>;
-  cancel(reason?: string): Promise<void>;
+  cancel(reason?: string, options?: Cancellable): Promise<void>;
 }
 
 export interface TaskResult {
@@ -117,7 +118,7 @@ export interface TaskResult {
    * Returns the task's standard output (the default) or standard error. Throws if part of it was not retained or its
    * machine is unreachable.
    */
-  text(stream?: 'stdout' | 'stderr'): Promise<string>;
+  text(stream?: 'stdout' | 'stderr', options?: Cancellable): Promise<string>;
 }
 
 export interface TakenMessage {
@@ -155,7 +156,7 @@ export interface ReceivedMessage {
   readonly at: Date;
   readonly body: string;
   /** Acknowledges the message, which removes it from the mailbox. Await this before reading the next message. */
-  confirm(): Promise<void>;
+  confirm(options?: Cancellable): Promise<void>;
 }
 
 export interface CallOptions extends Cancellable {
@@ -174,7 +175,8 @@ export interface CallOptions extends Cancellable {
 
 type OfferFields = Omit<Parameters<Contract['services']['offer']>[0], 'name' | 'target' | 'speaks' | 'checkPath'>;
 
-export interface OfferOptions extends OfferFields {
+/** Aborting `signal` cancels the wait for the registration, but does not close an offer that has been made. */
+export interface OfferOptions extends OfferFields, Cancellable {
   /** The maximum number of concurrent calls; further calls go to other machines or are queued. Defaults to 256. */
   readonly slots?: number | undefined;
   /**
@@ -272,8 +274,8 @@ export interface Skein {
   receive(box: string, options?: Cancellable): AsyncIterable<ReceivedMessage>;
 
   /**
-   * Calls a service on whichever machine provides it. As with `fetch`, responses with status 400 and above are
-   * returned, not thrown.
+   * Calls a service on whichever machine provides it. As with `fetch`, responses with an error status are
+   * returned, not thrown. So are redirects, which are not followed: check `ok`.
    */
   call(service: string, options?: CallOptions): Promise<Response>;
   /** Provides a service to the swarm, handling its calls in this process until the offer is closed or the process exits. */

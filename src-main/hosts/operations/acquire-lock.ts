@@ -3,14 +3,12 @@ import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { lockUnconfirmed } from '../../../shared/contract/interrupted-writes.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { Cancellation } from './cancellation.ts';
+import { answerMs, Cancellation } from './cancellation.ts';
 import type { Connection, Progress, Reconnector } from './reconnector.ts';
 
 export type LockRequest = Parameters<SkeinClient['locks']['hold']>[0];
 type HoldEvents = Awaited<ReturnType<SkeinClient['locks']['hold']>>;
 
-/** A node that runs reports a timeout itself, so that it cannot cross a grant. */
-const answerMs = 1_000;
 /** The timeout of a request that does not wait for other holders. */
 const tryMs = 30_000;
 

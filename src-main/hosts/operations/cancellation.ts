@@ -11,6 +11,39 @@ export function unlessAborted<Result>(result: Promise<Result>, signal: AbortSign
   });
 }
 
+/** A node that runs reports a timeout itself, so that it cannot cross an answer. Its caller waits this much longer. */
+export const answerMs = 1_000;
+/** How long a caller that has been told to stop waits for the response to its last report. The node logs the report either way. */
+const lastReportMs = 2_000;
+
+const sourcesOf = new WeakMap<AbortSignal, readonly AbortSignal[]>();
+
+/** Like `AbortSignal.any`, which on Node 20 lets a source from `AbortSignal.timeout` be garbage collected before it fires. */
+export function anySignal(signal: AbortSignal, other: AbortSignal | undefined): AbortSignal {
+  if (other === undefined) return signal;
+  const combined = AbortSignal.any([other, signal]);
+  sourcesOf.set(combined, [other, signal]);
+  return combined;
+}
+
+/** Sends a report on finished work, whose signal aborts with `parent`, but only a moment after `stop`. */
+export async function sendReport<Result>(
+  stop: AbortSignal,
+  parent: AbortSignal | undefined,
+  send: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const report = new Cancellation(parent);
+  const giveUpSoon = (): void => report.abortAfter(lastReportMs, () => stop.reason);
+  if (stop.aborted) giveUpSoon();
+  stop.addEventListener('abort', giveUpSoon);
+  try {
+    return await send(report.signal);
+  } finally {
+    stop.removeEventListener('abort', giveUpSoon);
+    report.detach();
+  }
+}
+
 /** Aborts with its parent or at its deadline, until it is detached from both. */
 export class Cancellation extends AbortController {
   readonly #parent: AbortSignal | undefined;
@@ -44,5 +77,5 @@ export class Cancellation extends AbortController {
   }
 }
 
-/** Shared, because creating an error for each ended call is slow. */
-const ended = new Error('the operation has ended');
+/** The reason for an orderly end. Shared, because creating an error for each ended call is slow. */
+export const ended = new Error('the operation has ended');

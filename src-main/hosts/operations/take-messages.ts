@@ -1,11 +1,8 @@
 import type { MessageOutcome, TakenMessage } from '../../../shared/contract/queues.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { Cancellation } from './cancellation.ts';
+import { Cancellation, sendReport } from './cancellation.ts';
 import type { Connection, Reconnector } from './reconnector.ts';
-
-/** How long a stopping consumer waits for the response to its last report. The node logs the report either way. */
-const lastReportMs = 2_000;
 
 /**
  * Yields a queue's messages until `signal` aborts. It never unsubscribes while the caller holds one, which the node would
@@ -71,23 +68,18 @@ export class Delivery {
     return this.#report((signal) => queues.settle({ ...this.#reference, outcome }, { signal }));
   }
 
-  async #report(call: (signal: AbortSignal) => Promise<object>): Promise<Failure | null> {
-    const { reconnector, signal } = this.#consumer;
-    const report = new Cancellation(this.lost);
-    const giveUpSoon = (): void => report.abortAfter(lastReportMs, () => signal.reason);
-    if (signal.aborted) giveUpSoon();
-    signal.addEventListener('abort', giveUpSoon);
-    try {
-      await reconnector.retry(report.signal, () => call(report.signal));
-      return null;
-    } catch (error) {
-      if (report.signal.aborted) return unconfirmed(this.#reference);
-      if (!reconnector.hasCode(error, 'precondition-failed', 'not-found')) throw error;
-      return reconnector.access.failureOf(error);
-    } finally {
-      signal.removeEventListener('abort', giveUpSoon);
-      report.detach();
-    }
+  #report(call: (signal: AbortSignal) => Promise<object>): Promise<Failure | null> {
+    const { reconnector } = this.#consumer;
+    return sendReport(this.#consumer.signal, this.lost, async (signal) => {
+      try {
+        await reconnector.retry(signal, () => call(signal));
+        return null;
+      } catch (error) {
+        if (signal.aborted) return unconfirmed(this.#reference);
+        if (!reconnector.hasCode(error, 'precondition-failed', 'not-found')) throw error;
+        return reconnector.access.failureOf(error);
+      }
+    });
   }
 }
 

@@ -4,13 +4,22 @@ import { Duplex, Writable } from 'node:stream';
 import {
   callInterruptedFailure,
   callTimedOutFailure,
+  isRedirect,
   serviceCallHeaders,
 } from '../../../shared/contract/service-calls.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { ServiceRouter } from './service-router.ts';
 
 const timeoutMs = 30_000;
 const answerCharsMax = 65_536;
+
+/** A service may redirect instead of acting on a request (307), or after it has (303). */
+class RedirectError extends FailureError {
+  constructor(service: string, status: number, location = '?') {
+    super({ code: 'unknown-outcome', message: msg('messaging.callRedirected', { service, status, location }) });
+  }
+}
 
 /** One call whose request and answer are short texts, for clients that cannot speak HTTP to the node. */
 export async function callWithText(
@@ -43,6 +52,7 @@ export async function callWithText(
     const exitCode = Number({ ...response.headers, ...response.trailers }[serviceCallHeaders.exitCode] ?? 0);
     const status = response.statusCode ?? 0;
     selection.end(true);
+    if (isRedirect(status)) throw new RedirectError(name, status, response.headers.location);
     return {
       node: selection.instance.node,
       status,
@@ -51,6 +61,7 @@ export async function callWithText(
       isCut: text.length > answerCharsMax,
     };
   } catch (cause) {
+    if (cause instanceof RedirectError) throw cause;
     selection.end(cancelled.aborted);
     throw new FailureError(timeout.aborted ? callTimedOutFailure(timeoutMs) : callInterruptedFailure(name), { cause });
   } finally {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { lockUnconfirmed } from '../../../shared/contract/interrupted-writes.ts';
 import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { fencingToken, type SessionId } from '../../../shared/domain/ids.ts';
@@ -257,6 +257,12 @@ async function acquirePersistent(
         ?.holders.find(({ owner }) => owner === request.owner);
       if (earlier !== undefined) return earlier.token;
       const held = await acquireLock(peer.replica, again, giveUp, onWaiting, onLeaving);
+      // A node that was frozen may read the grant just before it reads that the caller has given up.
+      await setImmediate();
+      if (signal.aborted) {
+        onLeaving(held.release().then(() => true));
+        throw new FailureError(lockWaitCancelled(request.name));
+      }
       held.forget();
       return held.token;
     });

@@ -5,10 +5,25 @@ import { buildClient, buildCommandLine } from '../../../scripts/build/build-desk
 
 export const clients = ['cli', 'typescript', 'python'] as const;
 
+/** If the file `NAME.pids` exists, the work of an operation starts a child process, and adds both ids to that file. */
 function commandOf(operation: string, name: string): string[] {
-  const work = (first: string) => ['--', 'sh', '-c', `${first}; until [ -e ${name}.go ]; do sleep 0.2; done`];
+  const spawnChildren = `if [ -e ${name}.pids ]; then setsid sleep 600 & echo $$ $! >> ${name}.pids; fi`;
+  const work = (first: string) => [
+    '--',
+    'sh',
+    '-c',
+    `${spawnChildren}; ${first}; until [ -e ${name}.go ]; do sleep 0.2; done`,
+  ];
+  const limit = ['--timeout', '1s', '--json'];
   // Like most servers, it exits with 0 when it is asked to stop.
-  const lead = ['--delay', '0s', '--', 'sh', '-c', 'trap "exit 0" TERM; echo $SKEIN_FENCING_TOKEN; sleep 600 & wait'];
+  const lead = [
+    '--delay',
+    '0s',
+    '--',
+    'sh',
+    '-c',
+    `trap "exit 0" TERM; ${spawnChildren}; echo $SKEIN_FENCING_TOKEN; sleep 600 & wait`,
+  ];
   return {
     lock: ['lock', name, '--', 'echo', 'ran'],
     semaphore: ['lock', name, '--slots', '1', '--', 'echo', 'ran'],
@@ -22,8 +37,24 @@ function commandOf(operation: string, name: string): string[] {
     subscribe: ['topic', 'sub', name],
     family: ['topic', 'sub', '--prefix', `${name}/`],
     mail: ['mail', 'read', name, '--follow', ...work('echo $(cat)')],
-    serve: ['serve', name, '--', 'echo', 'served'],
+    serve: [
+      'serve',
+      name,
+      '--',
+      'sh',
+      '-c',
+      `if [ $SKEIN_CALL_PATH = /slow ]; then ${spawnChildren}; wait; fi; echo served`,
+    ],
     job: ['wait', name],
+    redirected: ['call', '-n', name, '/orders'],
+    frozen_get: ['kv', 'get', name, ...limit],
+    frozen_put: ['kv', 'put', name, '1', ...limit],
+    frozen_send: ['mail', 'send', 'laptop', name, '1', ...limit],
+    frozen_lock: ['lock', name, ...limit, '--', 'echo', 'ran'],
+    frozen_barrier: ['lock', 'barrier', name, '--parties', '2', ...limit],
+    frozen_subscribe: ['topic', 'sub', name, ...limit],
+    frozen_call: ['call', '-n', name, ...limit],
+    frozen_job: ['wait', '1', ...limit],
   }[operation]!;
 }
 

@@ -1,6 +1,7 @@
 /** `program.mjs LIBRARY OPERATION NAME`: one operation of the conformance suite. It uses the calls of Skein 0.5 where they exist. */
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { appendFileSync, existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const [library, operation, name] = process.argv.slice(2);
@@ -11,12 +12,27 @@ process.on('SIGINT', () => interruption.abort());
 const options = { signal: interruption.signal };
 const say = (text) => console.log(String(text));
 
+function spawnChild() {
+  if (existsSync(`${name}.pids`)) appendFileSync(`${name}.pids`, `${process.pid} ${spawn('sleep', ['600']).pid}\n`);
+}
+
+/** Makes a call with a timeout once the node is frozen, and reports how it failed. */
+const timed = (call) => async () => {
+  await work('ready');
+  await call({ signal: AbortSignal.timeout(1_000) }).catch((error) =>
+    console.error(typeof error.code === 'string' ? error.code : error.name),
+  );
+  await skein.close();
+};
+
 async function work(text) {
+  spawnChild();
   say(text);
   while (!existsSync(`${name}.go`)) await sleep(200, null, options);
 }
 
 function lead({ token, signal }) {
+  spawnChild();
   say(token);
   return once(signal, 'abort', options);
 }
@@ -49,10 +65,29 @@ const operations = {
   },
   async serve() {
     const { promise, resolve, reject } = Promise.withResolvers();
-    const offer = await skein.offer(name, () => new Response('served\n'), { onError: reject });
+    const answer = ({ url }) => {
+      if (url.endsWith('/slow')) spawnChild();
+      return new Response('served\n');
+    };
+    const offer = await skein.offer(name, answer, { onError: reject });
     process.on('SIGINT', () => resolve(offer.close()));
     await promise;
   },
   job: async () => say((await skein.job(Number(name)).done(options)).state),
+  async redirected() {
+    const { ok, status, headers } = await skein.call(name, { path: '/orders', body: 'tea' });
+    if (!ok) throw new Error(`${status} ${headers.get('location')}`);
+  },
+  frozen_get: timed((limit) => skein.get(name, limit)),
+  frozen_put: timed((limit) => skein.put(name, '1', limit)),
+  frozen_send: timed((limit) => skein.send('laptop', name, '1', limit)),
+  frozen_lock: timed(() => skein.lock(name, () => say('ran'), { waitMs: 1_000 })),
+  frozen_barrier: timed((limit) => skein.barrier(name, 2, () => null, limit)),
+  frozen_subscribe: timed(async (limit) => {
+    for await (const event of await skein.subscribe(name, limit)) say(event.type);
+    limit.signal.throwIfAborted();
+  }),
+  frozen_call: timed(() => skein.call(name, { timeoutMs: 1_000 })),
+  frozen_job: timed(() => skein.job(1).done({ waitMs: 1_000 })),
 };
 await operations[operation]();

@@ -6,19 +6,31 @@ import sys
 import threading
 import time
 
-from skein import Job, Skein
+from skein import Job, Skein, SkeinError
 
 operation, name = sys.argv[1:]
 skein = Skein()
 
 
+def fork_child():
+    if os.path.exists(f"{name}.pids"):
+        child = os.fork()
+        if child == 0:
+            time.sleep(600)
+            os._exit(0)
+        with open(f"{name}.pids", "a") as pids:
+            print(os.getpid(), child, file=pids)
+
+
 def work(text):
+    fork_child()
     print(text)
     while not os.path.exists(f"{name}.go"):
         time.sleep(0.2)
 
 
 def lead(lock):
+    fork_child()
     print(lock.token)
     lock.lost.wait()
 
@@ -84,6 +96,8 @@ def mail():
 
 class Server(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
+        if self.path == "/slow":
+            fork_child()
         self.wfile.write(b"HTTP/1.0 200 OK\r\ncontent-length: 7\r\n\r\nserved\n")
 
 
@@ -97,4 +111,29 @@ def job():
     print(Job(skein, int(name)).done()["state"])
 
 
-globals()[operation]()
+def redirected():
+    skein.call(name, b"tea", "/orders")
+
+
+TIMED = {
+    "frozen_get": lambda: skein.get(name, timeout=1),
+    "frozen_put": lambda: skein.put(name, "1", timeout=1),
+    "frozen_send": lambda: skein.send("laptop", name, "1", timeout=1),
+    "frozen_lock": lambda: lock(timeout=1),
+    "frozen_barrier": lambda: skein.barrier(name, 2, timeout=1).__enter__(),
+    "frozen_subscribe": lambda: list(skein.subscribe(name, timeout=1)),
+    "frozen_call": lambda: skein.call(name, timeout=1),
+    "frozen_job": lambda: Job(skein, 1).done(timeout=1),
+}
+
+
+def timed():
+    """Makes a call with a timeout once the node is frozen, and reports how it failed."""
+    work("ready")
+    try:
+        TIMED[operation]()
+    except SkeinError as error:
+        print(error.code, file=sys.stderr)
+
+
+(timed if operation in TIMED else globals()[operation])()

@@ -81,6 +81,7 @@ export const messaging = {
   'messaging.callInterrupted': 'the call to {service} was interrupted and may have taken effect',
   'messaging.checkOutcome':
     'See which machines offer it with “skein services”, and check the outcome before you try again.',
+  'messaging.callRedirected': '{service} answered {status} and points to {location}. Redirects are not followed.',
   'messaging.callTimedOut': 'No answer came within {timeoutMs} ms.',
   'messaging.incompleteAnswer': 'the answer from {service} is incomplete: its command exited with code {exitCode}',
   'messaging.seeServeOutput': 'The standard error of the command is shown where “skein serve” runs.',

@@ -86,6 +86,8 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.observersMayNotPublish': 'Beobachter dürfen Themen lesen, aber nichts veröffentlichen.',
   'messaging.callInterrupted': 'der Aufruf von <t>{service}</t> ist abgebrochen und hat vielleicht trotzdem gewirkt',
   'messaging.checkOutcome': 'Die Seite „Dienste“ zeigt, wer ihn anbietet. Sieh erst nach, bevor du noch einmal fragst.',
+  'messaging.callRedirected':
+    '<t>{service}</t> antwortete mit {status} und verweist auf <t>{location}</t>. Weiterleitungen werden nicht verfolgt.',
   'messaging.callTimedOut': 'Innerhalb von {timeoutMs} ms kam keine Antwort.',
   'messaging.incompleteAnswer':
     'die Antwort von <t>{service}</t> ist nicht vollständig: Ihr Befehl endete mit dem Exit-Code {exitCode}',

@@ -46,7 +46,7 @@ Examples:
 
 const callHelp = `
 If the service is a command (skein serve NAME -- CMD), exits with that command’s
-exit code. Otherwise exits with 0, or with 1 on an HTTP error.
+exit code. Otherwise exits with 0, or with 1 on an HTTP error or a redirect.
 
 Examples:
   skein call resize < photo.jpg > small.jpg

@@ -119,7 +119,8 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
     command: options.command,
     out: (line) => void world.stdout.write(`${sanitizeForTerminal(sanitizeCell(line))}\n`),
     outRaw: (text) => void world.stdout.write(`${world.stdout.isTTY === true ? escapeControls(text, '\n\t') : text}\n`),
-    note: (line) => void world.stderr.write(`${sanitizeForTerminal(line)}\n`),
+    // An action that outlasts its timeout has nothing more to say.
+    note: (line) => void (closing.signal.aborted || world.stderr.write(`${sanitizeForTerminal(line)}\n`)),
     outJson(kind, fields) {
       if (options.format !== 'json') return false;
       void world.stdout.write(`${formatJsonDocument(kind, fields)}\n`);

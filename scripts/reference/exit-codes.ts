@@ -56,7 +56,8 @@ export function exitCodesPage(): string {
     '## Error codes',
     'The [API and the client libraries](../programs.md) report these codes. With `--json`, the command line prints an ' +
       '`error` object to standard error, with `code` (in upper case, such as `NOT_FOUND`), `message`, `retryable` and an ' +
-      'optional `hint`. Retryable means that the same command may succeed later, and that a write has not happened.',
+      'optional `hint`. Retryable means that the same command may succeed later, and that a write has not happened. ' +
+      'A call of a service that timed out may have been carried out.',
     table(
       ['code', 'meaning', 'exit code', 'HTTP status', 'retryable'],
       failureCodes.map((name) => {

@@ -7,10 +7,6 @@ const nameSchema = z
 
 /** The maximum size of a record's value in UTF-8. */
 export const dhtValueBytesMax = 4_096;
-/** The most that one machine may publish. Each member stores the records of many owners in memory. */
-export const dhtRecordsMax = 1_000;
-/** The same for the size of all its names and values in UTF-8. */
-export const dhtBytesMax = 256 * 1_024;
 
 const hashSchema = z.string().check(z.regex(/^[0-9a-f]{64}$/, 'has 64 digits from 0 to f'));
 
@@ -25,7 +21,7 @@ export const table = {
   /** Lists the records that this machine has published and keeps republishing. */
   own: procedure.output(z.object({ records: z.array(recordSchema), recordsMax: z.number() })),
   /**
-   * Publishes a record of this machine. The value has at most 4,096 bytes in UTF-8. Fails with `peer-unreachable` if
+   * Publishes a record of this machine. The value has at most 4,096 bytes in UTF-8. Fails with `unknown-outcome` if
    * the swarm has other members and none stored the record; this machine then keeps it and tries again.
    */
   put: procedure.input(z.object({ name: nameSchema, value: z.string() })).output(z.object({ at: wallTimeSchema })),

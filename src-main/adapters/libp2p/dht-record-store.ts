@@ -1,8 +1,8 @@
 import { NotFoundError } from '@libp2p/interface';
 import { Record as DhtRecord, type KadDHTComponents } from '@libp2p/kad-dht';
 import { base32 } from 'multiformats/bases/base32';
-import { dhtBytesMax, dhtRecordsMax } from '../../../shared/contract/dht.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { dhtBytesMax, dhtRecordsMax } from '../../core/machine/limits.ts';
 import { withOverrides } from './connections.ts';
 import { hashTableRecordMs } from './limits.ts';
 import { parseDhtRecord, type SignedDhtRecord } from './dht-record-format.ts';

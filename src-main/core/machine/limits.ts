@@ -138,3 +138,8 @@ export const membersMax = 500;
 
 /** Larger blobs are hashed, sent and verified in pieces of this size. Their hashes depend on this value. */
 export const pieceBytes = 4 * 1_024 * 1_024;
+
+/** The most that one machine may publish in the DHT. Each member stores the records of many owners in memory. */
+export const dhtRecordsMax = 1_000;
+/** The same for the size of all its names and values in UTF-8. */
+export const dhtBytesMax = 256 * 1_024;

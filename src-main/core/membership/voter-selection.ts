@@ -1,6 +1,5 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { majority } from '../machine/quorum.ts';
-import { voterCounts } from '../paxos/voters.ts';
+import { majority, voterCounts } from '../machine/quorum.ts';
 import { findAnchor } from './anchor.ts';
 import type { VoterCandidate, VoterSeat, VoterSelectionInput } from './voter-selection-input.ts';
 import { byVoterPreference, mayInheritSoleVote } from './voter-preference.ts';

@@ -1,5 +1,5 @@
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
-import { majority } from '../machine/quorum.ts';
+import { majority, voterCounts } from '../machine/quorum.ts';
 
 /**
  * A voter: a machine plus the incarnation of its state directory, so that a machine with a wiped disk is a different
@@ -28,9 +28,6 @@ export interface VoterConfig {
   /** The epochs before this one, in order. */
   readonly cuts: readonly EpochCut[];
 }
-
-/** 1, 3 or 5 voters: an even number needs a larger quorum without tolerating more failures. */
-export const voterCounts: readonly number[] = [1, 3, 5];
 
 /** Whether a configuration may have these voters: an allowed number of them, and each machine once. */
 export const isValidVoterSet = (voters: readonly Voter[]): boolean =>

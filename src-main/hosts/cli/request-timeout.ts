@@ -1,56 +1,23 @@
 import { Readable } from 'node:stream';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { parseDuration } from '../../../shared/domain/duration.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { Cancellation, unlessAborted } from '../operations/cancellation.ts';
 import type { CliContext } from './cli-context.ts';
 
-/** The commands that programs use, as far as they have no other use for `--timeout`. */
-const reads = new Set([
-  ...[
-    'skein status',
-    'skein ps',
-    'skein show',
-    'skein services',
-    'kv get',
-    'kv range',
-    'kv watch',
-    'lock list',
-    'lock show',
-  ],
-  ...[
-    'queue list',
-    'queue show',
-    'queue peek',
-    'topic list',
-    'topic sub',
-    'mail list',
-    'mail peek',
-    'dht get',
-    'dht list',
-  ],
-]);
-const writes = new Set([
-  ...['skein cancel', 'kv put', 'kv cas', 'kv delete', 'kv txn', 'lock release', 'lock force', 'lock downgrade'],
-  ...[
-    'queue put',
-    'queue retry',
-    'queue purge',
-    'topic pub',
-    'mail send',
-    'mail withdraw',
-    'mail clear',
-    'dht put',
-    'dht rm',
-  ],
-]);
+/** Any other command may change something. */
+const reads = /^(status|ps|show|services|get|range|watch|list|peek|sub|logs|history|explain|doctor)$/;
+/** These ask no node, or have their own use for `--timeout` in all their subcommands. */
+const exempt = /^(help|version|completion|run|service|uninstall|recover)$/;
+const withTimeout = new WeakSet<Command>();
 
-const nameOf = (command: Command): string => `${command.parent?.name()} ${command.name()}`;
-const isRequest = (command: Command): boolean => reads.has(nameOf(command)) || writes.has(nameOf(command));
-
-export function addRequestTimeouts(program: Command): void {
-  for (const command of program.commands.flatMap((each) => [each, ...each.commands]).filter(isRequest))
-    command.option('--timeout <duration>', 'give up after this long, even if the node does not answer');
+/** Gives `--timeout` to every command that has none. The program's help describes it once. */
+export function addRequestTimeouts(parent: Command): void {
+  for (const command of parent.commands.filter((each) => !exempt.test(each.name()))) {
+    if (command.commands.length > 0) addRequestTimeouts(command);
+    else if (!command.options.some(({ long }) => long === '--timeout'))
+      withTimeout.add(command.addOption(new Option('--timeout <duration>', 'give up after this long').hideHelp()));
+  }
 }
 
 /** Runs a command's action, and fails when the `--timeout` of a request ends. */
@@ -60,21 +27,25 @@ export async function withRequestTimeout(
   action: () => Promise<number>,
 ): Promise<number> {
   const { timeout } = command.optsWithGlobals<{ timeout?: string }>();
-  if (timeout === undefined || !isRequest(command)) return action();
+  if (timeout === undefined || !withTimeout.has(command)) return action();
   const deadline = new Cancellation(undefined);
   deadline.abortAfter(parseDuration(timeout, '--timeout'), () => {
     // Input that is still being read would keep this process alive.
     if (context.world.stdin instanceof Readable) context.world.stdin.destroy();
-    return new FailureError(timeoutFailure(timeout, writes.has(nameOf(command)) && context.hasConnected()));
+    return new FailureError(timeoutFailure(timeout, command, context));
   });
   return unlessAborted(action(), deadline.signal).finally(() => deadline.detach());
 }
 
-const timeoutFailure = (timeout: string, mayHaveWritten: boolean): Failure =>
-  mayHaveWritten
-    ? {
-        code: 'unknown-outcome',
-        message: `the request was not confirmed within ${timeout}, and may still take effect`,
-        hint: 'Look whether it has before you repeat it.',
-      }
+function timeoutFailure(timeout: string, command: Command, context: CliContext): Failure {
+  if (context.hasConnected() && !reads.test(command.name()))
+    return {
+      code: 'unknown-outcome',
+      message: `the request was not confirmed within ${timeout}, and may still take effect`,
+      hint: 'Look whether it has before you repeat it.',
+    };
+  // For `mail send`, the exit code of a timeout means that the message is in the outbox.
+  return command.name() === 'send'
+    ? { code: 'not-running', message: `the node did not answer within ${timeout}, so nothing was sent` }
     : { code: 'timed-out', message: `timed out after ${timeout}` };
+}

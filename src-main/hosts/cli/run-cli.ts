@@ -90,7 +90,8 @@ function createProgram(world: CliEnvironment): Command {
     .helpCommand(false)
     .helpOption('-h, --help', 'show help')
     .configureHelp({ subcommandTerm })
-    .addHelpText('after', '\nRun “skein COMMAND --help” for a command’s arguments and options.')
+    .addHelpText('after', '\nWith --timeout 5s, a command gives up even if the node does not answer.')
+    .addHelpText('after', 'Run “skein COMMAND --help” for a command’s arguments and options.')
     .showHelpAfterError(false)
     .exitOverride()
     .configureOutput({

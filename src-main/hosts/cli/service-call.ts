@@ -4,6 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import {
   serviceCallHeaders,
   serviceCallPath,
+  callInterruptedFailure,
   callTimedOutFailure,
   isRedirect,
 } from '../../../shared/contract/service-calls.ts';
@@ -97,9 +98,11 @@ async function sendRequest(
   });
   return new Promise((resolve, reject) => {
     outgoing.once('response', resolve);
-    outgoing.on('error', (error) =>
-      reject(signal.aborted ? (signal.reason as Error) : notRunning(context.home, error)),
-    );
+    outgoing.on('error', (cause: NodeJS.ErrnoException) => {
+      if (signal.aborted) reject(signal.reason as Error);
+      else if (cause.syscall === 'connect') reject(notRunning(context.home, cause));
+      else reject(new FailureError(callInterruptedFailure(request.name), { cause }));
+    });
     if (input === null) return void outgoing.end();
     // Send the headers now, so that the call and its deadline start even if no input arrives yet.
     outgoing.flushHeaders();

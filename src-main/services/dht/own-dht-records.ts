@@ -1,8 +1,9 @@
-import { dhtBytesMax, dhtRecordsMax, dhtValueBytesMax } from '../../../shared/contract/dht.ts';
+import { dhtValueBytesMax } from '../../../shared/contract/dht.ts';
 import { FailureError, fail, ok, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { upcomingLevel } from '../../core/levels/feature-levels.ts';
+import { dhtBytesMax, dhtRecordsMax } from '../../core/machine/limits.ts';
 import { checkFeatureLevel, type LevelView } from '../../core/node/level-gate.ts';
 import { records } from '../../formats/records.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -94,7 +95,7 @@ export class OwnDhtRecords {
     if (!published.ok && (await this.#publishRemovals())) published = await this.#publish(name, record);
     if (published.ok) return record;
     this.#renewAfter(retryAfterMs);
-    throw new FailureError({ ...published.failure, hint: msg('messaging.noteWillBeRetried') });
+    throw new FailureError({ ...published.failure, code: 'unknown-outcome', hint: msg('messaging.noteWillBeRetried') });
   }
 
   /** `published` is false if no other machine has stored the removal yet. */

@@ -7,6 +7,8 @@ import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
 const unreadMax = 5_000;
 /** No topic's name has control characters. */
 const separator = '\t';
+/** How far a publisher's clock may be behind. */
+const clockSkewMs = 5_000;
 
 export interface SubscriptionRequest {
   readonly topic: string;
@@ -28,11 +30,17 @@ export class Subscription {
   readonly #unread: { topic: string; item: TopicHistoryItem }[] = [];
   readonly #missedWhileAway: Delivery[] = [];
   readonly #dropped = new Map<string, number>();
+  /** The time of the oldest post that the subscriber has asked for. A node that starts fetches far older ones. */
+  readonly #oldest: number;
   #wake = (): void => undefined;
 
   constructor(request: SubscriptionRequest) {
     this.request = request;
-    const byTopic = Map.groupBy(Object.entries(request.cursor ?? {}), ([key]) =>
+    const isByTime = request.cursor === undefined && request.from === undefined;
+    const { oldest = isByTime ? Math.max(0, Date.now() - request.sinceMs - clockSkewMs) : 0, ...positions } =
+      request.cursor ?? {};
+    this.#oldest = oldest;
+    const byTopic = Map.groupBy(Object.entries(positions), ([key]) =>
       request.prefix === true ? key.slice(0, key.indexOf(separator)) : request.topic,
     );
     for (const [topic, entries] of byTopic) {
@@ -43,9 +51,8 @@ export class Subscription {
 
   /** The cursor with which a subscriber resumes. */
   get cursor(): Record<string, number> {
-    return Object.fromEntries(
-      [...this.#cursors].flatMap(([topic, { read }]) => Object.entries(this.cursorFields(topic, read))),
-    );
+    const positions = [...this.#cursors].flatMap(([topic, { read }]) => Object.entries(this.cursorFields(topic, read)));
+    return { ...Object.fromEntries(positions), oldest: this.#oldest };
   }
 
   /** A source numbers each topic separately, so the cursor of a family names both. */
@@ -116,7 +123,7 @@ export class Subscription {
   }
 
   #cursorOf(topic: string): TopicCursor {
-    const cursor = this.#cursors.get(topic) ?? new TopicCursor(totalCountFields(0, 0));
+    const cursor = this.#cursors.get(topic) ?? new TopicCursor(totalCountFields(0, 0), this.#oldest);
     this.#cursors.set(topic, cursor);
     return cursor;
   }
@@ -127,7 +134,7 @@ export class Subscription {
       if (typeof item === 'number') {
         cursor.dropped(item);
         yield [topic, item];
-      } else for (const delivered of cursor.advance(item)) yield [topic, delivered];
+      } else for (const delivered of cursor.advance(item, this.#oldest)) yield [topic, delivered];
     }
   }
 }

@@ -21,6 +21,8 @@ export const sequenceSourceOf = ({ order, post }: PostItem): string | undefined 
 export class TopicCursor {
   readonly #read: Map<string, number>;
   readonly #since: number;
+  /** The last post that was too old for this subscriber, of the sources from which it has read none. */
+  readonly #tooOld = new Map<string, number>();
   /** Posts that were reported as dropped, and will show as gaps. */
   #reported = 0;
 
@@ -46,18 +48,23 @@ export class TopicCursor {
   }
 
   /**
-   * Moves past `item` and returns what the subscriber gets: nothing for a duplicate, otherwise the item, preceded by
-   * the size of any gap.
+   * Moves past `item` and returns what the subscriber gets: nothing for a duplicate or for a fetched post from before
+   * `oldest`, otherwise the item, preceded by the size of any gap.
    */
-  advance(item: TopicHistoryItem): readonly TopicHistoryItem[] {
+  advance(item: TopicHistoryItem, oldest = 0): readonly TopicHistoryItem[] {
     // The post that follows shows how much of the gap is new to this subscriber.
     if (item.type !== 'post') return [];
     const source = sequenceSourceOf(item);
     if (source === undefined) return [item];
     const last = this.#read.get(source);
     if (item.number <= (last ?? 0)) return [];
+    // Clocks differ, so the time decides only until something of the source has been read.
+    if (last === undefined && item.isLate === true && item.at < oldest) {
+      this.#tooOld.set(source, item.number);
+      return [];
+    }
     this.#read.set(source, item.number);
-    const before = last ?? (item.at >= this.#since ? 0 : item.number);
+    const before = last ?? this.#tooOld.get(source) ?? (item.at >= this.#since ? 0 : item.number);
     const gap = Math.max(0, source === totalSource ? this.#advanceTotal(item, last ?? 0) : item.number - before - 1);
     const count = gap - this.#reported;
     this.#reported = Math.max(0, -count);

@@ -14,6 +14,8 @@ export type TopicHistoryItem =
       readonly totalCount?: number;
       /** The post as received, for machines that missed it; null if it is in the log or is unordered. */
       readonly post: TopicPost | null;
+      /** Whether it came from a catch-up or from the disk, and so may be of any age. */
+      readonly isLate?: boolean;
     }
   | { readonly type: 'missed'; readonly sender: NodeId; readonly count: number };
 

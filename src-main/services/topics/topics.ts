@@ -308,12 +308,12 @@ export class Topics {
     this.#append(name, { type: 'post', order: 'none', post: null, ...displayFields(post) });
   }
 
-  #deliver(name: string, news: readonly TopicDelivery[]): void {
+  #deliver(name: string, news: readonly TopicDelivery[], isLate = false): void {
     for (const one of news) {
       if (one.type === 'missed') this.#append(name, one);
       else {
         const { post } = one;
-        this.#append(name, { type: 'post', order: orderOf(post), post, ...displayFields(post) });
+        this.#append(name, { type: 'post', order: orderOf(post), post, isLate, ...displayFields(post) });
       }
     }
   }
@@ -385,7 +385,7 @@ export class Topics {
           this.#bufferedPosts = null;
           for (const one of early) this.#accept(one);
         }
-        for (const [name, { feed }] of this.#topics) this.#deliver(name, feed.drain(now));
+        for (const [name, { feed }] of this.#topics) this.#deliver(name, feed.drain(now), true);
         if (this.#isStopped) return;
         const isStillWaiting = [...this.#topics.values()].some(({ feed }) => feed.isWaiting);
         this.#schedulePoll(isStillWaiting ? reviewMs : isAlone ? firstPollMs : idlePollMs);
@@ -447,10 +447,8 @@ export class Topics {
     const { source, clock } = this.#options;
     if (post.source === source || isUnordered(post) || !this.#wantsPast(name)) return;
     if (this.#feedOf(name)?.hasRead(post) === true) return;
-    this.#deliver(
-      name,
-      this.#topic(name).feed.accept(post, clock.now(), () => true),
-    );
+    const news = this.#topic(name).feed.accept(post, clock.now(), () => true);
+    this.#deliver(name, news, true);
   }
 
   /** The posts that another member has not read yet, as many as fit in a response. */

@@ -45,7 +45,8 @@ describe.each(clients)('in %s', { timeout: 120_000 }, (client) => {
       writeFileSync(join(cwd, `${name}.go`), '');
       const program = connected ?? start(client, `frozen_${call}`, name);
       await eventually(() => expect(program.exit()).not.toBeNull());
-      expect(program.errors()).toMatch(isSentWrite ? /^unknown-outcome$/m : /"TIMED_OUT"|^(timed-out|TimeoutError)$/m);
+      const unsent = call === 'send' ? /"NOT_RUNNING"/ : /"TIMED_OUT"|^(timed-out|TimeoutError)$/m;
+      expect(program.errors()).toMatch(isSentWrite ? /^unknown-outcome$/m : unsent);
       expect(program.lines()).not.toContain('ran');
     });
     // The node reads the request only now.
@@ -99,4 +100,23 @@ it('a persistent lock that is granted after its caller gave up is released', asy
     await expect(acquiring).rejects.toMatchObject({ code: 'unknown-outcome', name: 'TimeoutError' });
   });
   await skein.lock('late', () => null, { waitMs: 45_000 });
+}, 120_000);
+
+it('any command can have a timeout', async () => {
+  const { sh } = await folder();
+  await whileFrozen(async () =>
+    expect(await sh('for c in plans "peer list" "lock list"; do skein $c --timeout 1s || echo $?; done')).toBe(
+      '8\n8\n8',
+    ),
+  );
+}, 120_000);
+
+it('a call during which the node dies has an unknown outcome', async () => {
+  const { sh } = await folder();
+  await skein.offer('pay', () =>
+    machine()
+      .kill()
+      .then(() => new Response('paid')),
+  );
+  expect(await sh('skein call pay --json < /dev/null 2>&1 || true')).toContain('"UNKNOWN_OUTCOME"');
 }, 120_000);

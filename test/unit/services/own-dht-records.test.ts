@@ -63,3 +63,10 @@ it('ends a renewal at the first failure, and a refused record does not hold up t
   }
   own.stop();
 });
+
+it('does not call a record failed that it will publish later', async () => {
+  const { own, network } = await machineWith(0, upcomingLevel);
+  network.refuses = () => true;
+  await expect(own.put('menu', 'soup')).rejects.toMatchObject({ failure: { code: 'unknown-outcome' } });
+  expect(own.list.has('menu')).toBe(true);
+});

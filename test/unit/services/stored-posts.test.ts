@@ -225,3 +225,19 @@ test('a family may have more topics than a machine retains', async () => {
   await hears(heard, [...numbered(250), 'again']);
   expect(ben.topics.histories.size).toBe(200);
 });
+
+test('a subscriber that starts with its machine gets no old posts, unless it asks for them', async () => {
+  clock.moveWall(-3_600_000);
+  await ada.publish('open the door');
+  await pass(1_000);
+  clock.moveWall(3_600_000);
+  await Promise.all([ada.boot(), ben.boot()]);
+  const live = { from: undefined };
+  const [plain, family] = [ben.listen('news', live), ben.listen('ne', { ...live, prefix: true })];
+  const since = ben.listen('news', { ...live, sinceMs: 7_200_000 });
+  await ada.publish('close it');
+  await hears(
+    { plain, family, since },
+    { plain: ['close it'], family: ['close it'], since: ['open the door', 'close it'] },
+  );
+});

@@ -5,7 +5,7 @@ import { limitDatastore } from '../../../../src-main/adapters/libp2p/datastore-l
 import { providedBlobsMax } from '../../../../src-main/adapters/libp2p/limits.ts';
 import { DhtRecordStore } from '../../../../src-main/adapters/libp2p/dht-record-store.ts';
 import { dhtRecordKey, signDhtRecord } from '../../../../src-main/adapters/libp2p/dht-record-format.ts';
-import { dhtBytesMax, dhtRecordsMax } from '../../../../shared/contract/dht.ts';
+import { dhtBytesMax, dhtRecordsMax } from '../../../../src-main/core/machine/limits.ts';
 import { nodeId } from '../../../../shared/domain/ids.ts';
 
 const hourMs = 3_600_000;

@@ -59,11 +59,14 @@ export const formatJobWait = ({ id, reason, hint, delivery }: Job): string =>
 
 /** Warns once if the swarm has no majority, checking every two seconds. Returns a function that stops checking. */
 export function warnIfNoMajority(context: CliContext): () => void {
-  let isOver = false;
+  let [isOver, hadMajority] = [false, false];
   const check = async (): Promise<void> => {
     const { view } = await (await context.node()).client.swarm.overview();
     if (isOver || view.swarm === null) return;
-    if (view.state !== 'no-quorum') return void timer.refresh();
+    // A machine that has just woken up needs a moment to find the others again.
+    const mayBeWaking = hadMajority;
+    hadMajority = view.state !== 'no-quorum';
+    if (hadMajority || mayBeWaking) return void timer.refresh();
     const missing = view.quorum.voters.filter(({ reachable }) => !reachable).map(({ node }) => node.name);
     context.note(
       missing.length === 0

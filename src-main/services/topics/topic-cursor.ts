@@ -68,7 +68,17 @@ export class TopicCursor {
     const gap = Math.max(0, source === totalSource ? this.#advanceTotal(item, last ?? 0) : item.number - before - 1);
     const count = gap - this.#reported;
     this.#reported = Math.max(0, -count);
+    // Delivered after its publisher's newer posts, it would pass for the latest state.
+    if (item.isLate === true && this.#hasReadLaterRun(source))
+      return [{ type: 'missed', sender: item.sender, count: Math.max(0, count) + 1 }];
     return count > 0 ? [{ type: 'missed', sender: item.sender, count }, item] : [item];
+  }
+
+  /** The sources of one machine differ in their last number, which counts its starts. */
+  #hasReadLaterRun(source: string): boolean {
+    const machine = source.slice(0, source.lastIndexOf('.') + 1);
+    const runOf = (other: string): number => (other.startsWith(machine) ? Number(other.slice(machine.length)) : NaN);
+    return [...this.#read].some(([other, number]) => number > 0 && runOf(other) > runOf(source));
   }
 
   #advanceTotal({ number, totalCount }: PostItem, last: number): number {

@@ -27,7 +27,7 @@ class Machine {
     this.log = new MemoryLog(this.log.text);
     if (this.#runs > 0) void this.topics.stop();
     this.topics = new Topics({
-      ...{ signer, swarm: swarm as SwarmId, source: `${signer.id}#${++this.#runs}`, clock, log: this.log },
+      ...{ signer, swarm: swarm as SwarmId, source: `${signer.id}#1.${++this.#runs}`, clock, log: this.log },
       broadcast: {
         publish: (_topic, bytes) => others().forEach((other) => other.#hear(signer.id, bytes)),
         subscribe: (_topic, hear) => void (this.#hear = hear),
@@ -176,7 +176,7 @@ test('a subscriber that resumes is told of posts that have left the history, alt
   for (const body of ['one', 'two', 'three']) await ada.publish(body);
   await hears(ben.listen(), ['one', 'two', 'three']);
   await Promise.all(numbered(1_000).map((body) => ben.publish(body)));
-  await hears(ben.listen('news', { cursor: { [`${ada.signer.id}#1`]: 1 } }), [2, ...numbered(1_000)]);
+  await hears(ben.listen('news', { cursor: { [`${ada.signer.id}#1.1`]: 1 } }), [2, ...numbered(1_000)]);
 });
 
 test('after all machines were off, a reply still follows its question', async () => {
@@ -240,4 +240,18 @@ test('a subscriber that starts with its machine gets no old posts, unless it ask
     { plain, family, since },
     { plain: ['close it'], family: ['close it'], since: ['open the door', 'close it'] },
   );
+});
+
+test('a post that left its publisher but not its disk never follows a newer one', async () => {
+  await ada.publish('one');
+  await pass(1_000);
+  const onDisk = ada.log.text;
+  const there = ben.listen();
+  await ada.publish('two');
+  await pass(1_000);
+  ada.log = new MemoryLog(onDisk);
+  await ada.boot();
+  const here = ada.listen();
+  await ada.publish('three');
+  await hears({ here, there }, { here: ['one', 'three', 1], there: ['one', 'two', 'three'] });
 });

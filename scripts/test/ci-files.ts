@@ -49,6 +49,7 @@ const filesBySubject = {
   'long-running programs': ['integration/large-work/long-running'],
   'managing other machines': ['integration/large-work/management'],
   'values and client libraries': [
+    'integration/api/descriptions',
     'integration/client',
     'integration/conformance/nothing-ignored',
     'integration/conformance/owners-and-deadlines',

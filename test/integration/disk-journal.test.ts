@@ -23,12 +23,13 @@ describe('a journal on this machine', () => {
     const script = join(dir, 'owner.ts');
     await writeFile(
       script,
-      `import { openJournal } from ${JSON.stringify(journalUrl)};
+      `import { writeSync } from 'node:fs';
+       import { openJournal } from ${JSON.stringify(journalUrl)};
        const opened = await openJournal(${JSON.stringify(join(dir, 'journal'))});
        if (!opened.ok) throw new Error(opened.failure.message);
        let number = 0;
        const next = () => opened.value.journal.append([Buffer.from(String(number))], { sync: true }, () => {
-         process.stdout.write(number++ + '\\n');
+         writeSync(1, number++ + '\\n');
          next();
        });
        next();`,

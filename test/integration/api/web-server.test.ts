@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { request, type IncomingHttpHeaders } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,6 @@ import { text } from 'node:stream/consumers';
 import { RPCLink } from '@orpc/client/websocket';
 import { WebSocket } from 'ws';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { apiDescriptionsFile, renderApiDescriptions } from '../../../scripts/reference/api-descriptions.ts';
 import type { SessionResponse } from '../../../shared/contract/browser-auth.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { createSkeinClient } from '../../../shared/contract/client.ts';
@@ -306,8 +305,7 @@ describe('plain HTTP', () => {
     expect((await sendRequest('/api/openapi.json')).status).toBe(200);
   });
 
-  it('gives every operation a summary from its comment in the contract', { timeout: 60_000 }, async () => {
-    expect(await readFile(apiDescriptionsFile, 'utf8'), 'run: npm run reference').toBe(renderApiDescriptions());
+  it('gives every operation a summary from its comment in the contract', async () => {
     const { paths } = JSON.parse((await sendRequest('/api/openapi.json')).text);
     expect(Object.keys(paths).filter((path) => !paths[path].post.summary)).toEqual([]);
     expect(paths['/kv/delete'].post).toMatchObject({ summary: 'Deletes a key.', tags: ['kv'] });

@@ -27,6 +27,7 @@ import { Replicator } from '../services/files/copies/replicator.ts';
 import { ManifestStore } from '../services/files/manifests/manifest-store.ts';
 import { InputCopies } from '../services/jobs/inputs/input-copies.ts';
 import type { JobManager } from '../services/jobs/assign/job-manager.ts';
+import { reportBroadcast } from '../services/common/report-broadcast.ts';
 import { TaskProgress } from '../services/jobs/output/task-progress.ts';
 import { AbsentInputs } from '../services/jobs/inputs/absent-inputs.ts';
 import { InputReader } from '../services/jobs/submit/store/input-reader.ts';
@@ -118,14 +119,14 @@ export function createFileParts(
     jobs: () => replica.state().tasks.jobs(),
     sharesList: (...access) => replicator.shares(...access),
   });
-  const gossip = {
+  const reporting = {
     clock: systemClock,
-    broadcast,
+    broadcast: reportBroadcast(broadcast, network.reports, () => replica.state().levels.level),
     isMember: (id: NodeId) => membership.isMember(id),
     changed: () => changes.changed(),
   };
-  const transfers = new TransferProgressTracker({ ...gossip, self });
-  const progress = new TaskProgress({ ...gossip, outputFiles, programs: machine.programs });
+  const transfers = new TransferProgressTracker({ ...reporting, self });
+  const progress = new TaskProgress({ ...reporting, outputFiles, programs: machine.programs });
   const tails = new TailStore(home.tails, logger);
   const isRemoved = (id: NodeId): boolean => membership.formerMember(id) !== undefined;
   const isAway = (id: JobId): boolean => {
@@ -146,7 +147,7 @@ export function createFileParts(
   });
   const ledger = openLedger({ home: home.root, store, logger });
   const taskActivities: TaskActivities = new TaskActivities({
-    ...gossip,
+    ...reporting,
     self,
     tasks: () => replica.state().tasks,
     isConnected: (node) => jobs.view.isConnected(node),

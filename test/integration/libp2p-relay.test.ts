@@ -78,11 +78,15 @@ async function untilFramesAndGossipArrive(from: TestMember, to: TestMember): Pro
   const mark = randomBytes(8);
   to.network.transport.onFrame((_peer, frame) => mark.equals(frame) && arrived.add('frame'));
   to.network.broadcast.subscribe('news', (_peer, bytes) => mark.equals(bytes) && arrived.add('gossip'));
+  to.network.reports.subscribe('news', (peer, bytes) => {
+    if (peer === from.identity.id && mark.equals(bytes)) arrived.add('report');
+  });
   await until(() => {
+    from.network.reports.publish('news', mark);
     from.network.transport.send(to.identity.id, mark);
     from.network.broadcast.publish('news', mark);
-    return arrived.size === 2;
-  }, 'a frame and a broadcast arrive');
+    return arrived.size === 3;
+  }, 'a frame, a report and a broadcast arrive');
 }
 
 test('members behind firewalls communicate through a relay, which sets no limits and does not accumulate buffers', async () => {

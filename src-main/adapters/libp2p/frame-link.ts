@@ -24,6 +24,7 @@ export class FrameLink {
   readonly #events: FrameLinkEvents;
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
+  readonly #reports = new Map<string, Uint8Array>();
   #flushing = false;
   #closed = false;
 
@@ -54,11 +55,16 @@ export class FrameLink {
   /** Returns false if the frame was dropped because the link is closed or the peer is too slow. */
   send(frame: Uint8Array): boolean {
     if (this.#closed || this.#queuedBytes + frame.length + 4 > frameQueueBytesMax) return false;
-    this.#queue.push(frameHeader(frame.length), frame);
-    this.#queuedBytes += frame.length + 4;
-    this.sentAt = performance.now();
+    this.#enqueue(frame);
     this.#schedule();
     return true;
+  }
+
+  /** Sends a report after all other frames. Until then, a newer one of its topic replaces it. */
+  sendReport(topic: string, frame: Uint8Array): void {
+    if (this.#closed) return;
+    this.#reports.set(topic, frame);
+    this.#schedule();
   }
 
   close(reason: string): void {
@@ -75,6 +81,12 @@ export class FrameLink {
     this.#queue = [];
   }
 
+  #enqueue(frame: Uint8Array): void {
+    this.#queue.push(frameHeader(frame.length), frame);
+    this.#queuedBytes += frame.length + 4;
+    this.sentAt = performance.now();
+  }
+
   #schedule(): void {
     if (this.#flushing || this.#closed) return;
     this.#flushing = true;
@@ -86,7 +98,7 @@ export class FrameLink {
 
   #flush(): void {
     try {
-      while (!this.#closed && this.#queue.length > 0 && !this.#stream.writableNeedsDrain)
+      while (!this.#closed && this.#queue.length + this.#reports.size > 0 && !this.#stream.writableNeedsDrain)
         this.#stream.send(this.#nextBatch());
     } catch (cause) {
       this.close(cause instanceof Error ? cause.message : String(cause));
@@ -94,6 +106,11 @@ export class FrameLink {
   }
 
   #nextBatch(): Uint8Array {
+    // Reports only join the last batch, so that they never get ahead of a waiting frame.
+    if (this.#queuedBytes < frameBatchBytes) {
+      for (const report of this.#reports.values()) this.#enqueue(report);
+      this.#reports.clear();
+    }
     let bytes = 0;
     let count = 0;
     while (count < this.#queue.length && (count === 0 || bytes < frameBatchBytes)) {

@@ -10,6 +10,7 @@ import { FrameLink } from './frame-link.ts';
 import { frameBytesMax } from '../../core/machine/limits.ts';
 import { openTimeoutMs } from './limits.ts';
 import { HeartbeatPolicy } from './heartbeat-policy.ts';
+import { isReportFrame, type ReportTransport } from './report-frames.ts';
 
 const protocol = '/skein/frames/1';
 const reopenDelayMs = 100;
@@ -22,7 +23,7 @@ const isHeartbeat = (frame: Uint8Array): boolean => frame.length === 2 && frame[
  * Sends frames over one long-lived stream per pair of peers. The peer with the smaller id opens it, so that there is
  * only one.
  */
-export class Libp2pFrames implements FrameTransport {
+export class Libp2pFrames implements FrameTransport, ReportTransport {
   readonly self: NodeId;
   readonly heartbeats: HeartbeatPolicy;
   readonly #logger: Logger;
@@ -33,6 +34,7 @@ export class Libp2pFrames implements FrameTransport {
   readonly #watchers: ((peer: NodeId, connected: boolean) => void)[] = [];
   #node: SkeinNode | null = null;
   #frameHandler: (from: NodeId, frame: Uint8Array) => void = () => undefined;
+  #reportHandler: (from: NodeId, frame: Uint8Array) => void = () => undefined;
   #peerHandler: (peer: NodeId, connected: boolean) => void = () => undefined;
   readonly counters = { framesSent: 0, framesReceived: 0, framesDropped: 0, bytesSent: 0, bytesReceived: 0 };
 
@@ -57,6 +59,10 @@ export class Libp2pFrames implements FrameTransport {
     this.counters.bytesSent += frame.length;
   }
 
+  sendReport(to: NodeId, topic: string, frame: Uint8Array): void {
+    this.#links.get(to)?.sendReport(topic, frame);
+  }
+
   connected(): readonly NodeId[] {
     return [...this.#links.keys()];
   }
@@ -77,6 +83,10 @@ export class Libp2pFrames implements FrameTransport {
 
   onFrame(handler: (from: NodeId, frame: Uint8Array) => void): void {
     this.#frameHandler = handler;
+  }
+
+  onReport(handler: (from: NodeId, frame: Uint8Array) => void): void {
+    this.#reportHandler = handler;
   }
 
   onPeer(handler: (peer: NodeId, connected: boolean) => void): void {
@@ -185,6 +195,7 @@ export class Libp2pFrames implements FrameTransport {
     const link: FrameLink = new FrameLink(peer, connection, stream, {
       onFrame: (frame) => {
         if (isHeartbeat(frame)) return;
+        if (isReportFrame(frame)) return this.#reportHandler(peer, frame);
         this.counters.framesReceived += 1;
         this.counters.bytesReceived += frame.length;
         this.#frameHandler(peer, frame);

@@ -91,6 +91,8 @@ export interface SkeinNetwork {
   readonly streams: ByteStreams;
   readonly bulk: BulkConnections;
   readonly broadcast: Broadcast;
+  /** Unsigned frames to the connected members. A slow member gets only the latest message of each topic. */
+  readonly reports: Broadcast;
   readonly dht: SwarmDht;
   /** This machine's reachable multiaddrs, each ending in its peer id. Empty before `start`. */
   addresses(): readonly string[];

@@ -32,6 +32,7 @@ import { abortDeadConnections, ping, type LivenessPolicy } from './liveness.ts';
 import { memberService } from './mdns-services.ts';
 import { MdnsDiscovery } from './mdns.ts';
 import { MembershipSync } from './membership-sync.ts';
+import { ReportFrames } from './report-frames.ts';
 import { SimulatedCable } from './simulated-cable.ts';
 import { acceptsTcp } from './parallel-dial.ts';
 
@@ -56,6 +57,7 @@ class Libp2pNetwork implements SkeinNetwork {
   readonly streams: Libp2pByteStreams;
   readonly bulk: Libp2pBulkConnections;
   readonly broadcast: Libp2pGossip;
+  readonly reports: ReportFrames;
   readonly dht: Libp2pDht;
   readonly #options: SkeinNetworkOptions;
   readonly #cable: SimulatedCable;
@@ -86,6 +88,7 @@ class Libp2pNetwork implements SkeinNetwork {
       if (!connected) this.bulk.peerDisconnected(peer);
     });
     this.broadcast = new Libp2pGossip({ swarm: membership.swarm, topics: options.topics ?? [], isMember, logger });
+    this.reports = new ReportFrames(this.transport, isMember);
     this.dht = new Libp2pDht(identity, {
       isMember,
       isAlone: () => membership.members().length <= 1,

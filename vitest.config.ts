@@ -30,7 +30,7 @@ const heavy = [
 
 /** These encode or render. They run one at a time, because they would starve the timers of other tests' swarms. */
 const media = [
-  'test/unit/services/planned-pieces.test.ts',
+  'test/unit/services/{overlapping,planned}-pieces.test.ts',
   'test/integration/searchable-pdf.test.ts',
   'test/integration/differential/{blender,blender-reading,checked-recipes,damage-and-losses}.test.ts',
   'test/integration/differential/{differential,growing-library,video-library}.test.ts',

@@ -15,6 +15,8 @@ export const splitFileSchema = z.object({
   starts: z.optional(z.array(z.number())),
   /** Whether the first piece has the video's other tracks. Releases before level 35 left them in the source. */
   hasTracksInFirst: z.optional(z.boolean()),
+  /** For pieces that overlap: how many frames each shows. */
+  frames: z.optional(z.array(z.int())),
   /** The second at which the picture ends. */
   end: z.optional(z.number()),
   /** How many of the file's tasks come before that of its first piece, which has to wait for the sound. */
@@ -56,8 +58,21 @@ const plannedPieceSchema = z.discriminatedUnion('type', [
     /** For the piece that gets the other tracks: the second at which its picture starts among them. */
     tracksOffset: z.optional(z.number()),
   }),
+  z.object({
+    ...pieceFields,
+    type: z.literal('clip'),
+    /** The times of its first frame and of the first that it hides after its own, if any. */
+    seconds: z.number(),
+    end: z.nullable(z.number()),
+    frames: z.int(),
+    /** The frame rate that it must keep. */
+    rate: z.optional(z.string()),
+    /** For the first piece: its number of packets, and the second at which its picture starts among the other tracks. */
+    head: z.optional(z.object({ packets: z.int(), offset: z.number() })),
+  }),
 ]);
 export type PlannedPiece = z.infer<typeof plannedPieceSchema>;
+export type Clip = PlannedPiece & { readonly type: 'clip' };
 
 /** A user's file that is read some time after it was selected, as it was then. */
 export const sourceFileSchema = z.object({

@@ -19,6 +19,12 @@ export const split = {
   'split.noCutPoint':
     '{name} is processed whole: it is short, or has no place where it can be cut without losing frames.',
   'split.notScanned': 'The submission ended before the file was cut into pieces. Submit the job again.',
+  'split.needsEncoding':
+    'It has open groups of pictures or hidden frames. Such a video is cut only for an FFmpeg command that encodes it again, and only if it is H.264 or HEVC and not interlaced.',
+  'split.inexactPiece': 'A piece of it would have other frames, or another frame rate, than the file.',
+  'split.noOtherMachine': 'No other machine can run this job now.',
+  'split.enoughFiles': 'There are enough files to keep all machines busy.',
+  'split.resultNotJoined': 'Skein cuts a video unasked only if its result is a video that no later step takes at once.',
   'split.usedWhole': '{name} is processed whole, on one machine: {reason}',
   'split.sourceGone':
     'The sound of {path} is needed to join its pieces, but that file was moved or changed. Put it back.',
@@ -52,6 +58,7 @@ export const split = {
   'split.unlikePieces': 'The results of the pieces do not fit together: one is {one}, and another is {other}.',
   'split.wrongLength': 'A result has a length of {seconds} s instead of {expected} s, so the pieces were not joined.',
   'split.wrongFrames': 'The joined video has {frames} frames instead of {expected}, and was discarded.',
+  'split.wrongFramesInPiece': 'The result of a piece has {frames} frames instead of {expected}, and was discarded.',
   'split.runWhole': 'Run the command on the whole file, with skein run.',
   'split.seesOnePiece': '{program} sees one piece at a time, so its result may differ from that for the whole input.',
   'split.noMatchFails':

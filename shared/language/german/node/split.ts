@@ -21,6 +21,13 @@ export const split: Record<keyof typeof english, string> = {
   'split.noCutPoint':
     '{name} wird am Stück verarbeitet: Die Datei ist kurz oder lässt sich nirgends ohne Bildverlust schneiden.',
   'split.notScanned': 'Das Einreichen endete, bevor die Datei geteilt war. Reiche den Auftrag erneut ein.',
+  'split.needsEncoding':
+    'Das Video hat offene Bildgruppen oder verborgene Bilder. Es wird nur für einen FFmpeg-Befehl geteilt, der es neu kodiert, und nur wenn es H.264 oder HEVC ohne Halbbilder ist.',
+  'split.inexactPiece': 'Ein Stück davon hätte andere Bilder oder eine andere Bildrate als die Datei.',
+  'split.noOtherMachine': 'Kein anderer Rechner kann diesen Auftrag gerade ausführen.',
+  'split.enoughFiles': 'Es gibt genug Dateien, um alle Rechner auszulasten.',
+  'split.resultNotJoined':
+    'Skein teilt ein Video nur dann von selbst, wenn das Ergebnis ein Video ist, das kein späterer Schritt sofort übernimmt.',
   'split.usedWhole': '{name} wird am Stück auf einem Rechner verarbeitet: <t>{reason}</t>',
   'split.sourceGone':
     'Zum Zusammenfügen wird der Ton von {path} gebraucht, aber die Datei wurde verschoben oder geändert. Leg sie zurück.',
@@ -55,6 +62,7 @@ export const split: Record<keyof typeof english, string> = {
   'split.wrongLength':
     'Ein Ergebnis ist {seconds} s statt {expected} s lang, daher wurden die Stücke nicht zusammengefügt.',
   'split.wrongFrames': 'Das zusammengefügte Video hat {frames} statt {expected} Bilder und wurde verworfen.',
+  'split.wrongFramesInPiece': 'Das Ergebnis eines Stücks hat {frames} statt {expected} Bilder und wurde verworfen.',
   'split.runWhole': 'Führe den Befehl aus, ohne die Datei zu teilen.',
   'split.seesOnePiece':
     '{program} sieht jeweils nur ein Stück, daher kann das Ergebnis von dem für die ganze Eingabe abweichen.',

@@ -67,7 +67,7 @@ export interface CutRequest {
 
 export interface Cut<Piece> extends Pick<
   SplitFile,
-  'header' | 'lines' | 'starts' | 'end' | 'hasTracksInFirst' | 'probed'
+  'header' | 'lines' | 'starts' | 'frames' | 'end' | 'hasTracksInFirst' | 'probed'
 > {
   /** With fewer than two, the file is used whole. */
   readonly pieces: readonly Piece[];
@@ -81,7 +81,7 @@ export interface FileFormat {
   matches(path: string): boolean;
   /** Whether `--split auto` applies to such an input, and to such a result. */
   isWorthSplitting?(path: string): boolean;
-  readonly pieceType: PlannedPiece['type'];
+  readonly pieceTypes: readonly PlannedPiece['type'][];
   readonly units: readonly CutRequest['size']['unit'][];
   /** Returns the paths or the plans of the pieces. */
   cut(
@@ -92,7 +92,7 @@ export interface FileFormat {
   ): Promise<Cut<string | PlannedPiece>>;
   /** Damage that no piece would show. */
   findDamage?(source: string): Promise<Text | null>;
-  /** Cuts a planned piece of this format's type, and returns its path. A range needs no cutting. */
+  /** Cuts a planned piece of one of this format's types, and returns its path. A range needs no cutting. */
   extract?(source: string, piece: PlannedPiece, context: FormatContext): Promise<string>;
   /** Verifies results ahead of the join, in which they have the same names. `at` numbers their pieces. Throws what the join would. */
   check?(

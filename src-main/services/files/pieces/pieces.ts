@@ -116,7 +116,7 @@ export class Pieces {
   /** Cuts a planned piece into the store. */
   extract({ absolute }: SelectedFile, piece: PlannedPiece, options: Omit<Operation, 'remark'>): Promise<StoredFile> {
     const operation = { ...options, remark: () => undefined };
-    const format = this.#options.formats.find(({ pieceType }) => pieceType === piece.type);
+    const format = this.#options.formats.find(({ pieceTypes }) => pieceTypes.includes(piece.type));
     return this.#inFolder(piece.bytes, operation, async (context) => {
       assert(format?.extract !== undefined, 'a format cuts the pieces that it plans');
       return this.#keep(await format.extract(absolute, piece, context), operation);

@@ -27,7 +27,7 @@ export const canConcatenate = (path: string, start: Buffer): boolean => !start.i
 /** Lines of text, and the rows of CSV and TSV files. */
 export const textFormat: FileFormat = {
   matches: () => true,
-  pieceType: 'range',
+  pieceTypes: ['range'],
   units: ['bytes', 'lines'],
 
   async cut(source, { size: { unit, amount }, ...request }, { folder, signal, remark }, early) {

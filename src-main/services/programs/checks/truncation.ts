@@ -23,14 +23,24 @@ export async function isTruncated(path: string): Promise<boolean> {
 const endsInBox = async (file: FileBytes): Promise<boolean> =>
   (await topBoxes(file)).some(({ type, end }) => end > file.size && /mdat|moo[vf]|meta/.test(type));
 
-export async function topBoxes({ size, read }: FileBytes): Promise<readonly { type: string; end: number }[]> {
+export interface Box {
+  readonly type: string;
+  /** Where its header ends. */
+  readonly contents: number;
+  readonly end: number;
+}
+
+export const topBoxes = (file: FileBytes): Promise<readonly Box[]> => boxesIn(file, { contents: 0, end: file.size });
+
+export async function boxesIn({ read }: FileBytes, parent: Omit<Box, 'type'>): Promise<readonly Box[]> {
   const boxes = [];
-  for (let [at, count] = [0, 0]; at < size && count < partsMax; count++) {
+  for (let [at, count] = [parent.contents, 0]; at < parent.end && count < partsMax; count++) {
     const box = await read(at, 16);
-    const bytes = box.readUInt32BE() === 1 ? Number(box.readBigUInt64BE(8)) : box.readUInt32BE();
+    const isLarge = box.readUInt32BE() === 1;
+    const bytes = isLarge ? Number(box.readBigUInt64BE(8)) : box.readUInt32BE();
     if (bytes < 8) break;
+    boxes.push({ type: box.toString('latin1', 4, 8), contents: at + (isLarge ? 16 : 8), end: at + bytes });
     at += bytes;
-    boxes.push({ type: box.toString('latin1', 4, 8), end: at });
   }
   return boxes;
 }

@@ -89,6 +89,8 @@ export interface Packet {
   readonly isHidden: boolean;
 }
 
+export const isShown = ({ isHidden }: Packet): boolean => !isHidden;
+
 export interface Scan {
   readonly packets: readonly Packet[];
   /** Includes the streams that start too late for a probe. */

@@ -19,7 +19,7 @@ const hasPartsAcrossPages = async (path: string, { run }: FormatContext): Promis
 /** The first piece has what belongs to the document, such as its title, attachments and PDF/A profile, and so has its result. */
 export const pdfFormat: FileFormat = {
   matches: (path) => /\.pdf$/i.test(path),
-  pieceType: 'pages',
+  pieceTypes: ['pages'],
   extract: (source, piece: PlannedPiece & { type: 'pages' }, context) => extractPages(source, piece, context),
   units: ['pages', 'bytes'],
 

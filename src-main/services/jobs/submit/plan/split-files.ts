@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { parsePieceSize } from '../../../../../shared/domain/piece-size.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -24,6 +25,8 @@ import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 const piecesPerSlot = 3;
 /** A smaller file is cut in a moment, and then has exactly one task for each piece. */
 const earlyBytesMin = 8 * 1_024 ** 2;
+/** About half a minute from a phone. Files that are not going to be cut are not probed for their length. */
+const longBytesMin = 32 * 1_024 ** 2;
 const noHeader = /[ ,]*no-header$/;
 
 /** Throws `bad-input` if a submission cannot be split as it asks. */
@@ -81,9 +84,14 @@ export async function withPieces(
 ): Promise<SplitPlan> {
   const isAuto = split === 'auto';
   const slots = machines.reduce((sum, machine) => sum + machine.slots, 0);
-  const isWorthIt = plan.spec.outputs.some((output) => pieces.isWorthSplitting(output) || output.endsWith('{ext}'));
-  if (isAuto && (machines.length < 2 || plan.taskCount >= slots || !isWorthIt || plan.spec.handOn !== undefined))
-    return { plan, open: [], remarks: [] };
+  const reason = isAuto ? whyNotWorthSplitting(pieces, plan, machines.length, slots) : null;
+  if (reason !== null) {
+    const long = plan.items.find(
+      ({ file }) => file && file.bytes >= longBytesMin && pieces.isWorthSplitting(file.path),
+    );
+    const remarks = long?.file ? [msg('split.usedWhole', { name: readableName(long.file.path), reason })] : [];
+    return { plan, open: [], remarks };
+  }
   const readsStdin =
     !isAuto && !placeholdersIn(plan.spec.argv).some((name) => ['file', 'name', 'ext', '/'].includes(name));
   const [items, splits, open, remarks] = [
@@ -142,6 +150,14 @@ export async function withPieces(
   const stdin = readsStdin ? 'file' : plan.stdin;
   const changes = { items, splits, stdin, shared: withOutputFolders(plan), taskCount: items.length } as const;
   return { plan: { ...plan, ...changes, ...(places.length + open.length > 0 && { places }) }, open, remarks };
+}
+
+function whyNotWorthSplitting(pieces: Pieces, plan: SubmissionPlan, machines: number, slots: number): Text | null {
+  const { outputs, handOn } = plan.spec;
+  const canJoin = outputs.some((output) => pieces.isWorthSplitting(output) || output.endsWith('{ext}'));
+  if (!canJoin || handOn !== undefined) return msg('split.resultNotJoined');
+  if (machines < 2) return msg('split.noOtherMachine');
+  return plan.taskCount >= slots ? msg('split.enoughFiles') : null;
 }
 
 function commandFor({ spec }: SubmissionPlan, item: PlannedItem): Pick<CutRequest, 'results' | 'command'> {

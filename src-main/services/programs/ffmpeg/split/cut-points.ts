@@ -1,5 +1,13 @@
 import { checkPieceCount, inPieceOrder, type CutRequest } from '../../../files/pieces/file-format.ts';
-import { isPicture, lengthToleranceSeconds, parseClock, spanOf, type Media, type Packet } from '../media-probe.ts';
+import {
+  isPicture,
+  isShown,
+  lengthToleranceSeconds,
+  parseClock,
+  spanOf,
+  type Media,
+  type Packet,
+} from '../media-probe.ts';
 
 /** Shorter pieces cost more to start than they gain. */
 const partSecondsMin = 5;
@@ -14,6 +22,10 @@ export const seekMarginsSeconds = [2, 30];
 const stepOf = ({ unit, amount }: CutRequest['size'], seconds: number): number =>
   unit === 'parts' ? Math.max(partSecondsMin, seconds / amount) : amount;
 
+/** A key frame starts its piece, even at the start of a file with frames before it, since those cannot be decoded. */
+const startOf = (piece: readonly Packet[]): number =>
+  piece[0]?.isKey === true && isShown(piece[0]) ? piece[0].seconds : spanOf(piece.filter(isShown)).start;
+
 /** When each piece starts and the last one ends, counted from the start of the file. */
 export function timesOfCuts(
   media: Media,
@@ -24,8 +36,8 @@ export function timesOfCuts(
   // A last frame that is shown for long may be cut short, by the local command too.
   const hasEnd = packets.every(({ duration }) => duration < lengthToleranceSeconds);
   return {
-    starts: [0, ...cuts].map((at) => (packets[at]?.seconds ?? 0) - origin),
-    end: hasEnd ? spanOf(packets).end - origin : undefined,
+    starts: [0, ...cuts].map((first, at) => startOf(packets.slice(first, cuts[at])) - origin),
+    end: hasEnd ? spanOf(packets.filter(isShown)).end - origin : undefined,
   };
 }
 
@@ -45,33 +57,60 @@ function boundsOf(shares: readonly number[], seconds: number): number[] {
   return shares.slice(0, -1).map((share) => (sum += share * seconds));
 }
 
+/** The earliest time among each packet and those after it. */
+function earliestFrom(packets: readonly Packet[]): Float64Array {
+  const earliest = new Float64Array(packets.length + 1).fill(Infinity);
+  for (let at = packets.length - 1; at >= 0; at--)
+    earliest[at] = Math.min(packets[at]?.seconds ?? NaN, earliest[at + 1] ?? NaN);
+  return earliest;
+}
+
+/** Whether frames are hidden, or a key frame starts an open group of pictures: frames after it are shown before it. */
+export function needsOverlap(packets: readonly Packet[]): boolean {
+  const earliest = earliestFrom(packets);
+  return packets.some(({ isKey, isHidden, seconds }, at) => isHidden || (isKey && seconds > (earliest[at] ?? NaN)));
+}
+
 /**
- * The packets at which a piece may start. A key frame qualifies only if no later packet is shown before it: in an open group of
- * pictures those need the previous piece, and would be lost. Nor does one after a pause, which the previous piece would not keep.
+ * The packets at which a piece may start: key frames of closed groups. If pieces may overlap, an open group is cut after its leading
+ * frames, which depend on the previous piece. No piece starts after a pause, which the previous one would not keep.
  */
-function possibleCuts(packets: readonly Packet[]): ReadonlySet<number> {
-  const clean = new Set<number>();
-  if (packets[0]?.isKey !== true || packets.some(({ seconds, isHidden }) => isHidden || Number.isNaN(seconds)))
-    return clean;
-  let earliest = Infinity;
-  for (const [at, packet] of [...packets.entries()].reverse()) {
-    if (packet.isKey && packet.seconds < earliest) clean.add(at);
-    earliest = Math.min(earliest, packet.seconds);
-  }
-  const pause = Math.max(lengthToleranceSeconds, (1.5 * ((packets.at(-1)?.seconds ?? 0) - earliest)) / packets.length);
-  let latest = earliest;
-  for (const [at, { seconds }] of packets.entries()) {
-    if (seconds - latest >= pause) clean.delete(at);
+function possibleCuts(packets: readonly Packet[], mayOverlap = false): ReadonlySet<number> {
+  const shown = packets.filter(isShown);
+  const [{ start }, last] = [spanOf(shown), shown.reduce((most, { seconds }) => Math.max(most, seconds), -Infinity)];
+  const isInTheWay = ({ seconds, isHidden }: Packet): boolean =>
+    Number.isNaN(seconds) || (isHidden && (!mayOverlap || (seconds >= start && seconds <= last)));
+  if (packets[0]?.isKey !== true || packets.some(isInTheWay)) return new Set();
+  const earliest = earliestFrom(packets);
+  const pause = Math.max(lengthToleranceSeconds, (1.5 * (last - start)) / shown.length);
+  const cuts = new Set([0]);
+  let [latest, isOpen] = [start, false];
+  for (const [at, { seconds, isKey }] of packets.entries()) {
+    const first = earliest[at] ?? NaN;
+    const isCut: boolean = isKey ? seconds < (earliest[at + 1] ?? NaN) : isOpen && first > latest;
+    if (isCut && first > start && first - latest < pause) cuts.add(at);
+    isOpen = mayOverlap && (isKey || isOpen) && !isCut;
     latest = Math.max(latest, seconds);
   }
-  return clean;
+  return cuts;
+}
+
+/** Whether a stream is long enough to be cut by default. */
+export function isLong(packets: readonly Packet[]): boolean {
+  const { start, end } = spanOf(packets.filter(isShown));
+  // Packets without times may be of any length.
+  return !(end - start <= 2 * partSecondsMin);
 }
 
 /** The packets at which pieces start. */
-export function chooseCuts(packets: readonly Packet[], size: CutRequest['size']): readonly number[] {
-  const possible = possibleCuts(packets);
+export function chooseCuts(
+  packets: readonly Packet[],
+  size: CutRequest['size'],
+  mayOverlap = false,
+): readonly number[] {
+  const possible = possibleCuts(packets, mayOverlap);
   if (possible.size === 0) return [];
-  const [{ start }, end] = [spanOf(packets), packets.at(-1)?.seconds ?? 0];
+  const [{ start }, end] = [spanOf(packets.filter(isShown)), packets.findLast(isShown)?.seconds ?? 0];
   const [step, shares] = [stepOf(size, end - start), plannedShares(size, end - start, (end - start) / possible.size)];
   const bounds = shares && boundsOf(shares, end - start);
   const after = (position: number): number =>
@@ -109,7 +148,10 @@ export function chooseTargets(
   const [rate, keys, { start, end }] = [frames / per, sample.filter(({ isKey }) => isKey), spanOf(sample)];
   const groupSeconds = ((keys.at(-1)?.seconds ?? NaN) - start) / (keys.length - 1);
   const isSteady = Math.abs(sample.length / (end - start) / rate - 1) < 0.03;
-  if (size.unit === 'bytes' || !isSteady || possibleCuts(sample).size < Math.max(2, keys.length)) return null;
+  // An MP4 file counts the frames that are hidden at its end too.
+  const isTrimmed = Number(picture?.nb_frames) - seconds * rate > 0.75;
+  if (size.unit === 'bytes' || !isSteady || isTrimmed || possibleCuts(sample).size < Math.max(2, keys.length))
+    return null;
   const [step, planned] = [stepOf(size, seconds), plannedShares(size, seconds, groupSeconds)];
   if (planned === undefined && !(step >= groupSeconds && seconds > step)) return null;
   const length = planned?.length ?? Math.ceil((seconds - tailSeconds) / step);

@@ -142,7 +142,9 @@ async function measureParts(
 }
 
 /** The lengths are taken from the source, so that rounding errors do not add up. Throws if a result has another. */
-function pieceLength(part: Part, at: number, { starts = [], end }: SplitFile): number {
+function pieceLength(part: Part, at: number, { starts = [], end, frames }: SplitFile): number {
+  if (at > 0 && frames !== undefined && part.frames !== frames[at])
+    throw mismatch(msg('split.wrongFramesInPiece', { frames: part.frames, expected: frames[at] ?? 0 }));
   const [from = 0, to = end ?? from + part.seconds] = [starts[at], starts[at + 1]];
   // If the picture starts after the sound, an encoder may fill the gap with copies of the first frame.
   const frame = part.seconds / part.frames;

@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { toFailure } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import type { PlannedPiece } from '../../../../formats/job-inputs.ts';
+import type { Clip, PlannedPiece } from '../../../../formats/job-inputs.ts';
 import {
   checkPieceCount,
   uncut,
@@ -16,6 +16,7 @@ import { findContainerDamage } from '../../checks/container-damage.ts';
 import {
   isAudio,
   isPicture,
+  isShown,
   isVideo,
   probeMedia,
   probeStart,
@@ -26,9 +27,10 @@ import {
   type Packet,
 } from '../media-probe.ts';
 import { isFitted, lossRemarks, lostTrack } from '../mp4-tracks.ts';
-import { chooseCuts, chooseTargets, cutsFor, timesOfCuts, type Targets } from './cut-points.ts';
+import { extractClip, planClips } from './clips.ts';
+import { chooseCuts, chooseTargets, cutsFor, isLong, needsOverlap, timesOfCuts, type Targets } from './cut-points.ts';
 import { checkMedia, joinMedia } from './join-media.ts';
-import { changesFrameTimes, whatPiecesWouldHide, whyMediaWhole } from './media-obstacles.ts';
+import { changesFrameTimes, dropsHiddenFrames, whatPiecesWouldHide, whyMediaWhole } from './media-obstacles.ts';
 import { extractPackets, planPackets } from './planned-packets.ts';
 import { segment, withTracks } from './segment.ts';
 
@@ -40,8 +42,9 @@ export const mediaFormat: FileFormat = {
   matches: (path) => isVideo(path) || isAudio(path),
   isWorthSplitting: isVideo,
   findDamage: findContainerDamage,
-  pieceType: 'packets',
-  extract: extractPackets,
+  pieceTypes: ['packets', 'clip'],
+  extract: (source, piece: PlannedPiece & { type: 'packets' | 'clip' }, context) =>
+    piece.type === 'clip' ? extractClip(source, piece, context) : extractPackets(source, piece, context),
   units: ['seconds', 'bytes', 'parts'],
 
   cut: cutMedia,
@@ -89,28 +92,43 @@ async function cutMedia(
   const hidden = whatPiecesWouldHide(media, scan);
   if (hidden !== null) return uncut(hidden);
   const { packets } = scan;
-  const cuts = targets ? cutsFor(targets, packets) : chooseCuts(packets, size);
+  const isEntangled = needsOverlap(packets);
+  const overlaps = isEntangled && !targets && dropsHiddenFrames(media, request);
+  const cuts = targets ? cutsFor(targets, packets) : chooseCuts(packets, size, overlaps);
   if (cuts.length === 0 || (released && released.length !== cuts.length + 1)) {
-    if (size.unit !== 'parts' || released) context.remark(msg('split.noCutPoint', { name: basename(source) }));
+    if (isEntangled && isLong(packets) && !dropsHiddenFrames(media, request)) return uncut(msg('split.needsEncoding'));
+    if (size.unit !== 'parts' || isLong(packets) || released)
+      context.remark(msg('split.noCutPoint', { name: basename(source) }));
     return { pieces: [] };
   }
   checkPieceCount(cuts.length + 1);
-  if (leavesSound && changesFrameTimes(media, packets, request)) return uncut(msg('split.variableRate'));
-  const pieces =
-    released ??
-    (isInPlace ? planPackets(packets, cuts, leavesSound) : await segment(source, { cuts, leavesSound }, context));
-  const [first, ...others] = pieces;
-  if (first === undefined || !leavesSound) return { pieces };
+  if (leavesSound && changesFrameTimes(media, packets.filter(isShown), request))
+    return uncut(msg('split.variableRate'));
+  const cutApart = async () =>
+    isInPlace ? planPackets(packets, cuts, leavesSound) : segment(source, { cuts, leavesSound }, context);
+  if (!leavesSound) return { pieces: await cutApart() };
 
   const { starts, end } = timesOfCuts(media, packets, cuts);
+  const withSound = async ([first, ...others]: readonly (string | PlannedPiece)[]) => {
+    if (first === undefined) return [];
+    return [
+      typeof first === 'string' ? await addTracks(first, packets) : { ...first, tracksOffset: starts[0] ?? 0 },
+      ...others,
+    ];
+  };
+  const clips = overlaps ? planClips(source, media, packets, cuts) : undefined;
   try {
-    const complete =
-      released?.[0] ??
-      (typeof first === 'string' ? await addTracks(first, packets) : { ...first, tracksOffset: starts[0] ?? 0 });
+    if (clips) await release?.outlined({ sizes: clips.map(({ bytes }) => bytes), probed });
+    const pieces = clips
+      ? isInPlace
+        ? clips
+        : await releaseClips(source, clips, media, context, release)
+      : (released ?? (await withSound(await cutApart())));
     // The worker names what else is lost, but no piece has the data tracks.
     const lost = media.streams.flatMap((stream) => (tracksOf(media).includes(stream) ? [] : lostTrack(stream, media)));
     if (isFitted(request.command)) for (const text of lossRemarks(basename(source), lost)) context.remark(text);
-    return { pieces: [complete, ...others], starts, end, hasTracksInFirst: true, probed };
+    const frames = clips?.map((clip) => clip.frames);
+    return { pieces, starts, frames, end, hasTracksInFirst: true, probed };
   } catch (error) {
     context.signal.throwIfAborted();
     return uncut(toFailure(error).message);
@@ -157,4 +175,25 @@ async function releaseSegments(
   } finally {
     await Promise.allSettled([queue, first]);
   }
+}
+
+/** The first clip waits for the sound, so the others are cut meanwhile. */
+async function releaseClips(
+  source: string,
+  clips: readonly Clip[],
+  media: Media,
+  context: FormatContext,
+  release?: EarlyRelease<string>,
+): Promise<readonly string[]> {
+  const paths: string[] = [];
+  const cut = async (some: readonly (readonly [number, Clip])[]): Promise<void> => {
+    for (const [at, clip] of some) {
+      const path = (paths[at] = await extractClip(source, clip, context, media));
+      await release?.closed(at, path);
+    }
+  };
+  const all = [...clips.entries()];
+  const running = [cut(all.slice(0, 1)), cut(all.slice(1))];
+  await Promise.all(running).finally(() => Promise.allSettled(running));
+  return paths;
 }

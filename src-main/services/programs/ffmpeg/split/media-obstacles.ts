@@ -123,6 +123,21 @@ function treatsFramesAlone(graph: string): boolean {
   return !timeVariable.test(graph) && filters.every((filter) => frameFilter.test(filter.replace(/=.*/s, '').trim()));
 }
 
+const videoCodecOption = /^-(c|v?codec)(:v(:0)?|:0)? /;
+
+/** Whether the command drops the frames that a piece hides. Copying keeps them, and other programs may show them. */
+export function dropsHiddenFrames(media: Media, { command, results }: CutRequest): boolean {
+  const options = ffmpegOptions(command)?.map((option) => option.join(' '));
+  const picture = media.streams.find(isPicture);
+  // An interlaced frame may take two packets, so that its pieces could not be checked.
+  if (options === undefined || picture === undefined || isInterlaced(picture) || !results.some(isVideo)) return false;
+  return (
+    /^(h264|hevc)$/.test(picture.codec_name ?? '') &&
+    !options.findLast((option) => videoCodecOption.test(option))?.endsWith(' copy') &&
+    !options.some((option) => /^-\w+_editlist /.test(option))
+  );
+}
+
 /** Containers round times to a millisecond, or to 1/600 s. */
 const roundingSeconds = 0.002;
 
@@ -130,7 +145,7 @@ const roundingSeconds = 0.002;
 export function changesFrameTimes(media: Media, packets: readonly Packet[], { command }: CutRequest): boolean {
   const keepsTimes = /^-(fps_mode(:v)?|vsync) (passthrough|0)$|^-(c|v?codec)(:v)? copy$/;
   const options = (ffmpegOptions(command) ?? []).map((option) => option.join(' '));
-  const codec = options.findLast((option) => /^-(c|v?codec)(:v)? /.test(option));
+  const codec = options.findLast((option) => videoCodecOption.test(option));
   if (options.some((option) => keepsTimes.test(option) && (option === codec || !option.endsWith('copy')))) return false;
   const [frames = NaN, perSeconds = NaN] = (media.streams.find(isPicture)?.r_frame_rate ?? '').split('/').map(Number);
   const times = Float64Array.from(packets, ({ seconds }) => seconds).sort();

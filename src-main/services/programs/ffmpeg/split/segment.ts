@@ -25,6 +25,9 @@ export const streamsOf = (source: string, leavesSound: boolean): readonly string
   'copy',
 ];
 
+/** A time code would become a second track, which shifts the start of the picture. */
+export const withoutTimeCode = ['-metadata', 'timecode=', '-metadata:s', 'timecode='];
+
 /** Cuts before the packets with these numbers, counted from where `seek` leads. Returns the paths of the pieces. */
 export async function segment(
   source: string,
@@ -40,8 +43,7 @@ export async function segment(
   const listing = await run(
     [
       ...[...ffmpeg, ...seek, ...streamsOf(source, leavesSound), ...limit, '-map_chapters', '-1'],
-      // A time code would become a second track, which shifts the start of the picture.
-      ...['-metadata', 'timecode=', '-metadata:s', 'timecode='],
+      ...withoutTimeCode,
       ...['-f', 'segment', '-segment_frames', cuts.join(), '-reset_timestamps', '1'],
       ...['-segment_list', 'pipe:1', '-segment_list_type', 'flat'],
       `%05d${extname(source).toLowerCase()}`,

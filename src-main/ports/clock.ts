@@ -9,4 +9,9 @@ export interface Clock {
   wall(): WallTime;
   /** Calls `fire` once, no earlier than `afterMs` from now and never synchronously. Returns a cancel function. */
   setTimer(afterMs: number, fire: () => void): () => void;
+  /**
+   * Like `setTimer`, but may fire earlier, at a tick that it shares with other callers. For polls: waking up costs more
+   * than most of them do. A poll that renews itself keeps its interval.
+   */
+  onTick(withinMs: number, fire: () => void): () => void;
 }

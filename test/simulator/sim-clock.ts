@@ -64,6 +64,8 @@ export class SimClock {
       now: () => instant((this.#queue.now - this.#sleptMs) * this.#rate),
       wall: () => wallTime(Math.floor(epochMs + this.#queue.now * this.#rate + this.#wallOffset)),
       setTimer: (afterMs, fire) => this.#setTimer(afterMs, fire, isAlive),
+      // The latest moment allowed is the worst case for failover.
+      onTick: (withinMs, fire) => this.#setTimer(withinMs, fire, isAlive),
     };
   }
 

@@ -9,17 +9,20 @@ const sample = Buffer.from(Array.from({ length: 4_000 }, (_, at) => (at * at * 7
 const roundMs = 8;
 /** Rounds are spread over the first calls, because a processor is often busy or slowed down just after the start. */
 const roundsMax = 8;
+/** A container's limit rarely changes, and reading it takes several files. */
+const callsPerQuotaRead = 30;
 
 /** Returns a function that reports this machine's speed. The fastest repetition counts, so other load hardly matters. */
 export function createSpeedProbe(): () => MachineSpeed {
-  let [bestMs, rounds] = [Infinity, 0];
+  let [bestMs, rounds, quota] = [Infinity, 0, Infinity];
   return () => {
+    const isQuotaDue = rounds < roundsMax || rounds % callsPerQuotaRead === 0;
+    if (isQuotaDue && process.platform === 'linux') quota = cpuQuota(readOrEmpty);
     const until = rounds++ < roundsMax ? performance.now() + roundMs : 0;
     for (let from = performance.now(); from < until || bestMs === Infinity; from = performance.now()) {
       deflateRawSync(sample);
       bestMs = Math.min(bestMs, performance.now() - from);
     }
-    const quota = process.platform === 'linux' ? cpuQuota(readOrEmpty) : Infinity;
     return { core: Math.ceil(sample.length / bestMs), ...(quota < Infinity && { quota }) };
   };
 }

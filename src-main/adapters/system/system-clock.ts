@@ -27,11 +27,41 @@ function setTimer(afterMs: number, fire: () => void): () => void {
   return () => clearTimeout(timer);
 }
 
+/** A wait ends on a multiple of the longest of these that divides it. */
+const tickStepsMs = [500, 250, 200, 100];
+
+/** The pending ticks by their time. It counts from the epoch, so that they tend to coincide with session renewals. */
+const ticks = new Map<number, { readonly waiting: Set<() => void>; readonly cancel: () => void }>();
+
+function onTick(withinMs: number, fire: () => void): () => void {
+  const stepMs = tickStepsMs.find((ms) => withinMs >= ms && withinMs % ms === 0);
+  if (stepMs === undefined) return setTimer(withinMs, fire);
+  const now = performance.timeOrigin + performance.now();
+  const at = now - (now % stepMs) + withinMs;
+  const tick = ticks.get(at) ?? {
+    waiting: new Set(),
+    cancel: setTimer(at - now, () => {
+      ticks.delete(at);
+      for (const each of tick.waiting) each();
+    }),
+  };
+  ticks.set(at, tick);
+  // The same function may wait twice.
+  const entry = (): void => fire();
+  tick.waiting.add(entry);
+  return () => {
+    if (!tick.waiting.delete(entry) || tick.waiting.size > 0) return;
+    tick.cancel();
+    ticks.delete(at);
+  };
+}
+
 /** This machine's clocks. Their timers do not keep the process alive. */
 export const systemClock: Clock = {
   now: () => instant(performance.now()),
   wall: () => wallTime(Date.now()),
   setTimer,
+  onTick,
 };
 
 /** An unpredictable random seed below 2^48. */

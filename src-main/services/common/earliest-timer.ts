@@ -13,10 +13,19 @@ export class EarliestTimer {
   }
 
   within(ms: number): void {
+    this.#request(ms, 'setTimer');
+  }
+
+  /** Like `within`, but may fire earlier, at one of the clock's shared ticks. */
+  onTick(withinMs: number): void {
+    this.#request(withinMs, 'onTick');
+  }
+
+  #request(ms: number, kind: 'setTimer' | 'onTick'): void {
     const at = this.#clock.now() + ms;
     if (this.#isStopped || (this.#next !== null && this.#next.at <= at)) return;
     this.cancel();
-    const cancel = this.#clock.setTimer(ms, () => {
+    const cancel = this.#clock[kind](ms, () => {
       this.#next = null;
       this.#fire();
     });

@@ -40,7 +40,7 @@ export class ChangeNotifier {
 
   /** Ticks only while there are watchers, so that an unobserved machine is not woken up. */
   #tick(): void {
-    this.#cancelTick = this.#clock.setTimer(tickMs, () => {
+    this.#cancelTick = this.#clock.onTick(tickMs, () => {
       this.changed();
       this.#tick();
     });

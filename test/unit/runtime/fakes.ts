@@ -61,6 +61,10 @@ export class HeldClock implements Clock {
     return wallTime(this.wallAt);
   }
 
+  onTick(withinMs: number, fire: () => void): () => void {
+    return this.setTimer(withinMs, fire);
+  }
+
   setTimer(afterMs: number, fire: () => void): () => void {
     const timer = { due: this.at + afterMs, fire };
     this.#timers.push(timer);

@@ -89,6 +89,10 @@ export class ManualClock implements Clock {
     this.#wallAheadMs += byMs;
   }
 
+  onTick(withinMs: number, fire: () => void): () => void {
+    return this.setTimer(withinMs, fire);
+  }
+
   setTimer(afterMs: number, fire: () => void): () => void {
     const timer = { at: this.#now + afterMs, fire };
     this.#timers.push(timer);

@@ -206,7 +206,7 @@ export class LinkScheduler {
       while (flow.write !== null && linkRoom > 0 && flow.receiver.inFlightBytes < window && !this.#isPaused(flow))
         linkRoom -= sendSlice(flow, sliceBytes, now);
       if (flow.inFlight.length === 0 && now - flow.sentAt >= trickleMs) sendSlice(flow, sliceBytesMin, now);
-      if (flow.write !== null) this.#timer.within(quietMs);
+      if (flow.write !== null) this.#timer.onTick(quietMs);
     }
   }
 

@@ -54,7 +54,7 @@ export function pacedReceiver(
     if (!isReading) return;
     const { priority, isPaused } = demand();
     if (priority !== sent.priority || isPaused !== sent.isPaused) notify(false);
-    poll.within(pollMs);
+    poll.onTick(pollMs);
   });
   const fill = async (into: Uint8Array): Promise<void> => {
     for (let at = 0; at < into.length;) {
@@ -76,7 +76,7 @@ export function pacedReceiver(
     write: (bytes) => send(false, bytes),
     read: (into) => {
       isReading = true;
-      poll.within(pollMs);
+      poll.onTick(pollMs);
       return fill(into).finally(() => (isReading = false));
     },
     close: () => {

@@ -155,7 +155,7 @@ export class TransferProgressTracker {
 
   #publish(): void {
     const { clock, broadcast, changed } = this.#options;
-    this.#cancel = this.#own.size === 0 ? null : clock.setTimer(publishMs, () => this.#publish());
+    this.#cancel = this.#own.size === 0 ? null : clock.onTick(publishMs, () => this.#publish());
     for (const own of this.#own) {
       own.heardAt = clock.now();
       updateTransferRate(own, own.heardAt);

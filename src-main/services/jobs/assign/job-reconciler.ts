@@ -71,7 +71,7 @@ export class JobReconciler {
 
   #tick(): void {
     const { self, stores, clock } = this.#options;
-    this.#cancelTick = clock.setTimer(tickMs, () => this.#tick());
+    this.#cancelTick = clock.onTick(tickMs, () => this.#tick());
     for (const store of stores.all)
       for (const job of store.writer === null ? [] : store.state.tasks.unfinishedJobs()) {
         if (this.#pending.has(job.id) || (store.writer !== self && job.submitter !== self)) continue;

@@ -7,7 +7,8 @@ import type { Clock } from '../../../ports/clock.ts';
 
 const topic = 'skein/memory/1';
 /** A report is sent when it changes, but at most this often, and repeated while it matters. */
-const intervalMs = { least: 500, most: 15_000 };
+/** The least is well below the memory governor's tick, so that a change is never held back until the next one. */
+const intervalMs = { least: 250, most: 15_000 };
 const staleMs = 3 * intervalMs.most;
 /** A change by this share is worth a report. So is any that changes how many tasks fit. */
 const significantChange = 0.1;

@@ -62,7 +62,7 @@ export class Scheduler {
 
   constructor(options: SchedulerOptions) {
     this.#options = options;
-    this.#timer = new EarliestTimer(options.clock, () => this.#assign());
+    this.#timer = new EarliestTimer(options.clock, () => this.#onTimer());
   }
 
   start(): void {
@@ -86,9 +86,15 @@ export class Scheduler {
     this.#timer.within(this.#isShared ? alignMs : 0);
   }
 
+  #onTimer(): void {
+    this.#assign();
+    // An early tick would find the other proposers not yet overdue, and so prolong the wait for them.
+    if (this.#yieldedAt === null) this.#timer.onTick(tickMs);
+    else this.#timer.within(tickMs);
+  }
+
   #assign(): void {
     const { self, stores, catchUp, clock } = this.#options;
-    this.#timer.within(tickMs);
     catchUp.observe();
     this.#queueForLocks();
     if ([...this.#proposedAt.values()].some((at) => clock.now() - at < proposalWaitMs))
@@ -106,7 +112,7 @@ export class Scheduler {
     const usesEstimates = own.some(
       ({ spec, counts }) => liveCount(counts) > 0 && (spec.race === true || traitsOf(spec).mayPrefetch),
     );
-    if (usesEstimates && hasIdleSlot(this.#options.view.placement())) this.#timer.within(busyTickMs);
+    if (usesEstimates && hasIdleSlot(this.#options.view.placement())) this.#timer.onTick(busyTickMs);
     const planned = this.#planWithOthers(jobs, own);
     const byJob = Map.groupBy(planned, ({ job }) => job);
     for (const [store, ofStore] of Map.groupBy(own, ({ id }) => stores.of(id))) {

@@ -112,6 +112,7 @@ export class JobLogManager {
 
   #tick(): void {
     if (this.#isLeaving) return;
+    // Not the shared tick: two of those can be slightly closer than the interval, and a grace period would then last one more.
     this.#cancelTick = this.#options.clock.setTimer(tickMs, () => this.#tick());
     for (const log of this.#logs.values()) log.tick();
     if (++this.#ticks % ticksPerAnnouncement === 0) this.announce();

@@ -76,7 +76,7 @@ export class TaskActivities {
 
   /** Call when a delivery has changed, and after a restart, when the log may still show processes that are gone. */
   refresh(): void {
-    this.#timer.within(pollMs);
+    this.#timer.onTick(pollMs);
   }
 
   /** The machine may remember results as due that have been delivered since, so even an empty report is sent again. */
@@ -101,7 +101,7 @@ export class TaskActivities {
   set(key: AttemptKey, activity: TaskActivity): void {
     this.#local.set(nameOf(key), { job: key.job, activity });
     if (activity === 'returning') this.#exited.add(key.job);
-    this.#timer.within(pollMs);
+    this.#timer.onTick(pollMs);
   }
 
   /** Null if the log has lost track of the attempt, and its worker has not reported on it. */
@@ -138,7 +138,7 @@ export class TaskActivities {
     }
     this.#expire(now);
     this.#save();
-    if (this.#differing.size + report.busy.length > 0) this.#timer.within(pollMs);
+    if (this.#differing.size + report.busy.length > 0) this.#timer.onTick(pollMs);
     else if (this.#reports.size > 0) this.#timer.within(repeatMs);
   }
 

@@ -108,7 +108,7 @@ export class TaskProgress {
       broadcast.publish(progressTopic, Buffer.from(text));
       this.#options.changed();
     }
-    this.#cancel = this.#local.size === 0 ? null : clock.setTimer(pollMs, () => void this.#poll());
+    this.#cancel = this.#local.size === 0 ? null : clock.onTick(pollMs, () => void this.#poll());
   }
 
   /**

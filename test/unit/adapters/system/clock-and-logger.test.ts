@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { openJsonLogger } from '../../../../src-main/adapters/system/json-logger.ts';
 import { systemClock, systemSeed } from '../../../../src-main/adapters/system/system-clock.ts';
 
@@ -18,6 +18,50 @@ describe('the system clock', () => {
     expect(systemClock.now() - from).toBeGreaterThanOrEqual(20);
     expect(cancelled).toBe(0);
     expect(Number.isSafeInteger(systemSeed())).toBe(true);
+  });
+});
+
+describe('the shared tick', () => {
+  beforeEach(() => {
+    vi.useFakeTimers({ now: 0 });
+  });
+  afterEach(() => {
+    vi.useRealTimers();
+  });
+
+  it('serves polls that began at different times with one timer, none of them late', () => {
+    const fired: string[] = [];
+    for (const name of ['first', 'second', 'third']) {
+      systemClock.onTick(1_000, () => fired.push(name));
+      vi.advanceTimersByTime(130);
+    }
+    expect(vi.getTimerCount()).toBe(1);
+    vi.advanceTimersByTime(1_001 - 390);
+    expect(fired).toEqual(['first', 'second', 'third']);
+  });
+
+  it.each([100, 200, 250, 500, 2_000, 330])('keeps the interval of a poll that renews itself every %i ms', (ms) => {
+    const times: number[] = [];
+    const poll = (): void => {
+      if (times.push(systemClock.now()) < 5) systemClock.onTick(ms, poll);
+    };
+    vi.advanceTimersByTime(70);
+    poll();
+    vi.runAllTimers();
+    const [first, ...later] = times.slice(1).map((time, at) => time - (times[at] ?? 0));
+    expect(first).toBeLessThanOrEqual(ms + 1);
+    expect(later.map((gap) => Math.abs(gap - ms) <= 1)).toEqual([true, true, true]);
+  });
+
+  it('cancels one wait at a time, also during the tick, and the timer with the last', () => {
+    const fire = vi.fn();
+    systemClock.onTick(500, fire)();
+    expect(vi.getTimerCount()).toBe(0);
+    systemClock.onTick(500, () => cancel());
+    const cancel = systemClock.onTick(500, fire);
+    systemClock.onTick(500, fire);
+    vi.runAllTimers();
+    expect(fire).toHaveBeenCalledTimes(1);
   });
 });
 

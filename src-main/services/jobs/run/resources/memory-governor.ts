@@ -98,7 +98,7 @@ export class MemoryGovernor {
     this.#timer = new EarliestTimer(options.clock, () => this.#tick());
     this.#subscriptions = [
       options.meter.onMemorySample((machine) => this.#onSample(machine)),
-      options.stores.onEvent(() => this.#timer.within(tickMs)),
+      options.stores.onEvent(() => this.#timer.onTick(tickMs)),
     ];
   }
 
@@ -162,7 +162,7 @@ export class MemoryGovernor {
     const how = this.#budget.isLight(claim) ? 'fits' : this.#admission(claim, now);
     if (how === 'waits') {
       this.#waiting.add(claim);
-      this.#timer.within(tickMs);
+      this.#timer.onTick(tickMs);
       return false;
     }
     this.#waiting.delete(claim);
@@ -308,7 +308,7 @@ export class MemoryGovernor {
       void this.#options.gpus?.refresh();
     }
     if (needsGpus || unfinished.some(isHeavy)) this.#report();
-    this.#timer.within(present.size > 0 ? tickMs : 4 * tickMs);
+    this.#timer.onTick(present.size > 0 ? tickMs : 4 * tickMs);
     if (this.#waiting.size === 0) return;
     changed();
     this.#handBackSurplus();

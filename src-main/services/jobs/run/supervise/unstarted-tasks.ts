@@ -40,7 +40,7 @@ export class UnstartedTasks {
     this.#options = options;
     this.#timer = new EarliestTimer(options.clock, () => this.#poll());
     this.#unsubscribe = options.stores.onEvent(() => {
-      if (this.#since.size > 0) this.#timer.within(reviewMs.soon);
+      if (this.#since.size > 0) this.#timer.onTick(reviewMs.soon);
     });
   }
 
@@ -84,7 +84,7 @@ export class UnstartedTasks {
     if (this.#since.size === 0) return;
     const movable = [...this.#since.keys()].filter((attempt) => this.#mayMove(attempt));
     const isUrgent = movable.length < this.#since.size || hasIdleSlot(this.#options.view.placement());
-    this.#timer.within(isUrgent ? reviewMs.soon : reviewMs.otherwise);
+    this.#timer.onTick(isUrgent ? reviewMs.soon : reviewMs.otherwise);
     for (const [job, attempts] of Map.groupBy(movable, ({ work }) => work.key.job)) this.#review(job, attempts);
   }
 

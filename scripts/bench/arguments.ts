@@ -57,8 +57,9 @@ household (Linux):
   --minutes N           of faults and new jobs; the remaining jobs then finish (default 60)
   --seed N              of the schedule (default 1)
   --keep FOLDER         keep homes, logs and observations there
-  --checkout FOLDER     (also load, speedup) run the node and CLI of another clone, for comparison
+  --checkout FOLDER     (also load) run the node and CLI of another clone, for comparison
 speedup (Linux, root):
+  --checkout FOLDER     also run the built Skein of another clone, and compare the two
   --link LIST           rates of the links in Mbit/s (default 50,200,1000)
   --contenders LIST     of ${contenderNames.join(', ')} (default: all)
   --keep FOLDER         keep inputs, logs and attempt lists there; a run without xargs reuses its earlier results

@@ -8,7 +8,7 @@ export interface ProcessUsage {
 }
 
 /** Linux reports the CPU time of processes in hundredths of a second. */
-const ticksPerSecond = 100;
+export const ticksPerSecond = 100;
 
 /** Returns null if the process has exited or there is no /proc. */
 export async function readProcessUsage(pid: number): Promise<ProcessUsage | null> {

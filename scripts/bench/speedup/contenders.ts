@@ -10,9 +10,7 @@ import { defaultSlots } from './capacity.ts';
 import type { TaskCost } from './lower-bound.ts';
 import { stepLimitMs } from './options.ts';
 import { forFile, type Workload } from './workloads.ts';
-import { logProgress } from '../measure.ts';
-import { round } from '../measure.ts';
-import { measureOverhead } from './overhead.ts';
+import { measureOverhead, type Overhead } from './overhead.ts';
 
 export interface LocalRun {
   readonly seconds: number;
@@ -62,32 +60,39 @@ export async function runParallel(workload: Workload, folder: string, lan: Lan, 
   return await timeIn(folder, submitter.inside, line, [submitter.folder, logins.join(), output, command]);
 }
 
+export interface SkeinRun extends Omit<Overhead, 'inputBytes'> {
+  readonly seconds: number;
+  /** The inputs of the tasks that succeeded on other machines than the submitter. */
+  readonly remoteInputBytes: number;
+}
+
 /** The first job of a new swarm. What Skein reports about it is saved in the LAN's folder. */
-export async function runSkein(workload: Workload, folder: string, lan: Lan, submitter: Machine): Promise<number> {
+export async function runSkein(workload: Workload, folder: string, lan: Lan, submitter: Machine): Promise<SkeinRun> {
   await lan.formSwarm();
   await lan.untilConnected();
   // The first command in a checkout builds the CLI.
   await submitter.cli(['status'], stepLimitMs);
   try {
     await waitForIdleHost();
-
-    const { seconds, exitCode, stderr, ownSeconds, firstStartSeconds } = await measureOverhead(
-      workload.marker,
-      async () => {
-        const from = performance.now();
-        const ended = await submitter.cli(['submit', '--wait', ...workload.submit], stepLimitMs, folder);
-        return { ...ended, seconds: (performance.now() - from) / 1_000 };
-      },
-    );
-    logProgress(
-      `bench: first task after ${round(firstStartSeconds, 1)} s; Skein's own processes used ${round(ownSeconds, 1)} s`,
-    );
-    await writeFile(join(lan.folder, 'submit.txt'), stderr);
+    const job = { marker: workload.marker, inputs: await readdir(folder), hosts: lan.machines.map(({ host }) => host) };
+    const { ended, inputBytes, ...figures } = await measureOverhead(job, async () => {
+      const from = performance.now();
+      const ended = await submitter.cli(['submit', '--wait', ...workload.submit], stepLimitMs, folder);
+      return { ended, seconds: (performance.now() - from) / 1_000 };
+    });
+    await writeFile(join(lan.folder, 'submit.txt'), ended.stderr);
+    await writeFile(join(lan.folder, 'input-bytes.json'), JSON.stringify([...inputBytes]));
     const reports = { 'job.txt': ['show'], 'job.json': ['show', '--json'], 'explain.txt': ['explain'] };
     for (const [file, args] of Object.entries(reports))
       await writeFile(join(lan.folder, file), (await submitter.cli([...args, 'last'])).stdout);
-    if (exitCode !== 0) throw new Error(`exit code ${exitCode}: ${stderr.slice(-500)}`);
-    return seconds;
+    if (ended.exitCode !== 0) throw new Error(`exit code ${ended.exitCode}: ${ended.stderr.slice(-500)}`);
+    const { view } = await submitter.api.tasks.show({ selector: 'last', limit: 1_000 });
+    const remoteInputBytes = view.tasks
+      .filter(({ attempts }) =>
+        attempts.some(({ state, node }) => state === 'succeeded' && node.id !== view.job.submitter.id),
+      )
+      .reduce((sum, { index }) => sum + (inputBytes.get(index) ?? NaN), 0);
+    return { ...figures, remoteInputBytes };
   } finally {
     await Promise.all(lan.machines.map(({ node }) => node.stop()));
     for (const { node } of lan.machines) await rm(join(node.home, 'content'), { recursive: true, force: true });

@@ -64,6 +64,35 @@ export async function writeLogs(folder: string): Promise<void> {
   }
 }
 
+/**
+ * A film as a phone writes it: HEVC with ten bits and open groups of pictures, rotated, with a variable frame rate, and trimmed by
+ * an edit list. Only four groups are encoded, and then repeated. Both the pan and the picture order count repeat after these 128
+ * frames, so the first group's leading frames find their references in the last one, and no group is closed.
+ */
+export async function writePhoneFilm(folder: string, repeats = 10): Promise<void> {
+  const pan = 'crop=640:360:800+100*sin(2*PI*n/128):600+100*cos(2*PI*n/128)';
+  const groups = 'keyint=32:min-keyint=32:scenecut=0:bframes=3:b-adapt=0:open-gop=1:log2-max-poc-lsb=7';
+  const encoder = `-pix_fmt yuv420p10le -c:v libx265 -preset ultrafast -b:v 10M -x265-params log-level=none:${groups}`;
+  const parts = '-f segment -segment_frames 29,157 part%d.nut';
+  await render(folder, [`-frames:v 165 -vf 'format=yuv420p,loop=-1:1,${pan},noise=c0s=5:c0f=t' ${encoder} ${parts}`]);
+  const ffmpeg = 'ffmpeg -nostdin -y -v error';
+  const sound = `-f lavfi -i sine=300:d=${(repeats * 128) / 30}`;
+  // The rate swings between 25 and 37 frames a second.
+  const vary = (time: string): string => `${time}+0.2*sin(${time}*TB)/TB`;
+  // iPhones use this time scale. `setts` miscalculates unless its input and output have the same one.
+  const timescale = '-video_track_timescale 600';
+  const copy = `-c copy ${timescale}`;
+  const trim = `-ss 1.5 -i varied.mov ${copy}`;
+  const lines = [
+    `${ffmpeg} -stream_loop ${repeats - 1} -i part1.nut ${sound} -c:v copy ${timescale} -tag:v hvc1 -c:a aac steady.mov`,
+    `${ffmpeg} -i steady.mov ${copy} -bsf:v 'setts=pts=${vary('PTS')}:dts=${vary('DTS')}' varied.mov`,
+    // FFmpeg 6 replaced the tag with an option.
+    `{ ${ffmpeg} -display_rotation 90 ${trim} film.mov 2>/dev/null || ${ffmpeg} ${trim} -metadata:s:v rotate=90 film.mov; }`,
+    'rm part?.nut steady.mov varied.mov',
+  ];
+  await timeShell(`cd "$1" && ${lines.join(' && ')}`, [folder], stepLimitMs);
+}
+
 /** The film seven times over. */
 export async function writeLongFilm(folder: string): Promise<void> {
   await render(folder, [video('short.mov', '640:360', 60, 0)]);

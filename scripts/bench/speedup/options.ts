@@ -1,4 +1,4 @@
-export const workloadNames = ['photos', 'film', 'long-film', 'clips', 'gzip'] as const;
+export const workloadNames = ['photos', 'film', 'phone-film', 'long-film', 'clips', 'gzip'] as const;
 export type WorkloadName = (typeof workloadNames)[number];
 
 export const contenderNames = ['skein', 'xargs', 'parallel'] as const;
@@ -13,6 +13,7 @@ export interface SpeedupOptions {
   readonly keep: string | undefined;
   /** How often Skein and GNU Parallel run in each row. */
   readonly rounds: number;
+  /** Another version of Skein, which runs beside this one. */
   readonly checkout: string | undefined;
 }
 

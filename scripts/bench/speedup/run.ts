@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Lan } from '../../lan/lan.ts';
+import type { Machine } from '../../lan/machine.ts';
 import { findSystemTool } from '../../tools/system-tools.ts';
 import { withTempFolder } from '../cleanup.ts';
 import { CpuQuotas } from '../cpu-quotas.ts';
@@ -15,8 +16,8 @@ import { builtNode } from '../skein-under-test.ts';
 import { measureLink, measureSpeeds } from './capacity.ts';
 import { runParallel, runSkein, runXargs, type LocalRun } from './contenders.ts';
 import { lowerBoundSeconds } from './lower-bound.ts';
-import { contenderNames, type SpeedupOptions, type WorkloadName } from './options.ts';
-import { judgeSpeedup, mediansOf, type SpeedupRow } from './targets.ts';
+import type { SpeedupOptions, WorkloadName } from './options.ts';
+import { columnNames, judgeSpeedup, mediansOf, type Figures, type SpeedupRow } from './targets.ts';
 import { verifyResults } from './verify-results.ts';
 import { workloads } from './workloads.ts';
 
@@ -55,12 +56,16 @@ export async function runSpeedup(options: SpeedupOptions): Promise<number> {
     }
   });
   const table = results.rows.flatMap(judgeSpeedup);
-  logProgress(`\n${renderTable([...contenderNames, 'bound'], table)}\n`);
+  logProgress(`\n${renderTable(columnNames, table)}\n`);
+  for (const { workload, megabits, parallelFault } of results.rows)
+    if (parallelFault !== undefined) logProgress(`${workload}, ${megabits} Mbit/s, GNU Parallel: ${parallelFault}`);
   for (const { what, why } of results.failed) logProgress(`FAILED: ${what}: ${why}`);
   const caveats = [
     'the machines are cgroups and network namespaces of one computer, and share its disk and memory',
     'Skein and GNU Parallel take turns, and their times are medians of the whole command; xargs runs once',
     'Skein has its default settings, and GNU Parallel reuses its ssh connections',
+    "own processor time includes Skein's helper programs; the job's command is sampled ten times a second and subtracted",
+    'what had to travel is the inputs of the tasks that succeeded on other machines, and the same share of the results',
     'the bound assumes that files are sent uncompressed, and that sending, cutting and joining use no processor time',
   ];
   const head = { v: 1, kind: 'SpeedupBench', at: new Date().toISOString(), machine: hostInfo() };
@@ -116,41 +121,77 @@ async function measureWorkload(bench: Bench, name: WorkloadName): Promise<void> 
   }
 }
 
+/** Adds the three machines, with this version of Skein or that of `checkout`. Returns the laptop and the desktop. */
+async function addMachines(bench: Bench, lan: Lan, megabits: number, checkout?: string) {
+  // `npm ci` has built another checkout's node.
+  const program = checkout === undefined ? await builtNode() : join(checkout, 'out/node/main.js');
+  const add = (name: MachineName) => lan.add(name, { checkout, program, flags: [], inside: bench.quotas[name] });
+  const [laptop, desktop] = [await add('laptop'), await add('desktop'), await add('old')];
+  for (const { host } of lan.machines) host.throttle(megabits);
+  return { laptop, desktop };
+}
+
 async function measureRow(
   bench: Bench,
   name: WorkloadName,
   megabits: number,
   local: LocalRun & { readonly folder: string },
 ): Promise<SpeedupRow> {
-  const { options, results, quotas } = bench;
+  const { options, results } = bench;
   const workload = workloads[name];
   const keep = join(bench.folder, `${name}-${megabits}`);
   await rm(keep, { recursive: true, force: true });
   await using lan = await Lan.create({ keep });
-  const { checkout } = options;
-  // `npm ci` has built another checkout's node.
-  const version = {
-    checkout,
-    program: checkout === undefined ? await builtNode() : join(checkout, 'out/node/main.js'),
-  };
-  const add = (machine: MachineName) => lan.add(machine, { ...version, flags: [], inside: quotas[machine] });
-  const [laptop, desktop] = [await add('laptop'), await add('desktop'), await add('old')];
-  for (const { host } of lan.machines) host.throttle(megabits);
+  const { laptop, desktop } = await addMachines(bench, lan, megabits);
 
   const bytesPerSecond = await measureLink(laptop.host, desktop.host);
   const bound = lowerBoundSeconds(local.tasks, { speeds: results.speeds, bytesPerSecond }, 'pieces' in workload);
-  const seconds: SpeedupRow['seconds'] = { xargs: round(local.seconds), bound: round(bound) };
+  const figures: Required<Figures> = {
+    seconds: { xargs: round(local.seconds), bound: round(bound) },
+    ...{ ownSeconds: {}, firstStartSeconds: {}, networkMegabytes: {}, networkRatio: {} },
+  };
+  let parallelFault: string | undefined;
   const outputs = local.tasks.map((task) => task.output);
-  for (const contender of options.contenders.filter((one) => one !== 'xargs')) {
+  const verify = (folder: string) => verifyResults(outputs, folder, local.folder, workload.isFromPhone);
+  const total = (of: 'inputBytes' | 'outputBytes'): number => local.tasks.reduce((sum, task) => sum + task[of], 0);
+
+  const measureSkein = async (version: 'skein' | 'checkout', folder: string, on: Lan, submitter: Machine) => {
+    const run = await runSkein(workload, folder, on, submitter);
+    await verify(folder);
+    const hadToTravel = run.remoteInputBytes * (1 + total('outputBytes') / total('inputBytes'));
+    figures.ownSeconds[version] = round(run.ownSeconds);
+    figures.firstStartSeconds[version] = round(run.firstStartSeconds);
+    figures.networkMegabytes[version] = round(run.networkBytes / 1e6);
+    if (Number.isNaN(hadToTravel)) logProgress('bench: the sampling missed a task, which counts as own processor time');
+    if (hadToTravel > 0) figures.networkRatio[version] = run.networkBytes / hadToTravel;
+    return run.seconds;
+  };
+  const measure = {
+    skein: (folder: string) => measureSkein('skein', folder, lan, laptop),
+    checkout: async (folder: string) => {
+      await using other = await Lan.create({ keep: join(keep, 'other') });
+      const machines = await addMachines(bench, other, megabits, options.checkout);
+      return await measureSkein('checkout', folder, other, machines.laptop);
+    },
+    parallel: async (folder: string) => {
+      const seconds = await runParallel(workload, folder, lan, laptop);
+      await verify(folder).catch((error: unknown) => {
+        if (workload.isFromPhone !== true || !(error instanceof Error)) throw error;
+        parallelFault = error.message;
+      });
+      return seconds;
+    },
+  };
+  const others = options.checkout === undefined ? [] : (['checkout'] as const);
+  for (const contender of [...options.contenders.filter((one) => one !== 'xargs'), ...others]) {
     const step = `${name}, ${megabits} Mbit/s, ${contender}`;
     await runRecordingFailure(results, step, async () => {
       const folder = await copyInputs(bench, name, join(keep, `${contender}-files`));
-      const took = await (contender === 'skein' ? runSkein : runParallel)(workload, folder, lan, laptop);
-      await verifyResults(outputs, folder, local.folder);
+      const took = await measure[contender](folder);
       await rm(folder, { recursive: true });
-      seconds[contender] = round(took);
+      figures.seconds[contender] = round(took);
       logProgress(`bench: ${step}: ${round(took, 1)} s`);
     });
   }
-  return { workload: name, megabits, bytesPerSecond, seconds };
+  return { workload: name, megabits, bytesPerSecond, ...figures, parallelFault };
 }

@@ -8,19 +8,40 @@ const run = promisify(execFile);
 const psnrMin = 35;
 
 /** Throws unless each result equals the local one. A video that was encoded in pieces must show the same frames. */
-export async function verifyResults(names: readonly string[], folder: string, referenceFolder: string): Promise<void> {
+export async function verifyResults(
+  names: readonly string[],
+  folder: string,
+  referenceFolder: string,
+  comparesTimes = false,
+): Promise<void> {
   for (const name of names) {
     const [actual, expected] = [join(folder, name), join(referenceFolder, name)];
     if ((await readFile(actual)).equals(await readFile(expected))) continue;
     if (!name.endsWith('.mp4')) throw new Error(`${name} differs from the local result`);
     const [has, wants] = [await describeTracks(actual), await describeTracks(expected)];
     if (has !== wants) throw new Error(`${name} has ${has}; the local result has ${wants}`);
+    if (comparesTimes) await verifyFrameTimes(name, actual, expected);
     const filter = '[0:v]settb=1,setpts=N[a];[1:v]settb=1,setpts=N[b];[a][b]psnr';
     const { stderr } = await run('ffmpeg', ['-i', actual, '-i', expected, '-an', '-lavfi', filter, '-f', 'null', '-']);
     const worst = /PSNR .* min:(\S+)/.exec(stderr)?.[1];
     if (worst !== 'inf' && !(Number(worst) >= psnrMin))
       throw new Error(`a frame of ${name} differs from the local result (PSNR ${worst} dB)`);
   }
+}
+
+async function verifyFrameTimes(name: string, actual: string, expected: string): Promise<void> {
+  const [has, wants] = [await frameTimes(actual), await frameTimes(expected)];
+  if (has.length !== wants.length)
+    throw new Error(`${name} shows ${has.length} frames; the local result shows ${wants.length}`);
+  const at = has.findIndex((time, index) => time !== wants[index]);
+  if (at >= 0) throw new Error(`frame ${at} of ${name} is at ${has[at]} s; in the local result, at ${wants[at]} s`);
+}
+
+/** The times of the frames that a player shows. */
+async function frameTimes(file: string): Promise<string[]> {
+  const entries = ['-select_streams', 'V', '-show_entries', 'frame=pts_time'];
+  const { stdout } = await run('ffprobe', ['-v', 'error', '-of', 'json=c=1', ...entries, file], { maxBuffer: 2 ** 26 });
+  return (JSON.parse(stdout) as { frames: { pts_time: string }[] }).frames.map((frame) => frame.pts_time);
 }
 
 async function describeTracks(file: string): Promise<string> {

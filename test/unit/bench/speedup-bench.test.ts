@@ -20,10 +20,24 @@ describe('the speedup bench', () => {
 
   it('judges each goal, unless a time is missing', () => {
     const verdicts = (seconds: SpeedupRow['seconds']) =>
-      judgeSpeedup({ workload: 'gzip', megabits: 50, bytesPerSecond: 6e6, seconds }).map((row) => row.reached);
+      judgeSpeedup({ workload: 'gzip', megabits: 50, bytesPerSecond: 6e6, seconds })
+        .slice(0, 3)
+        .map((row) => row.reached);
     expect(verdicts({ skein: 24, xargs: 20, bound: 20, parallel: 25 })).toEqual([true, true, true]);
     expect(verdicts({ skein: 26, xargs: 20, bound: 20, parallel: 25 })).toEqual([false, false, false]);
     expect(verdicts({ xargs: 20, bound: 20, parallel: 25 })).toEqual([null, null, null]);
+  });
+
+  it("judges a phone's film and Skein's own costs, and marks a rival's wrong result", () => {
+    const table = judgeSpeedup({
+      ...{ workload: 'phone-film', megabits: 50, bytesPerSecond: 6e6, parallelFault: 'frames are missing' },
+      seconds: { skein: 61, xargs: 100, bound: 50, parallel: 70 },
+      ownSeconds: { skein: 13, checkout: 20 },
+      firstStartSeconds: { skein: 4, checkout: 6 },
+      networkRatio: { skein: 1.1 },
+    });
+    expect(table.map((row) => row.reached)).toEqual([false, true, true, true, false, true]);
+    expect(table[2]?.values['parallel']).toBe('WRONG FRAMES');
   });
 
   it('takes the median of the rounds, unless one failed', () => {

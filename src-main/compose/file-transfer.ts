@@ -25,6 +25,7 @@ import { ResultForwarder } from '../services/files/copies/result-forwarder.ts';
 import { ResultDelivery } from '../services/files/results/result-delivery.ts';
 import { Replicator } from '../services/files/copies/replicator.ts';
 import { ManifestStore } from '../services/files/manifests/manifest-store.ts';
+import { CopyDelays } from '../services/jobs/inputs/copy-delays.ts';
 import { InputCopies } from '../services/jobs/inputs/input-copies.ts';
 import type { JobManager } from '../services/jobs/assign/job-manager.ts';
 import { reportBroadcast } from '../services/common/report-broadcast.ts';
@@ -69,6 +70,7 @@ export interface FileParts {
   readonly pieces: Pieces;
   readonly held: TaskFiles;
   readonly inputCopies: InputCopies;
+  readonly copyDelays: CopyDelays;
   readonly submissions: SubmissionRecords;
   readonly replicator: Replicator;
   readonly sharedResults: RemoteResults;
@@ -214,19 +216,21 @@ export function createFileParts(
     ...{ ...copying, replicator, parts, stores: jobs.stores, view: jobs.view },
     measureLoad: (forMs) => sleep(forMs).then(loadMeter()),
   });
+  const timesLeft = new EtaEstimator({ tasks: () => replica.state().tasks, progress, clock: systemClock });
   return {
     held: new TaskFiles({ ...copying, replicator }),
     environmentParts,
     pieces,
     keptResults,
     inputCopies,
+    copyDelays: new CopyDelays({ ...common, endOf: (job) => timesLeft.endOf(job), changed: () => changes.changed() }),
     exchange,
     transfers,
     progress,
     taskActivities,
     link,
     linkRates,
-    timesLeft: new EtaEstimator({ tasks: () => replica.state().tasks, progress, clock: systemClock }),
+    timesLeft,
     uploader,
     tailSender: new TailSender({ ...common, isAway }),
     submissions,

@@ -39,6 +39,13 @@ export const blobRequests = {
     response: message(32 * MiB, z.object({ versions: z.array(z.tuple([z.string(), z.number()])) })),
   }),
   hurryCopies: defineRequest({ ...query, request: asking('hurry', {}), response: done }),
+  /** From level 38. The submitter answers when the job's inputs may be copied. */
+  awaitCopying: defineRequest({
+    ...aboutCopies,
+    request: asking('await', { job: jobIdField }),
+    response: done,
+    keepsAlive: true,
+  }),
   describeCheckpoint: defineRequest({
     ...query,
     request: asking('checkpoint', { job: jobIdField, index: z.int() }),

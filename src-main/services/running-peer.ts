@@ -18,6 +18,7 @@ import type { ReachabilityProbe } from './doctor/reachability-probe.ts';
 import type { Drills } from './drills/drills.ts';
 import type { EnvironmentParts } from './environments/environment-parts.ts';
 import type { Replicator } from './files/copies/replicator.ts';
+import type { CopyDelays } from './jobs/inputs/copy-delays.ts';
 import type { TaskFiles } from './files/copies/task-files.ts';
 import type { BrowserUploads } from './files/inputs/browser-uploads.ts';
 import type { JobUploads } from './files/inputs/job-uploads.ts';
@@ -76,6 +77,7 @@ export interface RunningPeer extends EnvironmentParts {
   readonly faults: LocalFaultBreaker;
   readonly keptResults: ResultForwarder;
   readonly replicator: Replicator;
+  readonly copyDelays: CopyDelays;
   readonly runTool: RunTool;
   readonly attached: AttachedTasks;
   readonly bulk: BulkConnections;

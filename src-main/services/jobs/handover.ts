@@ -60,6 +60,7 @@ async function passOn(peer: HandoverParts, clock: Clock, signal: AbortSignal): P
       if (clock.now() - hurriedAt < hurryIntervalMs || dependentJobs(peer).length === 0) continue;
       hurriedAt = clock.now();
       replicator.hurry();
+      peer.copyDelays.endAll();
     } while (isPending() && (await pause(clock, pollMs, signal)));
   };
   const passSets = () => keptResults.flush().then(() => replicator.handOver(signal));

@@ -161,7 +161,8 @@ export function createTasksService(
   const submit: SkeinServices['tasks']['submit'] = async (input, { signal }) => {
     const peer = requirePeer(holder);
     const numbered = watchers.announcerFor(input.ticket);
-    const answer = await submitJob(peer, input, { signal, readings, numbered }).catch((error: unknown) => {
+    const send = () => submitJob(peer, input, { signal, readings, numbered });
+    const answer = await peer.copyDelays.whileSubmitting(send).catch((error: unknown) => {
       void numbered?.(null);
       if (error instanceof AllUpToDateError) peer.plans.recordUpToDate(error);
       throw error;
@@ -197,7 +198,8 @@ export function createTasksService(
     },
     watchOne: (input, call) => {
       if (input.attached === true) cancelIfAbandoned(requirePeer(holder), input.selector, call.signal);
-      return watchDetail(input, call.signal);
+      const frames = watchDetail(input, call.signal);
+      return holder.current?.copyDelays.whileWatching(frames) ?? frames;
     },
     cancel: async ({ selector, reason }) => {
       const peer = requirePeer(holder);

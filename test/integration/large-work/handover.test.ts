@@ -40,6 +40,19 @@ describe('a machine that goes', { timeout: 120_000 }, () => {
     expect(await sh(`eventually skein wait ${job}; cat *.sum`)).toBe(await sh('cksum *.bin'));
   });
 
+  it('is told to stay on while it waits for a job, whose inputs are copied for a handover or when it stops waiting', async () => {
+    const { sh } = await folder();
+    const slots = (await machine('bob').api.policy.get()).slots;
+    const wait = (name: string) => `for n in 1 2 3 4; do head -c 1M /dev/urandom > $n.${name}; done
+      skein submit --wait --on bob --slots ${slots} --each-file '*.${name}' -- sh -c "${untilGo}" > /dev/null 2> ${name}.err &
+      eventually grep -q 'Keep this machine on: while you wait.*skein handover' ${name}.err`;
+    const mayClose = async () => (await machine().api.tasks.show({ selector: 'last' })).view.job.handover?.state;
+    await sh(`${wait('a')}; kill -9 $!`);
+    await expect.poll(mayClose, { timeout: 30_000 }).toBe('done');
+    const told = await sh(`${wait('b')}; skein handover 2>&1; touch go; wait $!`);
+    expect(told).toMatch(/close this machine now\.$/);
+  });
+
   it('cannot leave with the only copy of results, and passes on even deferred ones when it can', async () => {
     const { sh } = await folder();
     const count = createdFilesLimits.fileCount + 1;

@@ -7,7 +7,7 @@ import { placementViewOf } from '../../../src-main/core/state-machine/state.ts';
 import { findBottleneck } from '../../../src-main/core/tasks/bottleneck.ts';
 import { explain, type ExplainDependencies } from '../../../src-main/services/jobs/views/explain-job.ts';
 import { bottleneckOf } from '../../../src-main/services/jobs/views/job-bottleneck.ts';
-import { jobView } from '../../../src-main/services/jobs/views/jobs-view.ts';
+import { jobView, type JobViewDependencies } from '../../../src-main/services/jobs/views/jobs-view.ts';
 import { Log, machine, run } from '../core/state-machine/harness.ts';
 
 let log: Log;
@@ -38,7 +38,7 @@ const peerWith = (hints = {}) =>
     delivery: { reasonOf: none, stateOf: none, awaited: () => [] },
     ...{ jobInfo: { sourceOf: none }, timesLeft: { format: () => '', endOf: none } },
     ...{ transfers: { progressOf: none }, progress: { of: none }, absentInputs: { reasonOf: none } },
-  }) as unknown as ExplainDependencies;
+  }) as unknown as ExplainDependencies & JobViewDependencies;
 const shown = (peer = peerWith(), id = 1) => english(jobView(peer, log.job(id)));
 const explained = async (peer = peerWith()) => english((await explain(peer, log.job(1), null)).sentence);
 

@@ -77,6 +77,7 @@ describe('a submission', () => {
       signer,
       inputReader: { sourcesOf: async () => undefined },
       hooks: { add: async () => undefined },
+      copyDelays: { whileSubmitting: (submit: () => unknown) => submit() },
       replica,
       jobs: jobsOver(replica),
       ...kept,

@@ -84,6 +84,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'split.useSplitCommand': 'Choose files, and name their results.',
   'verify.mayAllow': '{reason}; --allow-damaged under “More settings” converts it anyway',
   'split.runWhole': 'Run the command without splitting the file.',
+  'status.inputCopyDelayed':
+    'Keep this machine on: while you wait for the job, copying its inputs is delayed for up to three minutes.',
   'status.inputsOverBudget': 'They are too large until more tasks have finished, or Settings there allows more space.',
   'machine.runHere': '<t>{step}</t>',
   'machine.runThere': '<t>{step}</t> That can be done on {name}.',

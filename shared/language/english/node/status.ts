@@ -59,6 +59,8 @@ export const status = {
   'status.runsUnmovableTask': 'it runs a task that no other machine can take over',
   'status.noDeputy': 'no other machine can take over this job now',
   'status.inputsNotCopied': 'Keep this machine on until {name} has a copy of the job.',
+  'status.inputCopyDelayed':
+    'Keep this machine on: while you wait for the job, copying its inputs is delayed for up to three minutes. To copy now, run “skein handover”.',
   'status.inputCopyFailed': 'Keep this machine on: the inputs could not be copied to {name}. {error}',
   'status.inputsOverBudget': 'They are too large until more tasks have finished, or “skein keep” allows more there.',
   'status.aboutJob': 'For job {job}: {words}',

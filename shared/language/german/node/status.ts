@@ -63,6 +63,8 @@ export const status: Record<keyof typeof english, string> = {
   'status.runsUnmovableTask': 'auf ihm läuft eine Aufgabe, die kein anderer Rechner übernehmen kann',
   'status.noDeputy': 'kein anderer Rechner kann diesen Auftrag gerade übernehmen',
   'status.inputsNotCopied': 'Lass diesen Rechner an, bis {name} eine Kopie des Auftrags hat.',
+  'status.inputCopyDelayed':
+    'Lass diesen Rechner an: Solange du auf den Auftrag wartest, werden seine Eingaben bis zu drei Minuten später kopiert.',
   'status.inputCopyFailed':
     'Lass diesen Rechner an: Die Eingaben ließen sich nicht nach {name} kopieren. <t>{error}</t>',
   'status.inputsOverBudget':

@@ -1,10 +1,11 @@
 import { blobsOfEnvironment } from '../../../../shared/domain/environment.ts';
-import { fail, FailureError, toFailure } from '../../../../shared/domain/failure.ts';
+import { fail, FailureError, fallbackOnFailure, toFailure } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobManifest } from '../../../../shared/domain/task.ts';
 import { codeOf } from '../../../../shared/language/message-codes.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { upcomingLevel } from '../../../core/levels/feature-levels.ts';
 import { reasonCharsMax, tasksPerLongJobMax } from '../../../core/machine/limits.ts';
 import { toCanonicalJson } from '../../../core/state-machine/canonical-json.ts';
 import type { SwarmStateView } from '../../../core/state-machine/state.ts';
@@ -16,6 +17,7 @@ import { EarliestTimer } from '../../common/earliest-timer.ts';
 import { noSpaceForCopy, type Replicator, type ReplicatorOptions } from '../../files/copies/replicator.ts';
 import type { ManifestParts } from '../../files/manifests/manifest-parts.ts';
 import type { ManifestStore } from '../../files/manifests/manifest-store.ts';
+import { requests } from '../../../formats/requests.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import type { BlobExchange } from '../../files/transfer/blob-exchange.ts';
 import { noTimeoutMs } from '../../replica/replica.ts';
@@ -26,6 +28,8 @@ import type { JobStores } from '../log/job-store.ts';
 
 /** The delay before copying starts. A job that ends sooner is not worth copying. */
 const startDelayMs = 50;
+/** Up to this size, inputs are copied even while someone waits for the job: that costs next to nothing. */
+const undelayedBytesMax = 1_024 ** 2;
 const retryMs = { failed: 2_000, evicted: 60_000 };
 /** Progress is recorded in the job's log at most this often. */
 const reportMs = 1_000;
@@ -63,7 +67,7 @@ export function inputSources(job: Job | null, connected: readonly NodeId[]): rea
 
 export interface InputCopiesOptions extends Pick<
   ReplicatorOptions,
-  'self' | 'replica' | 'copies' | 'clock' | 'connected'
+  'self' | 'replica' | 'copies' | 'clock' | 'connected' | 'rpc'
 > {
   readonly replicator: Replicator;
   readonly stores: JobStores;
@@ -196,6 +200,7 @@ class JobCopy {
       const manifest = (await manifests.read(hash)) ?? (await manifests.fetch(hash, exchange, this.#fetching(0)));
       this.#plan = { manifest, batches: planInputBatches(manifest) };
       this.#releaseFinished();
+      if (this.#unverified === 0 && totalBytes(this.#plan.batches) > undelayedBytesMax) await this.#awaitSubmitter();
     }
     const { manifest, batches } = this.#plan;
     const bytes = totalBytes(batches.filter(isNeeded));
@@ -216,6 +221,16 @@ class JobCopy {
     }
   }
 
+  /** The submitter may delay the copy (`CopyDelays`). One that cannot be asked, or is lost meanwhile, does not. */
+  async #awaitSubmitter(): Promise<void> {
+    const { rpc, replica, connected } = this.#options;
+    const { id, submitter } = this.#job;
+    if (replica.state().levels.level < upcomingLevel || !connected().includes(submitter)) return;
+    await rpc
+      .ask(requests.awaitCopying, submitter, { ask: 'await', job: id }, this.#stop.signal)
+      .catch(fallbackOnFailure(null));
+  }
+
   /** Only the first candidate copies large inputs over the submitter's link. The second follows it. */
   async #isDue(batch: InputBatch, isLarge: boolean): Promise<boolean> {
     const { self, clock, replicator, view, measureLoad } = this.#options;
@@ -228,7 +243,7 @@ class JobCopy {
     if (isPressing || batch.bytes === 0 || clock.now() - this.#startedAt > yielding.forMs) return true;
     // A block of `split --pipe` is of no use without the process that feeds the pipe.
     const isPiped = this.#plan?.manifest.inPlace === true && this.#plan.manifest.stdin === 'file';
-    return !isPiped && (await measureLoad(yielding.sampleMs)) < yielding.load;
+    return !isPiped && ((await measureLoad(yielding.sampleMs)) < yielding.load || replicator.isHurried(this.#owner()));
   }
 
   async #fetch(manifest: JobManifest, batch: InputBatch, clearsError: boolean): Promise<void> {

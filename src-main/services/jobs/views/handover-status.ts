@@ -9,6 +9,7 @@ import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
+import type { CopyDelays } from '../inputs/copy-delays.ts';
 import { inputReplicaCandidates } from '../inputs/input-copies.ts';
 import type { JobManager } from '../assign/job-manager.ts';
 import type { Replica } from '../../replica/replica.ts';
@@ -18,6 +19,7 @@ export interface HandoverDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly jobs: JobManager;
+  readonly copyDelays: CopyDelays;
 }
 
 const needed = (why: Text): Unrendered<JobView>['handover'] => ({
@@ -65,7 +67,7 @@ export function holderStatus(peer: HandoverDependencies, job: Job): Unrendered<J
 }
 
 function copyStatus(
-  { self, jobs: { view }, replica, membership }: HandoverDependencies,
+  { self, jobs: { view }, replica, membership, copyDelays }: HandoverDependencies,
   job: Job,
   tasks: number,
 ): Unrendered<JobView>['handover'] {
@@ -83,7 +85,9 @@ function copyStatus(
   return {
     state: 'copying',
     bytesLeft,
-    words: msg('status.inputsLeftToCopy', { size: byteAmount(bytesLeft), name }),
+    words: copyDelays.isDelayed(job.id)
+      ? msg('status.inputCopyDelayed')
+      : msg('status.inputsLeftToCopy', { size: byteAmount(bytesLeft), name }),
   };
 }
 

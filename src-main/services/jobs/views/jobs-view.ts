@@ -34,7 +34,7 @@ import type { Replica } from '../../replica/replica.ts';
 import type { JobManager } from '../assign/job-manager.ts';
 import { formatAttemptOutcome } from './attempt-outcome.ts';
 import { failedFirstPage } from './failed-first-page.ts';
-import { handoverStatus } from './handover-status.ts';
+import { handoverStatus, type HandoverDependencies } from './handover-status.ts';
 import { formatAdvice } from './job-advice.ts';
 import { bottleneckOf } from './job-bottleneck.ts';
 import { adviceForSuspended, jobObstacle } from './job-obstacle.ts';
@@ -59,7 +59,7 @@ export interface TaskPage {
   readonly isBrief?: boolean;
 }
 
-export interface JobViewDependencies extends WaitReasonDependencies, StatusSources {
+export interface JobViewDependencies extends WaitReasonDependencies, StatusSources, HandoverDependencies {
   readonly isOnWifi: () => boolean;
 }
 

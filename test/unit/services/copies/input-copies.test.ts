@@ -1,7 +1,9 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
-import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { Readable } from 'node:stream';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { supportedLevel, upcomingLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { requests } from '../../../../src-main/formats/requests.ts';
 import { ManifestStore } from '../../../../src-main/services/files/manifests/manifest-store.ts';
+import { CopyDelays } from '../../../../src-main/services/jobs/inputs/copy-delays.ts';
 import { batchBytes, planInputBatches } from '../../../../src-main/services/jobs/inputs/input-batches.ts';
 import { InputCopies } from '../../../../src-main/services/jobs/inputs/input-copies.ts';
 import { jobsOver } from '../fake-jobs.ts';
@@ -11,11 +13,11 @@ import { CopySwarm } from './copy-swarm.ts';
 const emptyManifest = { version: 1, submission: 's', shared: [] } as const;
 
 /** A job of four tasks, each with a tiny file that is listed as large enough to be a batch. */
-async function library(spec = {}) {
-  const swarm = new CopySwarm();
+async function library(spec = {}, { level = supportedLevel, bytes = batchBytes } = {}) {
+  const swarm = new CopySwarm(level);
   const ada = await swarm.add('ada');
   const files = await Promise.all(['0', '1', '2', '3'].map(ada.file));
-  const items = files.map((file, index) => ({ index, inputs: [{ ...file, bytes: batchBytes }] }));
+  const items = files.map((file, index) => ({ index, inputs: [{ ...file, bytes }] }));
   const writing = { hold: ada.store.hold(), level: supportedLevel, owner: null };
   const job = swarm.submit(spec, await new ManifestStore(ada.store).write({ ...emptyManifest, items }, writing));
   const holder = async (name: string, { budgetFiles = 10, load = 0, home = undefined as string | undefined } = {}) => {
@@ -120,6 +122,76 @@ it.each(['urgent', 'copy'])(
     expect(bo.fetches[3]).toBe(`3 from ada, ${priority}`);
   },
 );
+
+describe('while someone waits for the job', () => {
+  async function awaited(options?: Parameters<typeof library>[1]) {
+    const { swarm, ada, job, holder } = await library({}, options);
+    const { clock, replica } = swarm;
+    clock.moveWall((replica.state().tasks.job(job)?.submittedAt ?? NaN) - clock.wall());
+    const estimate = { leftMs: null as number | null };
+    const endOf = () => estimate.leftMs && clock.wall() + estimate.leftMs;
+    const delays = new CopyDelays({ ...ada, endOf, changed: vi.fn() });
+    onTestFinished(() => delays.stop());
+    const watch = async () => {
+      const frames = delays.whileWatching(Readable.from([{ view: { job: { id: job } } }]));
+      await frames.next();
+      return () => frames.return(undefined);
+    };
+    const leave = await watch();
+    const bo = await holder('bo');
+    const isDelayed = () => delays.isDelayed(job);
+    return { swarm, clock, job, bo, delays, estimate, watch, leave, isDelayed, holder };
+  }
+  async function delayed() {
+    const parts = await awaited();
+    await parts.swarm.eventually(parts.isDelayed, 10).toBe(true);
+    return parts;
+  }
+
+  it('the copy starts after three minutes', async () => {
+    const { swarm, clock, bo, isDelayed } = await delayed();
+    await clock.advance(165_000);
+    expect([isDelayed(), bo.fetches]).toEqual([true, []]);
+    await clock.advance(15_000);
+    expect(isDelayed()).toBe(false);
+    await swarm.eventually(bo.logged).toEqual(complete);
+  });
+
+  it('the copy starts once the estimate stays beyond three minutes', async () => {
+    const { clock, bo, estimate, isDelayed } = await delayed();
+    for (const leftMs of [600_000, 60_000, 600_000]) {
+      estimate.leftMs = leftMs;
+      await clock.advance(8_000);
+    }
+    expect([isDelayed(), bo.fetches]).toEqual([true, []]);
+    await clock.advance(4_000);
+    await expect.poll(bo.logged).toEqual(complete);
+  });
+
+  it('the copy starts when the last waiter has gone, but not between two waits', async () => {
+    const { clock, bo, watch, leave, isDelayed } = await delayed();
+    await leave();
+    await clock.advance(1_500);
+    const leaveAgain = await watch();
+    await clock.advance(10_000);
+    expect([isDelayed(), bo.fetches]).toEqual([true, []]);
+    await leaveAgain();
+    await clock.advance(3_000);
+    await expect.poll(bo.logged).toEqual(complete);
+  });
+
+  it('a handover starts the copy at once, and later holders are not delayed', async () => {
+    const { swarm, bo, delays, holder } = await delayed();
+    delays.endAll();
+    await expect.poll(bo.logged).toEqual(complete);
+    await swarm.eventually((await holder('cy')).logged, 100).toEqual(complete);
+  });
+
+  it.each([{ bytes: 1_000 }, { level: upcomingLevel - 1 }])('the copy is not delayed with %o', async (options) => {
+    const { swarm, bo } = await awaited(options);
+    await swarm.eventually(bo.logged, 10).toEqual(complete);
+  });
+});
 
 it('a restarted holder pins its inputs again without the submitter, and never withdraws them from the log', async () => {
   const { swarm, ada, holder } = await library();

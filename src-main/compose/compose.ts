@@ -69,7 +69,7 @@ import { foundSwarm, openMembership, saveMembership } from '../swarm/membership-
 import { omitUndefined, type MachineContext, type SkeinOptions } from './consensus.ts';
 import { describeLeftBehind } from './left-behind.ts';
 import { openPeer } from './peer.ts';
-import { createProgramRegistry } from './programs.ts';
+import { createProgramInventory, createProgramRegistry } from './programs.ts';
 
 export { openJsonLogger } from '../adapters/system/json-logger.ts';
 export type { SkeinOptions } from './consensus.ts';
@@ -215,8 +215,10 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
       },
     });
     await managed.load();
+    const programs = createProgramRegistry(options.programs);
     const machine: MachineContext = {
-      programs: createProgramRegistry(options.programs),
+      programs,
+      inventory: createProgramInventory(programs, home.root, logger),
       managed,
       options,
       disk,
@@ -400,6 +402,7 @@ export async function createSkein(options: SkeinOptions): Promise<Skein> {
         await life.stop();
         await policy.close();
         await load.save();
+        await machine.inventory.stop();
         await machine.runner.stop();
         lock.release();
       },

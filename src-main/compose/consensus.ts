@@ -40,6 +40,7 @@ import type { SandboxPolicy } from '../services/jobs/run/admit/sandbox-policy.ts
 import type { LoadHistory } from '../services/load/load-history.ts';
 import type { StayAwake } from '../services/load/stay-awake.ts';
 import type { PeerOpening } from '../services/peer-lifecycle.ts';
+import type { ProgramInventory } from '../services/programs/program-inventory.ts';
 import type { ProgramRegistry } from '../services/programs/program-registry.ts';
 import type { Program } from '../services/programs/program.ts';
 import { NodeReplica } from '../services/replica/node-replica.ts';
@@ -77,6 +78,8 @@ export interface SkeinOptions {
   readonly micromambaFolder?: string;
   /** Whether to ask systemd-logind for notice before this machine sleeps. */
   readonly watchesSleep?: boolean;
+  /** Whether to examine the installed programs before any job asks. */
+  readonly fillsInventory?: boolean;
   /** Stops this node and restarts it from its home. Only set by hosts that run a node for users. */
   readonly startAgain?: () => void;
   readonly installation?: Installation;
@@ -96,6 +99,7 @@ const foundingRank = 100;
 /** The components of this machine that are independent of its swarm membership. */
 export interface MachineContext {
   readonly programs: ProgramRegistry;
+  readonly inventory: ProgramInventory;
   readonly managed: ManagedMachine;
   readonly options: SkeinOptions;
   readonly retention: Retention;

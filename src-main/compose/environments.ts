@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { restrictsCommands } from '../../shared/domain/accept-limits.ts';
+import { mayProbeVersion, restrictsCommands } from '../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import { runTool } from '../adapters/process/local-tool.ts';
 import { glibcVersion } from '../adapters/system/glibc-version.ts';
@@ -9,15 +9,16 @@ import { Environments } from '../services/environments/environments.ts';
 import { PackageCache } from '../services/environments/package-cache.ts';
 import { PackageDownloader } from '../services/environments/package-downloader.ts';
 import { PackageExchange } from '../services/environments/package-exchange.ts';
-import { ProgramChecker } from '../services/environments/program-checker.ts';
 import type { BlobExchange } from '../services/files/transfer/blob-exchange.ts';
 import { policyRejectionReason } from '../services/jobs/run/admit/admission.ts';
+import { ProgramQueries } from '../services/programs/program-queries.ts';
+import { effectivePolicy } from '../services/swarm/owner-policy.ts';
 import type { MachineContext } from './consensus.ts';
 import type { StackWithJobs } from './job-logs.ts';
-import { createExecutableLookup } from './programs.ts';
+import { guardedInventory } from './programs.ts';
 
 export function createEnvironmentParts(
-  { options, store, logger, disk, policy, confinement, workspaces, changes, programs }: MachineContext,
+  { options, store, logger, disk, policy, confinement, workspaces, changes, programs, inventory }: MachineContext,
   { self, rpc, network, membership }: StackWithJobs,
   home: string,
   exchange: BlobExchange,
@@ -30,7 +31,7 @@ export function createEnvironmentParts(
     rpc,
     clock,
     programs,
-    programPath: createExecutableLookup({ programs, confinement }).programPath,
+    programPath: inventory.programPath,
     runTool,
     takes: (bytes: number) => disk.canAccept(bytes),
   };
@@ -49,7 +50,13 @@ export function createEnvironmentParts(
   return {
     rpc,
     programs,
-    checker: new ProgramChecker({ ...common, accepts }),
+    executables: new ProgramQueries({
+      ...{ self, rpc, programs, accepts },
+      inventory: guardedInventory({ inventory, confinement }),
+      connected: () => network.transport.connected(),
+      mayStart: (program, id) =>
+        effectivePolicy(policy.current, clock.wall()).slots > 0 && mayProbeVersion(policy.current.limits, id, program),
+    }),
     environments: new Environments({ ...common, downloader, workspaces, glibc: glibcVersion }),
     packages: new PackageExchange({
       ...{ ...common, home, downloader, exchange, logger },

@@ -1,15 +1,12 @@
-import { mayProbeVersion } from '../../shared/domain/accept-limits.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import type { MemoryReports } from '../services/jobs/assign/memory-reports.ts';
 import type { SchedulingView } from '../services/jobs/assign/scheduling-view.ts';
 import type { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
 import type { JobStores } from '../services/jobs/log/job-store.ts';
-import { policyRejectionReason } from '../services/jobs/run/admit/admission.ts';
 import type { GpuAllocator } from '../services/jobs/run/resources/gpu-allocator.ts';
 import type { TaskServices } from '../services/jobs/run/resources/task-services.ts';
 import type { LocalFaultBreaker } from '../services/jobs/run/supervise/fault-breaker.ts';
 import { TaskExecutor } from '../services/jobs/run/task-executor.ts';
-import { ExecutableProbe } from '../services/jobs/views/executable-probe.ts';
 import { withLoadRecording } from '../services/load/load-recording-runner.ts';
 import type { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
 import type { SessionManager } from '../services/replica/session-manager.ts';
@@ -17,10 +14,23 @@ import { effectivePolicy } from '../services/swarm/owner-policy.ts';
 import type { MachineContext } from './consensus.ts';
 import type { FileParts } from './file-transfer.ts';
 import type { StackWithJobs } from './job-logs.ts';
-import { createExecutableLookup } from './programs.ts';
+import { guardedInventory } from './programs.ts';
 
 export function createExecutor(
-  { policy, sharing, runner, confinement, logger, store, load, stayAwake, workspaces, disk, programs }: MachineContext,
+  {
+    policy,
+    sharing,
+    runner,
+    confinement,
+    logger,
+    store,
+    load,
+    stayAwake,
+    workspaces,
+    disk,
+    programs,
+    inventory,
+  }: MachineContext,
   { self, replica, network, membership }: StackWithJobs,
   parts: Pick<
     FileParts,
@@ -62,7 +72,8 @@ export function createExecutor(
     meter: runner,
     confinement,
     programs,
-    ...createExecutableLookup({ programs, confinement }),
+    ...guardedInventory({ inventory, confinement }),
+    prepareRunner: () => runner.prepare(),
     clock: systemClock,
     logger,
     killGraceMs: parts.sessionManager.graceMs,
@@ -71,24 +82,5 @@ export function createExecutor(
     checkAvailability: () => sharing.refresh(),
     roleOf: (id) => membership.member(id)?.role ?? null,
     connected: () => network.transport.connected(),
-  });
-}
-
-export function createExecutableProbe(
-  { policy, confinement, programs }: MachineContext,
-  { self, network, rpc, membership }: StackWithJobs,
-): ExecutableProbe {
-  return new ExecutableProbe({
-    self,
-    ...createExecutableLookup({ programs, confinement }),
-    rpc,
-    connected: () => network.transport.connected(),
-    accepts: (id) =>
-      policyRejectionReason(
-        effectivePolicy(policy.current, systemClock.wall()),
-        { id, role: membership.member(id)?.role ?? null },
-        self,
-      ) === null,
-    mayStart: (program, submitter) => mayProbeVersion(policy.current.limits, submitter, program),
   });
 }

@@ -59,7 +59,7 @@ import type { HintExchange } from '../services/swarm/peer-hints.ts';
 import { jobUploadsOf } from '../services/swarm/swarm-home.ts';
 import { Waker } from '../services/swarm/waker.ts';
 import { openConsensusStack, type ConsensusStack, type MachineContext } from './consensus.ts';
-import { createExecutableProbe, createExecutor } from './execution.ts';
+import { createExecutor } from './execution.ts';
 import { createFileParts, type FileParts } from './file-transfer.ts';
 import { createHints, createMachineReports } from './hints.ts';
 import { createJobs, type StackWithJobs } from './job-logs.ts';
@@ -154,7 +154,6 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     gpus,
     services: new TaskServices(localSockets, (...wanted) => calls.offers.register(...wanted), machine.logger),
   });
-  const executables = createExecutableProbe(machine, base);
   const reach = new ReachabilityProbe({
     rpc,
     connected: () => network.transport.connected(),
@@ -240,7 +239,12 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
   const recovery = await createRecovery(machine, opened, opening.home.root);
   machine.managed.serve(opened);
   let role = membership.member(self)?.role;
+  // A machine that is alone has no other to keep waiting.
+  const fillInventory = (): void => {
+    if (machine.options.fillsInventory === true && membership.members().length > 1) machine.inventory.fillSoon();
+  };
   const unsubscribes = [
+    membership.onChange(fillInventory),
     replica.onJobEvent((event) => machine.retention.onJobEvent(event)),
     cleanUpDeletedJobs({ replica, delivery: files.delivery, home: opening.home, logger: machine.logger }),
     membership.onChange(() => {
@@ -376,7 +380,6 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     delivery,
     logs,
     inputs,
-    executables,
     reach,
     store: machine.store,
     exchange,
@@ -442,6 +445,7 @@ export async function openPeer(machine: MachineContext, opening: PeerOpening): P
     machine.logger.warn('could not cancel an interrupted submission', { reason: String(error) }),
   );
   plans.start();
+  fillInventory();
   await hooks.open();
   return { peer };
 }

@@ -1,8 +1,10 @@
-import { createVersionProbe } from '../adapters/process/executable-version.ts';
+import { queryVersion } from '../adapters/process/executable-version.ts';
 import { runTool } from '../adapters/process/local-tool.ts';
 import { hasProgram, programPath } from '../adapters/system/executable-search.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
+import type { Logger } from '../ports/logger.ts';
 import { builtInPrograms } from '../services/programs/built-in-programs.ts';
+import { ProgramInventory } from '../services/programs/program-inventory.ts';
 import { ProgramRegistry } from '../services/programs/program-registry.ts';
 import type { Program } from '../services/programs/program.ts';
 import type { MachineContext } from './consensus.ts';
@@ -10,12 +12,20 @@ import type { MachineContext } from './consensus.ts';
 export const createProgramRegistry = (more: readonly Program[] = []): ProgramRegistry =>
   new ProgramRegistry([...builtInPrograms(runTool, systemClock), ...more]);
 
-/** Finds executables and their versions, with what the programs say about themselves. */
-export function createExecutableLookup({ programs, confinement }: Pick<MachineContext, 'programs' | 'confinement'>) {
+export function createProgramInventory(programs: ProgramRegistry, home: string, logger: Logger): ProgramInventory {
   const usualFolders = (name: string) => programs.installationOf(name)?.folders;
-  return {
-    hasProgram: (name: string, path: string | undefined) => hasProgram(name, path, usualFolders(name)),
-    programPath: (name: string, path: string) => programPath(name, path, usualFolders(name)),
-    versionOf: confinement.guardVersionProbe(createVersionProbe((name) => programs.get(name)?.versionArgument)),
-  };
+  return new ProgramInventory({
+    ...{ home, programs, logger, runTool, queryVersion, clock: systemClock },
+    hasProgram: (name, path) => hasProgram(name, path, usualFolders(name)),
+    programPath: (name, path) => programPath(name, path, usualFolders(name)),
+  });
 }
+
+/** The inventory as jobs may use it. */
+export const guardedInventory = ({ inventory, confinement }: Pick<MachineContext, 'inventory' | 'confinement'>) => ({
+  hasProgram: inventory.hasProgram,
+  programPath: inventory.programPath,
+  storedOutput: inventory.storedOutput,
+  missing: inventory.missing.bind(inventory),
+  versionOf: confinement.guardVersionProbe(inventory.versionOf),
+});

@@ -118,6 +118,14 @@ const machineRecords = {
     ifDamaged: 'ignore',
     isHint: true,
   }),
+  programs: defineRecord({
+    file: '.skein-programs.json',
+    about: 'the versions and features of installed programs, each with the path, size and times of its executable',
+    format: json(byName(z.object({ stamp: z.string(), answers: byName(z.string()) }))),
+    bytesMax: 4 * MiB,
+    ifDamaged: 'ignore',
+    isHint: true,
+  }),
   packageLocks: defineRecord({
     file: 'package-locks.json',
     about: 'the pinned versions of the packages that jobs have asked for',

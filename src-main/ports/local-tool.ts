@@ -11,6 +11,8 @@ export interface ToolOptions {
   readonly onLog?: ((log: string) => void) | undefined;
   /** Receives each line of the standard output as it is printed. */
   readonly onLine?: ((line: string) => void) | undefined;
+  /** Runs the program at a low priority. */
+  readonly isBackground?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -33,7 +33,7 @@ import type { SubmissionRecords } from './files/results/submission-records.ts';
 import type { BlobExchange } from './files/transfer/blob-exchange.ts';
 import type { TransferProgressTracker } from './files/transfer/transfer-progress.ts';
 import type { AttachedTasks } from './jobs/attach/attached-tasks.ts';
-import type { ExecutableProbe } from './jobs/views/executable-probe.ts';
+import type { ProgramQueries } from './programs/program-queries.ts';
 import type { JobHooks } from './jobs/hooks/job-hooks.ts';
 import type { JobManager } from './jobs/assign/job-manager.ts';
 import type { OutputReader } from './jobs/output/output-reader.ts';
@@ -96,7 +96,7 @@ export interface RunningPeer extends EnvironmentParts {
   readonly recorder: JobRecorder;
   readonly logs: OutputReader;
   readonly inputs: StdinStreams;
-  readonly executables: ExecutableProbe;
+  readonly executables: ProgramQueries;
   readonly reach: ReachabilityProbe;
   readonly store: ContentStore;
   readonly exchange: BlobExchange;

@@ -122,6 +122,11 @@ export class ChildProcessRunner implements ProcessRunner, MemoryMeter {
     return this.#lease === null ? [] : [{ type: 'lease', ...this.#lease, trees: this.#guarded.list }];
   }
 
+  /** Starts the helper ahead of the first process. */
+  prepare(): void {
+    if (!this.#stopped) this.#helper();
+  }
+
   async start(wanted: ProcessRequest): Promise<Result<RunningProcess>> {
     const request = wanted.hasTerminal === true ? inTerminal(wanted) : wanted;
     if (this.#stopped) return fail('not-running', msg('run.nodeStopping'));

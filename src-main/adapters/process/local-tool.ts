@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import { fail, ok, type Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { RunTool } from '../../ports/local-tool.ts';
+import { lowerToolPriority } from './low-priority.ts';
 
 /** Enough for ffprobe's list of the packets of a video that lasts several days. */
 const maxBuffer = 256 * 1_024 * 1_024;
@@ -18,7 +19,10 @@ function failureCodeOf({ code, signal }: ExecFileException, stderr: string): Fai
   return isStopped ? 'internal' : 'precondition-failed';
 }
 
-export const runTool: RunTool = (command, { cwd, env, input, signal, onLog, onLine, reportsFailure = false }) =>
+export const runTool: RunTool = (
+  command,
+  { cwd, env, input, signal, onLog, onLine, isBackground, reportsFailure = false },
+) =>
   new Promise((resolve) => {
     const [program = '', ...args] = [command].flat();
     const options = {
@@ -36,6 +40,7 @@ export const runTool: RunTool = (command, { cwd, env, input, signal, onLog, onLi
       const reason = stderr.trim().split('\n').at(-1) || String(error.code ?? error.signal);
       resolve(fail(failureCodeOf(error, stderr), msg('run.toolFailed', { program, reason: reason.slice(0, 300) })));
     });
+    if (isBackground === true) lowerToolPriority(child);
     if (onLine && child.stdout) createInterface(child.stdout).on('line', onLine);
     // The program need not read its input.
     child.stdin?.on('error', () => undefined).end(input);

@@ -13,12 +13,17 @@ const retryMs = 150;
 /** The change is delayed so that short-lived processes do not use up the rate limit that long-running ones need. */
 const sessionDelayMs = 50;
 
-export function lowerPriority(child: SpawnedProcess, spawner: PosixSpawner | null): void {
+export function lowerPriority(child: Pick<SpawnedProcess, 'pid' | 'hasExited'>, spawner: PosixSpawner | null): void {
   try {
     if (!child.hasExited()) (spawner ?? { setPriority }).setPriority(child.pid, low);
   } catch {
     // The process has exited, or this process already has a lower priority.
   }
+}
+
+/** For a process that has just been started. One that could not start has no ID. */
+export function lowerToolPriority({ pid }: { readonly pid?: number | undefined }): void {
+  if (pid !== undefined) lowerPriority({ pid, hasExited: () => false }, null);
 }
 
 /**

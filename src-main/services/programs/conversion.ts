@@ -23,6 +23,7 @@ export interface Conversion {
   /** Runs a program under the same rules as the task's command. Null if it is not installed. */
   probe(argv: readonly string[]): Promise<ProbeOutput | null>;
   readonly versionOf: ExecutableVersionProbe;
+  readonly hasFeature: (program: string, feature: string) => Promise<boolean>;
   /** Runs the task's command, and returns its standard error. Throws if it fails. */
   run(adapt?: (argv: readonly string[]) => readonly string[] | Promise<readonly string[]>): Promise<string>;
   /** Tells the user something about the source, without failing the task. */

@@ -11,8 +11,8 @@ import type { OutputSample, Program, ProgramInstallation } from './program.ts';
 
 const featuresMax = 8;
 
-/** Runs a command and returns its standard output; null if it fails. */
-export type RunCheck = (argv: readonly string[]) => Promise<string | null>;
+/** Returns a command's standard output; null if it fails. An earlier output will do if it `suffices`. */
+type RunCheck = (argv: readonly string[], suffices: (output: string) => boolean) => Promise<string | null>;
 
 /** The engine's only way to the programs. Where several could answer, the first one does. */
 export class ProgramRegistry {
@@ -82,8 +82,9 @@ export class ProgramRegistry {
     const missing: string[] = [];
     for (const feature of features) {
       const test = this.get(program)?.features?.test(feature);
-      if (test !== undefined && !new RegExp(`^${test.line}`, 'im').test((await run(test.argv)) ?? ''))
-        missing.push(feature);
+      if (test === undefined) continue;
+      const suffices = (output: string): boolean => new RegExp(`^${test.line}`, 'im').test(output);
+      if (!suffices((await run(test.argv, suffices)) ?? '')) missing.push(feature);
     }
     return missing;
   }

@@ -52,6 +52,8 @@ interface ProgramDownload {
 export interface Features {
   /** A feature is present if `argv` succeeds and prints a line that matches. Feature names have no special characters. */
   test(feature: string): { readonly argv: readonly string[]; readonly line: string };
+  /** A feature to test before any job asks. Only with it are outputs stored, so omit it if features are data files. */
+  readonly usual?: string;
   /** What to ask machines for, given those that a job names and its files. */
   needed?(
     named: readonly string[],

@@ -16,7 +16,7 @@ import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { formatUnavailability } from '../common/unavailability.ts';
 import { pinMachine } from '../consensus/coordinator-pins.ts';
-import type { ExecutableProbe } from '../jobs/views/executable-probe.ts';
+import type { ProgramQueries } from '../programs/program-queries.ts';
 import type { TaskExecutor } from '../jobs/run/task-executor.ts';
 import type { LoadQueries } from '../load/load-queries.ts';
 import type { ProgramRegistry } from '../programs/program-registry.ts';
@@ -36,7 +36,7 @@ type PeersFrame = Awaited<ReturnType<SkeinServices['peers']['list']>>;
 
 export interface PeersDependencies extends PeersViewDependencies {
   readonly programs: ProgramRegistry;
-  readonly executables: ExecutableProbe;
+  readonly executables: ProgramQueries;
   readonly loads: LoadQueries;
   readonly queryLinks: () => Promise<MachineLinks[]>;
 }
@@ -83,7 +83,7 @@ export function createPeersService(
       const node = unwrapResult(resolveMember(peer.membership, id));
       const answers = programs.map(async (program) => ({
         program,
-        ...(await peer.executables.askVersion(program, node)),
+        ...((await peer.executables.askVersions(program, [node])).get(node) ?? { has: null, version: null }),
       }));
       return { programs: await Promise.all(answers) };
     },

@@ -36,6 +36,7 @@ async function remarksOf(source: string, result: string, codec = 'h264'): Promis
     locate: (path) => Promise.resolve(join(cwd, path)),
     addFile: (extension, bytes) => writeFile(join(cwd, `added.${extension}`), bytes).then(() => `added.${extension}`),
     probe: (command) => Promise.resolve(run(command)),
+    hasFeature: () => Promise.resolve(true),
     versionOf: () => Promise.resolve('5.1'),
     run: async (adapt) => run((await adapt?.(argv)) ?? argv).stderr,
     remark: (text) => remarks.push(english(text)),

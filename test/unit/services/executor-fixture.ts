@@ -109,6 +109,8 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
     confinement: { isOn: false, strictness: 0, refusal: () => null, wrapRunner: () => programs },
     hasProgram: async () => owner().hasProgram,
     programPath: async (program) => ({ file: `/usr/bin/${program}`, folders: '/usr/bin' }),
+    storedOutput: async () => null,
+    prepareRunner: () => undefined,
     versionOf: async () => '4.4.1',
     inputs: { of: async function* () {} },
     uploader: new ResultUploader(common),

@@ -1,4 +1,5 @@
 /** The cut of one file, from which tasks get their pieces as those close. See docs/protocols/files.md. */
+import { setTimeout as delay } from 'node:timers/promises';
 import { toFailure } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { Text } from '../../../../shared/language/message.ts';
@@ -6,12 +7,16 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { PlannedPiece } from '../../../formats/job-inputs.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
 import type { BlobPin, ContentStore, StoredFile } from '../../../ports/content-store.ts';
+import { succeeds } from '../../common/succeeds.ts';
 import type { SelectedFile } from '../inputs/folder-walk.ts';
-import { taskOfPiece, uncut, type Cut, type CutRequest, type EarlyRelease, type Outline } from './file-format.ts';
+import { taskOfPiece, uncut, type Cut, type CutRequest, type Outline } from './file-format.ts';
 import { cutOneVersion } from './one-version.ts';
-import type { Pieces } from './pieces.ts';
+import type { Pieces, StoredRelease } from './pieces.ts';
 
 type Pieced = Cut<StoredFile | PlannedPiece>;
+
+/** The longest that later pieces wait for a first task, which may itself be waiting for a machine. */
+const headStartMs = 2_000;
 
 export interface FileCutOptions {
   readonly pieces: Pieces;
@@ -31,6 +36,7 @@ export class FileCut {
   /** Has no pieces if the file is to be used whole. Rejects with a FailureError. */
   readonly result: Promise<Pieced>;
   #outline: Outline | undefined;
+  readonly #started = new AbortController();
   /** By task. */
   readonly #closed = new Map<number, StoredFile>();
   #onClosed: (task: number, piece: StoredFile) => void = () => undefined;
@@ -40,12 +46,18 @@ export class FileCut {
     request: CutRequest,
     { pieces, store, isOptional, turn, ...operation }: FileCutOptions,
   ) {
+    const signal = AbortSignal.any([operation.signal, this.#started.signal]);
+    let headStart: Promise<unknown> | undefined;
     const outlined = Promise.withResolvers<Outline>();
-    const release: EarlyRelease<StoredFile> | undefined = turn && {
+    const release: StoredRelease | undefined = turn && {
       outlined: (outline) => {
         outlined.resolve((this.#outline = outline));
         return turn;
       },
+      mayStore: (at) =>
+        taskOfPiece(at, this.#outline?.firstPieceAt) < Math.max(1, request.slots ?? Infinity)
+          ? undefined
+          : (headStart ??= succeeds(delay(headStartMs, undefined, { signal }))),
       closed: (at, piece) => {
         const task = taskOfPiece(at, this.#outline?.firstPieceAt);
         this.#closed.set(task, piece);
@@ -69,6 +81,11 @@ export class FileCut {
         return cut;
       });
     this.outline = Promise.race([outlined.promise, this.result.then(() => null)]);
+  }
+
+  /** Until this is called, only one piece for each slot is stored, so that the others do not slow the job's start. */
+  storeLaterPieces(): void {
+    this.#started.abort();
   }
 
   /** Calls `listener` for the pieces that have closed, and for each further one. */

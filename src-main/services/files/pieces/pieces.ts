@@ -42,6 +42,11 @@ interface Operation extends Pick<FormatContext, 'remark' | 'signal'> {
   readonly hold: BlobPin;
 }
 
+export interface StoredRelease extends EarlyRelease<StoredFile> {
+  /** Resolves when it is this piece's turn to be hashed and stored. */
+  mayStore?(at: number): Promise<unknown> | undefined;
+}
+
 const unjoinable =
   /\.(gif|a?png|jpe?g|jxl|webp|avif|hei[cf]|tiff?|bmp|ico|psd|exr|svg|e?ps|djvu|zip|tar(\.\w+)?|t[gx]z|7z|rar|br|gpg|age|(doc|xls|ppt)[xm]?|od[tsp]|rtf|epub|parquet|arrow|feather|avro|orc|sqlite3?|(duck)?db|np[yz]|pkl|pickle|pt|h(df)?5|mat|rds|bam|m3u8|mpd|ogv|mxf|wma|caf)$/i;
 /** Results with one root, or with times and page numbers that would start again in every piece. */
@@ -77,7 +82,7 @@ export class Pieces {
     file: SelectedFile,
     request: CutRequest,
     operation: Operation,
-    early?: EarlyRelease<StoredFile>,
+    early?: StoredRelease,
   ): Promise<Cut<StoredFile | PlannedPiece>> {
     const format = this.#formatOf(file.path);
     if (!format.units.includes(request.size.unit))
@@ -92,6 +97,7 @@ export class Pieces {
       const release: EarlyRelease<string> | undefined = early && {
         outlined: (outline) => early.outlined(outline),
         closed: async (at, path) => {
+          await early.mayStore?.(at);
           const piece = await this.#keep(path, operation);
           stored.set(path, piece);
           await early.closed(at, piece);

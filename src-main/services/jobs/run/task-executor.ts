@@ -67,6 +67,9 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
   readonly meter: MemoryMeter;
   readonly memoryReports: Pick<MemoryReports, 'offer'>;
   readonly hasProgram: ExecutableCheck;
+  readonly storedOutput: Launcher['storedOutput'];
+  /** Lets the runner get ready while an attempt's inputs arrive. */
+  readonly prepareRunner: () => void;
   readonly held: Pick<TaskFiles, 'put' | 'latestCheckpoint'>;
   readonly workspaces: Workspaces;
   readonly environments: Pick<Environments, 'preinstall' | 'use' | 'stop'>;
@@ -272,6 +275,7 @@ export class TaskExecutor {
   ): PrepareContext {
     const { self, replica, runner, gpus, workspaces, environments, programs } = this.#options;
     const { work } = attempt;
+    this.#options.prepareRunner();
     const runnerIn = (root: string): Pick<ProcessRunner, 'start'> => {
       if (work.submitter === self) return gpus.wrapRunner(runner);
       const limited = this.#admission.runnerForOthers(work, { root, progress: join(root, 'progress') });
@@ -293,10 +297,11 @@ export class TaskExecutor {
   }
 
   #launcher({ work, stop }: SupervisedAttempt, folder: AttemptFolder, memory: AttemptMemory): Launcher {
-    const { self, runner, gpus, progress, hasProgram, killGraceMs } = this.#options;
+    const { self, runner, gpus, progress, hasProgram, storedOutput, killGraceMs } = this.#options;
     const isOwn = work.submitter === self;
     return {
       hasProgram,
+      storedOutput,
       killGraceMs,
       runner: withMeasuring(gpus.wrapRunner(isOwn ? runner : this.#admission.runnerForOthers(work, folder)), memory),
       versionOf: (program) => this.#admission.versionFor(work, program),

@@ -1,4 +1,3 @@
-import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { executableRequirements } from '../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
@@ -9,101 +8,16 @@ import type { Job } from '../../../core/tasks/job.ts';
 import { describeExecutableAvailability } from '../../../core/tasks/missing-executable.ts';
 import { hasCapacityFor, whyIneligible } from '../../../core/tasks/placement.ts';
 import type { Worker } from '../../../core/tasks/placement.ts';
-import type { ResponseOf } from '../../../formats/request-type.ts';
-import { requests } from '../../../formats/requests.ts';
-import type { ExecutableCheck } from '../../../ports/executable-lookup.ts';
-import type { ExecutableVersionProbe } from '../../../ports/executable-version.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
-import type { PeerRpc } from '../../common/peer-rpc.ts';
 import type { PlaceholderValues } from '../../common/placeholders.ts';
+import type { ProgramQueries } from '../../programs/program-queries.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { JobManager } from '../assign/job-manager.ts';
 import { workersOf } from './jobs-view.ts';
-import { probeRequiredExecutables, type ProgramAnswer } from '../run/prepare/required-executables.ts';
+import { probeRequiredExecutables } from '../run/prepare/required-executables.ts';
 import { findUnmetRequirements } from './unmet-requirements.ts';
 import { namesInstalledExecutable } from '../run/attempt/executable-name.ts';
 import { requiredExecutables } from '../../../core/tasks/job-requirements.ts';
-
-/** The most machines probed for one job. On the others, the tasks find out when they start. */
-const probedMachinesMax = 64;
-
-export interface ExecutableProbeOptions {
-  readonly self: NodeId;
-  readonly rpc: PeerRpc;
-  readonly hasProgram: ExecutableCheck;
-  readonly versionOf: ExecutableVersionProbe;
-  readonly connected: () => readonly NodeId[];
-  /** Whether this machine accepts the submitter's tasks. Other machines are not told what is installed. */
-  readonly accepts: (submitter: NodeId) => boolean;
-  /** Whether this machine may start the executable for the submitter, even just to read its version. */
-  readonly mayStart: (program: string, submitter: NodeId) => boolean;
-}
-
-/** Asks machines whether they have an executable, before a job that needs it is placed. */
-export class ExecutableProbe {
-  readonly #options: ExecutableProbeOptions;
-
-  constructor(options: ExecutableProbeOptions) {
-    this.#options = options;
-    const { rpc, accepts, mayStart } = options;
-    rpc.serve(requests.findProgram, async ({ program }, { peer }) =>
-      accepts(peer) ? { has: await this.hasLocally(program) } : null,
-    );
-    rpc.serve(requests.programVersion, ({ program }, { peer }) =>
-      accepts(peer) && mayStart(program, peer) ? this.#probeLocal(program) : null,
-    );
-  }
-
-  /** Whether each node has the executable. Nodes that are offline, time out or refuse are left out. */
-  async ask(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, boolean>> {
-    const { self } = this.#options;
-    const answers = new Map<NodeId, boolean>();
-    await Promise.all(
-      this.#reachable(nodes).map(async (node) => {
-        const answer = node === self ? await this.hasLocally(program) : await this.#probeRemote(node, program);
-        if (answer !== null) answers.set(node, answer);
-      }),
-    );
-    return answers;
-  }
-
-  /** Both fields are null if the node did not answer; `version` is also null if the executable does not report one. */
-  async askVersion(program: string, node: NodeId): Promise<ProgramAnswer> {
-    const { self, rpc } = this.#options;
-    if (node === self) return this.#probeLocal(program);
-    return rpc
-      .ask(requests.programVersion, node, { program, version: true })
-      .catch(fallbackOnFailure({ has: null, version: null }));
-  }
-
-  /** `askVersion` for several nodes. Nodes that do not answer are left out. */
-  async askVersions(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, ProgramAnswer>> {
-    const answers = await Promise.all(
-      this.#reachable(nodes).map(async (node) => [node, await this.askVersion(program, node)] as const),
-    );
-    return new Map(answers.filter(([, { has }]) => has !== null));
-  }
-
-  async #probeLocal(program: string): Promise<ResponseOf<typeof requests.programVersion>> {
-    const has = await this.hasLocally(program);
-    return { has, version: has ? await this.#options.versionOf(program) : null };
-  }
-
-  #reachable(nodes: readonly NodeId[]): readonly NodeId[] {
-    const { self, connected } = this.#options;
-    const here = new Set([self, ...connected()]);
-    return nodes.filter((node) => here.has(node)).slice(0, probedMachinesMax);
-  }
-
-  hasLocally(program: string): Promise<boolean> {
-    return this.#options.hasProgram(program, process.env['PATH']);
-  }
-
-  async #probeRemote(node: NodeId, program: string): Promise<boolean | null> {
-    const answer = await this.#options.rpc.ask(requests.findProgram, node, { program }).catch(fallbackOnFailure(null));
-    return answer?.has ?? null;
-  }
-}
 
 /** A job that is not in the log yet, with the machines known to have or lack its executable. */
 export type PlacementOutlook = Pick<Job, 'spec' | 'submitter' | 'rejectedBy' | 'lacking' | 'where'>;
@@ -113,7 +27,7 @@ export interface OutlookDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly jobs: JobManager;
-  readonly executables: ExecutableProbe;
+  readonly executables: ProgramQueries;
 }
 
 /**

@@ -29,6 +29,7 @@ export const ffmpegProgram: Program = {
   },
   versionArgument: '-version',
   features: {
+    usual: 'h264',
     test: (encoder) => ({
       argv: ['ffmpeg', '-hide_banner', '-encoders'],
       line: ` \\S{6} ${encoders[encoder] ?? encoder} `,

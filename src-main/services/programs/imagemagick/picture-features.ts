@@ -17,6 +17,7 @@ const pictureSamples = new Map(Object.entries({ heic: heicSample, 'heic-ios18': 
 const inspectedPhotosMax = 1_000;
 
 export const pictureFeatures: Features = {
+  usual: 'jpeg',
   test(format) {
     const sample = pictureSamples.get(format);
     return sample === undefined

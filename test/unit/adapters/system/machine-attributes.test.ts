@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { createVersionProbe, parseVersionOutput } from '../../../../src-main/adapters/process/executable-version.ts';
+import { parseVersionOutput, queryVersion } from '../../../../src-main/adapters/process/executable-version.ts';
 import { graphicsCards, parseGpuNames } from '../../../../src-main/adapters/process/graphics-cards.ts';
 import { createAttributeProbe } from '../../../../src-main/adapters/system/machine-attributes.ts';
 
@@ -58,6 +58,6 @@ it('extracts the version from --version output, and queries a real executable', 
   };
   for (const [answer, version] of Object.entries(answers))
     expect([answer, parseVersionOutput(answer)]).toEqual([answer, version]);
-  expect(await createVersionProbe(() => undefined)(process.execPath)).toBe(process.versions.node);
-  expect(await createVersionProbe(() => undefined)(join(root, 'nothing'))).toBeNull();
+  expect(await queryVersion(process.execPath)).toBe(process.versions.node);
+  expect(await queryVersion(join(root, 'nothing'))).toBeNull();
 });

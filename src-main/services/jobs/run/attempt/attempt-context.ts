@@ -10,6 +10,7 @@ import type { ExecutableVersionProbe } from '../../../../ports/executable-versio
 import type { Logger } from '../../../../ports/logger.ts';
 import type { ProcessRunner, RunningProcess } from '../../../../ports/process-runner.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
+import type { ProgramInventory } from '../../../programs/program-inventory.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -32,6 +33,7 @@ export interface Launcher {
   readonly runner: Pick<ProcessRunner, 'start'>;
   readonly hasProgram: ExecutableCheck;
   readonly versionOf: ExecutableVersionProbe;
+  readonly storedOutput: ProgramInventory['storedOutput'];
   readonly killGraceMs: number;
   /**
    * Tracks a process's progress, and suspends it when the machine's owner needs the machine. Returns a function that

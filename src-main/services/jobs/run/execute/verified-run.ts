@@ -78,6 +78,7 @@ export async function runVerified(
     locate: (path) => locate(request.cwd, path),
     probe: (argv) => probe(task, argv),
     versionOf: launcher.versionOf,
+    hasFeature: (program, feature) => hasFeature(task, program, feature),
     remark: (text) => remarks.push(phrase`${name}: ${text}`),
     damaged: (reason) => {
       if (unit !== 'damaged-file') reject(msg('verify.mayAllow', { reason }));
@@ -126,6 +127,14 @@ async function locate(folder: string, path: string): Promise<string> {
   )
     return real;
   return reject(msg('verify.noFile', { path: readableName(posix.normalize(path)) }));
+}
+
+async function hasFeature(task: VerifiedTask, program: string, feature: string): Promise<boolean> {
+  const missing = await task.programs.missingFeatures({ program, features: [feature] }, async (argv, suffices) => {
+    const stored = await task.launcher.storedOutput(argv, task.request.env['PATH'] ?? '');
+    return stored !== null && suffices(stored) ? stored : ((await probe(task, argv))?.stdout ?? null);
+  });
+  return missing.length === 0;
 }
 
 async function probe(

@@ -105,5 +105,7 @@ function launcherIn(
       (script !== undefined && program === work.spec.argv[0]) ||
       installed.hasProgram(program, activated({ PATH: path ?? '' }, prefix, variables)['PATH']),
     versionOf: async (program) => versionIn(build, program) ?? installed.versionOf(program),
+    // The inventory knows only the machine's own programs.
+    storedOutput: () => Promise.resolve(null),
   };
 }

@@ -9,17 +9,7 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { ExecutableCheck } from '../../../../ports/executable-lookup.ts';
 import type { ExecutableVersionProbe } from '../../../../ports/executable-version.ts';
-
-export interface ProgramAnswer {
-  readonly has: boolean | null;
-  readonly version: string | null;
-}
-
-/** Asks machines whether they have a program. Machines that do not answer are missing from the result. */
-interface ProgramLookup {
-  ask(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, boolean>>;
-  askVersions(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, ProgramAnswer>>;
-}
+import type { ProgramAnswer, ProgramQueries } from '../../../programs/program-queries.ts';
 
 export interface ExecutableLookup {
   readonly hasProgram: ExecutableCheck;
@@ -47,7 +37,7 @@ export async function findMissingExecutable(
 
 /** Whether each machine has all the required executables. Machines that did not answer are left out. */
 export async function probeRequiredExecutables(
-  probe: ProgramLookup,
+  probe: Pick<ProgramQueries, 'ask' | 'askVersions'>,
   needed: readonly ExecutableRequirement[],
   nodes: readonly NodeId[],
 ): Promise<ReadonlyMap<NodeId, boolean>> {

@@ -73,9 +73,9 @@ export async function surveyPrograms(
     return { missing: new Map(), uses, forSplit, forTasks: null };
 
   const workers = peer.jobs.view.workers().filter((worker) => wouldRun(peer, spec, worker));
-  const missing = await peer.checker.missingOn(
-    workers.map(({ node }) => node),
+  const missing = await peer.executables.askMissing(
     uses,
+    workers.map(({ node }) => node),
   );
   const downloads = uses.map((use) => programs.installationOf(use.program)?.download);
   const specs = [...new Set(downloads.flatMap((each) => each?.packages ?? []))];
@@ -134,6 +134,7 @@ async function splitTools(peer: JobEnvironmentDependencies, paths: readonly stri
   const tools = peer.programs.all.filter(({ format }) =>
     paths.some((path) => (split === 'auto' ? format?.isWorthSplitting?.(path) : format?.matches(path))),
   );
-  const missing = await peer.checker.missingHere(tools.map(({ name }) => ({ program: name, features: [] })));
+  const uses = tools.map(({ name }) => ({ program: name, features: [] }));
+  const missing = (await peer.executables.askMissing(uses, [peer.self])).get(peer.self) ?? [];
   return missing.map((program) => needOf(peer.programs, program, ownPlatform === null ? [] : [ownPlatform]));
 }

@@ -1,10 +1,11 @@
 import { assert } from '../../../../../shared/assert.ts';
 import { unwrapResult } from '../../../../../shared/domain/failure.ts';
 import type { JobId } from '../../../../../shared/domain/ids.ts';
-import type { StagedFile } from '../../../../../shared/domain/task.ts';
+import { finalTaskStates, type StagedFile } from '../../../../../shared/domain/task.ts';
 import { english } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerCommandMax } from '../../../../core/machine/limits.ts';
+import type { Job } from '../../../../core/tasks/job.ts';
 import { stagedFile } from '../../../../formats/staged-entries.ts';
 import type { ContentStore, StagingOptions } from '../../../../ports/content-store.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -33,7 +34,11 @@ export async function releasePieces(
     // A failure is thrown below.
     published.get(task)?.catch(() => undefined);
   });
-  const { pieces, ...details } = await cut.result;
+  const noticeStart = (): void => {
+    if (hasStarted(peer.replica.state().tasks.job(job.id))) cut.storeLaterPieces();
+  };
+  noticeStart();
+  const { pieces, ...details } = await cut.result.finally(peer.replica.onJobEvent(noticeStart));
   await Promise.all(published.values());
   const isWhole = pieces.length === 0;
   if (isWhole) lastPiece = await storeWhole(peer.store, file, { hold, signal });
@@ -48,6 +53,9 @@ export async function releasePieces(
     );
   await publish(last, lastPiece);
 }
+
+const hasStarted = (job: Job | null): boolean =>
+  job !== null && (['running', 'uploading', ...finalTaskStates] as const).some((state) => job.counts[state] > 0);
 
 /** The file may have changed, which is one reason for a cut to fail. */
 async function storeWhole(store: ContentStore, file: SelectedFile, options: StagingOptions): Promise<StagedFile> {

@@ -13,7 +13,6 @@ import type { Pieces } from '../../../files/pieces/pieces.ts';
 import type { Destination } from '../../../files/results/destination.ts';
 import type { BlobExchange } from '../../../files/transfer/blob-exchange.ts';
 import type { ProposeOptions } from '../../../replica/replica.ts';
-import type { ExecutableProbe } from '../../views/executable-probe.ts';
 import type { JobHooks } from '../../hooks/job-hooks.ts';
 import type { LastErrorsDependencies } from '../../output/last-errors.ts';
 import type { ResultQueuePublisher } from '../../hooks/result-queue-publisher.ts';
@@ -44,7 +43,6 @@ export interface SubmitDependencies
   readonly pieces: Pieces;
   readonly inputReader: InputReader;
   readonly hooks: JobHooks;
-  readonly executables: ExecutableProbe;
   readonly exchange: BlobExchange;
   readonly resultMessages: ResultQueuePublisher;
 }

@@ -51,18 +51,17 @@ async function encoder(
   codec: string,
   crf: number,
   { width = 0, height = 0 }: Stream,
-  { versionOf, probe }: Conversion,
+  { versionOf, hasFeature }: Conversion,
 ): Promise<readonly string[]> {
   // Apple's players need the tag. Without x265's list of settings, all pieces of a file have the same header.
   if (codec === 'hevc')
     return ['libx265', '-crf', String(Math.min(51, crf + 2)), '-tag:0', 'hvc1', '-x265-params', 'info=0'];
   if (codec !== 'av1') return [codec === 'h264' ? 'libx264' : codec, '-crf', String(crf)];
   const quality = String(Math.min(63, Math.round(crf * 1.45)));
-  const encoders = (await probe(['ffmpeg', '-hide_banner', '-encoders']))?.stdout ?? '';
   // SVT-AV1 is several times faster, but FFmpeg passes -crf to it only from 5.1 on.
   const isOld = /^(4\.|5\.0)/.test((await versionOf('ffmpeg')) ?? '');
-  const suitsSvt = encoders.includes(' libsvtav1 ') && !isOld && Math.min(width, height) >= svtPixelsMin;
-  return suitsSvt || !encoders.includes(' libaom-av1 ')
+  const suitsSvt = !isOld && Math.min(width, height) >= svtPixelsMin && (await hasFeature('ffmpeg', 'libsvtav1'));
+  return suitsSvt || !(await hasFeature('ffmpeg', 'libaom-av1'))
     ? ['libsvtav1', isOld ? '-qp' : '-crf', quality, '-preset', '8']
     : [
         'libaom-av1',

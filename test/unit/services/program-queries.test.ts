@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { nodeId } from '../../../shared/domain/ids.ts';
-import { ExecutableProbe } from '../../../src-main/services/jobs/views/executable-probe.ts';
+import { ProgramQueries } from '../../../src-main/services/programs/program-queries.ts';
+import { createProgramRegistry } from '../../../src-main/compose/programs.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 const names = ['ada', 'ben', 'cleo', 'away', 'older', 'unwilling', 'silent'] as const;
@@ -12,11 +13,15 @@ it('reports whether each machine that responds in time has an executable, and om
     .filter((name) => name !== 'older' && name !== 'silent')
     .map(
       (name) =>
-        new ExecutableProbe({
+        new ProgramQueries({
           self: nodeId(name),
           rpc: network.rpcOf(nodeId(name)),
-          hasProgram: async (program) => program === 'ffmpeg' && name === 'cleo',
-          versionOf: async () => '6.1',
+          programs: createProgramRegistry(),
+          inventory: {
+            missing: async () => (name === 'cleo' ? [] : ['ffmpeg']),
+            hasProgram: async (program) => program === 'ffmpeg' && name === 'cleo',
+            versionOf: async () => '6.1',
+          },
           connected: () => nodes.filter((node) => node !== 'away'),
           accepts: (submitter) => submitter === 'ada' && name !== 'unwilling',
           mayStart: (program) => program === 'ffmpeg',
@@ -30,9 +35,15 @@ it('reports whether each machine that responds in time has an executable, and om
     ['ben', false],
     ['cleo', true],
   ]);
-  expect(await ada?.askVersion('ffmpeg', nodeId('cleo'))).toEqual({ has: true, version: '6.1' });
-  expect(await ada?.askVersion('ffmpeg', nodeId('ben'))).toEqual({ has: false, version: null });
+  const asked = ['cleo', 'ben', 'unwilling'].map(nodeId);
+  expect([...((await ada?.askVersions('ffmpeg', asked)) ?? [])]).toEqual([
+    ['cleo', { has: true, version: '6.1' }],
+    ['ben', { has: false, version: null }],
+  ]);
   // Finding the version would mean running an executable that is not allowed.
-  expect(await ada?.askVersion('python3', nodeId('cleo'))).toEqual({ has: null, version: null });
-  expect(await ada?.askVersion('ffmpeg', nodeId('unwilling'))).toEqual({ has: null, version: null });
+  expect((await ada?.askVersions('python3', asked))?.size).toBe(0);
+  expect([...((await ada?.askMissing([{ program: 'ffmpeg', features: [] }], asked)) ?? [])]).toEqual([
+    ['cleo', []],
+    ['ben', ['ffmpeg']],
+  ]);
 });

@@ -1,0 +1,103 @@
+import { fallbackOnFailure } from '../../../shared/domain/failure.ts';
+import type { NodeId } from '../../../shared/domain/ids.ts';
+import { formatProgramUse, type ProgramUse } from '../../../shared/domain/program-use.ts';
+import { requests } from '../../formats/requests.ts';
+import type { PeerRpc } from '../common/peer-rpc.ts';
+import type { ProgramInventory } from './program-inventory.ts';
+import type { ProgramRegistry } from './program-registry.ts';
+
+/** The most machines asked about one job's executables. On the others, the tasks find out when they start. */
+const askedMachinesMax = 64;
+
+export interface ProgramAnswer {
+  readonly has: boolean | null;
+  readonly version: string | null;
+}
+
+export interface ProgramQueriesOptions {
+  readonly self: NodeId;
+  readonly rpc: PeerRpc;
+  readonly programs: ProgramRegistry;
+  readonly inventory: Pick<ProgramInventory, 'hasProgram' | 'versionOf' | 'missing'>;
+  readonly connected: () => readonly NodeId[];
+  /** Whether this machine accepts the submitter's tasks. Other machines are not told what is installed. */
+  readonly accepts: (submitter: NodeId) => boolean;
+  /** Whether this machine may start the executable for the submitter, even just to read its version. */
+  readonly mayStart: (program: string, submitter: NodeId) => boolean;
+}
+
+/** Reads the inventories of machines, and answers from this one's. Machines that are offline, time out or refuse are left out. */
+export class ProgramQueries {
+  readonly #options: ProgramQueriesOptions;
+
+  constructor(options: ProgramQueriesOptions) {
+    this.#options = options;
+    const { rpc, programs, inventory, accepts, mayStart } = options;
+    rpc.serve(requests.findProgram, async ({ program }, { peer }) =>
+      accepts(peer) ? { has: await this.#has(program) } : null,
+    );
+    rpc.serve(requests.programVersion, ({ program }, { peer }) =>
+      accepts(peer) && mayStart(program, peer) ? this.#version(program) : null,
+    );
+    rpc.serve(requests.checkPrograms, async ({ uses }, { peer }) =>
+      accepts(peer) ? { missing: await inventory.missing(uses.map(programs.parseUse)) } : null,
+    );
+  }
+
+  /** Whether each machine has the executable. */
+  ask(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, boolean>> {
+    return this.#collect(
+      this.#reachable(nodes),
+      () => this.#has(program),
+      async (node) => (await this.#options.rpc.ask(requests.findProgram, node, { program })).has,
+    );
+  }
+
+  /** `version` is null if the executable does not report one. */
+  askVersions(program: string, nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, ProgramAnswer>> {
+    return this.#collect(
+      this.#reachable(nodes),
+      () => this.#version(program),
+      (node) => this.#options.rpc.ask(requests.programVersion, node, { program, version: true }),
+    );
+  }
+
+  /** What each machine lacks, as `ffmpeg` or `ffmpeg[libx264]`. */
+  askMissing(uses: readonly ProgramUse[], nodes: readonly NodeId[]): Promise<ReadonlyMap<NodeId, string[]>> {
+    const { rpc, inventory } = this.#options;
+    return this.#collect(
+      nodes,
+      () => inventory.missing(uses),
+      async (node) => (await rpc.ask(requests.checkPrograms, node, { uses: uses.map(formatProgramUse) })).missing,
+    );
+  }
+
+  async #collect<Answer>(
+    nodes: readonly NodeId[],
+    here: () => Promise<Answer>,
+    there: (node: NodeId) => Promise<Answer>,
+  ): Promise<ReadonlyMap<NodeId, Answer>> {
+    const answers = await Promise.all(
+      nodes.map(async (node) => {
+        const answer = await (node === this.#options.self ? here() : there(node).catch(fallbackOnFailure(null)));
+        return answer === null ? [] : [[node, answer] as const];
+      }),
+    );
+    return new Map(answers.flat());
+  }
+
+  #reachable(nodes: readonly NodeId[]): readonly NodeId[] {
+    const { self, connected } = this.#options;
+    const here = new Set([self, ...connected()]);
+    return nodes.filter((node) => here.has(node)).slice(0, askedMachinesMax);
+  }
+
+  #has(program: string): Promise<boolean> {
+    return this.#options.inventory.hasProgram(program, process.env['PATH']);
+  }
+
+  async #version(program: string): Promise<{ has: boolean; version: string | null }> {
+    const has = await this.#has(program);
+    return { has, version: has ? await this.#options.inventory.versionOf(program) : null };
+  }
+}

@@ -52,15 +52,18 @@ async function studio() {
       expect(stderr).not.toMatch(/missing|Could not find ref|error/i);
     }
     const split = { first: 0, count: 3, source: { absolute: name, bytes: 0, modifiedMs: 0 }, ...details };
-    await mediaFormat.join(['result0.mp4', 'result1.mp4', 'result2.mp4'], 'joined.mp4', split, context);
+    const results = ['result0.mp4', 'result1.mp4', 'result2.mp4'];
+    await mediaFormat.join(results, 'joined.mp4', split, context);
     await sh(`${ffmpeg} -i ${name} ${options} local.mp4`);
     // Matroska rounds times to milliseconds, so only the frames' numbers are exact.
     const tick = name.endsWith('.mkv') ? '1001/30000' : '1/90000';
     expect(await contents('joined.mp4', tick)).toEqual(await contents('local.mp4', tick));
     // Each piece must show its own frames only, whatever the worker's FFmpeg makes of the edit list.
-    await sh(`${ffmpeg} -i result1.mp4 -vf tpad=start=1 ${withTimes} surplus.mp4`);
-    const joining = mediaFormat.join(['result0.mp4', 'surplus.mp4', 'result2.mp4'], 'bad.mp4', split, context);
-    await expect(joining).rejects.toThrow(/result of a piece has \d+ frames/);
+    for (const at of [0, 1]) {
+      await sh(`${ffmpeg} -i result${at}.mp4 -vf tpad=start=2 ${withTimes} surplus${at}.mp4`);
+      const joining = mediaFormat.join(results.with(at, `surplus${at}.mp4`), 'bad.mp4', split, context);
+      await expect(joining).rejects.toThrow(/result of a piece has \d+ frames/);
+    }
   }
   return { root, sh, cut, remarks, expectLocalResult };
 }
@@ -94,7 +97,8 @@ describe.skipIf(!isUsable('ffmpeg'))('pieces that overlap', { timeout: 120_000 }
     const { sh, cut, remarks } = await studio();
     await sh(`${ffmpeg} ${sources} ${h264(1)} open.mp4; ${ffmpeg} ${sources} -g 9999 -sc_threshold 0 one-group.mp4`);
     const size = { unit: 'parts', amount: 4 } as const;
-    expect(english((await cut('open.mp4', '-c copy', { size })).whyWhole)).toContain('open groups of pictures');
+    for (const copy of ['-c copy', '-c:V copy'])
+      expect(english((await cut('open.mp4', copy, { size })).whyWhole)).toContain('open groups of pictures');
     expect((await cut('one-group.mp4', lossless, { size })).pieces).toEqual([]);
     expect(remarks).toEqual([expect.stringContaining('one-group.mp4 is processed whole')]);
   });

@@ -21,6 +21,9 @@ export const split = {
   'split.notScanned': 'The submission ended before the file was cut into pieces. Submit the job again.',
   'split.needsEncoding':
     'It has open groups of pictures or hidden frames. Such a video is cut only for an FFmpeg command that encodes it again, and only if it is H.264 or HEVC and not interlaced.',
+  'split.openGroupsLater':
+    'It was cut as its first seconds allowed, but has open groups of pictures or hidden frames further on.',
+  'split.mayBeDamaged': 'Damaged files are allowed, and the results of their pieces could not be joined.',
   'split.inexactPiece': 'A piece of it would have other frames, or another frame rate, than the file.',
   'split.noOtherMachine': 'No other machine can run this job now.',
   'split.enoughFiles': 'There are enough files to keep all machines busy.',

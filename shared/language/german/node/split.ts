@@ -23,6 +23,10 @@ export const split: Record<keyof typeof english, string> = {
   'split.notScanned': 'Das Einreichen endete, bevor die Datei geteilt war. Reiche den Auftrag erneut ein.',
   'split.needsEncoding':
     'Das Video hat offene Bildgruppen oder verborgene Bilder. Es wird nur für einen FFmpeg-Befehl geteilt, der es neu kodiert, und nur wenn es H.264 oder HEVC ohne Halbbilder ist.',
+  'split.openGroupsLater':
+    'Das Video wurde geteilt, wie es seine ersten Sekunden erlaubten, hat aber später offene Bildgruppen oder verborgene Bilder.',
+  'split.mayBeDamaged':
+    'Beschädigte Dateien sind erlaubt, und die Ergebnisse ihrer Stücke ließen sich nicht zusammenfügen.',
   'split.inexactPiece': 'Ein Stück davon hätte andere Bilder oder eine andere Bildrate als die Datei.',
   'split.noOtherMachine': 'Kein anderer Rechner kann diesen Auftrag gerade ausführen.',
   'split.enoughFiles': 'Es gibt genug Dateien, um alle Rechner auszulasten.',

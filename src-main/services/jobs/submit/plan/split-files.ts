@@ -85,13 +85,7 @@ export async function withPieces(
   const isAuto = split === 'auto';
   const slots = machines.reduce((sum, machine) => sum + machine.slots, 0);
   const reason = isAuto ? whyNotWorthSplitting(pieces, plan, machines.length, slots) : null;
-  if (reason !== null) {
-    const long = plan.items.find(
-      ({ file }) => file && file.bytes >= longBytesMin && pieces.isWorthSplitting(file.path),
-    );
-    const remarks = long?.file ? [msg('split.usedWhole', { name: readableName(long.file.path), reason })] : [];
-    return { plan, open: [], remarks };
-  }
+  if (reason !== null) return withoutPieces(pieces, plan, reason);
   const readsStdin =
     !isAuto && !placeholdersIn(plan.spec.argv).some((name) => ['file', 'name', 'ext', '/'].includes(name));
   const [items, splits, open, remarks] = [
@@ -150,6 +144,13 @@ export async function withPieces(
   const stdin = readsStdin ? 'file' : plan.stdin;
   const changes = { items, splits, stdin, shared: withOutputFolders(plan), taskCount: items.length } as const;
   return { plan: { ...plan, ...changes, ...(places.length + open.length > 0 && { places }) }, open, remarks };
+}
+
+/** Leaves all files whole, and says why if one of them is long. */
+export function withoutPieces(pieces: Pieces, plan: SubmissionPlan, reason: Text): SplitPlan {
+  const long = plan.items.find(({ file }) => file && file.bytes >= longBytesMin && pieces.isWorthSplitting(file.path));
+  const remarks = long?.file ? [msg('split.usedWhole', { name: readableName(long.file.path), reason })] : [];
+  return { plan, open: [], remarks };
 }
 
 function whyNotWorthSplitting(pieces: Pieces, plan: SubmissionPlan, machines: number, slots: number): Text | null {

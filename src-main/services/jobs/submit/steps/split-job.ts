@@ -1,10 +1,11 @@
+import { msg } from '../../../../../shared/language/msg.ts';
 import { level37 } from '../../../../core/levels/feature-levels.ts';
 import { relativeSpeeds } from '../../../../core/tasks/cost-model.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
 import { withOneEncoder } from '../check/job-environment.ts';
 import { forPieces } from '../plan/piece-command.ts';
-import { withPieces, type SplitPlan } from '../plan/split-files.ts';
+import { withoutPieces, withPieces, type SplitPlan } from '../plan/split-files.ts';
 import { needsFolderPerTask } from '../plan/task-values.ts';
 import { withVerification } from '../plan/verification.ts';
 import type { PreparedJob } from './prepare-job.ts';
@@ -16,7 +17,6 @@ export type SplitJob = PreparedJob & SplitPlan & AsyncDisposable;
 /** Cuts large files into pieces if the submission asks for that, and marks the tasks for their workers. */
 export async function splitJob(peer: SubmitDependencies, request: SubmitRequest, job: PreparedJob): Promise<SplitJob> {
   const { split, isPiece, verify, allowDamaged } = request.submission;
-  // The results of damaged pieces are too short to be joined.
   const allowsDamage = verify === true && allowDamaged === true;
   await using untilReturned = new AsyncDisposableStack();
   const stop = new AbortController();
@@ -25,7 +25,8 @@ export async function splitJob(peer: SubmitDependencies, request: SubmitRequest,
     stop.abort();
     await Promise.allSettled(cut?.open.map((each) => each.cut.result) ?? []);
   });
-  if (split !== undefined && !allowsDamage)
+  if (split !== undefined && allowsDamage) cut = withoutPieces(peer.pieces, job.plan, msg('split.mayBeDamaged'));
+  else if (split !== undefined)
     cut = await cutFiles(peer, { ...request, signal: AbortSignal.any([request.signal, stop.signal]) }, job, split);
   let plan = cut === null ? job.plan : withOneEncoder(cut.plan);
   if (isPiece === true || (plan.splits?.length ?? 0) > 0) plan = forPieces(plan, peer.replica.state().levels.level);

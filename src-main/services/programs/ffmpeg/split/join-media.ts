@@ -143,11 +143,12 @@ async function measureParts(
 
 /** The lengths are taken from the source, so that rounding errors do not add up. Throws if a result has another. */
 function pieceLength(part: Part, at: number, { starts = [], end, frames }: SplitFile): number {
-  if (at > 0 && frames !== undefined && part.frames !== frames[at])
-    throw mismatch(msg('split.wrongFramesInPiece', { frames: part.frames, expected: frames[at] ?? 0 }));
   const [from = 0, to = end ?? from + part.seconds] = [starts[at], starts[at + 1]];
   // If the picture starts after the sound, an encoder may fill the gap with copies of the first frame.
   const frame = part.seconds / part.frames;
+  const expected = frames?.[at] ?? part.frames;
+  if (part.frames < expected || part.frames > expected + (at === 0 ? Math.max(0, Math.ceil(from / frame)) : 0))
+    throw mismatch(msg('split.wrongFramesInPiece', { frames: part.frames, expected }));
   const copies =
     at > 0 || part.frames === 0
       ? 0

@@ -97,6 +97,7 @@ async function cutMedia(
   const cuts = targets ? cutsFor(targets, packets) : chooseCuts(packets, size, overlaps);
   if (cuts.length === 0 || (released && released.length !== cuts.length + 1)) {
     if (isEntangled && isLong(packets) && !dropsHiddenFrames(media, request)) return uncut(msg('split.needsEncoding'));
+    if (isEntangled && targets) return uncut(msg('split.openGroupsLater'));
     if (size.unit !== 'parts' || isLong(packets) || released)
       context.remark(msg('split.noCutPoint', { name: basename(source) }));
     return { pieces: [] };

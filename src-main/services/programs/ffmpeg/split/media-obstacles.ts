@@ -123,7 +123,7 @@ function treatsFramesAlone(graph: string): boolean {
   return !timeVariable.test(graph) && filters.every((filter) => frameFilter.test(filter.replace(/=.*/s, '').trim()));
 }
 
-const videoCodecOption = /^-(c|v?codec)(:v(:0)?|:0)? /;
+const videoCodecOption = /^-(c|v?codec)(:[vV](:0)?|:0)? /;
 
 /** Whether the command drops the frames that a piece hides. Copying keeps them, and other programs may show them. */
 export function dropsHiddenFrames(media: Media, { command, results }: CutRequest): boolean {

@@ -65,7 +65,7 @@ async function studio() {
       await expect(joining).rejects.toThrow(/result of a piece has \d+ frames/);
     }
   }
-  return { root, sh, cut, remarks, expectLocalResult };
+  return { root, context, contents, sh, cut, remarks, expectLocalResult };
 }
 
 describe.skipIf(!isUsable('ffmpeg'))('pieces that overlap', { timeout: 120_000 }, () => {
@@ -91,6 +91,24 @@ describe.skipIf(!isUsable('ffmpeg'))('pieces that overlap', { timeout: 120_000 }
     const { sh, expectLocalResult } = await studio();
     await sh(`${ffmpeg} ${sources} ${h264(0)} whole.mp4; ${ffmpeg} -ss 0.8 -i whole.mp4 -c copy in.mp4`);
     await expectLocalResult('in.mp4', lossless);
+  });
+
+  it('are not made of an unsteady film unless the encoder keeps its times', async () => {
+    const { sh, cut } = await studio();
+    await sh(`${ffmpeg} ${sources} ${unsteady} ${h264(1)} in.mov`);
+    expect(english((await cut('in.mov', `-fps_mode passthrough ${lossless}`)).whyWhole)).toContain('-enc_time_base');
+  });
+
+  it('keep their times in the join, although their results have different time bases', async () => {
+    const { context, contents, sh, cut } = await studio();
+    await sh(`${ffmpeg} ${sources} ${h264(1)} in.mp4; ${ffmpeg} -i in.mp4 ${lossless} local.mp4`);
+    const { pieces, ...details } = await cut('in.mp4', lossless);
+    const results = pieces.map((_, at) => `result${at}.mp4`);
+    for (const [at, piece] of (pieces as string[]).entries())
+      await sh(`${ffmpeg} -i ${piece} ${lossless} -video_track_timescale ${at === 1 ? 15360 : 30000} ${results[at]}`);
+    const split = { first: 0, count: 3, source: { absolute: '', bytes: 0, modifiedMs: 0 }, ...details };
+    await mediaFormat.join(results, 'joined.mp4', split, context);
+    expect(await contents('joined.mp4', '1001/30000')).toEqual(await contents('local.mp4', '1001/30000'));
   });
 
   it('are not made for a command that copies the picture, and a long film that is not cut says why', async () => {

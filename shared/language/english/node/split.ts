@@ -42,7 +42,7 @@ export const split = {
   'split.moreThanOneTrack': 'It has further tracks, cover art or chapters that pieces would lose.',
   'split.wholeFileOption': 'The option {option} needs the whole file.',
   'split.variableRate':
-    'Its frame rate varies, so pieces would repeat or drop other frames. FFmpeg’s -fps_mode passthrough avoids that.',
+    'Its frame rate varies, so pieces would have other frames or times. FFmpeg’s -fps_mode passthrough -enc_time_base:v 1/90000 avoids that.',
   'split.interlaced': 'It is interlaced, and deinterlacing needs the neighbouring frames.',
   'split.notInMp4': 'Left out of the MP4 file: {parts}. Keep the original if you need them.',
   'split.tracksUnknown': 'The worker has no working ffprobe, so tracks and tags may have been left out unnoticed.',
@@ -62,6 +62,7 @@ export const split = {
   'split.wrongLength': 'A result has a length of {seconds} s instead of {expected} s, so the pieces were not joined.',
   'split.wrongFrames': 'The joined video has {frames} frames instead of {expected}, and was discarded.',
   'split.wrongFramesInPiece': 'The result of a piece has {frames} frames instead of {expected}, and was discarded.',
+  'split.wrongTimes': 'The joined video has frames at wrong times from second {seconds} on, and was discarded.',
   'split.runWhole': 'Run the command on the whole file, with skein run.',
   'split.seesOnePiece': '{program} sees one piece at a time, so its result may differ from that for the whole input.',
   'split.noMatchFails':

@@ -45,7 +45,7 @@ export const split: Record<keyof typeof english, string> = {
   'split.moreThanOneTrack': 'Weitere Spuren, Titelbilder oder Kapitel gingen in Stücken verloren.',
   'split.wholeFileOption': 'Die Option {option} braucht die ganze Datei.',
   'split.variableRate':
-    'Die Bildrate schwankt, daher würden in Stücken andere Bilder wiederholt oder ausgelassen. FFmpegs -fps_mode passthrough vermeidet das.',
+    'Die Bildrate schwankt, daher hätten Stücke andere Bilder oder Zeiten. FFmpegs -fps_mode passthrough -enc_time_base:v 1/90000 vermeidet das.',
   'split.interlaced': 'Es besteht aus Halbbildern, und zu deren Umwandlung werden die benachbarten Bilder gebraucht.',
   'split.notInMp4': 'In der MP4-Datei fehlen: {parts}. Behalte das Original, falls du sie brauchst.',
   'split.tracksUnknown':
@@ -67,6 +67,8 @@ export const split: Record<keyof typeof english, string> = {
     'Ein Ergebnis ist {seconds} s statt {expected} s lang, daher wurden die Stücke nicht zusammengefügt.',
   'split.wrongFrames': 'Das zusammengefügte Video hat {frames} statt {expected} Bilder und wurde verworfen.',
   'split.wrongFramesInPiece': 'Das Ergebnis eines Stücks hat {frames} statt {expected} Bilder und wurde verworfen.',
+  'split.wrongTimes':
+    'Das zusammengefügte Video hat ab Sekunde {seconds} Bilder zu falschen Zeiten und wurde verworfen.',
   'split.runWhole': 'Führe den Befehl aus, ohne die Datei zu teilen.',
   'split.seesOnePiece':
     '{program} sieht jeweils nur ein Stück, daher kann das Ergebnis von dem für die ganze Eingabe abweichen.',

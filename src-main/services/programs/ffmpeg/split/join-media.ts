@@ -53,6 +53,8 @@ export async function joinMedia(
     const pictures = [picture, ...pieces.slice(1)];
     if (new Set(parts.map(({ hevcHeader }) => hevcHeader)).size > 1)
       for (const [at, piece] of pictures.entries()) pictures[at] = await withParameterSets(piece, context);
+    if (new Set(parts.map(({ timeBase }) => timeBase)).size > 1)
+      for (const [at, piece] of pictures.entries()) pictures[at] = await withCommonTimeBase(piece, context);
     await writeList(pictures, seconds, context);
     const delayed = (offset = 0): string[] => ['-itsoffset', offset.toFixed(6), ...concat];
     if (split.hasTracksInFirst === true)
@@ -69,6 +71,26 @@ export async function joinMedia(
       whole,
       seconds.reduce((sum, each) => sum + each),
     );
+  if (starts !== undefined) checkTimes(whole, parts, seconds);
+}
+
+/** FFmpeg joins files as if all had the time base of the first. An encoder derives it from the frame rate that it has guessed. */
+async function withCommonTimeBase(piece: string, { run }: FormatContext): Promise<string> {
+  const copy = `timed-${piece}`;
+  const options = ['-c', 'copy', '-video_track_timescale', '90000', '-write_tmcd', '0'];
+  await run([...ffmpeg, '-i', piece, '-map', '0:V:0', ...options, copy]);
+  return copy;
+}
+
+/** Throws unless each frame of the joined video is as far into its piece as before. */
+function checkTimes(whole: Part, parts: readonly Part[], seconds: readonly number[]): void {
+  let [frame, start] = [0, 0];
+  for (const [at, { times }] of parts.entries()) {
+    for (const time of times)
+      if (Math.abs((whole.times[frame++] ?? 0) - start - time) > lengthToleranceSeconds)
+        throw mismatch(msg('split.wrongTimes', { seconds: Math.round(start + time) }));
+    start += seconds[at] ?? 0;
+  }
 }
 
 export const checkMedia: NonNullable<FileFormat['check']> = async (results, split, context) => {
@@ -89,7 +111,10 @@ export const checkMedia: NonNullable<FileFormat['check']> = async (results, spli
 interface Part {
   readonly description: string;
   readonly hevcHeader: string | undefined;
+  readonly timeBase: string | undefined;
   readonly frames: number;
+  /** When each frame is shown, counted from the first. */
+  readonly times: Float64Array;
   /** When it starts, relative to the file's earliest stream. */
   readonly offset: number;
   readonly seconds: number;
@@ -117,7 +142,16 @@ async function measure(paths: readonly string[], { run }: FormatContext): Promis
       .flatMap((key) => field(key) ?? [])
       .join(' ');
     const hevcHeader = field('codec_id') === 'hevc' ? field('extradata') : undefined;
-    return { description, hevcHeader, frames: packets.length, offset: start, seconds: end - start };
+    const times = Float64Array.from(packets, ({ seconds }) => seconds - start).sort();
+    return {
+      description,
+      hevcHeader,
+      timeBase: field('tb'),
+      times,
+      frames: packets.length,
+      offset: start,
+      seconds: end - start,
+    };
   });
 }
 

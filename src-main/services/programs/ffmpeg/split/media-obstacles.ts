@@ -123,7 +123,8 @@ function treatsFramesAlone(graph: string): boolean {
   return !timeVariable.test(graph) && filters.every((filter) => frameFilter.test(filter.replace(/=.*/s, '').trim()));
 }
 
-const videoCodecOption = /^-(c|v?codec)(:[vV](:0)?|:0)? /;
+const copiesPicture = (options: readonly string[]): boolean =>
+  options.findLast((option) => /^-(c|v?codec)(:[vV](:0)?|:0)? /.test(option))?.endsWith(' copy') === true;
 
 /** Whether the command drops the frames that a piece hides. Copying keeps them, and other programs may show them. */
 export function dropsHiddenFrames(media: Media, { command, results }: CutRequest): boolean {
@@ -133,7 +134,7 @@ export function dropsHiddenFrames(media: Media, { command, results }: CutRequest
   if (options === undefined || picture === undefined || isInterlaced(picture) || !results.some(isVideo)) return false;
   return (
     /^(h264|hevc)$/.test(picture.codec_name ?? '') &&
-    !options.findLast((option) => videoCodecOption.test(option))?.endsWith(' copy') &&
+    !copiesPicture(options) &&
     !options.some((option) => /^-\w+_editlist /.test(option))
   );
 }
@@ -141,12 +142,17 @@ export function dropsHiddenFrames(media: Media, { command, results }: CutRequest
 /** Containers round times to a millisecond, or to 1/600 s. */
 const roundingSeconds = 0.002;
 
-/** Whether an encoder would repeat or drop frames to reach a constant rate. Which ones depends on all earlier frames. */
+/** Without a time base of its own, an encoder rounds times to the frame rate, which FFmpeg guesses anew for each piece. */
+const keepTimes = [
+  /^-(fps_mode(:v)?|vsync) (passthrough|0)$/,
+  /^-enc_time_base(:v)? (-1|demux|1[/:]([6-9]\d\d|\d{4,}))$/,
+];
+
+/** Whether an encoder would repeat, drop or move frames to reach a constant rate. Which ones depends on all earlier frames. */
 export function changesFrameTimes(media: Media, packets: readonly Packet[], { command }: CutRequest): boolean {
-  const keepsTimes = /^-(fps_mode(:v)?|vsync) (passthrough|0)$|^-(c|v?codec)(:v)? copy$/;
   const options = (ffmpegOptions(command) ?? []).map((option) => option.join(' '));
-  const codec = options.findLast((option) => videoCodecOption.test(option));
-  if (options.some((option) => keepsTimes.test(option) && (option === codec || !option.endsWith('copy')))) return false;
+  if (copiesPicture(options) || keepTimes.every((needed) => options.some((option) => needed.test(option))))
+    return false;
   const [frames = NaN, perSeconds = NaN] = (media.streams.find(isPicture)?.r_frame_rate ?? '').split('/').map(Number);
   const times = Float64Array.from(packets, ({ seconds }) => seconds).sort();
   return !times.every((time, at) => Math.abs(time - (times[0] ?? 0) - (at * perSeconds) / frames) < roundingSeconds);

@@ -52,15 +52,15 @@ test('frames arrive intact and in order in both directions', async () => {
   const received: number[][] = [[], []];
   const lengths: number[] = [];
   second.network.transport.onFrame((_from, frame) => {
-    received[0]?.push(Buffer.from(frame).readUInt32BE(0));
+    received[0]?.push(Buffer.from(frame).readUInt32BE(1));
     lengths.push(frame.length);
   });
-  first.network.transport.onFrame((_from, frame) => received[1]?.push(Buffer.from(frame).readUInt32BE(0)));
+  first.network.transport.onFrame((_from, frame) => received[1]?.push(Buffer.from(frame).readUInt32BE(1)));
   const numbers = Array.from({ length: 5_000 }, (_, index) => index);
   for (const number of numbers) {
     // One large frame among small ones must be neither truncated nor reordered.
-    const frame = Buffer.alloc(number === 2_500 ? 3 * 1_024 * 1_024 : 64);
-    frame.writeUInt32BE(number, 0);
+    const frame = Buffer.alloc(number === 2_500 ? 3 * 1_024 * 1_024 : 64, 8);
+    frame.writeUInt32BE(number, 1);
     first.network.transport.send(second.identity.id, frame);
     second.network.transport.send(first.identity.id, frame.subarray(0, 64));
   }

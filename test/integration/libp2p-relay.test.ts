@@ -75,7 +75,7 @@ async function bufferedBytes(): Promise<number> {
 
 async function untilFramesAndGossipArrive(from: TestMember, to: TestMember): Promise<void> {
   const arrived = new Set<string>();
-  const mark = randomBytes(8);
+  const mark = randomBytes(8).fill(8, 0, 1);
   to.network.transport.onFrame((_peer, frame) => mark.equals(frame) && arrived.add('frame'));
   to.network.broadcast.subscribe('news', (_peer, bytes) => mark.equals(bytes) && arrived.add('gossip'));
   to.network.reports.subscribe('news', (peer, bytes) => {

@@ -6,8 +6,10 @@ import type { Broadcast } from '../../../ports/broadcast.ts';
 import type { Clock } from '../../../ports/clock.ts';
 
 const topic = 'skein/memory/1';
-/** A report is sent when it changes, but at most this often, and repeated while it matters. */
-/** The least is well below the memory governor's tick, so that a change is never held back until the next one. */
+/**
+ * A report is sent when it changes, but at most this often, and repeated while it matters. The minimum is well below the
+ * memory governor's tick, so that a change is never held back until the next one.
+ */
 const intervalMs = { least: 250, most: 15_000 };
 const staleMs = 3 * intervalMs.most;
 /** A change by this share is worth a report. So is any that changes how many tasks fit. */

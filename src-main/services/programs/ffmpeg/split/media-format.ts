@@ -92,12 +92,13 @@ async function cutMedia(
   const hidden = whatPiecesWouldHide(media, scan);
   if (hidden !== null) return uncut(hidden);
   const { packets } = scan;
-  const isEntangled = needsOverlap(packets);
-  const overlaps = isEntangled && !targets && dropsHiddenFrames(media, request);
+  const isOpenOrTrimmed = needsOverlap(packets);
+  const overlaps = isOpenOrTrimmed && !targets && dropsHiddenFrames(media, request);
   const cuts = targets ? cutsFor(targets, packets) : chooseCuts(packets, size, overlaps);
   if (cuts.length === 0 || (released && released.length !== cuts.length + 1)) {
-    if (isEntangled && isLong(packets) && !dropsHiddenFrames(media, request)) return uncut(msg('split.needsEncoding'));
-    if (isEntangled && targets) return uncut(msg('split.openGroupsLater'));
+    if (isOpenOrTrimmed && isLong(packets) && !dropsHiddenFrames(media, request))
+      return uncut(msg('split.needsEncoding'));
+    if (isOpenOrTrimmed && targets) return uncut(msg('split.openGroupsLater'));
     if (size.unit !== 'parts' || isLong(packets) || released)
       context.remark(msg('split.noCutPoint', { name: basename(source) }));
     return { pieces: [] };

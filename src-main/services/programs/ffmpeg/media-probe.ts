@@ -111,6 +111,40 @@ export async function scanPackets(path: string, { run }: FormatContext): Promise
   return { packets, errors, streamCount: Number(listing.slice(-20).trim().split('\n').at(-1)) };
 }
 
+export interface Listing {
+  readonly packets: readonly Packet[];
+  /** A line of the stream's header, such as `codec_id`. */
+  readonly field: (name: string) => string | undefined;
+}
+
+/** FFmpeg's AV_PKT_FLAG_KEY and AV_PKT_FLAG_DISCARD. A listing omits the flags of a packet that has only the first. */
+const packetFlags = { key: 1, discard: 4 };
+
+/** Reads the packets of each file's main stream. Starting FFmpeg takes longer than reading a piece, so one process lists all. */
+export async function listPackets(paths: readonly string[], { run }: FormatContext): Promise<readonly Listing[]> {
+  const inputs = paths.flatMap((path) => ['-i', path]);
+  const maps = paths.flatMap((path, at) => ['-map', `${at}:${mainStream(path)}`]);
+  const listing = await run([...ffmpeg, ...inputs, ...maps, '-c', 'copy', '-f', 'framecrc', '-']);
+  const header = new Map([...listing.matchAll(/^#(\w+ \d+): (.*)/gm)].map(([, key, value]) => [key, value]));
+  const lines = Map.groupBy(
+    listing.matchAll(/^(\d+), *-?\d+, *(-?\d+), *(\d+), *(\d+), \w+(?:, F=(\w+))?/gm),
+    ([, stream]) => Number(stream),
+  );
+  return paths.map((_, at) => {
+    const field = (name: string): string | undefined => header.get(`${name} ${at}`);
+    const [numerator = NaN, denominator = NaN] = (field('tb') ?? '').split('/').map(Number);
+    const toSeconds = (ticks = ''): number => (Number(ticks) * numerator) / denominator;
+    const packets = (lines.get(at) ?? []).map(([, , pts, ticks, bytes, flags = packetFlags.key]) => ({
+      seconds: toSeconds(pts),
+      duration: toSeconds(ticks),
+      bytes: Number(bytes),
+      isKey: (Number(flags) & packetFlags.key) !== 0,
+      isHidden: (Number(flags) & packetFlags.discard) !== 0,
+    }));
+    return { packets, field };
+  });
+}
+
 /** Of all streams together. Encoders write a key frame at least every 250 frames. */
 const sampledPackets = 1_200;
 

@@ -7,14 +7,25 @@ import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Clip } from '../../../../formats/job-inputs.ts';
 import type { FormatContext } from '../../../files/pieces/file-format.ts';
-import { ffmpeg, isMp4, isPicture, isShown, probeStart, spanOf, type Media, type Packet } from '../media-probe.ts';
+import {
+  ffmpeg,
+  isMp4,
+  isPicture,
+  isShown,
+  listPackets,
+  probeMedia,
+  spanOf,
+  type Listing,
+  type Media,
+  type Packet,
+} from '../media-probe.ts';
 import { seekMarginsSeconds } from './cut-points.ts';
 import { endEditList } from './edit-list.ts';
-import { streamsOf, withoutTimeCode, withTracks } from './segment.ts';
+import { withoutTimeCode, withTracks } from './segment.ts';
 
 /** Times are listed in microseconds, and an edit list ends on a millisecond. */
 const roundingSeconds = 0.0001;
-const packetsMax = 2 ** 31 - 1;
+const batchMax = { clips: 8, bytes: 16 * 2 ** 20 };
 
 export function planClips(source: string, media: Media, packets: readonly Packet[], cuts: readonly number[]): Clip[] {
   const parts = [0, ...cuts].map((first, at) => packets.slice(first, cuts[at]));
@@ -33,34 +44,84 @@ export function planClips(source: string, media: Media, packets: readonly Packet
   });
 }
 
-/** Writes a clip and returns its path. Throws a FailureError unless it shows exactly its own frames. */
-export async function extractClip(source: string, clip: Clip, context: FormatContext, media?: Media): Promise<string> {
-  const copy = [...streamsOf(source, true), ...withoutTimeCode, '-map_chapters', '-1'];
-  if (clip.head !== undefined) {
-    // It stays in the source's container, which can hold the other tracks. No frame in it belongs to the next piece.
-    const picture = `head${extname(source).toLowerCase()}`;
-    await context.run([...ffmpeg, ...copy, '-frames:0', String(clip.head.packets), picture]);
-    const path = await withTracks(source, picture, clip.head.offset, context, media);
-    if (await showsItsFrames(path, clip, context)) return path;
-  } else {
-    const path = join(context.folder, `${clip.seconds.toFixed(6)}${/\.mov$/i.test(source) ? '.mov' : '.mp4'}`);
-    const length = clip.end === null ? null : clip.end - clip.seconds;
-    for (const margin of [0, ...seekMarginsSeconds]) {
-      // What comes before the start gets negative times, which the muxer hides.
-      const seek = ['-seek_timestamp', '1', '-ss', (clip.seconds - margin).toFixed(6), '-itsoffset', String(-margin)];
-      await context.run([...ffmpeg, ...seek, ...copy, ...(length === null ? [] : ['-t', length.toFixed(6)]), path]);
-      if (length !== null) await endEditList(path, length - roundingSeconds);
-      if (await showsItsFrames(path, clip, context)) return path;
-    }
+/** Starting FFmpeg takes longer than cutting a small clip, so those are cut together. The limits keep the first from waiting long. */
+export function inBatches(clips: readonly Clip[]): (readonly Clip[])[] {
+  const batches: Clip[][] = [];
+  for (const clip of clips) {
+    const last = batches.at(-1) ?? [];
+    const bytes = last.reduce((sum, each) => sum + each.bytes, clip.bytes);
+    if (last.length > 0 && last.length < batchMax.clips && bytes <= batchMax.bytes) last.push(clip);
+    else batches.push([clip]);
   }
-  throw new FailureError(fail('precondition-failed', msg('split.inexactPiece'), msg('split.runWhole')).failure);
+  return batches;
 }
 
-async function showsItsFrames(path: string, { frames, rate }: Clip, context: FormatContext): Promise<boolean> {
-  const { media, sample } = await probeStart(path, context, packetsMax);
-  const shown = sample.filter(isShown);
+/** Writes a clip and returns its path. Throws a FailureError unless it shows exactly its own frames. */
+export async function extractClip(source: string, clip: Clip, context: FormatContext, media?: Media): Promise<string> {
+  if (clip.head === undefined) {
+    await writeClips(source, [clip], context);
+    return clipPath(source, clip, context);
+  }
+  // It stays in the source's container, which can hold the other tracks. No frame in it belongs to the next piece.
+  const picture = `head${extname(source).toLowerCase()}`;
+  await context.run([...ffmpeg, '-i', source, ...copyOf(0), '-frames:0', String(clip.head.packets), picture]);
+  const path = await withTracks(source, picture, clip.head.offset, context, media);
+  const [listing] = await listPackets([path], context);
+  if (await showsItsFrames(path, listing, clip, context)) return path;
+  throw inexactPiece();
+}
+
+export const clipPath = (source: string, { seconds }: Clip, { folder }: FormatContext): string =>
+  join(folder, `${seconds.toFixed(6)}${/\.mov$/i.test(source) ? '.mov' : '.mp4'}`);
+
+/** Like `extractClip`, for several clips other than a file's first. Each is written to its `clipPath`. */
+export async function writeClips(source: string, clips: readonly Clip[], context: FormatContext): Promise<void> {
+  let left = clips.map((clip) => ({ clip, path: clipPath(source, clip, context) }));
+  for (const margin of [0, ...seekMarginsSeconds]) {
+    // What comes before the start gets negative times, which the muxer hides.
+    const inputs = left.flatMap(({ clip }) => [
+      ...['-seek_timestamp', '1', '-ss', (clip.seconds - margin).toFixed(6)],
+      ...['-itsoffset', String(-margin), '-i', source],
+    ]);
+    const outputs = left.flatMap(({ clip: { seconds, end }, path }, input) => [
+      ...copyOf(input),
+      ...(end === null ? [] : ['-t', (end - seconds).toFixed(6)]),
+      path,
+    ]);
+    await context.run([...ffmpeg, ...inputs, ...outputs]);
+    for (const { clip, path } of left)
+      if (clip.end !== null) await endEditList(path, clip.end - clip.seconds - roundingSeconds);
+    const listings = await listPackets(
+      left.map(({ path }) => path),
+      context,
+    );
+    const isRight = await Promise.all(
+      left.map(({ clip, path }, at) => showsItsFrames(path, listings[at], clip, context)),
+    );
+    left = left.filter((_, at) => !isRight[at]);
+    if (left.length === 0) return;
+  }
+  throw inexactPiece();
+}
+
+const copyOf = (input: number): readonly string[] => [
+  ...['-map', `${input}:V:0`, '-c', 'copy'],
+  ...[...withoutTimeCode, '-map_chapters', '-1'],
+];
+
+const inexactPiece = (): FailureError =>
+  new FailureError(fail('precondition-failed', msg('split.inexactPiece'), msg('split.runWhole')).failure);
+
+async function showsItsFrames(
+  path: string,
+  listing: Listing | undefined,
+  { frames, rate }: Clip,
+  context: FormatContext,
+): Promise<boolean> {
+  const packets = listing?.packets ?? [];
+  const shown = packets.filter(isShown);
   // A frame before the first key frame cannot be decoded.
-  const isDecodable = sample[0]?.isKey === true && sample[0].seconds <= spanOf(shown).start;
-  const hasRate = rate === undefined || rate === media.streams.find(isPicture)?.r_frame_rate;
-  return isDecodable && hasRate && shown.length === frames;
+  const isDecodable = packets[0]?.isKey === true && packets[0].seconds <= spanOf(shown).start;
+  if (!isDecodable || shown.length !== frames) return false;
+  return rate === undefined || rate === (await probeMedia(path, context)).streams.find(isPicture)?.r_frame_rate;
 }

@@ -6,7 +6,15 @@ import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SplitFile } from '../../../../formats/job-inputs.ts';
 import type { FileFormat, FormatContext } from '../../../files/pieces/file-format.ts';
-import { ffmpeg, isVideo, lengthToleranceSeconds, mainStream, probeMedia, spanOf, type Media } from '../media-probe.ts';
+import {
+  ffmpeg,
+  isVideo,
+  lengthToleranceSeconds,
+  listPackets,
+  probeMedia,
+  spanOf,
+  type Media,
+} from '../media-probe.ts';
 import { withParameterSets } from './parameter-sets.ts';
 import { replacePicture } from './replace-picture.ts';
 import { addSourceTracks } from './source-tracks.ts';
@@ -122,21 +130,8 @@ interface Part {
   media?: Media;
 }
 
-/** Starting FFmpeg takes longer than reading a piece, so one process lists the packets of several. */
-async function measure(paths: readonly string[], { run }: FormatContext): Promise<readonly Part[]> {
-  const inputs = paths.flatMap((path) => ['-i', path]);
-  const maps = paths.flatMap((path, at) => ['-map', `${at}:${mainStream(path)}`]);
-  const listing = await run([...ffmpeg, ...inputs, ...maps, '-c', 'copy', '-f', 'framecrc', '-']);
-  const header = new Map([...listing.matchAll(/^#(\w+ \d+): (.*)/gm)].map(([, key, value]) => [key, value]));
-  const lines = Map.groupBy(listing.matchAll(/^(\d+), *-?\d+, *(-?\d+), *(\d+),/gm), ([, stream]) => Number(stream));
-  return paths.map((_, at) => {
-    const field = (key: string): string | undefined => header.get(`${key} ${at}`);
-    const [numerator = NaN, denominator = NaN] = (field('tb') ?? '').split('/').map(Number);
-    const toSeconds = (ticks = ''): number => (Number(ticks) * numerator) / denominator;
-    const packets = (lines.get(at) ?? []).map(([, , pts, ticks]) => ({
-      seconds: toSeconds(pts),
-      duration: toSeconds(ticks),
-    }));
+async function measure(paths: readonly string[], context: FormatContext): Promise<readonly Part[]> {
+  return (await listPackets(paths, context)).map(({ packets, field }) => {
     const { start, end } = packets.length === 0 ? { start: 0, end: 0 } : spanOf(packets);
     const description = ['codec_id', 'dimensions', 'sample_rate', 'channel_layout_name']
       .flatMap((key) => field(key) ?? [])

@@ -27,7 +27,7 @@ import {
   type Packet,
 } from '../media-probe.ts';
 import { isFitted, lossRemarks, lostTrack } from '../mp4-tracks.ts';
-import { extractClip, planClips } from './clips.ts';
+import { clipPath, extractClip, inBatches, planClips, writeClips } from './clips.ts';
 import { chooseCuts, chooseTargets, cutsFor, isLong, needsOverlap, timesOfCuts, type Targets } from './cut-points.ts';
 import { checkMedia, joinMedia } from './join-media.ts';
 import { changesFrameTimes, dropsHiddenFrames, whatPiecesWouldHide, whyMediaWhole } from './media-obstacles.ts';
@@ -188,14 +188,19 @@ async function releaseClips(
   release?: EarlyRelease<string>,
 ): Promise<readonly string[]> {
   const paths: string[] = [];
-  const cut = async (some: readonly (readonly [number, Clip])[]): Promise<void> => {
-    for (const [at, clip] of some) {
-      const path = (paths[at] = await extractClip(source, clip, context, media));
-      await release?.closed(at, path);
+  const close = async (clip: Clip, path: string): Promise<void> => {
+    const at = clips.indexOf(clip);
+    paths[at] = path;
+    await release?.closed(at, path);
+  };
+  const cutFirst = async (clip: Clip): Promise<void> => close(clip, await extractClip(source, clip, context, media));
+  const cutOthers = async (): Promise<void> => {
+    for (const batch of inBatches(clips.slice(1))) {
+      await writeClips(source, batch, context);
+      for (const clip of batch) await close(clip, clipPath(source, clip, context));
     }
   };
-  const all = [...clips.entries()];
-  const running = [cut(all.slice(0, 1)), cut(all.slice(1))];
+  const running = [...clips.slice(0, 1).map(cutFirst), cutOthers()];
   await Promise.all(running).finally(() => Promise.allSettled(running));
   return paths;
 }

@@ -4,13 +4,11 @@ import type { Instant } from '../../../core/machine/time.ts';
 import type { Command } from '../../../core/state-machine/command.ts';
 import type { Assignment } from '../../../core/tasks/commands.ts';
 import { planPrefetch } from '../../../core/tasks/input-prefetch.ts';
-import { traitsOf } from '../../../core/tasks/job-kinds.ts';
 import { isRacing, liveCount, type Job } from '../../../core/tasks/job.ts';
 import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
 import { placeTasks, schedulableJobs, type PlacementView } from '../../../core/tasks/placement.ts';
 import { PrefetchDepth } from '../../../core/tasks/prefetch-depth.ts';
 import { planRaces } from '../../../core/tasks/races.ts';
-import { hasIdleSlot } from '../../../core/tasks/task-moves.ts';
 import type { Reservation } from '../../../core/tasks/worker-choosers.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { EarliestTimer } from '../../common/earliest-timer.ts';
@@ -20,9 +18,8 @@ import type { CatchUpGuard } from './catch-up-guard.ts';
 import { LockQueuePlanner } from './lock-queue-planner.ts';
 import type { SchedulingView } from './scheduling-view.ts';
 
+/** Planning follows the logs' events. Estimates also change as time passes, and an idle slot may be waiting for that. */
 const tickMs = 1_000;
-/** Estimates change without any log entry, and an idle slot may be waiting for that. */
-const busyTickMs = 250;
 /** How long planning waits for a proposal's result before it continues without that log. */
 const proposalWaitMs = 500;
 /** The delay after a proposal that assigned nothing, which means that this machine's view of the log is behind. */
@@ -109,10 +106,6 @@ export class Scheduler {
     this.#isShared =
       own.length > 0 && (own.length < jobs.length || new Set(jobs.map(({ spec }) => strategyOf(spec))).size > 1);
     if (own.length === 0) return;
-    const usesEstimates = own.some(
-      ({ spec, counts }) => liveCount(counts) > 0 && (spec.race === true || traitsOf(spec).mayPrefetch),
-    );
-    if (usesEstimates && hasIdleSlot(this.#options.view.placement())) this.#timer.onTick(busyTickMs);
     const planned = this.#planWithOthers(jobs, own);
     const byJob = Map.groupBy(planned, ({ job }) => job);
     for (const [store, ofStore] of Map.groupBy(own, ({ id }) => stores.of(id))) {

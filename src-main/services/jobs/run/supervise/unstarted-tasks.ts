@@ -14,8 +14,8 @@ import type { SupervisedAttempt } from './attempt-supervisor.ts';
 
 /** Until a task has been here this long, little more is known than when it was assigned. */
 const settleMs = 1_000;
-/** Estimates also change without any event, but that is urgent only while a slot is idle somewhere. */
-const reviewMs = { soon: 200, otherwise: 2_000 };
+/** Reviews follow the logs' events. Estimates also change as time passes, which matters most while a slot is idle somewhere. */
+const reviewMs = { afterEvent: 200, withIdleSlot: 1_000, otherwise: 2_000 };
 
 interface UnstartedTasksOptions {
   readonly self: NodeId;
@@ -40,7 +40,7 @@ export class UnstartedTasks {
     this.#options = options;
     this.#timer = new EarliestTimer(options.clock, () => this.#poll());
     this.#unsubscribe = options.stores.onEvent(() => {
-      if (this.#since.size > 0) this.#timer.onTick(reviewMs.soon);
+      if (this.#since.size > 0) this.#timer.onTick(reviewMs.afterEvent);
     });
   }
 
@@ -83,8 +83,10 @@ export class UnstartedTasks {
   #poll(): void {
     if (this.#since.size === 0) return;
     const movable = [...this.#since.keys()].filter((attempt) => this.#mayMove(attempt));
-    const isUrgent = movable.length < this.#since.size || hasIdleSlot(this.#options.view.placement());
-    this.#timer.onTick(isUrgent ? reviewMs.soon : reviewMs.otherwise);
+    const now = this.#options.clock.now();
+    const unsettled = [...this.#since.values()].find((since) => now - since < settleMs);
+    if (unsettled !== undefined) this.#timer.within(Math.max(reviewMs.afterEvent, unsettled + settleMs - now));
+    this.#timer.onTick(hasIdleSlot(this.#options.view.placement()) ? reviewMs.withIdleSlot : reviewMs.otherwise);
     for (const [job, attempts] of Map.groupBy(movable, ({ work }) => work.key.job)) this.#review(job, attempts);
   }
 
@@ -94,10 +96,11 @@ export class UnstartedTasks {
     const job = placement.tasks.record(id);
     if (job === undefined) return;
     const logged = new Map(placement.tasks.runningOn(self).map((live) => [nameOf(live.key), live]));
-    const moves = planMoves(placement, job, starting && logged.get(nameOf(starting.work.key)));
-    const mustYield = starting === undefined && hasLostTurn(placement, job, self);
     // Above this index, no other machine could get the task's inputs.
     const startable = view.startableTasks(job);
+    if (attempts.every(({ work }) => work.key.index >= startable)) return;
+    const moves = planMoves(placement, job, starting && logged.get(nameOf(starting.work.key)));
+    const mustYield = starting === undefined && hasLostTurn(placement, job, self);
     for (const attempt of attempts) {
       const live = logged.get(nameOf(attempt.work.key));
       if (live === undefined || live.key.index >= startable) continue;

@@ -26,6 +26,7 @@ export const split = {
   'split.mayBeDamaged': 'Damaged files are allowed, and the results of their pieces could not be joined.',
   'split.inexactPiece': 'A piece of it would have other frames, or another frame rate, than the file.',
   'split.noOtherMachine': 'No other machine can run this job now.',
+  'split.inBatches': 'Each task has a batch of files.',
   'split.enoughFiles': 'There are enough files to keep all machines busy.',
   'split.resultNotJoined': 'Skein cuts a video unasked only if its result is a video that no later step takes at once.',
   'split.usedWhole': '{name} is processed whole, on one machine: {reason}',

@@ -29,6 +29,7 @@ export const split: Record<keyof typeof english, string> = {
     'Beschädigte Dateien sind erlaubt, und die Ergebnisse ihrer Stücke ließen sich nicht zusammenfügen.',
   'split.inexactPiece': 'Ein Stück davon hätte andere Bilder oder eine andere Bildrate als die Datei.',
   'split.noOtherMachine': 'Kein anderer Rechner kann diesen Auftrag gerade ausführen.',
+  'split.inBatches': 'Jede Aufgabe hat mehrere Dateien.',
   'split.enoughFiles': 'Es gibt genug Dateien, um alle Rechner auszulasten.',
   'split.resultNotJoined':
     'Skein teilt ein Video nur dann von selbst, wenn das Ergebnis ein Video ist, das kein späterer Schritt sofort übernimmt.',

@@ -19,7 +19,7 @@ import type { PlannedItem } from '../../../programs/planning.ts';
 import { asStdinFile } from '../../inputs/task-stdin.ts';
 import { tokenizeCommand } from '../guess/command-tokenizer.ts';
 import { bytesOfItem } from './planned-files.ts';
-import { valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
+import { filesOfItem, valuesOfItem, type SubmissionPlan } from './submission-plan.ts';
 
 /** More pieces than slots let fast machines take more of them, and lose less when a machine goes. */
 const piecesPerSlot = 3;
@@ -98,12 +98,7 @@ export async function withPieces(
   const shares = (unit: number): number[] => (planned = planPieces(machines, unit)).map(({ share }) => share);
   for (const item of plan.items) {
     const { file } = item;
-    if (
-      file === null ||
-      file.stored !== undefined ||
-      item.more !== undefined ||
-      (isAuto && !pieces.isWorthSplitting(file.path))
-    ) {
+    if (file === null || file.stored !== undefined || (isAuto && !pieces.isWorthSplitting(file.path))) {
       items.push(item);
       continue;
     }
@@ -148,8 +143,9 @@ export async function withPieces(
 
 /** Leaves all files whole, and says why if one of them is long. */
 export function withoutPieces(pieces: Pieces, plan: SubmissionPlan, reason: Text): SplitPlan {
-  const long = plan.items.find(({ file }) => file && file.bytes >= longBytesMin && pieces.isWorthSplitting(file.path));
-  const remarks = long?.file ? [msg('split.usedWhole', { name: readableName(long.file.path), reason })] : [];
+  const files = plan.items.flatMap((item) => (item.more === undefined ? (item.file ?? []) : filesOfItem(item)));
+  const long = files.find(({ bytes, path }) => bytes >= longBytesMin && pieces.isWorthSplitting(path));
+  const remarks = long ? [msg('split.usedWhole', { name: readableName(long.path), reason })] : [];
   return { plan, open: [], remarks };
 }
 
@@ -157,6 +153,7 @@ function whyNotWorthSplitting(pieces: Pieces, plan: SubmissionPlan, machines: nu
   const { outputs, handOn } = plan.spec;
   const canJoin = outputs.some((output) => pieces.isWorthSplitting(output) || output.endsWith('{ext}'));
   if (!canJoin || handOn !== undefined) return msg('split.resultNotJoined');
+  if (plan.items.some(({ more }) => more !== undefined)) return msg('split.inBatches');
   if (machines < 2) return msg('split.noOtherMachine');
   return plan.taskCount >= slots ? msg('split.enoughFiles') : null;
 }

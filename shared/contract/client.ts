@@ -1,6 +1,6 @@
 import { createORPCClient, ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import type { ContractRouterClient } from '@orpc/contract';
-import { FailureError, isFailure, type Failure } from '../domain/failure.ts';
+import { FailureError, isFailure, failureError, type Failure } from '../domain/failure.ts';
 import type { SkeinContract } from './contract.ts';
 import { extractValidationIssues, badInputFailure } from './input-errors.ts';
 import { withInterruptedWrites } from './interrupted-writes.ts';
@@ -32,7 +32,7 @@ export async function joinSwarm(
     if (event.type === 'joined') return event;
     onWords(event.words, event.caution);
   }
-  throw new FailureError({ code: 'not-running', message: msg('join.nodeStopped') });
+  throw failureError('not-running', msg('join.nodeStopped'));
 }
 
 /** Converts any error thrown by a call to a `Failure`, unchanged if the node sent one. */

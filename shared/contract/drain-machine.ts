@@ -1,6 +1,6 @@
 import type { ClientOptions } from '@orpc/client';
 import { backoffMs } from '../domain/backoff.ts';
-import { fail, FailureError } from '../domain/failure.ts';
+import { failureError } from '../domain/failure.ts';
 import { sentences, type Text } from '../language/message.ts';
 import { msg } from '../language/msg.ts';
 import type { SkeinClient } from './client.ts';
@@ -53,7 +53,7 @@ export async function drainMachine(
 export async function waitWhile(reason: () => Promise<Text | null>, waiting: Waiting): Promise<void> {
   for (let polls = 1; ; polls++) {
     const text = await reason();
-    if (waiting.signal.aborted) throw new FailureError(fail('cancelled', msg('restart.interrupted')).failure);
+    if (waiting.signal.aborted) throw failureError('cancelled', msg('restart.interrupted'));
     if (text === null) return;
     waiting.onProgress(text);
     await waiting.sleep(backoffMs(polling, polls));

@@ -1,5 +1,5 @@
 import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
-import { fail, FailureError, type Failure } from '../domain/failure.ts';
+import { FailureError, makeFailure, type Failure } from '../domain/failure.ts';
 import { msg } from '../language/msg.ts';
 import type { SkeinContract } from './contract.ts';
 
@@ -21,11 +21,11 @@ const writes: { readonly [Area in keyof SkeinContract]?: readonly (keyof SkeinCo
 export const isWrite = ([area = '', name = '']: readonly string[]): boolean =>
   (writes as Record<string, readonly string[] | undefined>)[area]?.includes(name) === true;
 
-const interrupted = fail('unknown-outcome', msg('node.writeInterrupted'), msg('log.checkStateFirst')).failure;
+const interrupted = makeFailure('unknown-outcome', msg('node.writeInterrupted'), msg('log.checkStateFirst'));
 
 /** A request for a persistent lock has timed out, but may have been granted before it could leave the queue. */
 export const lockUnconfirmed = (name: string): Failure =>
-  fail('unknown-outcome', msg('coordination.lockUnconfirmed', { name }), msg('coordination.seeHolder')).failure;
+  makeFailure('unknown-outcome', msg('coordination.lockUnconfirmed', { name }), msg('coordination.seeHolder'));
 
 /**
  * Fails a write with `unknown-outcome` if the connection breaks before its answer. As `not-running` it would invite a

@@ -1,5 +1,5 @@
 /** Restarts machines one at a time, for the command line and the window. */
-import { fail, FailureError, type Failure } from '../domain/failure.ts';
+import { failureError, makeFailure, type Failure } from '../domain/failure.ts';
 import { isSameText, sentences, type Text } from '../language/message.ts';
 import { msg } from '../language/msg.ts';
 import { failureOf, type SkeinClient } from './client.ts';
@@ -47,14 +47,14 @@ export async function* restartMachines(
 ): AsyncGenerator<RestartOutcome> {
   let stop: Failure | null = null;
   for (const machine of machines.toSorted((a, b) => Number(a.self) - Number(b.self))) {
-    if (options.signal.aborted) stop ??= fail('cancelled', msg('restart.notStarted')).failure;
+    if (options.signal.aborted) stop ??= makeFailure('cancelled', msg('restart.notStarted'));
     if (stop !== null) {
       yield { machine, failure: stop };
       continue;
     }
     const restart = new MachineRestart(machine, options, machines.length > 1);
     yield await restart.run();
-    if (restart.isMissing) stop = fail('cancelled', msg('restart.seriesStopped', { name: machine.name })).failure;
+    if (restart.isMissing) stop = makeFailure('cancelled', msg('restart.seriesStopped', { name: machine.name }));
   }
 }
 
@@ -110,9 +110,7 @@ class MachineRestart {
     const { host } = await this.#target();
     const { version, installedVersion } = await withNewInput(host.process, { checkInstalled: installed });
     if (installed && installedVersion === undefined)
-      throw new FailureError(
-        fail('unsupported-version', msg('restart.tooOld', { name, version }), msg('restart.byHand')).failure,
-      );
+      throw failureError('unsupported-version', msg('restart.tooOld', { name, version }), msg('restart.byHand'));
     await (drain ? this.#drain() : this.#warn());
     const wasInSwarm = await this.#isInSwarm();
     const { startedAt } = await host.process();
@@ -126,7 +124,7 @@ class MachineRestart {
     this.isMissing = true;
     const after = await this.#waitForReturn(startedAt, wasInSwarm && this.#mustRejoin);
     if (installed && after.isReplaced)
-      throw new FailureError(fail('internal', msg('restart.notLoaded', { name, version: after.version })).failure);
+      throw failureError('internal', msg('restart.notLoaded', { name, version: after.version }));
     this.isMissing = false;
     return after;
   }
@@ -153,7 +151,7 @@ class MachineRestart {
       const programs = await dependentPrograms(client, this.#machine);
       if (programs === null) return tasks();
       if (Date.now() < deadline) return msg('restart.waitsForPrograms', { programs });
-      throw new FailureError(fail('timed-out', msg('restart.stillInUse', { programs })).failure);
+      throw failureError('timed-out', msg('restart.stillInUse', { programs }));
     });
   }
 
@@ -177,7 +175,7 @@ class MachineRestart {
       if (now !== null && hasAnswered && (!mustRejoin || (await this.#isInSwarm()))) return now;
     }
     const message = hasAnswered ? msg('restart.notRejoined', { name }) : msg('restart.notBack', { name });
-    throw new FailureError(fail('timed-out', message, sentences(...this.#remarks)).failure);
+    throw failureError('timed-out', message, sentences(...this.#remarks));
   }
 
   /** Whether the swarm has a coordinator and the machine has a session. */

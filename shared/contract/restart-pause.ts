@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../domain/failure.ts';
+import { failureError } from '../domain/failure.ts';
 import { msg } from '../language/msg.ts';
 import type { SkeinClient } from './client.ts';
 import { withNewInput } from './managed-client.ts';
@@ -31,7 +31,7 @@ export class RestartPause {
     const { policy } = await this.#connect();
     const { paused } = await policy.get();
     if (paused === null && this.#renewedAt !== null)
-      throw new FailureError(fail('precondition-failed', msg('restart.resumedMeanwhile')).failure);
+      throw failureError('precondition-failed', msg('restart.resumedMeanwhile'));
     if (paused?.until !== this.#ours?.until) this.#theirs = paused;
     else if (Date.now() - (this.#renewedAt ?? -Infinity) < renewAfterMs) return;
     this.#renewedAt = Date.now();

@@ -84,14 +84,19 @@ export type Result<Value> =
 
 export const ok = <Value>(value: Value): Result<Value> => ({ ok: true, value });
 
+export const makeFailure = (code: FailureCode, message: Text, hint?: Text): Failure => ({ code, message, hint });
+
 export const fail = (code: FailureCode, message: Text, hint?: Text): { ok: false; failure: Failure } => ({
   ok: false,
-  failure: { code, message, hint },
+  failure: makeFailure(code, message, hint),
 });
 
-/** Builds the error for invalid user input: `message` says what is wrong, `hint` how to correct it. */
-export const usageError = (message: Text, hint: Text): FailureError =>
-  new FailureError({ code: 'bad-input', message, hint });
+/** Like `fail`, for code that throws. */
+export const failureError = (code: FailureCode, message: Text, hint?: Text, cause?: unknown): FailureError =>
+  new FailureError(makeFailure(code, message, hint), cause === undefined ? undefined : { cause });
+
+/** Invalid user input: `message` says what is wrong, `hint` how to correct it. */
+export const usageError = (message: Text, hint: Text): FailureError => failureError('bad-input', message, hint);
 
 /** Returns the result's value or throws its failure. Used at the boundary between services and the API. */
 export function unwrapResult<Value>(result: Result<Value>): Value {
@@ -109,7 +114,7 @@ export const fallbackOnFailure =
 
 /** Converts a thrown value to a `Failure`; unexpected errors become `internal`. */
 export const toFailure = (error: unknown): Failure =>
-  error instanceof FailureError ? error.failure : fail('internal', String(error)).failure;
+  error instanceof FailureError ? error.failure : makeFailure('internal', String(error));
 
 /** Returns the failure that `work` throws. Other errors are bugs, and pass. */
 export const toResult = <Value>(work: () => Promise<Value>): Promise<Result<Value>> =>

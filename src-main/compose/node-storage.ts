@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { fail, FailureError, ok, unwrapResult, type Failure, type Result } from '../../shared/domain/failure.ts';
+import { FailureError, ok, unwrapResult, makeFailure, type Failure, type Result } from '../../shared/domain/failure.ts';
 import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { openJournal } from '../adapters/disk/segment-journal.ts';
@@ -67,9 +67,9 @@ async function whyJournalUntrusted(
   founding: boolean,
 ): Promise<Failure | null> {
   if (founding || record.boot === 1) return null;
-  if (opened.created) return fail('corrupt', msg('node.journalMissing', { journal: home.journal })).failure;
+  if (opened.created) return makeFailure('corrupt', msg('node.journalMissing', { journal: home.journal }));
   if (!(await isCopiedFolder(home.journal, record.journal))) return null;
-  return fail('corrupt', msg('node.journalIsCopy', { journal: home.journal })).failure;
+  return makeFailure('corrupt', msg('node.journalIsCopy', { journal: home.journal }));
 }
 
 /** Nothing is discarded automatically: the user may have a backup, or salvage data from the damaged journal. */

@@ -1,6 +1,6 @@
 import * as z from 'zod/mini';
 import type { BackoffRange } from '../../shared/domain/backoff.ts';
-import { fail, type Failure } from '../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../shared/domain/failure.ts';
 import { parseJson } from '../../shared/domain/json.ts';
 import type { Role } from '../../shared/domain/member.ts';
 import type { Text } from '../../shared/language/message.ts';
@@ -83,4 +83,4 @@ export const permittedTo =
 export const noObservers =
   (why: Text) =>
   (role: Role): Failure | null =>
-    role === 'observer' ? fail('not-authorised', why, msg('node.askForOtherRole')).failure : null;
+    role === 'observer' ? makeFailure('not-authorised', why, msg('node.askForOtherRole')) : null;

@@ -1,6 +1,6 @@
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { FailureError } from '../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../shared/domain/failure.ts';
 import { restrictToUser } from '../windows/access-control.ts';
 import { removeFile } from '../os/single-files.ts';
 
@@ -22,13 +22,11 @@ export async function makeHome(home: string): Promise<void> {
 export function homeWriteError(home: string, cause: unknown): FailureError {
   const reason = (cause as NodeJS.ErrnoException).code ?? String(cause);
   const isFull = reason === 'ENOSPC' || reason === 'EDQUOT';
-  return new FailureError(
-    {
-      code: isFull ? 'disk-full' : 'disk-failed',
-      message: `cannot write to the home folder ${home}: ${isFull ? 'the disk is full' : reason}`,
-      hint: `${isFull ? 'Free some space there' : 'Make it writable for this user'}, or choose another with --home or SKEIN_HOME.`,
-    },
-    { cause },
+  return failureError(
+    isFull ? 'disk-full' : 'disk-failed',
+    `cannot write to the home folder ${home}: ${isFull ? 'the disk is full' : reason}`,
+    `${isFull ? 'Free some space there' : 'Make it writable for this user'}, or choose another with --home or SKEIN_HOME.`,
+    cause,
   );
 }
 

@@ -1,6 +1,6 @@
 import { fstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { FailureError } from '../../shared/domain/failure.ts';
+import { failureError } from '../../shared/domain/failure.ts';
 import { isHome, isPrivateIn, readHead, runtimeFiles } from '../os/own-layout.ts';
 import { homeFiles } from './home-folder.ts';
 import { quoteShellCommand } from '../../shared/domain/shell-quote.ts';
@@ -30,11 +30,11 @@ export function refuseTakenNames(home: string, stored: readonly string[] = []): 
   const taken = [...stored, ...takenRuntimeNames(home)];
   if (taken.length === 0) return;
   const [what, them] = taken.length === 1 ? ['a file', 'it'] : ['files', 'them'];
-  throw new FailureError({
-    code: 'already-exists',
-    message: `${home} has ${what} that Skein does not recognise and would overwrite: ${taken.join(', ')}`,
-    hint: isHome(home)
+  throw failureError(
+    'already-exists',
+    `${home} has ${what} that Skein does not recognise and would overwrite: ${taken.join(', ')}`,
+    isHome(home)
       ? `Nothing was changed. Rename or move ${them}, and start again.`
       : `Nothing was changed. Choose an empty folder, such as --home ${quoteShellCommand([join(home, 'skein')])}`,
-  });
+  );
 }

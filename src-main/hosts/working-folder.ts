@@ -1,6 +1,6 @@
 import { homedir } from 'node:os';
 import { isAbsolute, parse, resolve } from 'node:path';
-import { FailureError } from '../../shared/domain/failure.ts';
+import { failureError } from '../../shared/domain/failure.ts';
 
 /**
  * The working directory of a node. Worker threads cannot start in a deleted one, and any other than the root would keep a
@@ -13,13 +13,11 @@ export function currentFolder(): string {
   try {
     return process.cwd();
   } catch (cause) {
-    throw new FailureError(
-      {
-        code: 'bad-input',
-        message: 'the current folder no longer exists',
-        hint: 'Change to another folder and try again.',
-      },
-      { cause },
+    throw failureError(
+      'bad-input',
+      'the current folder no longer exists',
+      'Change to another folder and try again.',
+      cause,
     );
   }
 }

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import type { ListSource } from '../../shared/contract/each-options.ts';
-import { fail, FailureError, usageError } from '../../shared/domain/failure.ts';
+import { usageError, failureError } from '../../shared/domain/failure.ts';
 import type { Text } from '../../shared/language/message.ts';
 import { stillBeingWrittenWarning, readWhenSettled } from './wait-for-writers.ts';
 
@@ -20,7 +20,7 @@ export async function readListFile(path: string, list: ListSource, warn = refuse
 }
 
 function refuseUnfinished(message: Text): void {
-  throw new FailureError(fail('precondition-failed', message, 'Try again when it is complete.').failure);
+  throw failureError('precondition-failed', message, 'Try again when it is complete.');
 }
 
 /** Decodes a list, using its byte order mark if it has one. Throws `bad-input`. */

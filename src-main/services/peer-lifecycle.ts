@@ -4,9 +4,10 @@ import {
   fail,
   toFailure,
   ok,
+  unwrapResult,
+  failureError,
   type Failure,
   type Result,
-  unwrapResult,
 } from '../../shared/domain/failure.ts';
 import type { Invitation } from '../../shared/contract/swarm.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
@@ -371,8 +372,7 @@ export class PeerLifecycle implements PeerHolder<RunningPeer>, MembershipControl
 
   async #exclusively<Value>(work: () => Promise<Value>): Promise<Value> {
     if (this.#removing !== null) await this.#removing;
-    if (this.#busy)
-      throw new FailureError(fail('precondition-failed', msg('node.joiningOrLeaving'), msg('node.retrySoon')).failure);
+    if (this.#busy) throw failureError('precondition-failed', msg('node.joiningOrLeaving'), msg('node.retrySoon'));
     this.#busy = true;
     try {
       return await work();

@@ -1,7 +1,7 @@
 import { mkdir, open, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { randomBytes } from 'node:crypto';
-import { fail, ok } from '../../shared/domain/failure.ts';
+import { fail, ok, makeFailure } from '../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../shared/domain/failure.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { removeFile, renameFile, syncFolder } from '../os/single-files.ts';
@@ -79,8 +79,8 @@ export async function writeFileAtomically(
 export function writeFailure(path: string, cause: unknown): Failure {
   const code = errorCode(cause);
   return code === 'ENOSPC' || code === 'EDQUOT'
-    ? fail('disk-full', msg('files.noSpaceToWrite', { path }), msg('files.freeSpaceAndRetry')).failure
-    : fail('disk-failed', msg('files.writeFailed', { path, code }), msg('files.checkFolderWritable')).failure;
+    ? makeFailure('disk-full', msg('files.noSpaceToWrite', { path }), msg('files.freeSpaceAndRetry'))
+    : makeFailure('disk-failed', msg('files.writeFailed', { path, code }), msg('files.checkFolderWritable'));
 }
 
 /** Reads a whole file; null if it does not exist. Fails with `disk-failed`, or with `corrupt` if it exceeds `bytesMax`. */

@@ -2,7 +2,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { basename, join, dirname } from 'node:path';
 import * as z from 'zod/mini';
-import { FailureError, fail, type Failure } from '../../shared/domain/failure.ts';
+import { FailureError, failureError, makeFailure, type Failure } from '../../shared/domain/failure.ts';
 import { parseJson } from '../../shared/domain/json.ts';
 import { msg } from '../../shared/language/msg.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -82,9 +82,7 @@ export class StoredRecord<Value> {
     const value = read.ok && read.value !== null ? format.parse(read.value, this.#options.key ?? '') : undefined;
     if (value !== undefined) return value;
     if (ifDamaged === 'refuse')
-      throw new FailureError(
-        fail('corrupt', msg('node.damagedFile', { path: this.path }), msg('node.moveHomeAside')).failure,
-      );
+      throw failureError('corrupt', msg('node.damagedFile', { path: this.path }), msg('node.moveHomeAside'));
     this.#options.logger?.warn('ignoring the contents of a damaged file', { path: this.path });
     return ifDamaged === 'ignore' ? null : ifDamaged.use;
   }
@@ -100,7 +98,7 @@ export class StoredRecord<Value> {
       if (await this.#isTaken())
         return void this.#fail(
           'write',
-          fail('disk-failed', msg('files.nameTaken', { path: this.path }), msg('files.renameTaken')).failure,
+          makeFailure('disk-failed', msg('files.nameTaken', { path: this.path }), msg('files.renameTaken')),
         );
       const result = await writeFileAtomically(this.path, this.#type.format.print(next.value));
       if (!result.ok) this.#fail('write', result.failure);
@@ -139,7 +137,7 @@ export const listStateFolder = (folder: string): Promise<readonly string[]> =>
   readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
     const message = msg('files.unreadable', { path: folder, code: error.code ?? error.message });
-    throw new FailureError(fail('disk-failed', message, msg('files.checkReadPermission')).failure, { cause: error });
+    throw failureError('disk-failed', message, msg('files.checkReadPermission'), error);
   });
 
 /** The keys of the files of this type in a folder. */

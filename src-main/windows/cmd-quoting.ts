@@ -2,7 +2,7 @@
  * Command lines for `cmd.exe`, which parses them by rules of its own before a program sees its arguments (CVE-2024-24576,
  * "BatBadBut"). Text is put in double quotes, with quotes doubled: unlike carets, that survives when a batch file passes it on with `%*`.
  */
-import { fail, FailureError } from '../../shared/domain/failure.ts';
+import { failureError } from '../../shared/domain/failure.ts';
 import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 
@@ -29,7 +29,7 @@ const quoted = (text: string): string => `"${escapeQuotes(text)}"`;
 
 /** Throws `bad-input` for a command that Windows cannot run as given. */
 export function refuseWindowsCommand(why: Text): never {
-  throw new FailureError(fail('bad-input', why).failure);
+  throw failureError('bad-input', why);
 }
 
 /** cmd ends its command at a line break, also between quotes. */

@@ -1,5 +1,5 @@
 import { mapEventIterator, ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
-import { FailureError } from '../../shared/domain/failure.ts';
+import { failureError } from '../../shared/domain/failure.ts';
 import { t } from '../../shared/language/i18n.ts';
 
 const isStream = (value: unknown): value is AsyncIterator<unknown> =>
@@ -11,7 +11,7 @@ export const explainingLoss = (link: ClientLink<ClientContext>): ClientLink<Clie
     const explain = async (cause: unknown): Promise<unknown> =>
       cause instanceof ORPCError || options.signal?.aborted === true
         ? cause
-        : new FailureError({ code: 'not-running', message: t('app.connectionLost') }, { cause });
+        : failureError('not-running', t('app.connectionLost'), undefined, cause);
     try {
       const response = await link.call(path, input, options);
       return isStream(response)

@@ -11,7 +11,7 @@ import type { Service } from '../../shared/contract/services.ts';
 import type { Overview } from '../../shared/contract/swarm.ts';
 import type { Topic } from '../../shared/contract/topics.ts';
 import type { Job, JobDetail, Submission } from '../../shared/contract/tasks.ts';
-import { fail, FailureError } from '../../shared/domain/failure.ts';
+import { failureError } from '../../shared/domain/failure.ts';
 import type { Connect } from '../api/connect.ts';
 import { UiClock } from './clock.svelte.ts';
 import { JobInputFiles } from './job-input-files.svelte.ts';
@@ -116,7 +116,7 @@ export class App {
   /** The API client. Throws a FailureError while there is no connection. */
   get client(): SkeinClient {
     const client = this.connection.client;
-    if (client === null) throw new FailureError(fail('not-running', t('app.nodeNotConnected')).failure);
+    if (client === null) throw failureError('not-running', t('app.nodeNotConnected'));
     return client;
   }
 

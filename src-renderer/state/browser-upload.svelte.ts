@@ -1,5 +1,5 @@
 import type { SkeinClient } from '../../shared/contract/client.ts';
-import { fail, FailureError } from '../../shared/domain/failure.ts';
+import { FailureError, makeFailure } from '../../shared/domain/failure.ts';
 import type { Upload } from '../api/connect.ts';
 import type { PickedEntry } from './chosen-files.ts';
 import { t } from '../../shared/language/i18n.ts';
@@ -66,6 +66,6 @@ export class BrowserUpload {
   }
 }
 
-const noPath = fail('bad-input', t('newJob.filesWithoutPath'), t('newJob.filesWithoutPathHint')).failure;
+const noPath = makeFailure('bad-input', t('newJob.filesWithoutPath'), t('newJob.filesWithoutPathHint'));
 
-const noFiles = fail('bad-input', t('newJob.noFilesInside'), t('newJob.chooseAnotherFolder')).failure;
+const noFiles = makeFailure('bad-input', t('newJob.noFilesInside'), t('newJob.chooseAnotherFolder'));

@@ -1,5 +1,5 @@
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
-import { fail, FailureError, type Failure } from '../../shared/domain/failure.ts';
+import { failureError, type Failure } from '../../shared/domain/failure.ts';
 import { t } from '../../shared/language/i18n.ts';
 import { abandonedAfterMs, type PickedEntry, chosenFromPath } from './chosen-files.ts';
 import { BrowserUpload, type NodeUploadClient } from './browser-upload.svelte.ts';
@@ -99,7 +99,7 @@ export class JobInputFiles {
     // A job has one folder, which also gets its results. Two drives of Windows have none in common.
     const hasMoved = this.taken !== null && this.taken.folder !== found.folder;
     if (hasMoved && (found.folder === '\\' || !(await client.files.look({ path: found.folder })).writable))
-      throw new FailureError(fail('bad-input', t('newJob.noCommonFolder')).failure);
+      throw failureError('bad-input', t('newJob.noCommonFolder'));
     return { ...found, results: null };
   }
 

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { FailureError } from '../../shared/domain/failure.ts';
+import { failureError } from '../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../shared/domain/ids.ts';
 import { english } from '../../shared/language/message.ts';
 import { openContentStore } from '../../src-main/adapters/disk/file-content-store.ts';
@@ -69,7 +69,7 @@ describe('the content store', () => {
       throw error;
     }
     const expected = { hash: hashOf(Buffer.from('whole')), bytes: 100 };
-    const unreachable = new FailureError({ code: 'peer-unreachable', message: 'it went away' });
+    const unreachable = failureError('peer-unreachable', 'it went away');
     const full = Object.assign(new Error('no space'), { code: 'ENOSPC' });
     expect(await store.putStream(expected, breaking(new Error('reset')))).toMatchObject({
       failure: { code: 'corrupt' },

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { FailureError } from '../../shared/domain/failure.ts';
+import { failureError } from '../../shared/domain/failure.ts';
 import { NodeSupervisor, type NodeState } from '../../src-main/hosts/electron/node/node-supervisor.ts';
 import { startNodeHost } from '../../src-main/hosts/node/node-host.ts';
 import { fakeServices } from '../unit/api/fake-services.ts';
@@ -16,7 +16,7 @@ it.each([
 ] as const)('the desktop app treats a node that responds with %s as %o', async (code, expected) => {
   const home = await mkdtemp(join(tmpdir(), 'skein-supervisor-'));
   const services = fakeServices({});
-  const process = () => Promise.reject(new FailureError({ code, message: 'no answer' }));
+  const process = () => Promise.reject(failureError(code, 'no answer'));
   const host = await startNodeHost({
     home,
     services: { ...services, host: { ...services.host, process } },

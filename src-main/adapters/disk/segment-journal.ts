@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { ok, makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Journal, OpenedJournal } from '../../ports/journal.ts';
 import { diskFailure, isDiskFull } from './disk-failure.ts';
@@ -188,15 +188,15 @@ class SegmentJournal implements Journal {
 
   #refusal(work: Work): Failure | null {
     if (this.#failure !== null) return this.#failure;
-    if (this.#closing !== null) return fail('not-running', `the journal in ${this.#environment.dir} is closed`).failure;
+    if (this.#closing !== null) return makeFailure('not-running', `the journal in ${this.#environment.dir} is closed`);
     if (work.type === 'append' && work.records.some((record) => record.byteLength > recordBytesMax)) {
-      return fail('limit-reached', `a journal record is longer than ${String(recordBytesMax)} bytes`).failure;
+      return makeFailure('limit-reached', `a journal record is longer than ${String(recordBytesMax)} bytes`);
     }
     if (work.type === 'append' && this.#waitingBytes + work.bytes > waitingBytesMax) {
-      return fail(
+      return makeFailure(
         'limit-reached',
         `more than ${String(waitingBytesMax)} bytes wait for the disk of ${this.#environment.dir}`,
-      ).failure;
+      );
     }
     return null;
   }

@@ -2,7 +2,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import type { OnReadOpts, Socket } from 'node:net';
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { backoffMs } from '../../../shared/domain/backoff.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { BulkConnection, BulkConnections } from '../../ports/bulk-connections.ts';
@@ -212,7 +212,7 @@ export class Libp2pBulkConnections implements BulkConnections {
     const service = Buffer.alloc(length[0] ?? 0);
     await connection.read(service);
     if (!this.#handlers.has(service.toString()) || this.#issuedKeys.size >= keysMax)
-      throw new FailureError({ code: 'limit-reached', message: msg('network.noBulkConnection') });
+      throw failureError('limit-reached', msg('network.noBulkConnection'));
     const identity = randomUUID();
     const key = randomBytes(keyBytes);
     this.#issuedKeys.set(identity, { peer: stream.peer, service: service.toString(), key });

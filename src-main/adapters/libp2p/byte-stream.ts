@@ -1,5 +1,5 @@
 import type { Stream, StreamMessageEvent } from '@libp2p/interface';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -122,13 +122,11 @@ export class Libp2pByteStream implements ByteStream {
   #failure(cause: unknown): FailureError {
     const reason = this.#broken ?? (cause instanceof Error ? cause.message : String(cause));
     this.abort(reason);
-    return new FailureError(
-      {
-        code: 'peer-unreachable',
-        message: msg('network.streamBroke', { peer: this.peer, reason }),
-        hint: msg('network.retryWhenReachable'),
-      },
-      { cause },
+    return failureError(
+      'peer-unreachable',
+      msg('network.streamBroke', { peer: this.peer, reason }),
+      msg('network.retryWhenReachable'),
+      cause,
     );
   }
 }

@@ -1,7 +1,7 @@
 import type { Connection, Stream } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { assert } from '../../../shared/assert.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -173,20 +173,14 @@ function openFailure(
   how: { readonly timedOut: boolean; readonly cancelled: boolean; readonly cause: unknown },
 ): FailureError {
   const { cause } = how;
-  if (how.cancelled)
-    return new FailureError({ code: 'cancelled', message: msg('network.openCancelled', { service, to }) }, { cause });
+  if (how.cancelled) return failureError('cancelled', msg('network.openCancelled', { service, to }), undefined, cause);
   if (how.timedOut)
-    return new FailureError(
-      { code: 'timed-out', message: msg('network.openTimedOut', { to, service }), hint: msg('disk.tryAgain') },
-      { cause },
-    );
+    return failureError('timed-out', msg('network.openTimedOut', { to, service }), msg('disk.tryAgain'), cause);
   const reason = cause instanceof Error ? cause.message : String(cause);
-  return new FailureError(
-    {
-      code: 'peer-unreachable',
-      message: msg('network.serviceUnreachable', { to, service, reason }),
-      hint: msg('network.checkMachineIsOn'),
-    },
-    { cause },
+  return failureError(
+    'peer-unreachable',
+    msg('network.serviceUnreachable', { to, service, reason }),
+    msg('network.checkMachineIsOn'),
+    cause,
   );
 }

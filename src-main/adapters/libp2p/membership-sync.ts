@@ -1,4 +1,4 @@
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { decodeMessage } from '../../formats/request-type.ts';
@@ -158,13 +158,13 @@ async function readAll(stream: ByteStream): Promise<Uint8Array> {
     bytes += chunk.length;
     if (bytes > messages.membership.bytesMax) {
       stream.abort('too long');
-      throw new FailureError({
-        code: 'limit-reached',
-        message: msg('network.membershipDataTooLarge', {
+      throw failureError(
+        'limit-reached',
+        msg('network.membershipDataTooLarge', {
           peer: stream.peer,
           max: String(messages.membership.bytesMax),
         }),
-      });
+      );
     }
     chunks.push(chunk);
   }

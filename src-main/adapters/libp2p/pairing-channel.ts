@@ -1,5 +1,5 @@
 import type { Stream } from '@libp2p/interface';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { decodePairing, encodePairing } from '../../swarm/pairing-protocol.ts';
@@ -79,6 +79,6 @@ export class PairingChannel {
 
   #malformed(): FailureError {
     this.close('broken message');
-    return new FailureError({ code: 'malformed', message: msg('join.invalidMessage', { peer: this.peer }) });
+    return failureError('malformed', msg('join.invalidMessage', { peer: this.peer }));
   }
 }

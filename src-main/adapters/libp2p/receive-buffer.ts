@@ -1,4 +1,4 @@
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -62,11 +62,11 @@ export class ReceiveBuffer {
   }
 
   fail(reason: Text): void {
-    this.#broken ??= new FailureError({
-      code: 'peer-unreachable',
-      message: msg('network.connectionLost', { peer: this.#peer, reason }),
-      hint: msg('network.retryWhenReachable'),
-    });
+    this.#broken ??= failureError(
+      'peer-unreachable',
+      msg('network.connectionLost', { peer: this.#peer, reason }),
+      msg('network.retryWhenReachable'),
+    );
     const reader = this.#reader;
     this.#reader = null;
     reader?.failed(this.#broken);

@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { BulkConnection } from '../../ports/bulk-connections.ts';
 import type { ReceiveBuffer } from './receive-buffer.ts';
@@ -57,11 +57,9 @@ export class TlsBulkConnection implements BulkConnection {
 }
 
 export const bulkConnectionError = (peer: NodeId, error: Error): FailureError =>
-  new FailureError(
-    {
-      code: 'peer-unreachable',
-      message: `The connection to ${peer} was lost: ${error.message}.`,
-      hint: 'Try again once the machine is reachable.',
-    },
-    { cause: error },
+  failureError(
+    'peer-unreachable',
+    `The connection to ${peer} was lost: ${error.message}.`,
+    'Try again once the machine is reachable.',
+    error,
   );

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { storedText } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { AutostartSetting } from '../../ports/autostart.ts';
@@ -37,8 +37,8 @@ const noAnswer = (): null => null;
 function parseFailure(stderr: string): FailureError {
   try {
     const { message, hint } = (JSON.parse(stderr) as { error: { message: string; hint: string } }).error;
-    return new FailureError({ code: 'internal', message: storedText(message), hint: storedText(hint) });
+    return failureError('internal', storedText(message), storedText(hint));
   } catch {
-    return new FailureError({ code: 'internal', message: msg('run.systemSilent'), hint: msg('run.tryServiceOn') });
+    return failureError('internal', msg('run.systemSilent'), msg('run.tryServiceOn'));
   }
 }

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type NetConnectOpts, type Socket } from 'node:net';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
 import { DoubleBufferedReader } from './double-buffered-reader.ts';
@@ -57,7 +57,7 @@ function wrapSocket(
   // Errors are reported by the next read or write.
   socket.on('error', () => undefined);
   const broken = (cause?: unknown): FailureError =>
-    new FailureError({ code: 'peer-unreachable', message: msg('network.localProgramClosed') }, { cause });
+    failureError('peer-unreachable', msg('network.localProgramClosed'), undefined, cause);
   return {
     async write(bytes) {
       if (!socket.writable) throw broken(socket.errored);

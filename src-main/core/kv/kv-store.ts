@@ -1,4 +1,4 @@
-import { fail, ok } from '../../../shared/domain/failure.ts';
+import { ok, makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import type { KvKey, NodeId, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
@@ -219,13 +219,13 @@ export class KvStore {
 const bytesOf = (key: string, value: string): number => utf8Bytes(key) + utf8Bytes(value);
 
 const deadSession = (session: SessionId): Failure =>
-  fail('not-found', msgToStore('stored.keySessionEnded', { session }), msgToStore('stored.retryWithSession')).failure;
+  makeFailure('not-found', msgToStore('stored.keySessionEnded', { session }), msgToStore('stored.retryWithSession'));
 
-const storeFull = (what: string): Failure => fail('limit-reached', what, msgToStore('stored.deleteKeys')).failure;
+const storeFull = (what: string): Failure => makeFailure('limit-reached', what, msgToStore('stored.deleteKeys'));
 
 const responseTooLarge = (bytes: number): Failure =>
-  fail(
+  makeFailure(
     'limit-reached',
     msgToStore('stored.responseTooLarge', { bytes, max: kvTransactionBytesMax }),
     msgToStore('stored.readKeysSeparately'),
-  ).failure;
+  );

@@ -1,4 +1,4 @@
-import { fail } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { kvKeyCharsMax, kvStepsPerTransactionMax, kvTransactionBytesMax, kvValueBytesMax } from '../machine/limits.ts';
@@ -45,19 +45,19 @@ function validateSize(lists: readonly (readonly Step[])[]): Failure | null {
     }
   }
   if (largest > kvValueBytesMax) {
-    return fail(
+    return makeFailure(
       'limit-reached',
       msgToStore('stored.valueTooLarge', { bytes: largest, max: kvValueBytesMax }),
       msgToStore('stored.storeHashInstead'),
-    ).failure;
+    );
   }
   return total <= kvTransactionBytesMax
     ? null
-    : fail(
+    : makeFailure(
         'limit-reached',
         msgToStore('stored.transactionTooLarge', { bytes: total, max: kvTransactionBytesMax }),
         msgToStore('stored.splitTransaction'),
-      ).failure;
+      );
 }
 
 function findDuplicateKey(operations: readonly KvOperation[]): string | null {
@@ -70,4 +70,4 @@ function findDuplicateKey(operations: readonly KvOperation[]): string | null {
   return null;
 }
 
-const badInput = (message: string): Failure => fail('bad-input', message, msgToStore('stored.changeRequest')).failure;
+const badInput = (message: string): Failure => makeFailure('bad-input', message, msgToStore('stored.changeRequest'));

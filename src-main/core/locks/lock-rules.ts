@@ -1,4 +1,4 @@
-import { fail } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { holdersPerLockMax, lockDelayMaxMs, locksPerRequestMax } from '../machine/limits.ts';
@@ -32,11 +32,11 @@ export function canGrantMode(lock: Lock, mode: LockMode): boolean {
 export function checkLockKind(lock: Lock, mode: LockMode): Failure | null {
   const [used] = [...occupiedModes(lock), ...lock.waiters.map((waiter) => waiter.mode)];
   if (used === undefined || describeKind(used) === describeKind(mode)) return null;
-  return fail(
+  return makeFailure(
     'precondition-failed',
     msgToStore('stored.lockModeConflict', { name: lock.name, used: describeKind(used), mode: describeKind(mode) }),
     msgToStore('stored.useSameLockMode'),
-  ).failure;
+  );
 }
 
 const describeKind = (mode: LockMode): string =>
@@ -59,4 +59,4 @@ export function validateLockRequest(requested: readonly RequestedLock[], delayMs
     : badInput(msgToStore('stored.lockDelayTooLong', { seconds: lockDelayMaxMs / 1_000 }));
 }
 
-const badInput = (message: string): Failure => fail('bad-input', message, msgToStore('stored.changeRequest')).failure;
+const badInput = (message: string): Failure => makeFailure('bad-input', message, msgToStore('stored.changeRequest'));

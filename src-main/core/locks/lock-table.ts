@@ -1,4 +1,4 @@
-import { fail, ok } from '../../../shared/domain/failure.ts';
+import { fail, ok, makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { compareText, fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, JobId, LockName, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
@@ -366,11 +366,11 @@ export class LockTable {
     const created = wishes.filter(({ name }) => !this.#locks.has(name)).length;
     const named = wishes.filter(({ name }) => this.#free.has(name)).length;
     if (this.#locks.size + created > locksMax && this.#free.size - named < this.#locks.size + created - locksMax) {
-      return fail(
+      return makeFailure(
         'limit-reached',
         msgToStore('stored.tooManyLocks', { max: locksMax }),
         msgToStore('stored.releaseSomeLocks'),
-      ).failure;
+      );
     }
     for (const { name, mode } of wishes) {
       const lock = this.#locks.get(name);
@@ -379,11 +379,11 @@ export class LockTable {
       if (problem !== null) return problem;
       if (!wait && (lock.waiters.length > 0 || !canGrantMode(lock, mode))) return heldFailure(lock, claim);
       if (lock.waiters.length >= waitersPerLockMax) {
-        return fail(
+        return makeFailure(
           'limit-reached',
           msgToStore('stored.tooManyLockWaiters', { max: waitersPerLockMax, name }),
           msgToStore('stored.tryLater'),
-        ).failure;
+        );
       }
     }
     return null;
@@ -537,7 +537,7 @@ function heldFailure(lock: Lock, claim: LockClaim): Failure {
         ? msgToStore('stored.inLockDelay', { owner: delay.holder.owner, seconds: delay.delayMs / 1_000 })
         : msgToStore('stored.hasWaiters');
   const message = msgToStore('stored.lockUnavailable', { name: lock.name, status: by });
-  return fail('precondition-failed', message, msgToStore('stored.waitForLock', { owner: claim.owner })).failure;
+  return makeFailure('precondition-failed', message, msgToStore('stored.waitForLock', { owner: claim.owner }));
 }
 
 function notHeldFailure(name: LockName, token: FencingToken, lock: Lock | undefined): ReturnType<typeof fail> {

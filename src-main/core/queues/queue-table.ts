@@ -1,4 +1,4 @@
-import { fail } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { compareText, type QueueName, type SessionId, type Slot } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
@@ -65,17 +65,17 @@ export class QueueTable {
     const sizes = messages.map(({ body, key }) => utf8Bytes(body) + utf8Bytes(key));
     const longest = Math.max(0, ...sizes);
     if (longest > queueMessageBytesMax)
-      return fail(
+      return makeFailure(
         'limit-reached',
         msgToStore('stored.messageTooLarge', { bytes: longest, max: queueMessageBytesMax }),
         msgToStore('stored.enqueueReference'),
-      ).failure;
+      );
     if (messages.some(({ large }) => (large?.bytes ?? 0) > largeMessageBytesMax))
-      return fail(
+      return makeFailure(
         'limit-reached',
         msgToStore('stored.messageOverLimit', { max: largeMessageBytesMax }),
         msgToStore('stored.splitMessage'),
-      ).failure;
+      );
     const queues = [...this.#queues.values()];
     const count = queues.reduce((sum, { size }) => sum + size, messages.length);
     const bytes = sizes.reduce((sum, size) => sum + size, this.bytes);
@@ -84,8 +84,11 @@ export class QueueTable {
       count > queueMessagesMax
         ? msgToStore('stored.messageCount', { max: queueMessagesMax })
         : msgToStore('stored.messageBytes', { max: queueBytesMax });
-    return fail('limit-reached', msgToStore('stored.queuesFull', { limit: what }), msgToStore('stored.takeOrPurge'))
-      .failure;
+    return makeFailure(
+      'limit-reached',
+      msgToStore('stored.queuesFull', { limit: what }),
+      msgToStore('stored.takeOrPurge'),
+    );
   }
 
   /** Returns the queues that changed. */

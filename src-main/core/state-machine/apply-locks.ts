@@ -1,4 +1,4 @@
-import { fail } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import type { JobId, LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
@@ -127,27 +127,27 @@ function checkOwner(
   const { job, index, attempt } = parseAttemptOwner(owner);
   // Require the canonical owner name: a lock owned by `attempt:01.0#1` would outlive the attempt.
   if (owner === attemptOwner(job, index, attempt) && state.tasks.isLive(session, job, index, attempt)) return null;
-  return fail(
+  return makeFailure(
     'precondition-failed',
     msgToStore('stored.attemptNotRunning', { owner, session }),
     msgToStore('stored.stopAttempt'),
-  ).failure;
+  );
 }
 
 function checkName(name: LockName): Failure | null {
   if (name.length >= 1 && name.length <= lockNameCharsMax && !hasControlCharacter(name)) return null;
-  return fail(
+  return makeFailure(
     'bad-input',
     msgToStore('stored.invalidLockName', { max: lockNameCharsMax }),
     msgToStore('stored.chooseOtherName'),
-  ).failure;
+  );
 }
 
 const checkText = (text: string, what: string): Failure | null =>
   text.length <= reasonCharsMax
     ? null
-    : fail(
+    : makeFailure(
         'bad-input',
         msgToStore('stored.lockFieldTooLong', { field: what, count: text.length, max: reasonCharsMax }),
         msgToStore('stored.shortenIt'),
-      ).failure;
+      );

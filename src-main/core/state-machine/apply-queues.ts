@@ -1,4 +1,4 @@
-import { fail } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { QueueName } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
@@ -30,11 +30,11 @@ export function putMessages(
   return applied({ type: 'messages-changed', count }, queueEvents(context, [queue]));
 }
 
-const tooManyQueues = fail(
+const tooManyQueues = makeFailure(
   'limit-reached',
   msgToStore('stored.tooManyQueues', { max: queuesMax }),
   msgToStore('stored.purgeQueue'),
-).failure;
+);
 
 export function wantMessage(
   context: ApplyContext,
@@ -49,7 +49,7 @@ export function wantMessage(
   if (held !== null) return doneWith([{ type: 'message-taken', ...held }]);
   if (queue.takers.length >= takersPerQueueMax && !queue.isAwaitedBy(consumer))
     return refused(
-      fail('limit-reached', msgToStore('stored.tooManyConsumers', { max: takersPerQueueMax, name })).failure,
+      makeFailure('limit-reached', msgToStore('stored.tooManyConsumers', { max: takersPerQueueMax, name })),
     );
   queue.addWaiter(consumer);
   return doneWith(queueEvents(context, [queue]));
@@ -81,11 +81,11 @@ export function settleMessage(context: ApplyContext, command: CommandOf<'message
   if (queue?.settle(message, session, token, boundedOutcome, context) === true)
     return doneWith(queueEvents(context, [queue]));
   return refused(
-    fail(
+    makeFailure(
       'precondition-failed',
       msgToStore('stored.staleDelivery', { message, name }),
       msgToStore('stored.mayBeProcessedTwice'),
-    ).failure,
+    ),
   );
 }
 
@@ -109,7 +109,7 @@ export function retryMessages(
 }
 
 const noQueue = (name: QueueName) =>
-  fail('not-found', msgToStore('stored.noSuchQueue', { name }), msgToStore('stored.listQueues')).failure;
+  makeFailure('not-found', msgToStore('stored.noSuchQueue', { name }), msgToStore('stored.listQueues'));
 
 export function endMessageDelay(
   context: ApplyContext,

@@ -1,4 +1,4 @@
-import { fail, type Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { lowestLevel, level34 } from '../levels/feature-levels.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
@@ -32,11 +32,11 @@ export function openSession(context: ApplyContext, command: CommandOf<'session-o
 }
 
 const tooOldFor = (level: number, name: string, supports: number): Failure =>
-  fail(
+  makeFailure(
     'unsupported-version',
     msgToStore('stored.levelUnsupported', { level, name, supports }),
     msgToStore('stored.updateThatMachine'),
-  ).failure;
+  );
 
 export function renewSession({ state }: ApplyContext, command: CommandOf<'session-renewed'>): ApplyResult {
   const renewed = state.sessions.renew(command.session, command.renewal);
@@ -74,7 +74,7 @@ export function expireSession(context: ApplyContext, command: CommandOf<'session
       latest: session.renewal,
       renewal: command.renewal,
     });
-    return refused(fail('precondition-failed', message, msgToStore('stored.restartLeaseTimer')).failure);
+    return refused(makeFailure('precondition-failed', message, msgToStore('stored.restartLeaseTimer')));
   }
   sessions.end(session.id);
   return doneWith(endSession(context, session, 'expired'));

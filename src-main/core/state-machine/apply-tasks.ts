@@ -1,4 +1,4 @@
-import { fail } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { fencingToken, ownerOf } from '../../../shared/domain/ids.ts';
 import type { JobId, SessionId } from '../../../shared/domain/ids.ts';
@@ -48,11 +48,7 @@ export function recordInputCopy({ state }: ApplyContext, command: CommandOf<'inp
   return doneWith();
 }
 
-const unsigned = fail(
-  'precondition-failed',
-  msgToStore('stored.unsignedJob'),
-  msgToStore('stored.submitAgain'),
-).failure;
+const unsigned = makeFailure('precondition-failed', msgToStore('stored.unsignedJob'), msgToStore('stored.submitAgain'));
 
 /** Checks each assignment separately, because the state may have changed since the coordinator decided. */
 export function assignTasks(context: ApplyContext, { assignments }: CommandOf<'tasks-assigned'>): ApplyResult {
@@ -199,11 +195,11 @@ export function retryTasks(context: ApplyContext, command: CommandOf<'tasks-retr
   const messages = context.state.tasks.job(job)?.spec.messages;
   if (messages !== undefined)
     return refused(
-      fail(
+      makeFailure(
         'precondition-failed',
         msgToStore('stored.messagesRequeued', { queue: messages.queue }),
         msgToStore('stored.submitMessagesAgain'),
-      ).failure,
+      ),
     );
   return toApplyResult(
     context,
@@ -227,11 +223,11 @@ function checkReport({ state }: ApplyContext, session: SessionId, count: number)
 const checkCount = (count: number): Failure | null =>
   count <= tasksPerCommandMax
     ? null
-    : fail(
+    : makeFailure(
         'limit-reached',
         msgToStore('stored.tooManyTasksInEntry', { count, max: tasksPerCommandMax }),
         msgToStore('stored.splitRequest'),
-      ).failure;
+      );
 
 const truncateReason = (text: string): string =>
   text.length <= reasonCharsMax ? text : `${text.slice(0, reasonCharsMax - 1)}…`;

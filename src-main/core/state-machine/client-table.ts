@@ -1,5 +1,5 @@
 import { clientsMax, outstandingRequestsMax } from '../machine/limits.ts';
-import { fail } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { Slot } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import type { CommandResult, Request } from './command.ts';
@@ -124,18 +124,18 @@ function forgetAnswered(client: Client, answeredBelow: number): void {
 
 const forgotten = ({ client, sequence }: Request): CommandResult => ({
   type: 'refused',
-  failure: fail(
+  failure: makeFailure(
     'unknown-outcome',
     msgToStore('stored.resultForgotten', { sequence, client }),
     msgToStore('stored.checkStateFirst'),
-  ).failure,
+  ),
 });
 
 const tooMany = ({ client }: Request): CommandResult => ({
   type: 'refused',
-  failure: fail(
+  failure: makeFailure(
     'limit-reached',
     msgToStore('stored.tooManyUnconfirmed', { client, max: outstandingRequestsMax }),
     msgToStore('stored.waitForAnswers'),
-  ).failure,
+  ),
 });

@@ -1,4 +1,4 @@
-import { fail, type Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId, type SessionId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobMessages } from '../../../shared/domain/task.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
@@ -18,11 +18,11 @@ export function checkClaimedMessages({ queues }: SwarmState, taskCount: number, 
   const queue = queues.get(messages.queue);
   if (queue !== null && claimConsumers(messages, taskCount).every((consumer) => queue.heldBy(consumer) !== null))
     return null;
-  return fail(
+  return makeFailure(
     'precondition-failed',
     msgToStore('stored.claimedMessagesRequeued', { queue: messages.queue }),
     msgToStore('stored.submitAgain'),
-  ).failure;
+  );
 }
 
 /** Gives each task of a new job the message that was claimed for it. */

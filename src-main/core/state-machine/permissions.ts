@@ -1,4 +1,4 @@
-import { fail } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import { roles, type Role } from '../../../shared/domain/member.ts';
 import type { Text } from '../../../shared/language/message.ts';
@@ -21,9 +21,9 @@ export const onlyCoordinatorMay = (words: string): CommandPermission => ({ roles
 /** Returns a failure if this role lacks the permission, otherwise null. */
 export function checkPermission(role: Role, right: CommandPermission): Failure | null {
   if (right.roles.includes(role)) return null;
-  return fail(
+  return makeFailure(
     'not-authorised',
     msgToStore('stored.roleForbids', { article: /^[aeiou]/.test(role) ? 'an' : 'a', role, action: right.words }),
     right.roles.length === 0 ? undefined : msgToStore('stored.askForOtherRole'),
-  ).failure;
+  );
 }

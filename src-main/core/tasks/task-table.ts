@@ -1,4 +1,4 @@
-import { fail, ok } from '../../../shared/domain/failure.ts';
+import { fail, ok, makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure, Result } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import type { FencingToken, JobId, LockName, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
@@ -579,11 +579,11 @@ function checkIndices(job: MutableJob, indices: readonly number[] | null): Failu
   const wrong = indices?.find((index) => !Number.isInteger(index) || index < 0 || index >= job.taskCount);
   if (wrong === undefined) return null;
   const range = msgToStore('stored.taskRange', { id: job.id, last: job.taskCount - 1 });
-  return fail(
+  return makeFailure(
     'bad-input',
     msgToStore('stored.noSuchTask', { id: job.id, index: wrong, range }),
     msgToStore('stored.chooseExistingTask'),
-  ).failure;
+  );
 }
 
 const noSuchJob = (id: JobId): ReturnType<typeof fail> =>

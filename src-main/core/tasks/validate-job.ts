@@ -1,4 +1,4 @@
-import { fail } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
@@ -21,51 +21,53 @@ export function validateJobSubmission({
 }): Failure | null {
   const most = mayBeLongJob(spec) ? tasksPerLongJobMax : tasksPerJobMax;
   if (!isWithin(taskCount, 1, most)) {
-    return fail(
+    return makeFailure(
       'bad-input',
       msgToStore('stored.invalidTaskCount', { count: taskCount, max: most }),
       msgToStore('stored.splitJob'),
-    ).failure;
+    );
   }
   if (spec.argv.length === 0)
-    return fail('bad-input', msgToStore('stored.noProgram'), msgToStore('stored.nameProgram')).failure;
+    return makeFailure('bad-input', msgToStore('stored.noProgram'), msgToStore('stored.nameProgram'));
   if (!isWithin(spec.retries, 0, retriesMax)) {
-    return fail(
+    return makeFailure(
       'bad-input',
       msgToStore('stored.invalidRetries', { retries: spec.retries, max: retriesMax }),
       msgToStore('stored.giveNumberInRange'),
-    ).failure;
+    );
   }
   if (!isWithin(spec.slots, 1, slotsPerTaskMax)) {
-    return fail(
+    return makeFailure(
       'bad-input',
       msgToStore('stored.invalidSlots', { slots: spec.slots, max: slotsPerTaskMax }),
       msgToStore('stored.giveNumberInRange'),
-    ).failure;
+    );
   }
   if (spec.cores !== undefined && !isWithin(spec.cores, 1, coresPerTaskMax)) {
-    return fail(
+    return makeFailure(
       'bad-input',
       msgToStore('stored.invalidCores', { cores: spec.cores, max: coresPerTaskMax }),
       msgToStore('stored.giveNumberInRange'),
-    ).failure;
+    );
   }
   if (spec.memoryBytes === 0)
-    return fail('bad-input', msgToStore('stored.zeroMemory'), msgToStore('stored.giveMemory')).failure;
+    return makeFailure('bad-input', msgToStore('stored.zeroMemory'), msgToStore('stored.giveMemory'));
   if (!traitsOf(spec).mayRepeat && spec.retries > 0)
-    return fail('bad-input', msgToStore('stored.onceWithRetries'), msgToStore('stored.omitOne')).failure;
+    return makeFailure('bad-input', msgToStore('stored.onceWithRetries'), msgToStore('stored.omitOne'));
   if (spec.atOnce === 0)
-    return fail('bad-input', msgToStore('stored.zeroAtOnce'), msgToStore('stored.givePositiveNumber')).failure;
+    return makeFailure('bad-input', msgToStore('stored.zeroAtOnce'), msgToStore('stored.givePositiveNumber'));
   if (spec.eachMachine === true && spec.among?.length !== taskCount)
-    return fail('bad-input', msgToStore('stored.taskPerMachineMismatch', { taskCount, count: spec.among?.length ?? 0 }))
-      .failure;
+    return makeFailure(
+      'bad-input',
+      msgToStore('stored.taskPerMachineMismatch', { taskCount, count: spec.among?.length ?? 0 }),
+    );
   const bytesMax = specBytesMax(spec);
   if (bytesMax > jobSpecBytesMax) {
-    return fail(
+    return makeFailure(
       'limit-reached',
       msgToStore('stored.jobTooLarge', { bytes: bytesMax, max: jobSpecBytesMax }),
       msgToStore('stored.useInputFile'),
-    ).failure;
+    );
   }
   return null;
 }

@@ -4,7 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { homedir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { readUserRegistry } from '../../windows/registry.ts';
 import { homeFiles } from '../home-folder.ts';
 import { agentFile, agentLabel, homeOfAgent, withAddedKeys } from '../launch-agent.ts';
@@ -36,11 +36,11 @@ export function createAutostart(home: string, env: Environment, flags: readonly 
   if (process.platform === 'linux') return systemd(home, env, flags);
   if (process.platform === 'darwin') return launchd(home, env, flags);
   if (process.platform === 'win32') return runKey(home, env, flags);
-  throw new FailureError({
-    code: 'not-found',
-    message: `starting at login is not supported on ${process.platform}`,
-    hint: 'Configure your system to run this at login: skein daemon start',
-  });
+  throw failureError(
+    'not-found',
+    `starting at login is not supported on ${process.platform}`,
+    'Configure your system to run this at login: skein daemon start',
+  );
 }
 
 function systemd(home: string, env: Environment, flags: readonly string[]): Autostart {
@@ -214,9 +214,9 @@ const toolRunner =
 
 function throwIfFailed(error: string | null): void {
   if (error === null) return;
-  throw new FailureError({
-    code: 'internal',
-    message: `could not register Skein to start at login: ${error}`,
-    hint: 'Instead, configure your system to run this at login: skein daemon start',
-  });
+  throw failureError(
+    'internal',
+    `could not register Skein to start at login: ${error}`,
+    'Instead, configure your system to run this at login: skein daemon start',
+  );
 }

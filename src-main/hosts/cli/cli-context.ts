@@ -1,4 +1,4 @@
-import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError, type Failure } from '../../../shared/domain/failure.ts';
 import { escapeControls } from '../../../shared/domain/escape-controls.ts';
 import type { NodeConnection } from './node-connection.ts';
 import { formatJsonDocument, provenanceFields } from './json-output.ts';
@@ -155,7 +155,7 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
     },
     close() {
       // As `not-running`, an action that outlasts its timeout would wait for the node.
-      closing.abort(new FailureError({ code: 'cancelled', message: 'the command has ended' }));
+      closing.abort(failureError('cancelled', 'the command has ended'));
       connection?.close();
       connecting?.then((late) => late.close()).catch(() => undefined);
     },

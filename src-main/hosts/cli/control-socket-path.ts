@@ -1,4 +1,4 @@
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { recordedControlPath } from '../control-record.ts';
 
 export const connectTimeoutMs = 5_000;
@@ -17,21 +17,18 @@ export async function controlPath(home: string): Promise<string> {
 export function notRunning(home: string, error: unknown): FailureError {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === 'EACCES' || code === 'EPERM') {
-    return new FailureError({
-      code: 'not-authorised',
-      message: `the node of ${home} belongs to another user`,
-      hint: 'Use your own home folder (--home or SKEIN_HOME).',
-    });
+    return failureError(
+      'not-authorised',
+      `the node of ${home} belongs to another user`,
+      'Use your own home folder (--home or SKEIN_HOME).',
+    );
   }
   if (error instanceof NoAnswerError)
-    return new FailureError({
-      code: 'not-running',
-      message: `the node of ${home} does not answer`,
-      hint: 'Its process is suspended or overloaded. Try again, or end that process and run: skein daemon start',
-    });
+    return failureError(
+      'not-running',
+      `the node of ${home} does not answer`,
+      'Its process is suspended or overloaded. Try again, or end that process and run: skein daemon start',
+    );
   const detail = code === 'ENOENT' || code === 'ECONNREFUSED' || code === undefined ? '' : ` (${message})`;
-  return new FailureError(
-    { code: 'not-running', message: `no node runs on ${home}${detail}`, hint: 'Start it with: skein daemon start' },
-    { cause: error },
-  );
+  return failureError('not-running', `no node runs on ${home}${detail}`, 'Start it with: skein daemon start', error);
 }

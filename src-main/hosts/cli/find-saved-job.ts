@@ -1,5 +1,5 @@
 import type { SavedJob } from '../../../shared/contract/job-files.ts';
-import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
 import type { CliContext } from './cli-context.ts';
 
@@ -14,5 +14,5 @@ export async function findSavedJob(context: CliContext, name: string): Promise<S
     name,
   );
   const hint = suggestion === null ? 'See: skein saved' : `Did you mean “${suggestion}”?`;
-  throw new FailureError(fail('not-found', `No job is saved as ${name}.`, hint).failure);
+  throw failureError('not-found', `No job is saved as ${name}.`, hint);
 }

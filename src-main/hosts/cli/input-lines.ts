@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
-import { fail, FailureError, isInterruption } from '../../../shared/domain/failure.ts';
+import { FailureError, isInterruption, failureError } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { formatCountOf } from './format.ts';
@@ -95,7 +95,7 @@ async function sendBatches(
   }
   if (unconfirmed === 0) return;
   const message = `${formatCountOf(unconfirmed, 'line')} may not have arrived`;
-  throw new FailureError(fail('unknown-outcome', message, 'All other lines were sent.').failure);
+  throw failureError('unknown-outcome', message, 'All other lines were sent.');
 }
 
 async function* lineBatches(

@@ -1,6 +1,6 @@
 import { createSkeinClient, failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
-import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import { failureError, type Failure } from '../../../shared/domain/failure.ts';
 import type { OutputLocation } from './bulk-output.ts';
 import { controlPath, notRunning } from './control-socket-path.ts';
 import { openTextChannel, type NodeChannel } from './text-channel.ts';
@@ -33,11 +33,11 @@ export async function connectToNode(
   void channel.closed.then(() => lost.abort());
   if (channel.contract !== contractVersion) {
     channel.close();
-    throw new FailureError({
-      code: 'unsupported-version',
-      message: `the node uses API version ${channel.contract}, but this command line uses version ${contractVersion}`,
-      hint: 'Update both to the same release, then restart the node: skein daemon stop, skein daemon start',
-    });
+    throw failureError(
+      'unsupported-version',
+      `the node uses API version ${channel.contract}, but this command line uses version ${contractVersion}`,
+      'Update both to the same release, then restart the node: skein daemon stop, skein daemon start',
+    );
   }
   return {
     client: createSkeinClient(channel.link, lost.signal),

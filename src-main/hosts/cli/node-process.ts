@@ -2,7 +2,7 @@ import { spawn, execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { open, readFile, stat, statfs, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { FailureError, isFailure, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, isFailure, failureError, type Failure } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 import { timeZoneFailure } from '../../os/local-time-zone.ts';
 import { stopHandleInheritance } from '../../windows/handle-inheritance.ts';
@@ -33,11 +33,7 @@ export function nodeEntryPoint(): string {
   const candidates = ['src-main/hosts/node/main.ts', 'out/node/main.js'].map((path) => join(folder, path));
   const found = candidates.find((path) => existsSync(path));
   if (found === undefined) {
-    throw new FailureError({
-      code: 'not-found',
-      message: `the node executable is missing: ${candidates[1] ?? ''}`,
-      hint: 'Install Skein again.',
-    });
+    throw failureError('not-found', `the node executable is missing: ${candidates[1] ?? ''}`, 'Install Skein again.');
   }
   return found;
 }
@@ -92,11 +88,11 @@ export interface StartedNode {
 export async function startNodeInBackground(context: CliContext, args: readonly string[]): Promise<StartedNode> {
   const running = await controlRequest(context.home, 'GET', '/control/status').catch(() => null);
   if (running !== null) {
-    throw new FailureError({
-      code: 'already-exists',
-      message: `a node already runs on ${context.home} (process ${String(running['pid'])})`,
-      hint: 'Use it, or stop it first: skein daemon stop',
-    });
+    throw failureError(
+      'already-exists',
+      `a node already runs on ${context.home} (process ${String(running['pid'])})`,
+      'Use it, or stop it first: skein daemon stop',
+    );
   }
   warnOfTimeZone(context);
   refuseTakenNames(context.home);
@@ -167,17 +163,17 @@ async function startFailure(problem: string, logPath: string, logStart: number):
   const written = await readFile(logPath, 'utf8').catch(() => '');
   const tail = Buffer.from(written).subarray(logStart).toString('utf8').trim().slice(-logTailBytes);
   if (tail === '' && (await isFull(dirname(logPath)))) {
-    return new FailureError({
-      code: 'limit-reached',
-      message: `the node did not start: no space is left on the disk of ${dirname(logPath)}, not even for its log`,
-      hint: 'Free some space and try again.',
-    });
+    return failureError(
+      'limit-reached',
+      `the node did not start: no space is left on the disk of ${dirname(logPath)}, not even for its log`,
+      'Free some space and try again.',
+    );
   }
-  return new FailureError({
-    code: 'internal',
-    message: `the node did not start: ${problem}${tail === '' ? '' : `\n${tail}`}`,
-    hint: `Its log is ${logPath}. To see it start: skein daemon run`,
-  });
+  return failureError(
+    'internal',
+    `the node did not start: ${problem}${tail === '' ? '' : `\n${tail}`}`,
+    `Its log is ${logPath}. To see it start: skein daemon run`,
+  );
 }
 
 async function isFull(folder: string): Promise<boolean> {
@@ -193,11 +189,11 @@ export async function waitUntilStopped(home: string, pid: number): Promise<void>
     if (claimed === null || !isProcessAlive(pid)) return;
     await pause();
   }
-  throw new FailureError({
-    code: 'timed-out',
-    message: `the node (process ${pid}) did not stop within ${stopTimeoutMs / 1_000} s`,
-    hint: 'Check its log, or kill that process.',
-  });
+  throw failureError(
+    'timed-out',
+    `the node (process ${pid}) did not stop within ${stopTimeoutMs / 1_000} s`,
+    'Check its log, or kill that process.',
+  );
 }
 
 const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, pollEveryMs));

@@ -1,6 +1,6 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
 
 /** Finds the machine with the given name or id. Throws `not-found`, listing the known machines. */
@@ -8,17 +8,16 @@ export function resolvePeer(peers: readonly Peer[], machine: string): Peer {
   const matches = matchMachines(peers, machine);
   const [only] = matches;
   if (only !== undefined && matches.length === 1) return only;
-  throw new FailureError({
-    code: 'not-found',
-    message:
-      matches.length > 1
-        ? `“${machine}” names ${matches.length} machines`
-        : `there is no machine “${machine}” in this swarm`,
-    hint: `There are: ${peers
+  throw failureError(
+    'not-found',
+    matches.length > 1
+      ? `“${machine}” names ${matches.length} machines`
+      : `there is no machine “${machine}” in this swarm`,
+    `There are: ${peers
       .slice(0, 10)
       .map(({ name }) => name)
       .join(', ')}. See: skein peer list`,
-  });
+  );
 }
 
 export const resolveMachineId = async (client: SkeinClient, machine: string): Promise<string> =>

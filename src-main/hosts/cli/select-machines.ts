@@ -1,6 +1,6 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
 import type { CliContext } from './cli-context.ts';
 import { resolvePeer } from './resolve-machine.ts';
@@ -52,9 +52,9 @@ function group(peers: readonly Peer[], tags: readonly Tags[], term: string): rea
   const tag = term.slice('tag:'.length);
   const found = peers.filter((_, index) => term === 'all' || tags[index]?.includes(tag));
   if (found.length > 0) return found.sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-  throw new FailureError({
-    code: 'not-found',
-    message: `no machine in this swarm has the tag “${tag}”`,
-    hint: 'To add one, run this on each machine: skein tag NAME',
-  });
+  throw failureError(
+    'not-found',
+    `no machine in this swarm has the tag “${tag}”`,
+    'To add one, run this on each machine: skein tag NAME',
+  );
 }

@@ -9,7 +9,7 @@ import {
   isRedirect,
 } from '../../../shared/contract/service-calls.ts';
 import { failureSchema } from '../../../shared/contract/common-schemas.ts';
-import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError, type Failure } from '../../../shared/domain/failure.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import { encodeTarget } from '../call-target.ts';
 import { answerMs } from '../operations/cancellation.ts';
@@ -119,7 +119,7 @@ async function readFailure(response: IncomingMessage): Promise<Failure> {
   return hint === undefined ? { code, message } : { code, message, hint };
 }
 
-const interrupted = (): FailureError => new FailureError({ code: 'cancelled', message: 'the call was cancelled' });
+const interrupted = (): FailureError => failureError('cancelled', 'the call was cancelled');
 
 const truncatedResponse: Failure = {
   code: 'peer-unreachable',

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeConnection } from './node-connection.ts';
 import type { CliContext } from './cli-context.ts';
 import { reconnectorOf } from './reconnect.ts';
@@ -135,11 +135,11 @@ const bytesOf = (chunk: LogChunk): Uint8Array =>
   chunk.base64 === undefined ? Buffer.from(chunk.text, 'utf8') : Buffer.from(chunk.base64, 'base64');
 
 const unreachableError = ({ selector, attempt, stream }: LogRequest): FailureError =>
-  new FailureError({
-    code: 'peer-unreachable',
-    message: `the ${stream} of job ${selector}, attempt ${attempt ?? 1}, is on a machine that cannot be reached`,
-    hint: `Try again when it is back: skein logs ${selector}`,
-  });
+  failureError(
+    'peer-unreachable',
+    `the ${stream} of job ${selector}, attempt ${attempt ?? 1}, is on a machine that cannot be reached`,
+    `Try again when it is back: skein logs ${selector}`,
+  );
 
 /**
  * Describes output that is missing before this chunk or at the end of the stream. Returns an empty string if nothing is

@@ -1,7 +1,7 @@
 import { jobStatusOf } from '../../../shared/contract/task-status.ts';
 import type { Job, JobDetail } from '../../../shared/contract/tasks.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import type { CliContext } from './cli-context.ts';
 import { describeFailures } from './describe-failures.ts';
@@ -52,11 +52,11 @@ export async function waitForJob(
     handover.update('');
     stop.abort();
   }
-  throw new FailureError({
-    code: 'timed-out',
-    message: `job ${selector} did not finish within ${formatTimeSpan(timeoutMs ?? 0)}`,
-    hint: `The job continues. See it with: skein show ${selector}; wait again with: skein wait ${selector}`,
-  });
+  throw failureError(
+    'timed-out',
+    `job ${selector} did not finish within ${formatTimeSpan(timeoutMs ?? 0)}`,
+    `The job continues. See it with: skein show ${selector}; wait again with: skein wait ${selector}`,
+  );
 }
 
 function formatProgress({ job }: JobDetail): string {

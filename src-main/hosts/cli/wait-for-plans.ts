@@ -1,6 +1,6 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import type { Job } from '../../../shared/contract/tasks.ts';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import { planRunLabels } from '../../../shared/domain/plan.ts';
 import { english } from '../../../shared/language/message.ts';
@@ -23,10 +23,7 @@ export async function waitForPlans(
   const deadline = performance.now() + (timeoutMs ?? 0);
   const remainingMs = () => (timeoutMs === null ? null : Math.max(0, deadline - performance.now()));
   const lookup = new Cancellation(undefined);
-  lookup.abortAfter(
-    timeoutMs ?? undefined,
-    () => new FailureError({ code: 'timed-out', message: 'the node does not answer' }),
-  );
+  lookup.abortAfter(timeoutMs ?? undefined, () => failureError('timed-out', 'the node does not answer'));
   try {
     const plans = await unlessAborted(finitePlans(context, ids), lookup.signal).finally(() => lookup.detach());
     const { exitCode, jobs } = await followPlans(context, plans, { remainingMs });
@@ -34,11 +31,11 @@ export async function waitForPlans(
     return exitCode;
   } catch (error) {
     if (timeoutMs === null || context.failureOf(error).code !== 'timed-out') throw error;
-    throw new FailureError({
-      code: 'timed-out',
-      message: `plan ${ids.join(', ')} did not finish within ${formatTimeSpan(timeoutMs)}`,
-      hint: `It continues. See it with: skein plans; wait again with: skein wait ${ids.join(' ')}`,
-    });
+    throw failureError(
+      'timed-out',
+      `plan ${ids.join(', ')} did not finish within ${formatTimeSpan(timeoutMs)}`,
+      `It continues. See it with: skein plans; wait again with: skein wait ${ids.join(' ')}`,
+    );
   }
 }
 
@@ -131,7 +128,7 @@ async function waitForRuns(context: CliContext, { id }: Plan, timeoutMs: number 
     line.show('');
     stop.abort();
   }
-  throw new FailureError(fail('timed-out', `plan ${id} did not finish`).failure);
+  throw failureError('timed-out', `plan ${id} did not finish`);
 }
 
 export const nameOf = ({ name, command }: Plan): string => (name === '' ? command : name);

@@ -9,7 +9,7 @@ import { resultPath } from '../../../shared/contract/results.ts';
 import { lightweightRpcPath, callTextProtocol } from '../../../shared/contract/rpc-frames.ts';
 import { serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { contractHeader, contractVersion } from '../../../shared/contract/version.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { records } from '../../formats/records.ts';
 import { StoredRecord } from '../../store/record.ts';
 import { controlAddress, type ControlAddress } from '../control-address.ts';
@@ -182,21 +182,21 @@ async function prepareFolder(address: ControlAddress): Promise<void> {
   const info = await lstat(address.folder);
   const uid = process.getuid?.();
   if (!info.isDirectory() || (uid !== undefined && (info.uid !== uid || (info.mode & 0o077) !== 0))) {
-    throw new FailureError({
-      code: 'not-authorised',
-      message: `${address.folder} is not a private folder of this user, so the control socket cannot be put there`,
-      hint: 'Remove that folder, or choose a home with a shorter path (--home).',
-    });
+    throw failureError(
+      'not-authorised',
+      `${address.folder} is not a private folder of this user, so the control socket cannot be put there`,
+      'Remove that folder, or choose a home with a shorter path (--home).',
+    );
   }
 }
 
 async function removeDeadSocket(path: string, home: string): Promise<void> {
   if (await isNodeAnswering(home)) {
-    throw new FailureError({
-      code: 'already-exists',
-      message: `another node answers at ${recordedControlPath(home) ?? path}`,
-      hint: `Use that one, or stop it with: skein daemon stop --home ${home}`,
-    });
+    throw failureError(
+      'already-exists',
+      `another node answers at ${recordedControlPath(home) ?? path}`,
+      `Use that one, or stop it with: skein daemon stop --home ${home}`,
+    );
   }
   // A Windows pipe disappears with its process.
   if (process.platform !== 'win32') await removeFile(path);
@@ -221,13 +221,11 @@ function listen(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       reject(
-        new FailureError(
-          {
-            code: error.code === 'EADDRINUSE' ? 'already-exists' : 'disk-failed',
-            message: `cannot open the control socket ${path}: ${error.code ?? error.message}`,
-            hint: 'Check that the folder is writable and on a file system that can hold sockets, or choose another --home.',
-          },
-          { cause: error },
+        failureError(
+          error.code === 'EADDRINUSE' ? 'already-exists' : 'disk-failed',
+          `cannot open the control socket ${path}: ${error.code ?? error.message}`,
+          'Check that the folder is writable and on a file system that can hold sockets, or choose another --home.',
+          error,
         ),
       );
     });

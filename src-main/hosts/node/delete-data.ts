@@ -1,6 +1,6 @@
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { checkDeparture, deleteState } from '../../compose/stopped-home.ts';
 import { removeTree } from '../../os/own-folders.ts';
 import { isHome, runtimeFiles } from '../../os/own-layout.ts';
@@ -14,17 +14,16 @@ import { claimHome } from './home-claim.ts';
 /** Throws a FailureError if the swarm would lose something together with this home. */
 export async function refuseIfNeeded(home: string): Promise<void> {
   if ((await checkDeparture(home)).keepsCopies)
-    throw new FailureError({
-      code: 'precondition-failed',
-      message: 'This machine keeps results, checkpoints or messages for the swarm, perhaps their only copy.',
-      hint: 'A running node passes them on when it leaves.',
-    });
+    throw failureError(
+      'precondition-failed',
+      'This machine keeps results, checkpoints or messages for the swarm, perhaps their only copy.',
+      'A running node passes them on when it leaves.',
+    );
 }
 
 /** A user may have chosen a home that has other files too, so only Skein's are deleted. Fails if a node runs on it. */
 export async function deleteData(home: string): Promise<void> {
-  if (!isHome(home))
-    throw new FailureError({ code: 'not-found', message: `${home} has no data of Skein, so nothing was deleted` });
+  if (!isHome(home)) throw failureError('not-found', `${home} has no data of Skein, so nothing was deleted`);
   const claim = await claimHome(home, () => isNodeAnswering(home));
   const kept = [homeFiles.lock, ...takenRuntimeNames(home)];
   const cache = workspaceCacheOf(await realpath(home));

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { open, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { homeFiles } from '../home-folder.ts';
 import { homeWriteError, makeHome } from '../make-home.ts';
 import { isProcessAlive } from '../process-alive.ts';
@@ -82,9 +82,9 @@ async function removeIfUnchanged(path: string, mark: string): Promise<void> {
 
 function alreadyRunning(home: string, content: string): FailureError {
   const pid = Number.parseInt(content, 10);
-  return new FailureError({
-    code: 'already-exists',
-    message: `another node already runs on ${home}${Number.isInteger(pid) ? ` (process ${pid})` : ''}`,
-    hint: 'Use that one, stop it with “skein daemon stop”, or give this one its own folder with --home.',
-  });
+  return failureError(
+    'already-exists',
+    `another node already runs on ${home}${Number.isInteger(pid) ? ` (process ${pid})` : ''}`,
+    'Use that one, stop it with “skein daemon stop”, or give this one its own folder with --home.',
+  );
 }

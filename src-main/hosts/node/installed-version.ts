@@ -2,7 +2,7 @@
 import { existsSync, realpathSync, writeSync } from 'node:fs';
 import { basename, delimiter, isAbsolute, join } from 'node:path';
 import * as z from 'zod/mini';
-import { fail, FailureError, isFailure } from '../../../shared/domain/failure.ts';
+import { isFailure, failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { parseJson } from '../../../shared/domain/json.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -105,9 +105,7 @@ export class InstalledVersion {
 }
 
 const refusal = (message: Text): FailureError =>
-  new FailureError(
-    fail('precondition-failed', message, msg('restart.keepsRunning', { version: thisRelease.version })).failure,
-  );
+  failureError('precondition-failed', message, msg('restart.keepsRunning', { version: thisRelease.version }));
 
 /** The installed version's side of `check`. */
 export async function runTrial(home: string, scratch: string, log: NodeLog): Promise<never> {

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { usageError, type FailureError } from '../../../shared/domain/failure.ts';
 import { homeFolder } from '../home-folder.ts';
 import { nodeFlags } from '../node-flags.ts';
 import { absolutePath } from '../working-folder.ts';
@@ -68,11 +68,7 @@ function parse(args: readonly string[]) {
       options: { ...nodeFlags, home: text, ui: text, json: { type: 'boolean' } },
     });
   } catch (error) {
-    throw new FailureError({
-      code: 'bad-input',
-      message: error instanceof Error ? error.message : String(error),
-      hint: nodeUsage,
-    });
+    throw usageError(error instanceof Error ? error.message : String(error), nodeUsage);
   }
 }
 
@@ -85,4 +81,4 @@ function parseInteger(flag: string, text: string | undefined, min: number, max: 
 }
 
 const invalidFlag = (flag: string, text: string, expected: string): FailureError =>
-  new FailureError({ code: 'bad-input', message: `${flag} cannot be “${text}”`, hint: `Give ${expected}.` });
+  usageError(`${flag} cannot be “${text}”`, `Give ${expected}.`);

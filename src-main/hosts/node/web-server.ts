@@ -12,7 +12,7 @@ import {
 import { resultPath } from '../../../shared/contract/results.ts';
 import { uploadPath } from '../../../shared/contract/uploads.ts';
 import { serviceCallPath } from '../../../shared/contract/service-calls.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { BrowserSessions, constantTimeEquals } from './browser-sessions.ts';
 import type { CallRoute } from './call-route.ts';
 import { httpPaths, type HttpApi } from './http-api.ts';
@@ -254,21 +254,18 @@ function listen(server: Server, port: number): Promise<number> {
 
 function listenFailure(error: NodeJS.ErrnoException, port: number): FailureError {
   if (error.code === 'EADDRINUSE') {
-    return new FailureError({
-      code: 'port-in-use',
-      message: `port ${port} of ${loopback} is used by another program`,
-      hint: 'Choose another with --web-port, or leave it out to get a free one.',
-    });
+    return failureError(
+      'port-in-use',
+      `port ${port} of ${loopback} is used by another program`,
+      'Choose another with --web-port, or leave it out to get a free one.',
+    );
   }
   if (error.code === 'EACCES') {
-    return new FailureError({
-      code: 'not-authorised',
-      message: `this user may not listen on port ${port}`,
-      hint: 'Choose a port above 1023 with --web-port.',
-    });
+    return failureError(
+      'not-authorised',
+      `this user may not listen on port ${port}`,
+      'Choose a port above 1023 with --web-port.',
+    );
   }
-  return new FailureError(
-    { code: 'internal', message: `cannot listen on ${loopback}:${port}: ${error.message}` },
-    { cause: error },
-  );
+  return failureError('internal', `cannot listen on ${loopback}:${port}: ${error.message}`, undefined, error);
 }

@@ -1,4 +1,4 @@
-import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
 
@@ -22,7 +22,7 @@ export async function checkServiceHealth(
       const status = await firstBytes(socket.chunks);
       if (/^HTTP\/1\.[01] [23]\d\d\b/.test(status)) return null;
       const statusCode = /^HTTP\/1\.[01] (\d{3})/.exec(status)?.[1] ?? msg('messaging.noHttp');
-      return fail('precondition-failed', msg('messaging.healthCheckFailed', { statusCode })).failure;
+      return makeFailure('precondition-failed', msg('messaging.healthCheckFailed', { statusCode }));
     } finally {
       // Close gracefully, because many servers log a reset connection as an error.
       void closeGracefully(socket).finally(() => clearTimeout(timer));

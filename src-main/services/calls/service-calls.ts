@@ -1,5 +1,5 @@
 import { balancePolicies } from '../../../shared/domain/balance-policies.ts';
-import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, usageError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { ServiceCalls } from '../../api/service-interfaces.ts';
@@ -21,12 +21,9 @@ export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>)
     const { membership, serviceRouter } = requireNonObserver(holder, msg('messaging.callServices'));
     const policy = policyName === undefined ? 'two-random' : balancePolicies.find((known) => known === policyName);
     if (policy === undefined)
-      throw new FailureError(
-        fail(
-          'bad-input',
-          msg('messaging.unknownPolicy', { policyName: policyName ?? '' }),
-          msg('messaging.choosePolicy', { choices: balancePolicies.join(', ') }),
-        ).failure,
+      throw usageError(
+        msg('messaging.unknownPolicy', { policyName: policyName ?? '' }),
+        msg('messaging.choosePolicy', { choices: balancePolicies.join(', ') }),
       );
     const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
     const tried = new Set<string>();

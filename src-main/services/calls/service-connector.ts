@@ -1,4 +1,4 @@
-import { FailureError, fail, toFailure, toResult } from '../../../shared/domain/failure.ts';
+import { FailureError, toFailure, toResult, failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { requests } from '../../formats/requests.ts';
@@ -68,10 +68,7 @@ export class ServiceConnector {
       if (isOpen) throw cause;
       // The network's error names the machine only by its id, which means nothing to the caller.
       const message = msg('messaging.unreachable', { machine: nameOf(node) });
-      throw new FailureError(
-        { code: toFailure(cause).code, message, hint: msg('messaging.checkOrListServices') },
-        { cause },
-      );
+      throw failureError(toFailure(cause).code, message, msg('messaging.checkOrListServices'), cause);
     }
   }
 
@@ -85,9 +82,9 @@ export class ServiceConnector {
   async #connectLocal(instance: string, caller: NodeId, isBulk = false): Promise<LocalSocket> {
     const { self, offers, sockets } = this.#options;
     const registration = offers.find(instance);
-    if (registration === null) throw new FailureError(fail('not-found', msg('messaging.serviceWithdrawn')).failure);
+    if (registration === null) throw failureError('not-found', msg('messaging.serviceWithdrawn'));
     if (caller !== self && registration.callers?.includes(caller) === false)
-      throw new FailureError(fail('refused-by-owner', msg('messaging.callerNotAllowed')).failure);
+      throw failureError('refused-by-owner', msg('messaging.callerNotAllowed'));
     try {
       return await sockets.connect(registration.target, openWithinMs, isBulk);
     } catch (error) {

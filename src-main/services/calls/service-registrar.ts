@@ -1,4 +1,4 @@
-import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
+import { failureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { kvKey, type KvKey, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -70,9 +70,7 @@ export class ServiceRegistrar {
     signal: AbortSignal,
   ): AsyncGenerator<ServiceRegistrationState> {
     if (this.#registrations.size >= registrationsMax)
-      throw new FailureError(
-        fail('limit-reached', msg('messaging.tooManyServices', { max: registrationsMax })).failure,
-      );
+      throw failureError('limit-reached', msg('messaging.tooManyServices', { max: registrationsMax }));
     const { self, sockets, clock } = this.#options;
     const instance = serviceInstanceKey(registration.service, self, ++this.#count);
     this.#registrations.set(instance, registration);
@@ -101,7 +99,7 @@ export class ServiceRegistrar {
   async #publish(key: KvKey, registration: LocalServiceRegistration): Promise<Failure | null> {
     const { replica, sessionManager } = this.#options;
     const session = sessionManager.held;
-    if (session === null) return fail('no-coordinator', msg('messaging.registerWithoutSession')).failure;
+    if (session === null) return makeFailure('no-coordinator', msg('messaging.registerWithoutSession'));
     if (replica.state().kv.get(key)?.session === session) return null;
     return this.#propose({ type: 'put', key, value: encodeRegistration(registration), session });
   }

@@ -1,5 +1,5 @@
 import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
-import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { FailureError, makeFailure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -106,5 +106,5 @@ export class ServiceRouter {
 
 const notOffered = (service: string, isElsewhere: boolean) =>
   isElsewhere
-    ? fail('not-found', msg('messaging.notOfferedThere', { service }), msg('messaging.listProviders')).failure
-    : fail('not-found', msg('messaging.notOffered', { service }), msg('messaging.listServices')).failure;
+    ? makeFailure('not-found', msg('messaging.notOfferedThere', { service }), msg('messaging.listProviders'))
+    : makeFailure('not-found', msg('messaging.notOffered', { service }), msg('messaging.listServices'));

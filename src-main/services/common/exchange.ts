@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { parseJson, isObject } from '../../../shared/domain/json.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -141,7 +141,7 @@ export class Exchange {
     const silence = new Promise<never>((_resolve, reject) => {
       timer = setTimeout(() => {
         this.#stream.abort('the other machine went silent');
-        reject(new FailureError(fail('timed-out', msg('node.peerSilent', { idleTimeoutMs })).failure));
+        reject(failureError('timed-out', msg('node.peerSilent', { idleTimeoutMs })));
       }, idleTimeoutMs);
     });
     try {
@@ -161,4 +161,4 @@ export class Exchange {
 
 /** `what` completes “the other machine sent”. */
 export const malformed = (what: string): FailureError =>
-  new FailureError(fail('malformed', msg('node.peerSent', { what }), msg('node.checkVersions')).failure);
+  failureError('malformed', msg('node.peerSent', { what }), msg('node.checkVersions'));

@@ -1,4 +1,4 @@
-import { fail, FailureError, unwrapResult, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
@@ -9,23 +9,23 @@ export function readFailure(what: string, error: unknown): Failure {
   const path = error instanceof Error && 'path' in error && typeof error.path === 'string' ? error.path : what;
   switch (code) {
     case 'ENOENT':
-      return fail('not-found', msg('disk.pathMissing', { path }), msg('files.checkPath')).failure;
+      return makeFailure('not-found', msg('disk.pathMissing', { path }), msg('files.checkPath'));
     case 'EACCES':
     case 'EPERM':
-      return fail(
+      return makeFailure(
         'not-authorised',
         msg('disk.readDenied', { path }),
         privacyHint(code) ?? msg('disk.changePermissions'),
-      ).failure;
+      );
     case 'ENOSPC':
     case 'EDQUOT':
-      return fail('disk-full', msg('files.diskFull', { path }), msg('files.freeSpace')).failure;
+      return makeFailure('disk-full', msg('files.diskFull', { path }), msg('files.freeSpace'));
     default:
-      return fail(
+      return makeFailure(
         'disk-failed',
         `${path}: ${error instanceof Error ? error.message : String(error)}`,
         privacyHint(code),
-      ).failure;
+      );
   }
 }
 

@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { mayReadJob, type Job } from '../../core/tasks/job.ts';
@@ -13,5 +13,5 @@ export function requireReadable(
   if (mayReadJob(job, self)) return;
   const { name } = nodeRef(membership, job.submitter);
   const message = msg('node.privateJob', { id: job.id, name });
-  throw new FailureError(fail('not-authorised', message, msg('node.readOnSubmitter', { name })).failure);
+  throw failureError('not-authorised', message, msg('node.readOnSubmitter', { name }));
 }

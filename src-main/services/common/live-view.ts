@@ -1,4 +1,4 @@
-import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 
@@ -69,9 +69,7 @@ export class ChangeNotifier {
     leastMs = frameMs,
   ): AsyncGenerator<View> {
     if (this.#watchers.size >= watchersMax) {
-      throw new FailureError(
-        fail('limit-reached', msg('node.tooManyViews', { max: watchersMax }), msg('node.closeViews')).failure,
-      );
+      throw failureError('limit-reached', msg('node.tooManyViews', { max: watchersMax }), msg('node.closeViews'));
     }
     let wake: (() => void) | null = null;
     const onChange = (): void => wake?.();

@@ -1,4 +1,4 @@
-import { FailureError, fail, ok, usageError, type Result } from '../../../shared/domain/failure.ts';
+import { fail, ok, usageError, failureError, type Result } from '../../../shared/domain/failure.ts';
 import { jobId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
 import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
 import { isPlanNumber } from '../../../shared/domain/plan-number.ts';
@@ -67,25 +67,18 @@ export function parseJobSelector(
   { orDeleted = false } = {},
 ): JobSelection {
   const match = /^(last|\d{1,15})(?:\.(\d{1,9}))?$/.exec(selector);
-  if (match === null)
-    throw new FailureError(
-      fail('bad-input', msg('node.invalidSelector', { selector }), msg('node.selectorExamples')).failure,
-    );
+  if (match === null) throw usageError(msg('node.invalidSelector', { selector }), msg('node.selectorExamples'));
   const job = match[1] === 'last' ? lastJob(state, self) : state.tasks.job(jobId(Number(match[1])));
   const [, id = ''] = match;
   if (job === null && isPlanNumber(id))
     throw usageError(msg('node.planIsNoJob', { id }), msg('node.findJobOfPlan', { id }));
   if (job === null || (isDeleted(job) && !orDeleted))
-    throw new FailureError(
-      match[1] === 'last'
-        ? fail('not-found', msg('node.noJobsYet'), msg('node.submitAJob')).failure
-        : fail('not-found', msg('node.noSuchJob', { job: id }), msg('node.listJobs')).failure,
-    );
+    throw match[1] === 'last'
+      ? failureError('not-found', msg('node.noJobsYet'), msg('node.submitAJob'))
+      : failureError('not-found', msg('node.noSuchJob', { job: id }), msg('node.listJobs'));
   const index = match[2] === undefined ? null : Number(match[2]);
   if (index !== null && index >= job.taskCount) {
-    throw new FailureError(
-      fail('not-found', msg('node.noSuchTask', { id: job.id, index, taskCount: job.taskCount })).failure,
-    );
+    throw failureError('not-found', msg('node.noSuchTask', { id: job.id, index, taskCount: job.taskCount }));
   }
   return { job: job.id, index };
 }

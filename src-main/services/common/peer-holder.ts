@@ -1,4 +1,4 @@
-import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
@@ -38,4 +38,4 @@ export async function* fromEachPeer<Dependencies, Frame>(
   }
 }
 
-const notInSwarm: Failure = fail('not-a-member', msg('node.notInSwarm'), msg('node.initOrJoin')).failure;
+const notInSwarm: Failure = makeFailure('not-a-member', msg('node.notInSwarm'), msg('node.initOrJoin'));

@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { fallbackOnFailure, FailureError, fail } from '../../../shared/domain/failure.ts';
+import { fallbackOnFailure, FailureError, failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -114,7 +114,7 @@ export class PeerRpc {
       return await use(exchange);
     } catch (error) {
       abort();
-      throw timeout?.aborted === true ? new FailureError(fail('timed-out', msg('node.peerTimedOut')).failure) : error;
+      throw timeout?.aborted === true ? failureError('timed-out', msg('node.peerTimedOut')) : error;
     } finally {
       signal?.removeEventListener('abort', abort);
     }

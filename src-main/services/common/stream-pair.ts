@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { ByteStream } from '../../ports/streams.ts';
 import { chunkBytesMax } from './exchange.ts';
@@ -16,7 +16,7 @@ class Pipe {
   }
 
   write(bytes: Uint8Array): Promise<void> {
-    if (this.#broken !== null) return Promise.reject(new FailureError(fail('peer-unreachable', this.#broken).failure));
+    if (this.#broken !== null) return Promise.reject(failureError('peer-unreachable', this.#broken));
     for (let offset = 0; offset < bytes.length; offset += this.#pieceBytes) {
       this.#pieces.push(Uint8Array.from(bytes.subarray(offset, offset + this.#pieceBytes)));
     }
@@ -38,7 +38,7 @@ class Pipe {
     for (;;) {
       const piece = this.#pieces.shift();
       if (piece !== undefined) yield piece;
-      else if (this.#broken !== null) throw new FailureError(fail('peer-unreachable', this.#broken).failure);
+      else if (this.#broken !== null) throw failureError('peer-unreachable', this.#broken);
       else if (this.#ended) return;
       else await new Promise<void>((resolve) => (this.#wake = resolve));
     }

@@ -1,4 +1,4 @@
-import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { CoordinationPin } from '../../../shared/domain/member.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -28,7 +28,7 @@ export function pinAndRank(peer: PinContext, node: NodeId): { pin: CoordinationP
  */
 export async function pinMachine(peer: PinContext, node: NodeId, pin: CoordinationPin): Promise<void> {
   if (peer.membership.member(peer.self)?.role !== 'admin') {
-    throw new FailureError(fail('not-authorised', msg('log.onlyAdminPins'), msg('log.runOnAdmin')).failure);
+    throw failureError('not-authorised', msg('log.onlyAdminPins'), msg('log.runOnAdmin'));
   }
   const by = nodeRef(peer.membership, peer.self).name;
   const logPin = pin === 'never-coordinate' ? 'never' : pin;

@@ -1,4 +1,4 @@
-import { fail, type Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -28,8 +28,8 @@ export const divergenceReason = ({ settled }: Divergence): Text =>
 
 /** The failure with which a machine stops using its diverged log and state. */
 export const divergenceFailure = (divergence: Divergence): Failure =>
-  fail(
+  makeFailure(
     'corrupt',
     divergenceText(divergence, () => msg('node.thisMachine')),
     msg('log.checkMemoryAndDisk'),
-  ).failure;
+  );

@@ -1,5 +1,5 @@
 import { dhtValueBytesMax } from '../../../shared/contract/dht.ts';
-import { FailureError, fail, ok, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, ok, unwrapResult, failureError, type Result } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { upcomingLevel } from '../../core/levels/feature-levels.ts';
@@ -82,9 +82,7 @@ export class OwnDhtRecords {
 
   async put(name: string, value: string): Promise<OwnDhtRecord> {
     if (!this.#options.mayPublish())
-      throw new FailureError(
-        fail('not-authorised', msg('messaging.observersMayNotPutNotes'), msg('node.askForOtherRole')).failure,
-      );
+      throw failureError('not-authorised', msg('messaging.observersMayNotPutNotes'), msg('node.askForOtherRole'));
     unwrapResult(this.#checkLimits(name, value));
     const record = { value, at: this.#nextSequence(name) };
     this.#removals.delete(name);

@@ -1,6 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import type { DrillReport, DrillsView } from '../../../shared/contract/outage-drills.ts';
-import { fail, FailureError, toResult, fallbackOnFailure, type Failure } from '../../../shared/domain/failure.ts';
+import {
+  FailureError,
+  toResult,
+  fallbackOnFailure,
+  failureError,
+  makeFailure,
+  type Failure,
+} from '../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Text, Unrendered } from '../../../shared/language/message.ts';
@@ -114,18 +121,16 @@ export class Drills {
 
   #explainFailure(machine: NodeId, failure: Failure, name: string): Failure {
     if (!this.#options.connected().includes(machine))
-      return fail('peer-unreachable', msg('drill.alreadyOffline', { name }), msg('drill.chooseOnlineMachine')).failure;
+      return makeFailure('peer-unreachable', msg('drill.alreadyOffline', { name }), msg('drill.chooseOnlineMachine'));
     if (failure.code === 'timed-out') return failure;
-    return fail('unsupported-version', msg('drill.peerTooOld', { name }), msg('drill.updateOrPullCable')).failure;
+    return makeFailure('unsupported-version', msg('drill.peerTooOld', { name }), msg('drill.updateOrPullCable'));
   }
 
   /** Notifies the witnesses, then disconnects this machine. */
   async #startLocally(forMs: number, by: NodeId): Promise<string> {
     const { self, rpc, clock, connected, cable } = this.#options;
     if (this.#isStarting || cable.leftMs !== null)
-      throw new FailureError(
-        fail('precondition-failed', msg('drill.alreadyUnplugged'), msg('drill.plugInFirst')).failure,
-      );
+      throw failureError('precondition-failed', msg('drill.alreadyUnplugged'), msg('drill.plugInFirst'));
     this.#isStarting = true;
     const id = randomUUID();
     const notified = await rpc.askAll(requests.watchDrill, connected().slice(0, witnessesMax), {

@@ -11,7 +11,14 @@ import {
   type Pin,
   type Platform,
 } from '../../../shared/domain/environment.ts';
-import { fail, FailureError, toResult, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
+import {
+  FailureError,
+  toResult,
+  unwrapResult,
+  failureError,
+  makeFailure,
+  type Failure,
+} from '../../../shared/domain/failure.ts';
 import { satisfiesVersion } from '../../../shared/domain/job-requirements.ts';
 import { parseJson } from '../../../shared/domain/json.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -97,7 +104,7 @@ export class Channel {
     const linked = actions?.LINK ?? [];
     const packages = linked.map(({ fn: file, subdir, sha256, size: bytes, url }) => {
       const pin = pinField.safeParse({ channel: packageChannel, subdir, file, sha256, bytes }).data;
-      if (pin === undefined) throw new FailureError(fail('bad-input', msg('packages.notPinnable', { file })).failure);
+      if (pin === undefined) throw failureError('bad-input', msg('packages.notPinnable', { file }));
       this.#urls.set(pin.sha256, url);
       return pin;
     });
@@ -201,7 +208,7 @@ export class Channel {
         (response) => response.destroy(),
         ({ code = '' }: NodeJS.ErrnoException) => {
           const reason = msg('packages.unreachable', { host: this.#address?.hostname ?? '', code });
-          if (networkErrors.has(code)) throw new FailureError(fail('peer-unreachable', reason).failure);
+          if (networkErrors.has(code)) throw failureError('peer-unreachable', reason);
         },
       );
   }
@@ -269,16 +276,16 @@ function unsolvable(text: string, platform: Platform): Failure {
   const system = platformNames[platform];
   const [, unknown] = /^ {4}[├└]─ (.+?)(?: =\*)?(?: \*)? does not exist/m.exec(text) ?? [];
   if (unknown !== undefined)
-    return fail('bad-input', msg('packages.unknown', { name: unknown, system }), msg('packages.seeNames')).failure;
+    return makeFailure('bad-input', msg('packages.unknown', { name: unknown, system }), msg('packages.seeNames'));
   const reason = oneLine(text.replace(/^Could not solve .*$/gm, ''));
-  return fail('bad-input', msg('packages.conflict', { system, reason }), msg('packages.loosenVersions')).failure;
+  return makeFailure('bad-input', msg('packages.conflict', { system, reason }), msg('packages.loosenVersions'));
 }
 
 function failureOf(text: string): Failure {
-  if (/No space left|not enough space/i.test(text)) return fail('disk-full', msg('packages.diskFull')).failure;
+  if (/No space left|not enough space/i.test(text)) return makeFailure('disk-full', msg('packages.diskFull'));
   if (/^Error parsing (MatchSpec|version)/m.test(text))
-    return fail('bad-input', oneLine(text), msg('packages.specExamples')).failure;
-  if (text.trim() === '') return fail('peer-unreachable', msg('packages.unreadableReport')).failure;
+    return makeFailure('bad-input', oneLine(text), msg('packages.specExamples'));
+  if (text.trim() === '') return makeFailure('peer-unreachable', msg('packages.unreadableReport'));
   // micromamba says this of any answer, also of a login page.
   if (/File not valid/.test(text))
     return unexpectedAnswer(/[\w.+!-]+\.(conda|tar\.bz2)/.exec(text)?.[0] ?? packageChannel);
@@ -286,11 +293,11 @@ function failureOf(text: string): Failure {
   const [, status] = /(?:tunnel failed, response|Transfer finalized, status:) (40[17])/.exec(text) ?? [];
   if (status !== undefined) {
     const reason = status === '407' ? msg('packages.proxyPassword') : msg('packages.mirrorPassword');
-    return fail('peer-unreachable', reason, msg('packages.givePassword')).failure;
+    return makeFailure('peer-unreachable', reason, msg('packages.givePassword'));
   }
   const [, network] = /(?:Download error \(\d+\)|Transfer finalized,) ([^[\n]+)/.exec(text) ?? [];
-  return fail(
+  return makeFailure(
     'peer-unreachable',
     oneLine(network?.replace('status:', 'HTTP') ?? text.replace(/If you run into this error.*/s, '')),
-  ).failure;
+  );
 }

@@ -3,7 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { packageNameOf, type Build, type StoredBuild, type StoredPin } from '../../../shared/domain/environment.ts';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, makeFailure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { satisfiesVersion } from '../../../shared/domain/job-requirements.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -248,10 +248,10 @@ export class Environments {
     const { store, cache, downloader, programPath, takes, glibc } = this.#options;
     const [needed, own] = [request.build.glibc, request.build.glibc && glibc()];
     if (needed !== undefined && !(own && satisfiesVersion(own, { sign: '>=', version: needed })))
-      throw new InstallError(fail('precondition-failed', msg('packages.needsGlibc', { version: needed })).failure);
+      throw new InstallError(makeFailure('precondition-failed', msg('packages.needsGlibc', { version: needed })));
     const bytes = (unpackedFactor + 1) * totalBytes(request.build.packages);
     if (!(await takes(bytes)))
-      throw new InstallError(fail('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) })).failure);
+      throw new InstallError(makeFailure('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) })));
     const micromamba = await downloader.installedMicromamba();
     const [hold, scratch] = [store.hold(), join(workspace.directory, 'tmp')];
     try {

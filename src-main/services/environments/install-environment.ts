@@ -2,8 +2,7 @@
 import { copyFile, glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, delimiter, dirname, join } from 'node:path';
 import { packageNameOf, type StoredBuild } from '../../../shared/domain/environment.ts';
-import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
-import type { Text } from '../../../shared/language/message.ts';
+import { unwrapResult, failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { ExecutableResolver } from '../../ports/executable-lookup.ts';
@@ -133,7 +132,8 @@ async function placeMicromamba({ build, micromamba, isConfined, store }: Install
   await mkdir(folder);
   const [sent] = build.installer;
   if (micromamba === null) {
-    if (sent === undefined) throw failure(msg('run.programMissing', { program: 'micromamba' }));
+    if (sent === undefined)
+      throw failureError('precondition-failed', msg('run.programMissing', { program: 'micromamba' }));
     unwrapResult(await store.unpack(build.installer.map(asStagedFile), folder));
     return join(folder, sent.file);
   }
@@ -150,8 +150,6 @@ interface Finished {
 }
 
 type Run = (argv: readonly string[]) => Promise<Finished>;
-
-const failure = (message: Text): FailureError => new FailureError(fail('precondition-failed', message).failure);
 const hasSucceeded = ({ exit }: Finished): boolean => exit.type === 'exited' && exit.exitCode === 0;
 
 function commandRunner({ runner, prefix, scratch, signal }: Installation, root: string) {
@@ -180,10 +178,10 @@ function outputOf(program: string, finished: Finished): string {
 
 function failureOf(program: string, { exit, stderr }: Finished): FailureError {
   if (/No space left|not enough space/i.test(stderr) || exit.dropped.stderr > 0)
-    return failure(msg('packages.diskFull'));
+    return failureError('precondition-failed', msg('packages.diskFull'));
   const line = stderr.split(/\r?\n/).findLast((each) => /^\S/.test(each) && !each.startsWith('skein: '));
   const how = exit.type === 'exited' ? msgToStore('stored.exitCode', { exitCode: exit.exitCode }) : exit.type;
-  return failure(msg('run.toolFailed', { program, reason: (line ?? how).slice(0, 200) }));
+  return failureError('precondition-failed', msg('run.toolFailed', { program, reason: (line ?? how).slice(0, 200) }));
 }
 
 /**
@@ -219,6 +217,9 @@ async function smokeTest(
       return hasSucceeded(finished) ? finished.stdout : null;
     });
     if (missing.length > 0)
-      throw failure(msg('packages.lacksFeatures', { program: use.program, features: missing.join(', ') }));
+      throw failureError(
+        'precondition-failed',
+        msg('packages.lacksFeatures', { program: use.program, features: missing.join(', ') }),
+      );
   }
 }

@@ -1,4 +1,4 @@
-import { fail, FailureError, toResult } from '../../../shared/domain/failure.ts';
+import { toResult, failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { RunTool } from '../../ports/local-tool.ts';
@@ -39,7 +39,7 @@ export const withDownloadedTools =
             const stored = await packages.stored(build.packages, hold);
             const installer = needsInstaller ? await packages.stored(installerFiles[build.platform], hold) : [];
             if (stored !== null && installer !== null) return { ...build, packages: stored, installer };
-            throw new FailureError(fail('not-found', msg('run.programMissing', { program })).failure);
+            throw failureError('not-found', msg('run.programMissing', { program }));
           },
         },
         options.signal ?? new AbortController().signal,

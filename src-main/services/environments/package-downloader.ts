@@ -3,7 +3,7 @@ import { mkdir, mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import { platformOf, type Build, type Pin, type Platform } from '../../../shared/domain/environment.ts';
-import { fail, FailureError, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
+import { FailureError, toFailure, unwrapResult, failureError, makeFailure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
@@ -85,8 +85,7 @@ export class PackageDownloader {
       const found = await cache.find(pins, hold);
       const missing = pins.filter((_, at) => found[at] === null);
       const bytes = (unpackedFactor + 2) * totalBytes(missing);
-      if (!(await takes(bytes)))
-        throw new FailureError(fail('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) })).failure);
+      if (!(await takes(bytes))) throw failureError('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) }));
       const installer = installerFiles[platform].filter((file) => missing.some(({ sha256 }) => sha256 === file.sha256));
       for (const file of installer) await this.#downloadInstaller(file, platform, hold, signal);
       const packages = missing.filter((pin) => !installer.some(({ sha256 }) => sha256 === pin.sha256));
@@ -108,7 +107,7 @@ export class PackageDownloader {
           await downloadRelease(file, (path = join(into, file.file)), signal).catch((error: unknown) => {
             signal.throwIfAborted();
             const reason = error instanceof FailureError ? error.failure.message : (error as Error).message;
-            throw new FailureError(fail('peer-unreachable', msg('packages.noMicromamba', { reason })).failure);
+            throw failureError('peer-unreachable', msg('packages.noMicromamba', { reason }));
           });
         else path = join(await (await this.#openChannel(signal)).unpack(file.from, platform, into, signal), file.path);
       }
@@ -128,7 +127,7 @@ export class PackageDownloader {
     const files = ownPlatform === null ? [] : installerFiles[ownPlatform];
     const [executable] = files;
     if (ownPlatform === null || executable === undefined)
-      throw new FailureError(fail('peer-unreachable', msg('run.programMissing', { program: 'micromamba' })).failure);
+      throw failureError('peer-unreachable', msg('run.programMissing', { program: 'micromamba' }));
     const hold = store.hold();
     try {
       if ((await cache.find([executable], hold)).includes(null))
@@ -162,7 +161,7 @@ export class PackageDownloader {
         const isFull = error instanceof Error && 'code' in error && error.code === 'ENOSPC';
         if (error instanceof Error && error.name === 'AbortError') throw error;
         // As a failure, so that another member is asked.
-        throw new FailureError(isFull ? fail('disk-full', msg('packages.diskFull')).failure : toFailure(error));
+        throw new FailureError(isFull ? makeFailure('disk-full', msg('packages.diskFull')) : toFailure(error));
       } finally {
         this.#cancelCleanUp = this.#options.clock.setTimer(indexKeptMs, () => void this.#cleanUp());
       }

@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import type { PackageDownload } from '../../../shared/contract/swarm.ts';
 import type { Build, Pin, Platform, StoredPin } from '../../../shared/domain/environment.ts';
 import {
-  fail,
   FailureError,
   fallbackOnFailure,
   toResult,
   unwrapResult,
+  failureError,
   type Failure,
 } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
@@ -205,8 +205,7 @@ export class PackageExchange {
       at: async (node) => {
         const { blobs } = unlessFailed(await rpc.ask(requests.downloadPackages, node, { platform, pins }, signal));
         await this.#fetch(node, withBlobs(pins, blobs), operation);
-        if ((await this.#missing(pins, hold)).length > 0)
-          throw new FailureError(fail('not-found', msg('files.noProvider')).failure);
+        if ((await this.#missing(pins, hold)).length > 0) throw failureError('not-found', msg('files.noProvider'));
       },
     });
   }
@@ -279,7 +278,7 @@ export class PackageExchange {
     if (specific !== undefined) throw new FailureError(specific);
     const message = msg('packages.offline', { reason: own?.message ?? '' });
     const hint = (own?.code === 'peer-unreachable' && own.hint) || msg('packages.connectOne');
-    throw new FailureError(fail('precondition-failed', message, hint).failure);
+    throw failureError('precondition-failed', message, hint);
   }
 
   #findLock(specs: readonly string[], platforms: readonly Platform[]): PackageLock | undefined {

@@ -3,14 +3,14 @@ import { createWriteStream } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Pin } from '../../../shared/domain/environment.ts';
-import { fail, FailureError, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 export const wrongHash = (file: string): Failure =>
-  fail('corrupt', msg('packages.wrongHash', { file }), msg('packages.checkMirror')).failure;
+  makeFailure('corrupt', msg('packages.wrongHash', { file }), msg('packages.checkMirror'));
 
 export const unexpectedAnswer = (file: string): Failure =>
-  fail('peer-unreachable', msg('packages.unexpectedAnswer', { file })).failure;
+  makeFailure('peer-unreachable', msg('packages.unexpectedAnswer', { file }));
 
 /** Throws a FailureError if `source` is not the pinned file. A login page or half a file is not called a wrong hash. */
 export async function savePinnedFile(source: Readable, pin: Pin, to: string, signal: AbortSignal): Promise<void> {

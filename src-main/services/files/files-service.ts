@@ -3,9 +3,8 @@ import { access, readdir, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import type { Folder } from '../../../shared/contract/files.ts';
-import { FailureError, fail, type FailureCode } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError, usageError } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
-import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
@@ -40,7 +39,7 @@ async function listFolder(input: string): Promise<Folder> {
   const path = absolutePath(input);
   try {
     if (!(await stat(path)).isDirectory())
-      throw refusal('bad-input', msg('files.notAFolder', { path }), msg('files.giveParentFolder'));
+      throw usageError(msg('files.notAFolder', { path }), msg('files.giveParentFolder'));
     const found = await readdir(path, { withFileTypes: true });
     // Hidden entries are rarely wanted, and home folders are full of them.
     const shown = found
@@ -66,26 +65,23 @@ async function listFolder(input: string): Promise<Folder> {
 function absolutePath(input: string): string {
   const path = input === '~' || input.startsWith('~/') ? join(homedir(), input.slice(1)) : input;
   if (!isAbsolute(path) || path.includes('\0'))
-    throw refusal('bad-input', msg('files.notAbsolute', { input }), msg('files.giveFullPath', { example: homedir() }));
+    throw usageError(msg('files.notAbsolute', { input }), msg('files.giveFullPath', { example: homedir() }));
   return resolve(path);
 }
 
 function folderFailure(path: string, error: unknown): FailureError {
   const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   if (code === 'ENOENT' || code === 'ENOTDIR')
-    return refusal('not-found', msg('files.noSuchFolder', { path }), msg('files.checkSpelling'));
+    return failureError('not-found', msg('files.noSuchFolder', { path }), msg('files.checkSpelling'));
   if (code === 'EACCES' || code === 'EPERM')
-    return refusal(
+    return failureError(
       'not-authorised',
       msg('files.openDenied', { path }),
       privacyHint(code) ?? msg('files.chooseFolderOrPermit'),
     );
-  return refusal(
+  return failureError(
     'disk-failed',
     msg('files.unreadable', { path, code: code || String(error) }),
     msg('files.chooseOtherFolder'),
   );
 }
-
-const refusal = (code: FailureCode, message: Text, hint: Text): FailureError =>
-  new FailureError(fail(code, message, hint).failure);

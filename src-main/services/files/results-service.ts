@@ -4,7 +4,7 @@ import * as z from 'zod/mini';
 import { resultSelectionSchema, type ResultSelection } from '../../../shared/contract/results.ts';
 import { parseJson } from '../../../shared/domain/json.ts';
 import { safeMediaType } from '../../../shared/domain/media-types.ts';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { ResultDownload, SkeinServices } from '../../api/service-interfaces.ts';
 import type { Job } from '../../core/tasks/job.ts';
@@ -67,7 +67,7 @@ export function createResultsService(
     reveal: async ({ selector }) => {
       const { folder } = await locateResults(requirePeer(holder), selector);
       if (folder !== null && (await fileManager?.show(folder)) === true) return {};
-      throw new FailureError(fail('precondition-failed', msg('results.noFileManager')).failure);
+      throw failureError('precondition-failed', msg('results.noFileManager'));
     },
     read: async ({ selector, offset, bytesMax, ...file }) => {
       const { reader } = await locateResults(requirePeer(holder), selector);
@@ -79,9 +79,10 @@ export function createResultsService(
       const { job } = await locateResults(peer, selector);
       if (job.submitter === peer.self) return { job: job.id, tasks: await fetchDeferredResults(peer, job.id, signal) };
       const { name } = nodeRef(peer.membership, job.submitter);
-      throw new FailureError(
-        fail('precondition-failed', msg('results.goToSubmitter', { id: job.id, name }), msg('results.fetchThere'))
-          .failure,
+      throw failureError(
+        'precondition-failed',
+        msg('results.goToSubmitter', { id: job.id, name }),
+        msg('results.fetchThere'),
       );
     },
     download: async (wanted) => {
@@ -113,14 +114,14 @@ export const createResultDownload =
 async function locateResults(peer: ResultsDependencies, selector: string): Promise<LocatedResults> {
   const state = peer.replica.state();
   const job = state.tasks.job(parseJobSelector(state, peer.self, selector).job);
-  if (job === null) throw new FailureError(fail('not-found', msg('results.jobForgotten', { selector })).failure);
+  if (job === null) throw failureError('not-found', msg('results.jobForgotten', { selector }));
   requireReadable(job, peer);
   if (job.submitter !== peer.self) return { job, folder: null, reader: peer.sharedResults.readerOf(job) };
   const results = await JobResults.of(peer, job);
   if (results !== null)
     return { job, folder: results.folder, reader: createLocalResultsReader(results, { changed: true }) };
   const message = msg('results.locationForgotten', { id: job.id });
-  throw new FailureError(fail('not-found', message, msg('results.lookInJobFolder')).failure);
+  throw failureError('not-found', message, msg('results.lookInJobFolder'));
 }
 
 const ticketSchema = z.object({ wanted: resultSelectionSchema, until: z.number() });

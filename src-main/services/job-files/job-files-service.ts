@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { kvKey, type NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
@@ -52,7 +52,7 @@ export function createJobFilesService(
         blamePasting(text, lineLocatorFor(undefined), error);
       }
       if (Buffer.byteLength(text) > kvValueBytesMax)
-        refuse(
+        throw failureError(
           'limit-reached',
           msg('jobFile.savedJobTooLarge', { max: kvValueBytesMax / 1_024 }),
           msg('jobFile.keepListsInFiles'),
@@ -61,7 +61,7 @@ export function createJobFilesService(
       const key = savedJobKey(name);
       const known = replica.state().kv.get(kvKey(key));
       if (known !== null && known.by !== self && known.value !== text && known.value !== shared && !replace)
-        refuse(
+        throw failureError(
           'already-exists',
           msg('jobFile.nameTaken', { machine: nodeRef(membership, known.by).name, name }),
           msg('jobFile.renameOrReplace'),
@@ -74,13 +74,10 @@ export function createJobFilesService(
     forget: async ({ name }, call) => {
       await own.replace(name, null, async () => {
         const { deleted } = await values.delete({ key: savedJobKey(name) }, call);
-        if (!deleted) refuse('not-found', msg('jobFile.noSuchSavedJob', { name }), msg('jobFile.listSavedJobs'));
+        if (!deleted)
+          throw failureError('not-found', msg('jobFile.noSuchSavedJob', { name }), msg('jobFile.listSavedJobs'));
       });
       return {};
     },
   };
-}
-
-function refuse(...[code, message, hint]: Parameters<typeof fail>): never {
-  throw new FailureError(fail(code, message, hint).failure);
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { isDeleted, type Job } from '../../core/tasks/job.ts';
-import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -25,12 +25,9 @@ export async function deleteJob(
   force: boolean,
 ): Promise<void> {
   const { name } = nodeRef(peer.membership, submitter);
-  if (submitter !== peer.self)
-    throw new FailureError(fail('not-authorised', msg('status.removeOnSubmitter', { id, name })).failure);
+  if (submitter !== peer.self) throw failureError('not-authorised', msg('status.removeOnSubmitter', { id, name }));
   if (!force && endedAt !== null && peer.delivery.undelivered(id) > 0)
-    throw new FailureError(
-      fail('precondition-failed', msg('status.resultsUndelivered', { id }), msg('status.removeWithForce')).failure,
-    );
+    throw failureError('precondition-failed', msg('status.resultsUndelivered', { id }), msg('status.removeWithForce'));
   unwrapResult(await peer.replica.propose({ type: 'job-deleted', job: id, submitter }, { isWithdrawable: true }));
 }
 

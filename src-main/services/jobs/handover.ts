@@ -1,5 +1,5 @@
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { joined, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -43,9 +43,9 @@ export async function handOverForGood(
   try {
     await peer.keptResults.stopDeferring(() => true);
     const lost = describeOnlyCopies(peer, await passOn(peer, clock, signal));
-    if (signal.aborted) throw new FailureError(fail('cancelled', msg('files.fetchCancelled')).failure);
+    if (signal.aborted) throw failureError('cancelled', msg('files.fetchCancelled'));
     if (lost.length > 0 && !force)
-      throw new FailureError(fail('precondition-failed', joined(lost, '\n'), msg('swarm.leaveLaterOrForce')).failure);
+      throw failureError('precondition-failed', joined(lost, '\n'), msg('swarm.leaveLaterOrForce'));
   } catch (error) {
     peer.replicator.isLeaving = false;
     throw error;

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { submissionSchema, type CheckedSubmission, type JobDetail } from '../../../shared/contract/tasks.ts';
-import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { jobId, type ContentHash, type JobId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
@@ -221,7 +221,7 @@ export function createTasksService(
     remove: async ({ selector, force = false }) => {
       const peer = requirePeer(holder);
       const { job, index } = resolveSelector(peer, selector);
-      if (index !== null) throw new FailureError(fail('bad-input', msg('status.onlyWholeJobs')).failure);
+      if (index !== null) throw failureError('bad-input', msg('status.onlyWholeJobs'));
       await deleteJob(peer, job, force);
       return { job: job.id };
     },
@@ -368,7 +368,7 @@ async function reopen(
     return { manifest, submission };
   }
   const message = msg('status.filesEvicted', { id });
-  throw new FailureError(fail('not-found', message, msg('submit.submitAgain')).failure);
+  throw failureError('not-found', message, msg('submit.submitAgain'));
 }
 
 /** The plan of a submission, without storing a file or claiming a message. */
@@ -436,7 +436,7 @@ async function preview(
 function resolveSelector(peer: TasksDependencies, selector: string): { job: Job; index: number | null } {
   const selection = parseJobSelector(peer.replica.state(), peer.self, selector);
   const job = peer.replica.state().tasks.job(selection.job);
-  if (job === null) throw new FailureError(fail('not-found', msg('node.noSuchJob', { job: selection.job })).failure);
+  if (job === null) throw failureError('not-found', msg('node.noSuchJob', { job: selection.job }));
   return { job, index: selection.index };
 }
 

@@ -1,5 +1,5 @@
 import type { BarrierState } from '../../../shared/contract/barrier.ts';
-import { fail, FailureError, isOutage, toFailure } from '../../../shared/domain/failure.ts';
+import { isOutage, toFailure, failureError } from '../../../shared/domain/failure.ts';
 import { kvKey, nodeId, slot, type NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
@@ -71,8 +71,9 @@ async function currentState({ holder }: BarrierOptions, self: Participant, signa
   const openedAt = kv.get(kvKey(keys.open))?.revision ?? 0;
   const [first] = openedAt === 0 ? kv.list(prefixRange(keys.inside), 1) : [];
   if (first?.value && first.value !== String(self.parties))
-    throw new FailureError(
-      fail('precondition-failed', msg('coordination.otherParties', { name: self.name, parties: first.value })).failure,
+    throw failureError(
+      'precondition-failed',
+      msg('coordination.otherParties', { name: self.name, parties: first.value }),
     );
   const state = { through: peer.replica.status().applied, arrived, openedAt, away: [] };
   return kv.get(kvKey(`${keys.inside}${self.participant}`)) === null

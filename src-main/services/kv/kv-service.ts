@@ -1,6 +1,5 @@
-import type { Text } from '../../../shared/language/message.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
-import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { fencingToken, kvKey, lockName, slot, type NodeId } from '../../../shared/domain/ids.ts';
 import type { SessionId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -203,18 +202,16 @@ function operationOf(peer: KvDependencies, operation: TransactInput['thenOperati
 function sessionOf(peer: KvDependencies): SessionId {
   const session = peer.sessionManager.held;
   if (session !== null) return session;
-  throw new FailureError(
-    fail('no-coordinator', msg('coordination.keyWithoutSession'), msg('coordination.waitForCoordinator')).failure,
-  );
+  throw failureError('no-coordinator', msg('coordination.keyWithoutSession'), msg('coordination.waitForCoordinator'));
 }
 
 function rangeOf({ prefix, from, to }: RangeInput): KeyRange {
   if (prefix === undefined) return { from: from ?? '', to: to ?? null };
-  if (from !== undefined && to !== undefined) throw badInput(msg('coordination.prefixOrRange'));
+  if (from !== undefined && to !== undefined) throw failureError('bad-input', msg('coordination.prefixOrRange'));
   const whole = prefixRange(prefix);
   // A later page of a prefix starts at `from`.
   if (from !== undefined && from >= whole.from) return { from, to: whole.to };
-  if (from !== undefined || to !== undefined) throw badInput(msg('coordination.prefixOrRange'));
+  if (from !== undefined || to !== undefined) throw failureError('bad-input', msg('coordination.prefixOrRange'));
   return whole;
 }
 
@@ -232,25 +229,22 @@ function pageOf(found: readonly KvEntry[], limit: number): { page: readonly KvEn
 type CompareInput = TransactInput['compares'][number];
 
 function expectation(key: string, revision: number | undefined, expected: string | null | undefined): CompareInput {
-  if ((revision === undefined) === (expected === undefined)) throw badInput(msg('coordination.revisionOrValue'));
+  if ((revision === undefined) === (expected === undefined))
+    throw failureError('bad-input', msg('coordination.revisionOrValue'));
   if (revision !== undefined) return { type: 'revision', key, relation: 'equal', revision };
   return expected === undefined || expected === null
     ? { type: 'revision', key, relation: 'equal', revision: 0 }
     : { type: 'value', key, relation: 'equal', value: expected };
 }
 
-const badInput = (message: Text): FailureError => new FailureError(fail('bad-input', message).failure);
-
 const conflictError = (key: string, entry: KvEntry | null): FailureError =>
-  new FailureError(
-    fail(
-      'precondition-failed',
-      entry === null
-        ? msg('coordination.noSuchKey', { key })
-        : msg('coordination.revisionChanged', { key, revision: entry.revision }),
-      msg('coordination.readAgain', { key }),
-    ).failure,
+  failureError(
+    'precondition-failed',
+    entry === null
+      ? msg('coordination.noSuchKey', { key })
+      : msg('coordination.revisionChanged', { key, revision: entry.revision }),
+    msg('coordination.readAgain', { key }),
   );
 
 const unexpected = (outcome: CommandResult): FailureError =>
-  new FailureError(fail('internal', msg('coordination.unexpectedAnswer', { type: outcome.type })).failure);
+  failureError('internal', msg('coordination.unexpectedAnswer', { type: outcome.type }));

@@ -1,5 +1,5 @@
 import type { KvWatchFrame } from '../../../shared/contract/kv.ts';
-import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError, makeFailure } from '../../../shared/domain/failure.ts';
 import { slot } from '../../../shared/domain/ids.ts';
 import type { Slot } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -40,12 +40,10 @@ export class KvWatches {
     signal: AbortSignal,
   ): AsyncGenerator<KvWatchFrame, void, void> {
     if (this.#open >= watchersMax) {
-      throw new FailureError(
-        fail(
-          'limit-reached',
-          msg('coordination.tooManyWatches', { max: watchersMax }),
-          msg('coordination.closeWatches'),
-        ).failure,
+      throw failureError(
+        'limit-reached',
+        msg('coordination.tooManyWatches', { max: watchersMax }),
+        msg('coordination.closeWatches'),
       );
     }
     this.#open += 1;
@@ -133,8 +131,8 @@ const affectsKv = (event: NodeEvent): boolean =>
   (event.type === 'applied' && event.events.some((change) => change.type === 'kv-changed'));
 
 const compacted = (wanted: Slot, oldest: Slot) =>
-  fail(
+  makeFailure(
     'precondition-failed',
     msg('coordination.revisionCompacted', { wanted, oldest }),
     msg('coordination.readThenWatch', { oldest }),
-  ).failure;
+  );

@@ -1,4 +1,4 @@
-import { FailureError, fail, isIndeterminate, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, isIndeterminate, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { fencingToken, type FencingToken, type LockName, type SessionId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -7,11 +7,11 @@ import type { NodeEvent } from '../../core/node/messages.ts';
 import { noTimeoutMs, type Replica } from '../replica/replica.ts';
 import type { SessionManager } from '../replica/session-manager.ts';
 
-export const noSession = fail(
+export const noSession = makeFailure(
   'no-coordinator',
   msg('coordination.lockWithoutSession'),
   msg('coordination.waitForCoordinator'),
-).failure;
+);
 
 /** How long a caller waits for its release to take effect. */
 export const releaseWaitMs = 10_000;
@@ -143,11 +143,10 @@ async function abandon(replica: Replica, request: LockAcquireRequest, timeoutMs:
 }
 
 export const lockWaitCancelled = (name: LockName): Failure =>
-  fail('cancelled', msg('coordination.stoppedWaiting', { name })).failure;
+  makeFailure('cancelled', msg('coordination.stoppedWaiting', { name }));
 
 const lostQueuePosition = (name: LockName): Failure =>
-  fail('precondition-failed', msg('coordination.queuePositionLost', { name }), msg('coordination.requestAgain'))
-    .failure;
+  makeFailure('precondition-failed', msg('coordination.queuePositionLost', { name }), msg('coordination.requestAgain'));
 
 /**
  * Watches the log for a lock's grant and loss. Subscribes before the request is sent, because the grant may arrive

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { LockClaims } from '../../runtime/lock-claims.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -89,10 +89,10 @@ export class ExclusiveLocks {
   }
 }
 
-const notSent = fail('cancelled', msg('log.cancelledBeforeSending')).failure;
+const notSent = makeFailure('cancelled', msg('log.cancelledBeforeSending'));
 
-const notCaughtUp = fail(
+const notCaughtUp = makeFailure(
   'no-coordinator',
   msg('coordination.handoffUnconfirmed'),
   msg('coordination.waitForCoordinator'),
-).failure;
+);

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { lockUnconfirmed } from '../../../shared/contract/interrupted-writes.ts';
-import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { fencingToken, type SessionId } from '../../../shared/domain/ids.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import { phrase, type Text } from '../../../shared/language/message.ts';
@@ -312,7 +312,7 @@ function deadlineAfter(waitMs: number): { readonly signal: AbortSignal; readonly
 }
 
 const timeoutFailure = (name: string, waitMs: number): Failure =>
-  fail('timed-out', msg('coordination.lockTimedOut', { name, waitMs }), msg('coordination.seeHolder')).failure;
+  makeFailure('timed-out', msg('coordination.lockTimedOut', { name, waitMs }), msg('coordination.seeHolder'));
 
 /** Says who or what is in the way, in the error for a lock that is not available. */
 function withHolder(peer: LocksDependencies, request: LockAcquireRequest, error: unknown): unknown {
@@ -338,11 +338,14 @@ function withHolder(peer: LocksDependencies, request: LockAcquireRequest, error:
 }
 
 const notHeldHere = (name: string, token: number): Failure =>
-  fail('precondition-failed', msg('coordination.notHeldHere', { name, token }), msg('coordination.acquireFirst'))
-    .failure;
+  makeFailure(
+    'precondition-failed',
+    msg('coordination.notHeldHere', { name, token }),
+    msg('coordination.acquireFirst'),
+  );
 
 const noSuchLock = (name: string): Failure =>
-  fail('not-found', msg('coordination.unknownLock', { name }), msg('coordination.listLocks')).failure;
+  makeFailure('not-found', msg('coordination.unknownLock', { name }), msg('coordination.listLocks'));
 
 /** Resolves with the reason why the lock can no longer be relied on, or with null when the caller is gone. */
 function waitForLoss(peer: LocksDependencies, held: HeldLock, signal: AbortSignal): Promise<Text | null> {

@@ -1,4 +1,4 @@
-import { fail, type Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { requests } from '../../formats/requests.ts';
@@ -150,5 +150,5 @@ export class IncomingMail {
 }
 
 /** The messages may or may not have reached the disk; that is known only once it can be read again. */
-const notWritten = fail('unknown-outcome', msg('messaging.recipientCannotStore')).failure;
-const diskFull = fail('disk-full', msg('messaging.recipientDiskFull'), msg('messaging.freeSpaceAndResend')).failure;
+const notWritten = makeFailure('unknown-outcome', msg('messaging.recipientCannotStore'));
+const diskFull = makeFailure('disk-full', msg('messaging.recipientDiskFull'), msg('messaging.freeSpaceAndResend'));

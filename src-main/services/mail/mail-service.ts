@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Mailbox, MailMessage, MailView, OutgoingMessage } from '../../../shared/contract/mail.ts';
-import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
@@ -48,7 +48,7 @@ export function createMailService(
       const { mail } = await readyPeer();
       if (await mail.outgoing.withdraw(id)) return {};
       const hint = msg('messaging.mayHaveArrived');
-      throw new FailureError(fail('not-found', msg('messaging.noPendingMessage', { id }), hint).failure);
+      throw failureError('not-found', msg('messaging.noPendingMessage', { id }), hint);
     },
     show: async ({ box, limit, newestFirst }) => {
       const { membership, mail } = await readyPeer();

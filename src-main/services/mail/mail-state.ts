@@ -1,4 +1,4 @@
-import { fail, type Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import type { Text } from '../../../shared/language/message.ts';
@@ -116,7 +116,7 @@ export class MailState {
   checkOutboxLimit(body: string): Failure | null {
     if (!isOver(this.#outboxTotal, Buffer.byteLength(body), outgoingMax)) return null;
     const message = msg('messaging.outboxFull', { max: formatAmount(outgoingMax) });
-    return fail('limit-reached', message, msg('messaging.cancelPending')).failure;
+    return makeFailure('limit-reached', message, msg('messaging.cancelPending'));
   }
 
   apply(record: MailRecord): void {
@@ -201,7 +201,7 @@ const formatAmount = ({ messages, bytes }: Amount): Text =>
   msg('messaging.messagesOrBytes', { messages: messages.toLocaleString('en'), bytes: byteAmount(bytes) });
 
 const limitFailure = (what: Text): Failure =>
-  fail('limit-reached', msg('messaging.noSpace', { what }), msg('messaging.resendAfterReading')).failure;
+  makeFailure('limit-reached', msg('messaging.noSpace', { what }), msg('messaging.resendAfterReading'));
 
 export type MailPayload = Pick<InboxMessage, 'key' | 'box' | 'body'>;
 /** For each message: null if it is on the receiver's disk, otherwise why not. */

@@ -1,4 +1,4 @@
-import { FailureError, fail, unwrapResult, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Journal, OpenedJournal } from '../../ports/journal.ts';
@@ -147,4 +147,4 @@ export class MailStore {
 
 const encodeRecord = (record: MailRecord): Uint8Array => Buffer.from(JSON.stringify(record));
 
-const closed = fail('not-running', msg('status.leavingOrStopping')).failure;
+const closed = makeFailure('not-running', msg('status.leavingOrStopping'));

@@ -1,4 +1,4 @@
-import { FailureError, fail, toFailure, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, toFailure, failureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { isSameText, type Text } from '../../../shared/language/message.ts';
@@ -222,12 +222,10 @@ export class OutgoingMail {
 /** The message was already on its way when the disk refused it. */
 function notStored(error: unknown): never {
   const { message } = toFailure(error);
-  throw new FailureError(fail('unknown-outcome', message, msg('messaging.checkArrivalFirst')).failure, {
-    cause: error,
-  });
+  throw failureError('unknown-outcome', message, msg('messaging.checkArrivalFirst'), error);
 }
 
-const withdrawn = fail('cancelled', msg('messaging.messageCancelled')).failure;
-const callerLeft = fail('cancelled', msg('messaging.stoppedWaiting')).failure;
-const expired = fail('timed-out', msg('messaging.undeliverable'), msg('messaging.sendAgain')).failure;
-const stopped = fail('unknown-outcome', msg('messaging.deliveryResumes')).failure;
+const withdrawn = makeFailure('cancelled', msg('messaging.messageCancelled'));
+const callerLeft = makeFailure('cancelled', msg('messaging.stoppedWaiting'));
+const expired = makeFailure('timed-out', msg('messaging.undeliverable'), msg('messaging.sendAgain'));
+const stopped = makeFailure('unknown-outcome', msg('messaging.deliveryResumes'));

@@ -1,11 +1,12 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import {
-  fail,
   FailureError,
   toFailure,
   unwrapResult,
   usageError,
+  failureError,
+  makeFailure,
   type Failure,
   type FailureCode,
 } from '../../../shared/domain/failure.ts';
@@ -122,13 +123,9 @@ export class PlanScheduler {
     const numbered = all.filter(({ shown }) => [shown.id, shortPlanNumber(shown.id)].map(String).includes(selector));
     const [found, second] = numbered.length > 0 ? numbered : all.filter(({ shown }) => shown.name === selector);
     if (found === undefined)
-      throw new FailureError(
-        fail('not-found', msg('schedule.noSuchPlan', { selector }), msg('schedule.listPlans')).failure,
-      );
+      throw failureError('not-found', msg('schedule.noSuchPlan', { selector }), msg('schedule.listPlans'));
     if (second !== undefined)
-      throw new FailureError(
-        fail('bad-input', msg('schedule.ambiguousPlan', { selector }), msg('schedule.givePlanNumber')).failure,
-      );
+      throw usageError(msg('schedule.ambiguousPlan', { selector }), msg('schedule.givePlanNumber'));
     return { plan: this.#currentView(found), submission: found.submission };
   }
 
@@ -216,12 +213,10 @@ export class PlanScheduler {
       throw usageError(msg('schedule.runsByItself', plan), msg('schedule.retryFailedFiles', plan));
     const blocker = blockerOf(plan);
     if (blocker !== null || this.#busy.has(plan.id))
-      throw new FailureError(
-        fail(
-          'precondition-failed',
-          blocker ?? msg('schedule.beingSubmitted'),
-          msg('schedule.showPlan', { id: plan.id }),
-        ).failure,
+      throw failureError(
+        'precondition-failed',
+        blocker ?? msg('schedule.beingSubmitted'),
+        msg('schedule.showPlan', { id: plan.id }),
       );
     const due = this.#options.clock.wall();
     await this.#update(plan.id, {
@@ -239,7 +234,7 @@ export class PlanScheduler {
     if (steps.length > 0) return { job: 0, steps };
     const run = this.#runOf(plan.id, due);
     if (run === undefined || run.job === null)
-      throw new FailureError(fail('already-exists', run?.reason ?? msg('schedule.planRemoved')).failure);
+      throw failureError('already-exists', run?.reason ?? msg('schedule.planRemoved'));
     return { job: run.job };
   }
 
@@ -515,7 +510,7 @@ export class PlanScheduler {
     const { clock, replica } = this.#options;
     const hasCoordinator = (): boolean => replica.status().coordinator !== null;
     while ((await pause(clock, runNowTimeoutMs, answered)) && hasCoordinator());
-    return fail('unknown-outcome', msg('schedule.noCoordinator'), msg('schedule.startsWithMajority')).failure;
+    return makeFailure('unknown-outcome', msg('schedule.noCoordinator'), msg('schedule.startsWithMajority'));
   }
 
   #blockerOf(id: number): Text | null {

@@ -1,5 +1,5 @@
 import type { Plan } from '../../../shared/contract/plans.ts';
-import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { planNumberBase, shortPlanNumber } from '../../../shared/domain/plan-number.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -56,7 +56,7 @@ export class PlanStore {
    */
   async add(plan: UnnumberedPlan): Promise<StoredPlan> {
     const [added] = await this.addAll(() => [plan]);
-    if (added === undefined) throw new FailureError(fail('internal', msg('schedule.planNotCreated')).failure);
+    if (added === undefined) throw failureError('internal', msg('schedule.planNotCreated'));
     return added;
   }
 
@@ -65,9 +65,7 @@ export class PlanStore {
     const first = planNumberBase + shortPlanNumber(this.#lastId) + 1;
     const added = make(first).map((plan, index) => ({ ...plan, shown: { ...plan.shown, id: first + index } }));
     if (this.#plans.size + added.length > plansMax)
-      throw new FailureError(
-        fail('limit-reached', msg('schedule.tooManyPlans', { max: plansMax }), msg('schedule.removePlans')).failure,
-      );
+      throw failureError('limit-reached', msg('schedule.tooManyPlans', { max: plansMax }), msg('schedule.removePlans'));
     this.#lastId = first + added.length - 1;
     for (const plan of added) this.#plans.set(plan.shown.id, plan);
     try {
@@ -108,8 +106,7 @@ export class PlanStore {
 
   /** Writes are serialised so that an older state never overwrites a newer one. */
   #write(file: number, lastId?: number): Promise<void> {
-    if (this.#isClosed)
-      return Promise.reject(new FailureError(fail('cancelled', msg('schedule.shuttingDown')).failure));
+    if (this.#isClosed) return Promise.reject(failureError('cancelled', msg('schedule.shuttingDown')));
     const written = this.#writing.then(async () => {
       if (lastId !== undefined) await new StoredRecord(records.lastPlan, this.#home).write(lastId);
       const own = this.list().filter((plan) => fileIdOf(plan) === file);

@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises';
 import { posix, resolve } from 'node:path';
 import type { PlansView } from '../../../shared/contract/plans.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
-import { fail, FailureError, toFailure, unwrapResult, usageError } from '../../../shared/domain/failure.ts';
+import { toFailure, unwrapResult, usageError } from '../../../shared/domain/failure.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -126,8 +126,7 @@ async function previewWarnings(
   call: Call,
   isNow = false,
 ): Promise<Text[]> {
-  if (submission.stdin?.type === 'fed')
-    throw new FailureError(fail('bad-input', msg('schedule.cannotReadPipe'), msg('schedule.giveStdinFile')).failure);
+  if (submission.stdin?.type === 'fed') throw usageError(msg('schedule.cannotReadPipe'), msg('schedule.giveStdinFile'));
   try {
     const { obstacle, warnings = [], unseen } = await preview(submission, call);
     return [

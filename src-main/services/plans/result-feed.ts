@@ -1,4 +1,4 @@
-import { FailureError, fail, toFailure, usageError, type Failure } from '../../../shared/domain/failure.ts';
+import { fail, toFailure, usageError, failureError, type Failure } from '../../../shared/domain/failure.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { jobId, type JobId } from '../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../shared/domain/task.ts';
@@ -32,8 +32,10 @@ export const succeededTasksOf = (
       return tasks
         .begunTasks(id)
         .flatMap((portion) => [...portion.tasks()].filter(({ state }) => state === 'succeeded'));
-    throw new FailureError(
-      fail('precondition-failed', msg('submit.resultsForgotten', { job: id }), msg('submit.submitStepsAgain')).failure,
+    throw failureError(
+      'precondition-failed',
+      msg('submit.resultsForgotten', { job: id }),
+      msg('submit.submitStepsAgain'),
     );
   });
 
@@ -49,7 +51,7 @@ export async function handedResults(
       outputs === null
         ? []
         : await held.readList(outputs.manifest, signal).catch(() => {
-            throw new FailureError(fail('peer-unreachable', msg('schedule.resultsUnreachable', { job })).failure);
+            throw failureError('peer-unreachable', msg('schedule.resultsUnreachable', { job }));
           });
     for (const file of filesOf(entries)) {
       if (files.has(file.path) || isTaken(file.path))

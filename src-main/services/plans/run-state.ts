@@ -3,7 +3,7 @@ import { jobId } from '../../../shared/domain/ids.ts';
 import type { PlanRunState } from '../../../shared/domain/plan.ts';
 import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import type { Replica } from '../replica/replica.ts';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 /**
@@ -54,5 +54,5 @@ export function planIsOver({ id, state }: Unrendered<Plan>): FailureError {
     state === 'paused'
       ? [msg('schedule.timePassedWhilePaused', { id }), msg('schedule.runPlanNow', { id })]
       : [msg('schedule.planFinished', { id }), msg('schedule.submitNewPlan')];
-  return new FailureError(fail('precondition-failed', message, hint).failure);
+  return failureError('precondition-failed', message, hint);
 }

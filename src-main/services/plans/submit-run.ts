@@ -1,7 +1,7 @@
 import { pause } from '../common/backoff.ts';
 import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../shared/contract/workflow.ts';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -67,10 +67,9 @@ async function submitAsPlanned(
   for (const job of sources) await fetchResults(job, signal);
   while (sources.some(isDelivering) && !signal.aborted) await pause(clock, deliveryPollMs, signal);
   const [destination, absence] = [await destinationOf(plan), await whyFilesAway(options, plan)];
-  if (absence !== null) throw new FailureError(fail('not-found', absence).failure);
+  if (absence !== null) throw failureError('not-found', absence);
   // Fetching may take a long time, so check that the step is still wanted.
-  if (signal.aborted || store.get(plan.shown.id) === null)
-    throw new FailureError(fail('cancelled', msg('schedule.stepStopped')).failure);
+  if (signal.aborted || store.get(plan.shown.id) === null) throw failureError('cancelled', msg('schedule.stepStopped'));
   const recorded = async (manifest: ContentHash, reused: ReusedTasks): Promise<void> => {
     // An earlier job may have created the folder meanwhile.
     const latest = await destinationOf(store.get(plan.shown.id) ?? plan);

@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import type { ExecutableVersionProbe } from '../../ports/executable-version.ts';
 
@@ -36,5 +36,5 @@ export interface Conversion {
 export type Verifier = (conversion: Conversion) => Promise<void>;
 
 export function reject(reason: Text): never {
-  throw new FailureError(fail('bad-input', reason).failure);
+  throw failureError('bad-input', reason);
 }

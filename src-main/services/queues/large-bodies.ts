@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import { open, readFile, stat } from 'node:fs/promises';
-import { fail, FailureError, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, failureError, usageError, type Failure } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import {
@@ -116,7 +116,7 @@ export class LargeMessageBodies {
     const [at, required] = [[self, ...others].slice(0, largeMessageCopiesMax), replicator.rules.messageCopiesRequired];
     if (at.length >= required) return { ...body, at };
     const message = msg('messaging.tooFewReplicas', { count: at.length, required });
-    throw new FailureError(fail('peer-unreachable', message, msg('messaging.nothingEnqueued')).failure);
+    throw failureError('peer-unreachable', message, msg('messaging.nothingEnqueued'));
   }
 
   /**
@@ -166,8 +166,7 @@ export class LargeMessageBodies {
         await exchange.fetch([hash], { sources, signal, lengths: new Map([[hash, bytes]]), isPublic: true }),
       );
     const path = await store.pathOf(hash);
-    if (path === null)
-      throw new FailureError(fail('not-found', msg('messaging.blobMissing', { hash, machine: self })).failure);
+    if (path === null) throw failureError('not-found', msg('messaging.blobMissing', { hash, machine: self }));
     return path;
   }
 
@@ -178,7 +177,7 @@ export class LargeMessageBodies {
     const absolute = (await realPath(file)) ?? file;
     const found = (await store.statReader.stat([absolute]))[0] ?? null;
     const stored = found === null ? [] : unwrapResult(await store.stage([{ ...found, absolute }], { hold }));
-    if (stored[0] === undefined) throw new FailureError(fail('not-found', msg('messaging.fileGone', { file })).failure);
+    if (stored[0] === undefined) throw failureError('not-found', msg('messaging.fileGone', { file }));
     return stored[0].hash;
   }
 
@@ -205,17 +204,12 @@ function previewLine(body: string): string {
 
 async function checkedFileSize(file: string): Promise<number> {
   const found = await withReadFailure(file, () => stat(file));
-  if (!found.isFile())
-    throw new FailureError(
-      fail('bad-input', msg('messaging.notAFile', { file }), msg('messaging.oneFilePerMessage')).failure,
-    );
+  if (!found.isFile()) throw usageError(msg('messaging.notAFile', { file }), msg('messaging.oneFilePerMessage'));
   if (found.size > largeMessageBytesMax)
-    throw new FailureError(
-      fail(
-        'limit-reached',
-        msg('messaging.fileTooLarge', { file, count: found.size, max: largeMessageBytesMax }),
-        msg('messaging.splitOrSend'),
-      ).failure,
+    throw failureError(
+      'limit-reached',
+      msg('messaging.fileTooLarge', { file, count: found.size, max: largeMessageBytesMax }),
+      msg('messaging.splitOrSend'),
     );
   return found.size;
 }

@@ -1,5 +1,5 @@
 import type { Queue as QueueView, QueueMessage as MessageView } from '../../../shared/contract/queues.ts';
-import { FailureError, fail, toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
+import { toFailure, unwrapResult, failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import { fencingToken, ownerOf, queueName, type QueueName, type NodeId } from '../../../shared/domain/ids.ts';
 import { codeOf } from '../../../shared/language/message-codes.ts';
 import { english, type Unrendered } from '../../../shared/language/message.ts';
@@ -230,16 +230,18 @@ function messageView(
 }
 
 const noSuchQueueError = (name: QueueName | string): FailureError =>
-  new FailureError(fail('not-found', msg('messaging.noSuchQueue', { name }), msg('messaging.listQueues')).failure);
+  failureError('not-found', msg('messaging.noSuchQueue', { name }), msg('messaging.listQueues'));
 
 const requeuedError = (name: string, id: number): FailureError =>
-  new FailureError(
-    fail('precondition-failed', msg('messaging.messageRequeued', { id, name }), msg('messaging.mayBeProcessedTwice'))
-      .failure,
+  failureError(
+    'precondition-failed',
+    msg('messaging.messageRequeued', { id, name }),
+    msg('messaging.mayBeProcessedTwice'),
   );
 
 const takenElsewhereError = (name: string, id: number): FailureError =>
-  new FailureError(
-    fail('precondition-failed', msg('messaging.messageRedelivered', { id, name }), msg('messaging.mayBeProcessedTwice'))
-      .failure,
+  failureError(
+    'precondition-failed',
+    msg('messaging.messageRedelivered', { id, name }),
+    msg('messaging.mayBeProcessedTwice'),
   );

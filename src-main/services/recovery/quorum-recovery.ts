@@ -1,4 +1,4 @@
-import { FailureError, fail, ok, type Result, unwrapResult } from '../../../shared/domain/failure.ts';
+import { FailureError, fail, ok, unwrapResult, failureError, type Result } from '../../../shared/domain/failure.ts';
 import { wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { phrase } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -225,12 +225,10 @@ export class QuorumRecovery {
       if (config !== null && config.epoch >= epoch && coordinator !== null) return config;
       await new Promise<void>((resolve) => clock.setTimer(pollMs, resolve));
     }
-    throw new FailureError(
-      fail(
-        'timed-out',
-        msg('recovery.epochTimedOut', { epoch, seconds: openTimeoutMs / 1_000 }),
-        msg('recovery.runAgain'),
-      ).failure,
+    throw failureError(
+      'timed-out',
+      msg('recovery.epochTimedOut', { epoch, seconds: openTimeoutMs / 1_000 }),
+      msg('recovery.runAgain'),
     );
   }
 
@@ -241,9 +239,7 @@ export class QuorumRecovery {
   async object(): Promise<number> {
     const { signer, membership, orders } = this.#options;
     if (membership.member(this.#self)?.role !== 'admin')
-      throw new FailureError(
-        fail('not-authorised', msg('recovery.onlyAdminObjects'), msg('recovery.runOnAdmin')).failure,
-      );
+      throw failureError('not-authorised', msg('recovery.onlyAdminObjects'), msg('recovery.runOnAdmin'));
     const given = orders.list().filter(({ record }) => !record.objections.some(({ by }) => by === this.#self));
     for (const { record } of given) unwrapResult(this.#acceptor.receive(objectToRecovery(signer, record)));
     await this.#gossip();

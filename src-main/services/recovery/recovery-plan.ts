@@ -1,4 +1,4 @@
-import { FailureError, fail, type Failure, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { phrase } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -44,16 +44,16 @@ export function planRecovery(found: readonly Survivor[], context: PlanContext): 
 /** `able` is the number of voters that are reachable and still have their promises on disk. */
 function whyNotRecoverable(able: number, voters: readonly NodeId[], context: PlanContext): Failure | null {
   const { config } = context.replica.status();
-  if (config === null) return fail('precondition-failed', msg('recovery.noState')).failure;
+  if (config === null) return makeFailure('precondition-failed', msg('recovery.noState'));
   if (context.membership.member(context.self)?.role !== 'admin')
-    return fail(
+    return makeFailure(
       'not-authorised',
       msg('recovery.onlyAdminForces'),
       phrase`${msg('recovery.runOnAdmin')} ${msg('recovery.orStartOver')}`,
-    ).failure;
+    );
   const quorum = quorumOf({ ...config, voters: voters.map((node) => ({ node, incarnation: '', rank: 0 })) });
   if (able < quorum || voters.length === 0) return null;
-  return fail('precondition-failed', msg('recovery.nothingToRecover'), msg('recovery.checkStatus')).failure;
+  return makeFailure('precondition-failed', msg('recovery.nothingToRecover'), msg('recovery.checkStatus'));
 }
 
 /**
@@ -72,20 +72,16 @@ export function checkAbandonedNames(
   const formatNames = (nodes: readonly NodeId[]): string =>
     nodes.map((node) => nodeRef(membership, node).name).join(', ');
   if (present.length > 0)
-    throw new FailureError(
-      fail(
-        'precondition-failed',
-        msg('recovery.cannotAbandon', { machines: formatNames(present) }),
-        msg('recovery.nameListedVoters'),
-      ).failure,
+    throw failureError(
+      'precondition-failed',
+      msg('recovery.cannotAbandon', { machines: formatNames(present) }),
+      msg('recovery.nameListedVoters'),
     );
   if (missing.length > 0)
-    throw new FailureError(
-      fail(
-        'precondition-failed',
-        msg('recovery.mustAbandon', { machines: formatNames(missing) }),
-        msg('recovery.addAbandonFlag', { machines: formatNames(missing) }),
-      ).failure,
+    throw failureError(
+      'precondition-failed',
+      msg('recovery.mustAbandon', { machines: formatNames(missing) }),
+      msg('recovery.addAbandonFlag', { machines: formatNames(missing) }),
     );
   return named;
 }

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
-import { fail, FailureError, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, type Result } from '../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -38,7 +38,7 @@ export async function downloadDirectly(files: readonly StagedFile[], folder: str
   const { freeBytes, totalBytes } = unwrapResult(await options.spaceAt(folder));
   if (totalFileBytes(wanted) - partialBytes + Math.min(spareBytes, totalBytes / 10) > freeBytes) {
     const message = msg('transfer.noSpace', { bytes: byteAmount(totalFileBytes(wanted)) });
-    throw new FailureError(fail('disk-full', message, msg('transfer.freeSpaceAndAccept')).failure);
+    throw failureError('disk-full', message, msg('transfer.freeSpaceAndAccept'));
   }
   resumed(totalFileBytes(files) - totalFileBytes(wanted));
 

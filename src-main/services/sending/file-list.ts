@@ -1,4 +1,4 @@
-import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
 import { parseJson } from '../../../shared/domain/json.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
@@ -23,7 +23,7 @@ export async function storeSentFileList(
 ): Promise<StoredBlob> {
   const document = Buffer.from(JSON.stringify(serializeEntries(entries)));
   if (document.length > sentFileListBytesMax)
-    throw new FailureError(fail('limit-reached', msg('transfer.tooManyFiles'), msg('transfer.packFiles')).failure);
+    throw failureError('limit-reached', msg('transfer.tooManyFiles'), msg('transfer.packFiles'));
   const stored = await store.putBytes(document, hold);
   if (!stored.ok) throw new FailureError(stored.failure);
   return stored.value;
@@ -34,8 +34,7 @@ export async function readSentFileList(store: ContentStore, list: ContentHash): 
   const bytes = await store.read(list, sentFileListBytesMax);
   if (!bytes.ok) throw new FailureError(bytes.failure);
   const entries = parseStagedEntries(parseJson(Buffer.from(bytes.value).toString('utf8')), sentFilesMax);
-  if (entries === null || entries.length === 0)
-    throw new FailureError(fail('malformed', msg('transfer.unknownFileList')).failure);
+  if (entries === null || entries.length === 0) throw failureError('malformed', msg('transfer.unknownFileList'));
   return entries;
 }
 

@@ -1,7 +1,7 @@
 import { chmod, lstat, mkdir, open, readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
-import { FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import type { StagedEntry, StagedFile } from '../../../shared/domain/task.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -69,10 +69,7 @@ export async function placeDownloads(
     return { paths, remarks: [...sanitized.remarks, ...remarks] };
   } catch (error) {
     if (error instanceof FailureError) throw error;
-    throw new FailureError(
-      { code: 'disk-failed', message: formatPlacementError(error), hint: msg('transfer.fixAndAccept') },
-      { cause: error },
-    );
+    throw failureError('disk-failed', formatPlacementError(error), msg('transfer.fixAndAccept'), error);
   } finally {
     if (!isResumable) await discardDownloads(key);
   }

@@ -1,7 +1,7 @@
 import { isAbsolute, resolve } from 'node:path';
 import type { UserTransfer, SendingView } from '../../../shared/contract/sending.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
-import { FailureError, fail, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
@@ -75,9 +75,7 @@ export function createSendingService(
     forget: async ({ id }) => {
       const { transfers } = requirePeer(holder).sending;
       if (!isTransferFinished(requireTransfer(transfers.get(id), id).shown.state))
-        throw new FailureError(
-          fail('precondition-failed', msg('transfer.unfinished'), msg('transfer.cancelOrDecline')).failure,
-        );
+        throw failureError('precondition-failed', msg('transfer.unfinished'), msg('transfer.cancelOrDecline'));
       // The rest of the record is retained for a while, because the sender may not know yet that the transfer arrived.
       await transfers.change(id, { forgotten: true, seen: true, text: null });
       return { id };
@@ -107,7 +105,7 @@ function viewOf({ membership, sending: { transfers } }: SendingDependencies): Un
 
 function requireTransfer(parcel: StoredTransfer | null, id: number): StoredTransfer {
   if (parcel !== null && !parcel.forgotten) return parcel;
-  throw new FailureError(fail('not-found', msg('transfer.noSuchTransfer', { id }), msg('transfer.seeInbox')).failure);
+  throw failureError('not-found', msg('transfer.noSuchTransfer', { id }), msg('transfer.seeInbox'));
 }
 
 /** Selects the files to send. Throws a FailureError that names what is missing. */
@@ -120,12 +118,10 @@ async function resolvePayload({ store, uploads }: SendingDependencies, content: 
     return { type: 'files', selection, spare: () => uploads.remove(content.upload) };
   }
   const { paths, name } = content;
-  if (!isAbsolute(content.cwd))
-    throw new FailureError(fail('bad-input', msg('transfer.notAbsolute', { cwd: content.cwd })).failure);
+  if (!isAbsolute(content.cwd)) throw failureError('bad-input', msg('transfer.notAbsolute', { cwd: content.cwd }));
   const selection = unwrapResult(await selectFiles(paths, { ...options, cwd: resolve(content.cwd) }));
   if (name === undefined) return { type: 'files', selection };
   const [only, second] = selection.entries;
-  if (only?.type !== 'file' || second !== undefined)
-    throw new FailureError(fail('bad-input', msg('transfer.nameNeedsOneFile')).failure);
+  if (only?.type !== 'file' || second !== undefined) throw failureError('bad-input', msg('transfer.nameNeedsOneFile'));
   return { type: 'files', selection: { ...selection, entries: [{ ...only, path: name }] } };
 }

@@ -1,10 +1,11 @@
 import { assert } from '../../../shared/assert.ts';
 import {
-  fail,
   FailureError,
   toFailure,
   unwrapResult,
   toResult,
+  failureError,
+  makeFailure,
   type Failure,
   type Result,
 } from '../../../shared/domain/failure.ts';
@@ -138,9 +139,7 @@ export class TransferInbox {
   #requirePending(id: number): StoredTransfer {
     const transfer = this.#options.transfers.get(id);
     if (transfer?.shown.incoming === true && !isTransferFinished(transfer.shown.state)) return transfer;
-    throw new FailureError(
-      fail('not-found', msg('transfer.noPendingTransfer', { id }), msg('transfer.seeInbox')).failure,
-    );
+    throw failureError('not-found', msg('transfer.noPendingTransfer', { id }), msg('transfer.seeInbox'));
   }
 
   async #finish(id: number, state: 'declined' | 'cancelled'): Promise<void> {
@@ -162,7 +161,7 @@ export class TransferInbox {
     const { transfers } = this.#options;
     const transfer = transfers.from(from, offer.key);
     if (offer.type === 'withdrawn') {
-      if (transfer === null) throw new FailureError(fail('not-found', msg('transfer.unknown')).failure);
+      if (transfer === null) throw failureError('not-found', msg('transfer.unknown'));
       if (!isTransferFinished(transfer.shown.state)) await this.#finish(transfer.shown.id, 'cancelled');
       return transfer;
     }
@@ -176,10 +175,10 @@ export class TransferInbox {
     const { transfers } = this.#options;
     const waiting = transfers.list().filter(({ shown }) => needsUserAttention(shown) || this.#downloads.has(shown.id));
     if (waiting.length >= pendingMax)
-      return fail('limit-reached', msg('transfer.inboxFull'), msg('transfer.sendLater')).failure;
+      return makeFailure('limit-reached', msg('transfer.inboxFull'), msg('transfer.sendLater'));
     if (waiting.filter(({ shown }) => shown.machine.id === from).length < pendingPerSenderMax) return null;
     const message = msg('transfer.senderQuotaFull', { max: pendingPerSenderMax });
-    return fail('limit-reached', message, msg('transfer.sendAfterAnswers')).failure;
+    return makeFailure('limit-reached', message, msg('transfer.sendAfterAnswers'));
   }
 
   async #admit(from: NodeId, offer: Exclude<TransferRequest, { type: 'withdrawn' }>): Promise<StoredTransfer> {

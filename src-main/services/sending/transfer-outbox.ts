@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
-import { fail, FailureError, toFailure, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
+import { FailureError, toFailure, unwrapResult, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { nodeId, type ContentHash, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
@@ -144,21 +144,21 @@ export class TransferOutbox {
 
   #refusal(to: NodeId, mayWait: boolean): Failure | null {
     const { self, transfers, roleOf, nameOf, isConnected } = this.#options;
-    if (to === self) return fail('bad-input', msg('transfer.ownMachine'), msg('transfer.chooseOtherMachine')).failure;
+    if (to === self) return makeFailure('bad-input', msg('transfer.ownMachine'), msg('transfer.chooseOtherMachine'));
     const forbidden = requests.offerTransfer.who(roleOf(self) ?? 'observer');
     if (forbidden !== null) return forbidden;
     if (
       transfers.list().filter(({ shown }) => !shown.incoming && !isTransferFinished(shown.state)).length >=
       activeTransfersMax
     )
-      return fail(
+      return makeFailure(
         'limit-reached',
         msg('transfer.tooManyTransfers', { max: activeTransfersMax }),
         msg('transfer.waitOrCancel'),
-      ).failure;
+      );
     if (mayWait || isConnected(to)) return null;
     const hint = msg('transfer.waitForRecipient');
-    return fail('peer-unreachable', msg('messaging.machineAway', { machine: nameOf(to) }), hint).failure;
+    return makeFailure('peer-unreachable', msg('messaging.machineAway', { machine: nameOf(to) }), hint);
   }
 
   /** Adds the files to the store, or only hashes them if space is short, then offers them to the recipient. */
@@ -358,7 +358,7 @@ function toRequest({ key, shown, list }: StoredTransfer): RequestOf<typeof reque
   return { key, type: 'files', list };
 }
 
-const interrupted = fail('cancelled', msg('transfer.stoppedWhileReading'), msg('transfer.sendAgain')).failure;
-const expired = fail('timed-out', msg('transfer.expired')).failure;
+const interrupted = makeFailure('cancelled', msg('transfer.stoppedWhileReading'), msg('transfer.sendAgain'));
+const expired = makeFailure('timed-out', msg('transfer.expired'));
 const transfersUnsupportedFailure = (name: string): Failure =>
-  fail('unsupported-version', msg('transfer.recipientTooOld', { name }), msg('transfer.updateRecipient')).failure;
+  makeFailure('unsupported-version', msg('transfer.recipientTooOld', { name }), msg('transfer.updateRecipient'));

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { AllowedSavedJob, SavedJobOption } from '../../../shared/contract/peers.ts';
 import { parseSavedJobEntry, type AcceptLimits } from '../../../shared/domain/accept-limits.ts';
 import { allowedCharsMax, allowedCommandsMax, type AllowedCommand } from '../../../shared/domain/allowed-commands.ts';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError, usageError } from '../../../shared/domain/failure.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';
@@ -38,7 +38,7 @@ export async function resolveAllowedCommands(
   const chosen = before.only.flatMap((choice) => parseSavedJobEntry(choice) ?? []);
   const unchosen = anew.find(({ name }) => !names.includes(name));
   if (unchosen !== undefined)
-    refuse('bad-input', msg('swarm.savedJobNotAllowed', { name: unchosen.name }), msg('swarm.allowSavedJob'));
+    throw usageError(msg('swarm.savedJobNotAllowed', { name: unchosen.name }), msg('swarm.allowSavedJob'));
   const texts = new Map((await listSavedJobs(peer)).map(({ name, text }) => [name, text]));
   const commands: AllowedCommand[] = [];
   for (const name of names) {
@@ -48,14 +48,15 @@ export async function resolveAllowedCommands(
       continue;
     }
     const text = texts.get(name);
-    if (text === undefined) refuse('not-found', msg('jobFile.noSuchSavedJob', { name }), msg('jobFile.listSavedJobs'));
+    if (text === undefined)
+      throw failureError('not-found', msg('jobFile.noSuchSavedJob', { name }), msg('jobFile.listSavedJobs'));
     const now = await deriveSavedJobCommands(name, text);
     if (reapproval?.mark !== undefined && reapproval.mark !== hashCommands(now))
-      refuse('precondition-failed', msg('swarm.savedJobReplaced', { name }), msg('swarm.reviewCommand'));
+      throw failureError('precondition-failed', msg('swarm.savedJobReplaced', { name }), msg('swarm.reviewCommand'));
     commands.push(...now);
   }
   if (commands.length <= allowedCommandsMax && JSON.stringify(commands).length <= allowedCharsMax) return commands;
-  refuse('limit-reached', msg('swarm.savedJobsTooLarge'), msg('swarm.chooseFewerSavedJobs'));
+  throw failureError('limit-reached', msg('swarm.savedJobsTooLarge'), msg('swarm.chooseFewerSavedJobs'));
 }
 
 /** Lists the saved jobs that the owner has allowed, and whether each has changed since. */
@@ -113,7 +114,3 @@ const commandView = ({ argv, numbers, words }: AllowedCommand): AllowedSavedJob[
   words: [...words],
   starter: isCommandLauncher(argv[0] ?? '') ? (argv[0] ?? '') : null,
 });
-
-function refuse(...[code, message, hint]: Parameters<typeof fail>): never {
-  throw new FailureError(fail(code, message, hint).failure);
-}

@@ -1,6 +1,12 @@
 import { requests } from '../../formats/requests.ts';
 import { assert } from '../../../shared/assert.ts';
-import { fail, FailureError, fallbackOnFailure, unwrapResult, usageError } from '../../../shared/domain/failure.ts';
+import {
+  FailureError,
+  fallbackOnFailure,
+  unwrapResult,
+  usageError,
+  failureError,
+} from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { level35 } from '../../core/levels/feature-levels.ts';
@@ -62,9 +68,7 @@ export function createManagementService({ holder, managed, clock }: ManagementOp
           .members()
           .some((other) => other.id !== member.id && other.name.toLowerCase() === name.toLowerCase())
       )
-        throw new FailureError(
-          fail('already-exists', msg('swarm.nameInUse', { name }), msg('swarm.chooseOtherName')).failure,
-        );
+        throw failureError('already-exists', msg('swarm.nameInUse', { name }), msg('swarm.chooseOtherName'));
       if (name === member.name) return { id: member.id, name };
       if (member.id !== peer.self)
         await manage(peer, member, { procedure: 'management.rename', input: { name } }, signal);
@@ -83,7 +87,7 @@ export function createManagementService({ holder, managed, clock }: ManagementOp
 
 function requireAdmin({ self, membership }: ManagementDependencies): void {
   if (membership.member(self)?.role !== 'admin')
-    throw new FailureError(fail('not-authorised', msg('swarm.onlyAdminsChangeMembers'), msg('log.runOnAdmin')).failure);
+    throw failureError('not-authorised', msg('swarm.onlyAdminsChangeMembers'), msg('log.runOnAdmin'));
 }
 
 async function manage(
@@ -92,14 +96,13 @@ async function manage(
   request: RequestOf<typeof requests.manage>,
   signal: AbortSignal,
 ): Promise<unknown> {
-  if (id === self) throw new FailureError(fail('bad-input', msg('swarm.isThisMachine', { name })).failure);
+  if (id === self) throw failureError('bad-input', msg('swarm.isThisMachine', { name }));
   const response = await rpc.ask(requests.manage, id, request, signal).catch(fallbackOnFailure(null));
   if (response === null) {
     const isOld = (replica.state().levels.versionOf(id)?.supports ?? level35) < level35;
-    const { failure } = isOld
-      ? fail('unsupported-version', msg('swarm.tooOldToManage', { name }))
-      : fail('peer-unreachable', msg('swarm.didNotAnswer', { name }));
-    throw new FailureError(failure);
+    throw isOld
+      ? failureError('unsupported-version', msg('swarm.tooOldToManage', { name }))
+      : failureError('peer-unreachable', msg('swarm.didNotAnswer', { name }));
   }
   if ('failure' in response) throw new FailureError(response.failure);
   return withTextsOf(request.procedure, response.output);

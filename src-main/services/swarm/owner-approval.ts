@@ -11,7 +11,7 @@ import {
   type ConsentSubject,
   type OwnerConsent,
 } from '../../../shared/domain/accept-limits.ts';
-import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import { jobId, type WallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -103,9 +103,7 @@ export function applyOwnerDecision(
   const question = pendingApprovals(peer, owner, now).find(({ jobs }) => jobs.includes(decision.job));
   const isKnown = job !== null && (awaitsApproval(peer, owner, job) || findConsent(owner.limits, job) !== null);
   if (job === null || job.endedAt !== null || !owner.limits.asks || !isKnown)
-    throw new FailureError(
-      fail('not-found', msg('swarm.noApprovalPending', { job: decision.job }), msg('swarm.listApprovals')).failure,
-    );
+    throw failureError('not-found', msg('swarm.noApprovalPending', { job: decision.job }), msg('swarm.listApprovals'));
   const newAnswers = toAnswers(decision, job, question?.jobs.flatMap((id) => tasks.job(jobId(id)) ?? []) ?? [job]);
   const open = new Set<string>(tasks.jobs().flatMap(({ endedAt, manifest }) => (endedAt === null ? [manifest] : [])));
   const isOpen = ({ about, value }: OwnerConsent): boolean => about !== 'job' || open.has(value);
@@ -113,8 +111,10 @@ export function applyOwnerDecision(
     !newAnswers.some(({ about, value }) => about === old.about && value === old.value);
   const answers = [...owner.limits.answers.filter((old) => isOpen(old) && isOther(old)), ...newAnswers];
   if (answers.length <= consentsMax) return { ...owner.limits, answers };
-  throw new FailureError(
-    fail('limit-reached', msg('swarm.tooManyAnswers', { max: consentsMax }), msg('swarm.answerPermanently')).failure,
+  throw failureError(
+    'limit-reached',
+    msg('swarm.tooManyAnswers', { max: consentsMax }),
+    msg('swarm.answerPermanently'),
   );
 }
 

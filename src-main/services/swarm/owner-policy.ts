@@ -3,14 +3,14 @@ import { closedPolicy, nextSwarm, slotsMax, type OwnerPolicy } from '../../forma
 import { records } from '../../formats/records.ts';
 import { StoredRecord, type ValueOfRecord } from '../../store/record.ts';
 import { KeyedMutex } from '../common/concurrency.ts';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError, makeFailure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
 type StoredPolicy = ValueOfRecord<typeof records.policy>;
 
 export type PolicyUpdate = Partial<OwnerPolicy> | (() => Promise<Partial<OwnerPolicy>>);
 
-export const notManaged = fail('not-authorised', msg('swarm.notManaged'), msg('swarm.allowManagement')).failure;
+export const notManaged = makeFailure('not-authorised', msg('swarm.notManaged'), msg('swarm.allowManagement'));
 
 /** Returns the policy in effect at a given time: a paused machine has no slots. */
 export function effectivePolicy(policy: OwnerPolicy, at: WallTime): OwnerPolicy {
@@ -87,7 +87,7 @@ export class PolicyFile {
    */
   set(update: PolicyUpdate, isRemote = false): Promise<OwnerPolicy> {
     return this.#writes.run(this.#file.path, async () => {
-      if (this.#isClosed) throw new FailureError(fail('not-running', msg('status.leavingOrStopping')).failure);
+      if (this.#isClosed) throw failureError('not-running', msg('status.leavingOrStopping'));
       // The owner may have withdrawn the permission while this change waited.
       if (isRemote && (this.#policy.managedBy ?? nextSwarm) === nextSwarm) throw new FailureError(notManaged);
       const change = typeof update === 'function' ? await update() : update;

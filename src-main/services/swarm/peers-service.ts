@@ -1,7 +1,7 @@
 import { describeSettings } from '../../../shared/contract/describe-change.ts';
 import type { Policy, PolicyChange, MachineLinks } from '../../../shared/contract/peers.ts';
 import { parseSavedJobEntry } from '../../../shared/domain/accept-limits.ts';
-import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import { nodeId, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { parseTag, tagsMax } from '../../../shared/domain/machine-attributes.ts';
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';
@@ -209,9 +209,8 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     const { accepts, slots, when, wakes, staysAwake, keepBytes, filesPerSecond, tags, anew, ...limited } = input;
     const { management = accepts?.from === 'nobody' && !isRemote ? false : undefined } = input;
     if (isRemote && (input.only ?? anew ?? management) !== undefined)
-      throw new FailureError(fail('not-authorised', msg('swarm.onlyLocally')).failure);
-    if (slots !== undefined && !Number.isInteger(slots))
-      throw new FailureError(fail('bad-input', msg('swarm.slotsNotInteger')).failure);
+      throw failureError('not-authorised', msg('swarm.onlyLocally'));
+    if (slots !== undefined && !Number.isInteger(slots)) throw failureError('bad-input', msg('swarm.slotsNotInteger'));
     if (when !== undefined) await sharing.check(when);
     const accepted = accepts === undefined ? undefined : resolveAcceptPolicy(holder, accepts);
     const saved = limited.only === undefined && anew === undefined ? undefined : await commandsFor(limited.only, anew);
@@ -264,9 +263,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
 function parseTags(input: readonly string[]): readonly string[] {
   const tags = [...new Set(input.map((tag) => unwrapResult(parseTag(tag))))].sort();
   if (tags.length <= tagsMax) return tags;
-  throw new FailureError(
-    fail('limit-reached', msg('swarm.tooManyTags', { max: tagsMax }), msg('jobFile.omitFields')).failure,
-  );
+  throw failureError('limit-reached', msg('swarm.tooManyTags', { max: tagsMax }), msg('jobFile.omitFields'));
 }
 
 /** Members may be given by name, but their ids are stored, so that nobody gains access by taking over a name. */

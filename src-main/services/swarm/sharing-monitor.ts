@@ -3,7 +3,7 @@ import {
   type SharingConditions,
   type Unavailability,
 } from '../../../shared/domain/sharing-conditions.ts';
-import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -27,9 +27,7 @@ export interface SharingMonitorOptions {
 }
 
 const undetectableError = (what: Text): FailureError =>
-  new FailureError(
-    fail('precondition-failed', msg('swarm.cannotDetect', { what }), msg('swarm.needsDesktopApp')).failure,
-  );
+  failureError('precondition-failed', msg('swarm.cannotDetect', { what }), msg('swarm.needsDesktopApp'));
 
 /**
  * Determines whether this machine is currently available for other members' tasks, according to its owner's sharing

@@ -1,5 +1,5 @@
 /** Replaces a swarm that has lost its last admin with a new one. */
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -40,9 +40,7 @@ export function createStartOver(
     );
     if (!force && unfinished.length + steps.length > 0) {
       const jobs = formatNameList([...unfinished.map(String), ...steps.map((step) => step.name)]);
-      throw new FailureError(
-        fail('precondition-failed', msg('swarm.workWouldBeLost', { jobs }), msg('swarm.waitOrStartOver')).failure,
-      );
+      throw failureError('precondition-failed', msg('swarm.workWouldBeLost', { jobs }), msg('swarm.waitOrStartOver'));
     }
     const saved = (await jobFiles.saved(call)).jobs.filter(({ by }) => by !== null);
     if (peer.membership.members().length > 1) await handOverForGood(peer, clock, call.signal, force);

@@ -1,4 +1,4 @@
-import { FailureError, fail, type Result, unwrapResult } from '../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, usageError, type Result } from '../../../shared/domain/failure.ts';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Invitation, JoinEvent, NearbyMachine } from '../../../shared/contract/swarm.ts';
@@ -116,9 +116,7 @@ export function createSwarmService({
     const { current } = holder;
     if (current === null) return;
     const { name } = current.membership.genesis;
-    throw new FailureError(
-      fail('already-exists', msg('swarm.alreadyMember', { name }), msg('swarm.leaveFirst')).failure,
-    );
+    throw failureError('already-exists', msg('swarm.alreadyMember', { name }), msg('swarm.leaveFirst'));
   };
   return {
     ...createRecoveryService(holder),
@@ -143,7 +141,7 @@ export function createSwarmService({
     invitations: async () => invitations.list(),
     uninvite: async ({ id }) => {
       if (!invitations.withdraw(id))
-        throw new FailureError(fail('not-found', msg('swarm.noSuchInvitation'), msg('swarm.listInvitations')).failure);
+        throw failureError('not-found', msg('swarm.noSuchInvitation'), msg('swarm.listInvitations'));
       return { withdrawn: true };
     },
     join: ({ link }, call) => {
@@ -174,8 +172,7 @@ export function createSwarmService({
     revoke: async ({ member, reason }) => {
       const peer = requirePeer(holder);
       const id = unwrapResult(resolveMember(peer.membership, member));
-      if (id === peer.self)
-        throw new FailureError(fail('bad-input', msg('swarm.cannotRemoveSelf'), msg('swarm.useLeave')).failure);
+      if (id === peer.self) throw usageError(msg('swarm.cannotRemoveSelf'), msg('swarm.useLeave'));
       unwrapResult(membershipControl.revoke(nodeId(id), reason));
       return { revoked: true };
     },
@@ -202,5 +199,5 @@ export function refuseIfLastAdmin(peer: Pick<SwarmDependencies, 'self' | 'member
   const others = peer.membership.members().filter((member) => member.id !== peer.self);
   const isAdmin = peer.membership.member(peer.self)?.role === 'admin';
   if (!isAdmin || others.length === 0 || others.some((member) => member.role === 'admin')) return;
-  throw new FailureError(fail('precondition-failed', msg('swarm.onlyAdmin'), msg('swarm.inviteAdminFirst')).failure);
+  throw failureError('precondition-failed', msg('swarm.onlyAdmin'), msg('swarm.inviteAdminFirst'));
 }

@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { listedJobs } from '../common/name-resolution.ts';
 import type { ResultDelivery } from '../files/results/result-delivery.ts';
@@ -17,5 +17,5 @@ export function refuseIfUndelivered({
   );
   if (blocked === undefined) return;
   const message = msg('status.resultsUndelivered', { id: blocked.id });
-  throw new FailureError(fail('precondition-failed', message, msg('swarm.repairFolderOrForce')).failure);
+  throw failureError('precondition-failed', message, msg('swarm.repairFolderOrForce'));
 }

@@ -1,5 +1,5 @@
 import type { VersionSkew } from '../../../shared/contract/peers.ts';
-import { fail, type Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { sentences, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { supportedLevel } from '../../core/levels/feature-levels.ts';
@@ -11,11 +11,11 @@ import { version } from '../common/version.ts';
 import type { Replica } from '../replica/replica.ts';
 
 /** Explains that this machine's version is too old for the swarm, and what to do about it. */
-export const outdatedFailure: Failure = fail(
+export const outdatedFailure: Failure = makeFailure(
   'unsupported-version',
   msg('swarm.tooOld', { version }),
   msg('swarm.updateThisMachine'),
-).failure;
+);
 
 /** The same for the overview. */
 export const outdatedNotice = sentences(outdatedFailure.message, msg('swarm.notParticipating'), outdatedFailure.hint);

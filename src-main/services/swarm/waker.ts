@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../shared/domain/failure.ts';
 import { sessionId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import type { Absence, Role } from '../../../shared/domain/member.ts';
@@ -111,9 +111,9 @@ export class Waker {
     const name = members().find(({ id }) => id === node)?.name ?? node;
     const forbidden = requests.wake.who(this.#roleOf(self));
     if (forbidden !== null) throw new FailureError(forbidden);
-    if (!this.#isAway(node)) refuse('precondition-failed', msg('swarm.alreadyAwake', { name }));
+    if (!this.#isAway(node)) throw failureError('precondition-failed', msg('swarm.alreadyAwake', { name }));
     if (this.wakeableOf(node) === null)
-      refuse('not-authorised', msg('swarm.wakingNotAllowed', { name }), msg('swarm.allowWaking'));
+      throw failureError('not-authorised', msg('swarm.wakingNotAllowed', { name }), msg('swarm.allowWaking'));
     const [called, answers] = await Promise.all([
       this.#sendSignal(node),
       rpc.askAll(requests.wake, connected().slice(0, relaysMax), { node }),
@@ -122,7 +122,7 @@ export class Waker {
       answer.called ? caller : [],
     );
     if (callers.length === 0)
-      refuse('peer-unreachable', msg('swarm.noWaker', { name }), msg('swarm.wakerNeedsSameNetwork'));
+      throw failureError('peer-unreachable', msg('swarm.noWaker', { name }), msg('swarm.wakerNeedsSameNetwork'));
     this.#recordWake(node);
     broadcast.publish(wokenTopic, Buffer.from(JSON.stringify({ node })));
     return callers;
@@ -168,8 +168,4 @@ export class Waker {
 function isWithinSharingHours({ hours }: WakeOnLanInfo, at: WallTime): boolean {
   const week = WeeklyHours.parse(hours);
   return week.ok && week.value.includes(at);
-}
-
-function refuse(...[code, message, hint]: Parameters<typeof fail>): never {
-  throw new FailureError(fail(code, message, hint).failure);
 }

@@ -1,4 +1,4 @@
-import { FailureError, fail } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { ownerOf, type SwarmId, type NodeId } from '../../../shared/domain/ids.ts';
 import { parseJson } from '../../../shared/domain/json.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -35,7 +35,7 @@ export function checkBodySize(body: string): number {
   if (bytes <= bodyBytesMax) return bytes;
   const message = msg('messaging.postTooLarge', { bytes, max: bodyBytesMax });
   const hint = msg('messaging.encodeBinaryData');
-  throw new FailureError(fail('limit-reached', message, hint).failure);
+  throw failureError('limit-reached', message, hint);
 }
 
 /** One post, or from feature level 34 on several with consecutive numbers. */

@@ -1,4 +1,4 @@
-import { fail, FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import { kvKey, ownerOf, slot, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
@@ -177,8 +177,7 @@ export class Topics {
   async publish(name: string, body: string, order: TopicOrder, signal: AbortSignal): Promise<number> {
     const { signer, replica, roleOf } = this.#options;
     const { id: self } = signer;
-    if (roleOf(self) === 'observer')
-      throw new FailureError(fail('not-authorised', msg('messaging.observersMayNotPublish')).failure);
+    if (roleOf(self) === 'observer') throw failureError('not-authorised', msg('messaging.observersMayNotPublish'));
     if (order === 'total') {
       const put = { type: 'put', key: kvKey(`${keyPrefix}${name}`), value: body, session: null } as const;
       const command = {
@@ -191,7 +190,7 @@ export class Topics {
       const answer = unwrapResult(await replica.propose(command, { signal, isWithdrawable: true }));
       return answer.type === 'kv-transacted' ? answer.revision : 0;
     }
-    if (this.#isStopped) throw new FailureError(fail('cancelled', msg('messaging.postWhileStopping')).failure);
+    if (this.#isStopped) throw failureError('cancelled', msg('messaging.postWhileStopping'));
     const bytes = checkBodySize(body) + ','.length;
     const postsMax = replica.state().levels.level >= level34 ? postsPerMessageMax : 1;
     let batch = this.#batch;
@@ -484,7 +483,7 @@ export class Topics {
 /** The post has reached this machine's subscribers, so the failure is not definite. */
 function notStored(cause: unknown): never {
   const hint = cause instanceof FailureError ? cause.failure.message : undefined;
-  throw new FailureError(fail('unknown-outcome', msg('messaging.postNotStored'), hint).failure, { cause });
+  throw failureError('unknown-outcome', msg('messaging.postNotStored'), hint, cause);
 }
 
 /** With the order `sender`, a post follows at most an earlier run of its publisher. */

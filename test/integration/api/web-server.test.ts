@@ -9,7 +9,7 @@ import { RPCLink } from '@orpc/client/websocket';
 import { WebSocket } from 'ws';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SessionResponse } from '../../../shared/contract/browser-auth.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { createSkeinClient } from '../../../shared/contract/client.ts';
 import { BrowserSessions } from '../../../src-main/hosts/node/browser-sessions.ts';
 import { readApiToken } from '../../../src-main/hosts/node/api-token.ts';
@@ -40,7 +40,7 @@ beforeAll(async () => {
   host = await startNodeHost({
     ...{ home, services, webPort: 0, uiFolder, requestStop: silent, log },
     takeUpload: async (part, bytes) => {
-      if (part.path === '..') throw new FailureError({ code: 'bad-input', message: 'not there' });
+      if (part.path === '..') throw failureError('bad-input', 'not there');
       taken.push([part, await text(bytes)]);
     },
   });

@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Random } from '../../../src-main/core/machine/random.ts';
 import type { ByteStream, ByteStreams } from '../../../src-main/ports/streams.ts';
@@ -138,5 +138,4 @@ export class SimStreams {
   }
 }
 
-const gone = (node: NodeId): FailureError =>
-  new FailureError(fail('peer-unreachable', `${node} does not answer`).failure);
+const gone = (node: NodeId): FailureError => failureError('peer-unreachable', `${node} does not answer`);

@@ -1,9 +1,9 @@
 import type { SkeinServices } from '../../../src-main/api/service-interfaces.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 
 /** Returns a method that throws, for calls that a test must stub itself. */
 export const notStubbed = (name: string) => (): never => {
-  throw new FailureError({ code: 'internal', message: `the test did not say what ${name} answers` });
+  throw failureError('internal', `the test did not say what ${name} answers`);
 };
 
 export const fakeTable: SkeinServices['table'] = {

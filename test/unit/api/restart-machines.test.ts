@@ -3,7 +3,7 @@ import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { drainMachine } from '../../../shared/contract/drain-machine.ts';
 import { managedClient } from '../../../shared/contract/managed-client.ts';
 import { restartMachines } from '../../../shared/contract/restart-machines.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 
 beforeEach(() => void vi.useFakeTimers({ now: 0 }));
@@ -23,9 +23,9 @@ class Machine {
   }
 
   answer(procedure: string, input?: { forMs: number }): object {
-    if (this.startedAt > 0 && !this.returns) throw new FailureError({ code: 'peer-unreachable', message: 'off' });
+    if (this.startedAt > 0 && !this.returns) throw failureError('peer-unreachable', 'off');
     if (procedure === 'policy.pause') this.paused = { until: Date.now() + (input?.forMs ?? 0) };
-    else if (input !== undefined) throw new FailureError({ code: 'bad-input', message: 'takes no input' });
+    else if (input !== undefined) throw failureError('bad-input', 'takes no input');
     if (procedure === 'policy.resume' || (this.paused?.until ?? Infinity) <= Date.now()) this.paused = null;
     if (procedure === 'host.restart') this.startedAt += 1;
     if (procedure === 'swarm.handOver') return { neededFor: [] };

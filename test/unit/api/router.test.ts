@@ -1,7 +1,7 @@
 import { createRouterClient } from '@orpc/server';
 import { describe, expect, it } from 'vitest';
 import { failureOf } from '../../../shared/contract/client.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 import { createRouter, newCaller, openCallsMax } from '../../../src-main/api/router.ts';
 import { fakeServices, framed, overview, stayOpen, type Fakes } from './fake-services.ts';
@@ -72,7 +72,7 @@ describe('the router', () => {
       swarm: {
         watch: async function* () {
           yield framed(overview);
-          throw new FailureError({ code: 'not-running', message: 'stopping' });
+          throw failureError('not-running', 'stopping');
         },
       },
     });

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { cliHarness } from './cli-harness.ts';
 
 it.each([
@@ -15,7 +15,7 @@ it.each([
       kv: {
         put: async (input) => {
           puts.push(input);
-          throw new FailureError(fail('not-found', 'stop here').failure);
+          throw failureError('not-found', 'stop here');
         },
       },
     });

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
 
 let cli: CliHarness;
@@ -33,7 +33,7 @@ it('skein join reports why it was rejected', async () => {
     swarm: {
       join: async function* () {
         yield { type: 'compare', words } as const;
-        throw new FailureError({ code: 'invitation-denied', message: 'The other side said no.' });
+        throw failureError('invitation-denied', 'The other side said no.');
       },
     },
   });

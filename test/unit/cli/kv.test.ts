@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { KvEntry } from '../../../shared/contract/kv.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { anna, noon, stayOpen, type Fakes } from '../api/fake-services.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
 
@@ -70,7 +70,7 @@ describe('skein kv', () => {
   it('exits with 6 when a compared key has changed, and with 2 when nothing is compared', async () => {
     const changed: NonNullable<Fakes['kv']> = {
       compareAndSet: async () => {
-        throw new FailureError({ code: 'precondition-failed', message: 'The key a has revision 9 now.' });
+        throw failureError('precondition-failed', 'The key a has revision 9 now.');
       },
     };
     expect(await skein(changed, ['cas', 'a', 'x', '--revision', '8'])).toMatchObject({ code: 6 });

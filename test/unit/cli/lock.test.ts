@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { SkeinServices } from '../../../src-main/api/service-interfaces.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { stayOpen } from '../api/fake-services.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
 
@@ -54,7 +54,7 @@ async function start(
           over.push(pid);
           return { guarded: false };
         }
-        if (isEnding) throw new FailureError({ code: 'precondition-failed', message: 'it is not held here' });
+        if (isEnding) throw failureError('precondition-failed', 'it is not held here');
         guarded.push(pid);
         isEnding = guard(pid, loss.resolve);
         return { guarded: true };
@@ -173,7 +173,7 @@ describe('skein lock show', () => {
 });
 
 function refused(signal: AbortSignal): AsyncIterable<HoldEvent> {
-  const failure = new FailureError({ code: 'timed-out', message: 'berta holds it' });
+  const failure = failureError('timed-out', 'berta holds it');
   const none = stayOpen<HoldEvent>([], { signal });
   return {
     [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(failure), return: () => none.return(undefined) }),

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { MessageOutcome } from '../../../shared/contract/queues.ts';
 import type { TopicEvent } from '../../../shared/contract/topics.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import type { OutputStream } from '../../../src-main/hosts/cli/cli-context.ts';
 import { runCli } from '../../../src-main/hosts/cli/run-cli.ts';
 import { anna, noon, stayOpen, type Fakes } from '../api/fake-services.ts';
@@ -67,7 +67,7 @@ describe('--each-line', () => {
   ] as const)('%s repeats a line after %s only if it cannot arrive twice', async (command, code, exitCode, tries) => {
     bodies = [];
     const receive = (body = ''): number => {
-      if (bodies.push(body) === 2) throw new FailureError({ code, message: 'an outage' });
+      if (bodies.push(body) === 2) throw failureError(code, 'an outage');
       return 1;
     };
     const provenance = { consistency: 'quorum', ageMs: 0, slot: 1 } as const;

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { cliHarness, hasColour, type CliHarness } from './cli-harness.ts';
 import { commandSynonyms } from '../../../src-main/hosts/cli/command-suggestions.ts';
 
@@ -7,10 +7,7 @@ let cli: CliHarness;
 beforeAll(async () => {
   cli = await cliHarness({
     peers: {
-      ping: () =>
-        Promise.reject(
-          new FailureError({ code: 'no-quorum', message: '1 of 3 voters answers', hint: 'Start another.' }),
-        ),
+      ping: () => Promise.reject(failureError('no-quorum', '1 of 3 voters answers', 'Start another.')),
     },
     swarm: { revoke: () => Promise.reject(new Error('secret detail')) },
   });

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { anna, noon, stayOpen, type Fakes } from '../api/fake-services.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
 
@@ -81,7 +81,7 @@ it('a refusal by the restarted node ends the command', async () => {
   const running = harness.start(['serve', 'wiki', '--http', '8080']);
   await expect.poll(running.err, soon).toContain('Offering');
   const offer = (): never => {
-    throw new FailureError({ code: 'not-a-member', message: 'This machine was removed.' });
+    throw failureError('not-a-member', 'This machine was removed.');
   };
   await harness.replaceNode({ services: { offer } });
   expect(await running.result).toMatchObject({ code: 4, err: expect.stringContaining('was removed') as string });

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { AttemptView, Job, JobDetail } from '../../../shared/contract/tasks.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { berta, detail, framed, job, noon, stayOpen, task, type Fakes } from '../api/fake-services.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
 
@@ -189,7 +189,7 @@ describe('skein run', () => {
 
   it('exits with 125 when the job cannot be submitted', async () => {
     cli = await cliHarness({
-      tasks: { submit: () => Promise.reject(new FailureError({ code: 'no-quorum', message: 'no majority' })) },
+      tasks: { submit: () => Promise.reject(failureError('no-quorum', 'no majority')) },
     });
     expect(await cli.skein(['run', '--', 'x'])).toEqual({ code: 125, out: '', err: 'skein: no majority\n' });
   });

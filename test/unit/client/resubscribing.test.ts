@@ -1,15 +1,13 @@
 import { expect, it } from 'vitest';
 import { createSkeinClient, failureOf } from '../../../shared/contract/client.ts';
-import { FailureError, type FailureCode } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureCode } from '../../../shared/domain/failure.ts';
 import { Reconnector } from '../../../src-main/hosts/operations/reconnector.ts';
 import { createResumingLink } from '../../../src-main/hosts/operations/resuming-link.ts';
-
-const failure = (code: FailureCode) => new FailureError({ code, message: code });
 
 function clientWith(watch: (input: { fromRevision: number }) => unknown) {
   const connect = async () => ({ client: { kv: { watch } } as never, lost: AbortSignal.abort() });
   return createSkeinClient(
-    createResumingLink(new Reconnector({ connect, failureOf, toError: ({ code }) => failure(code) })),
+    createResumingLink(new Reconnector({ connect, failureOf, toError: ({ code }) => failureError(code, code) })),
   );
 }
 
@@ -24,7 +22,7 @@ it('resumes where it left off after a disconnect, an end, a slow reader or an ou
   const client = clientWith(async function* ({ fromRevision }) {
     yield { through: fromRevision };
     const code = endings.shift();
-    if (code) throw failure(code);
+    if (code) throw failureError(code, code);
   });
   const frames = await client.kv.watch({ fromRevision: 1 });
   for (const through of [1, 2, 3, 4, 5]) expect((await frames.next()).value).toEqual({ through });
@@ -32,5 +30,5 @@ it('resumes where it left off after a disconnect, an end, a slow reader or an ou
 });
 
 it.each(['limit-reached', 'no-coordinator'] as const)('fails with %s if it could not begin', async (code) => {
-  await expect(clientWith(() => Promise.reject(failure(code))).kv.watch({})).rejects.toThrow(code);
+  await expect(clientWith(() => Promise.reject(failureError(code, code))).kv.watch({})).rejects.toThrow(code);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { instant } from '../../../src-main/core/machine/time.ts';
@@ -23,7 +23,7 @@ function swarmOf(ranks: readonly number[], learners = 0) {
         retry: (_type: unknown, _signal: unknown, attempt: () => unknown) => attempt(),
         ask: async ({ response }: RequestType<unknown, unknown>, node: NodeId) => {
           const answer = handlers.get(node)?.();
-          if (!answer) throw new FailureError(fail('peer-unreachable', 'refused').failure);
+          if (!answer) throw failureError('peer-unreachable', 'refused');
           return decodeMessage(response, encodeMessage(response, answer));
         },
       } as unknown as PeerRpc,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { nodeId, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import type { MachineReport } from '../../../src-main/formats/machine-report.ts';
@@ -51,7 +51,7 @@ it('a pause reaches a machine although a request is lost or it restarts, and the
       ask: async (_type: unknown, node: NodeId, request: unknown) => {
         const handler = handlers.get(node);
         sent++;
-        if (isLossy || handler === undefined) throw new FailureError(fail('timed-out', 'lost').failure);
+        if (isLossy || handler === undefined) throw failureError('timed-out', 'lost');
         return handler(request, { peer: self });
       },
     } as MachineReportsOptions['rpc'];

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { FailureError, fail, type Failure } from '../../../shared/domain/failure.ts';
+import { failureError, type Failure, type FailureError } from '../../../shared/domain/failure.ts';
 import { nodeId, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import { openJournal } from '../../../src-main/adapters/disk/segment-journal.ts';
@@ -80,7 +80,7 @@ export class MailMachines {
   }
 }
 
-const gone = (): FailureError => new FailureError(fail('peer-unreachable', 'The line broke.').failure);
+const gone = (): FailureError => failureError('peer-unreachable', 'The line broke.');
 
 export class MailMachine {
   readonly self: NodeId;

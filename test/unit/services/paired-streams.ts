@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { PeerRpc, type PeerRpcOptions } from '../../../src-main/services/common/peer-rpc.ts';
@@ -43,7 +43,7 @@ export class StreamSwitch {
     return {
       open: async (to, service) => {
         const handler = this.cut.has(to) ? undefined : this.#handlers.get(`${to} ${service}`);
-        if (handler === undefined) throw new FailureError(fail('peer-unreachable', `${to} does not answer`).failure);
+        if (handler === undefined) throw failureError('peer-unreachable', `${to} does not answer`);
         const { atLeft, atRight } = streamPair(self, to, 1_000);
         handler(atRight).catch((error: unknown) => atRight.abort(String(error)));
         return atLeft;

@@ -1,14 +1,14 @@
 import { expect, it } from 'vitest';
 import { failureOf } from '../../../shared/contract/client.ts';
 import { namingPlanRun, submitJob } from '../../../shared/contract/submit-job.ts';
-import { FailureError } from '../../../shared/domain/failure.ts';
+import { failureError } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import { SubmissionWatchers } from '../../../src-main/services/jobs/submit/submission-watchers.ts';
 
 type Procedures = Parameters<typeof submitJob>[0];
 const submission = { argv: ['true'], cwd: '/' };
 const lost = new Error('the connection to the node closed');
-const refused = new FailureError({ code: 'limit-reached', message: 'too many jobs' });
+const refused = failureError('limit-reached', 'too many jobs');
 
 it.each([
   ['the node dies before the job has a number', false, lost, false],
@@ -38,6 +38,6 @@ it('a plan’s run that is cut off says how to find its job', async () => {
 
 it('a node that cannot announce numbers still takes jobs', async () => {
   const submit = async () => ({ job: 81, taskCount: 1, inputBytes: 0 });
-  const watchSubmission = () => Promise.reject(new FailureError({ code: 'not-found', message: 'no such procedure' }));
+  const watchSubmission = () => Promise.reject(failureError('not-found', 'no such procedure'));
   expect(await submitJob({ submit, submitPrivate: submit, watchSubmission }, submission)).toMatchObject({ job: 81 });
 });

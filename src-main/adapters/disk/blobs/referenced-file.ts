@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { copyFile, open, stat } from 'node:fs/promises';
 import { constants } from 'node:fs';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { hasSameStat, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
@@ -113,7 +113,7 @@ const lengthOf = ({ bytes, range }: FileToReference): number =>
   range === undefined ? bytes : range.headerBytes + range.end - range.start;
 
 const changedError = ({ absolute }: FileToReference): FailureError =>
-  new FailureError(fail('precondition-failed', msg('disk.changedWhileRead', { path: readableName(absolute) })).failure);
+  failureError('precondition-failed', msg('disk.changedWhileRead', { path: readableName(absolute) }));
 
 /** Also returns whether the stat fields were those of `file` throughout. Rejects if the size is another. */
 async function readFrom<Value>(

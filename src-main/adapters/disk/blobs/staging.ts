@@ -1,5 +1,5 @@
 import { lstat, open, type FileHandle } from 'node:fs/promises';
-import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import { contentHash } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -191,9 +191,7 @@ async function stageLarge(
     const earlier = last === undefined ? null : await store.pieced(last);
     const digests = await digestPieces(from, to, size, { ...options, earlier, workers: store.workers });
     if (digests === null)
-      throw new FailureError(
-        fail('precondition-failed', msg('disk.fileShrank', { path }), msg('disk.tryAgain')).failure,
-      );
+      throw failureError('precondition-failed', msg('disk.fileShrank', { path }), msg('disk.tryAgain'));
     const content = { hash: hashOfDigests(digests), bytes: size };
     await store.keep(temporary, content, digests);
     return { ...content, at: 0 };

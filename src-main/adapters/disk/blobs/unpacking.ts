@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { chmod, copyFile, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -69,7 +69,7 @@ async function copyWhole(
   const referenced = references.get(hash);
   if (stored !== null) await copyFile(stored, toFsPath(to), constants.COPYFILE_EXCL);
   else if (referenced?.bytes === bytes) await referenced.copyTo(to, workers, clone);
-  else throw new FailureError(fail('disk-failed', msg('disk.missingFromStore', { path })).failure);
+  else throw failureError('disk-failed', msg('disk.missingFromStore', { path }));
   // The worker must be able to open the file for writing until it sets the final mode.
   await chmod(toFsPath(to), 0o600);
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { access, copyFile, open } from 'node:fs/promises';
-import { fail, FailureError, type Failure } from '../../../../shared/domain/failure.ts';
+import { FailureError, makeFailure, type Failure } from '../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -23,7 +23,7 @@ export function blobStoreFailure(error: unknown, fromStream: boolean, what: Text
   if (error instanceof FailureError) return error.failure;
   if (!fromStream || errorCode(error).startsWith('E')) return diskFailure(error, 'storing', what);
   const reason = error instanceof Error ? error.message : String(error);
-  return fail('corrupt', msg('disk.interrupted', { what, reason }), msg('disk.fetchElsewhere')).failure;
+  return makeFailure('corrupt', msg('disk.interrupted', { what, reason }), msg('disk.fetchElsewhere'));
 }
 
 /** Reads a file through one reused buffer: each chunk is valid only until the next is requested. */

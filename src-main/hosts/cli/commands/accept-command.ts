@@ -15,7 +15,7 @@ import { resolveMachineId } from '../resolve-machine.ts';
 import { describeAllowedSavedJobs, launcherWarnings } from '../allowed-saved-jobs.ts';
 import { formatCountOf } from '../format.ts';
 import { machineFlag, machineOption, onMachine } from '../machine-option.ts';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { formatPolicy } from '../format-policy.ts';
 
@@ -165,7 +165,7 @@ async function setManagement(context: CliContext, flags: object, management: boo
   const { client } = await context.node();
   const policy = await client.policy.set({ management });
   if (policy.management === undefined)
-    throw new FailureError(fail('unsupported-version', msg('node.outdatedProcess'), msg('node.restartDaemon')).failure);
+    throw failureError('unsupported-version', msg('node.outdatedProcess'), msg('node.restartDaemon'));
   if (!context.outJson('Policy', policy))
     context.note(
       management

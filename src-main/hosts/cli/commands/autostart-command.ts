@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { controlRequest } from '../control-request.ts';
@@ -43,11 +43,11 @@ async function on(context: CliContext, atNextLogin: boolean): Promise<number> {
   await service.start();
   const problem = await waitUntilReady(home);
   if (problem !== null)
-    throw new FailureError({
-      code: 'internal',
-      message: `Skein will start at login, but is not running now: ${problem}`,
-      hint: 'To see why, run: skein daemon run',
-    });
+    throw failureError(
+      'internal',
+      `Skein will start at login, but is not running now: ${problem}`,
+      'To see why, run: skein daemon run',
+    );
   return report(context, true, `Skein is running and starts when you log in. ${service.describeLimitation()}`.trim());
 }
 

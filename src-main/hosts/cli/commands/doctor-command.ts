@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { Finding } from '../../../../shared/contract/diagnosis.ts';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import { promptUser, isYes, requireTerminal } from '../prompt.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -54,9 +54,7 @@ async function renewKey(context: CliContext, { yes = false }: DoctorFlags): Prom
   const { renewed } = await client.swarm.renew();
   const problem = await waitUntilReady(context.home, ({ since }) => since !== before['since']);
   if (problem !== null)
-    throw new FailureError(
-      fail('timed-out', `Skein did not start again: ${problem}.`, 'Start it: skein daemon start').failure,
-    );
+    throw failureError('timed-out', `Skein did not start again: ${problem}.`, 'Start it: skein daemon start');
   if (!context.outJson('Renewed', { renewed })) context.note('This machine has a new key. Next: skein nearby');
   return exitCodes.done;
 }

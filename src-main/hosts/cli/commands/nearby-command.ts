@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { NearbyMachine } from '../../../../shared/contract/swarm.ts';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { promptUser, canPrompt, isYes } from '../prompt.ts';
@@ -50,8 +50,7 @@ export async function pairWithNearby(
     ? await client.swarm.meetAt({ host: name, join })
     : await client.swarm.meet({ id: (await findNearby(context, client, name, isCandidate)).id, join });
   const machine = (await client.swarm.requests()).find((request) => request.id === id);
-  if (machine === undefined)
-    throw new FailureError({ code: 'not-found', message: 'the other machine is no longer reachable' });
+  if (machine === undefined) throw failureError('not-found', 'the other machine is no longer reachable');
   const { words, leaves } = machine;
   if (context.outJson('Request', { id, words, machine: machine.name, leaves })) return exitCodes.done;
   if (leaves !== undefined) context.note(leaves.notice);
@@ -86,17 +85,17 @@ async function findNearby(
     const [only] = named;
     if (only !== undefined && named.length === 1) return only;
     if (named.length > 1)
-      throw new FailureError({
-        code: 'bad-input',
-        message: `${named.length} nearby machines match`,
-        hint: name === undefined ? `Name one: ${named.map((one) => one.name).join(', ')}` : 'Use a link: skein invite',
-      });
+      throw failureError(
+        'bad-input',
+        `${named.length} nearby machines match`,
+        name === undefined ? `Name one: ${named.map((one) => one.name).join(', ')}` : 'Use a link: skein invite',
+      );
     if (context.world.wall() >= until)
-      throw new FailureError({
-        code: 'not-found',
-        message: name === undefined ? 'no machine was found on this network' : `no machine “${name}” was found nearby`,
-        hint: 'Start Skein on that machine, on the same network. Or create a link with skein invite and pass it to skein join.',
-      });
+      throw failureError(
+        'not-found',
+        name === undefined ? 'no machine was found on this network' : `no machine “${name}” was found nearby`,
+        'Start Skein on that machine, on the same network. Or create a link with skein invite and pass it to skein join.',
+      );
     await pause(discoveryPollMs);
   }
 }

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { controlRequest } from '../control-request.ts';
@@ -18,17 +18,19 @@ export function addOpenCommand(program: Command, run: ActionFactory): void {
 
 async function open(context: CliContext): Promise<number> {
   const { env } = context.world;
-  if (!hasDesktop(env)) throw noWindow('there is no desktop to open a window on');
+  if (!hasDesktop(env))
+    throw failureError(
+      'not-found',
+      'there is no desktop to open a window on',
+      'To get an address to open in a browser, run: skein daemon open',
+    );
   const running = await controlRequest(context.home, 'GET', '/control/status').catch(() => null);
   if (running === null) await startNodeInBackground(context, ['--home', context.home]);
   const { page } = await controlRequest(context.home, 'POST', '/control/ui-page');
   if (typeof page === 'string' && (await openInWindow(page, env))) return exitCodes.done;
-  throw noWindow('no browser could be started');
+  throw failureError(
+    'not-found',
+    'no browser could be started',
+    'To get an address to open in a browser, run: skein daemon open',
+  );
 }
-
-const noWindow = (message: string): FailureError =>
-  new FailureError({
-    code: 'not-found',
-    message,
-    hint: 'To get an address to open in a browser, run: skein daemon open',
-  });

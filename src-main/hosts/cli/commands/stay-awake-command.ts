@@ -1,5 +1,5 @@
 import { Argument, type Command } from 'commander';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -18,11 +18,11 @@ async function stayAwake(context: CliContext, setting: string | undefined): Prom
     ? client.policy.get()
     : client.policy.set({ staysAwake: setting === 'on' }));
   if (setting === 'on' && policy.staysAwake !== true)
-    throw new FailureError({
-      code: 'unsupported-version',
-      message: 'the running node is too old to keep this machine awake',
-      hint: 'Restart it: skein daemon stop, skein daemon start',
-    });
+    throw failureError(
+      'unsupported-version',
+      'the running node is too old to keep this machine awake',
+      'Restart it: skein daemon stop, skein daemon start',
+    );
   if (context.outJson('Policy', policy)) return exitCodes.done;
   context.out(
     policy.staysAwake === true

@@ -5,7 +5,7 @@ import type { Job, JobDetail, Submission } from '../../../../shared/contract/tas
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
 import { formatIecSize, toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import { jobFields } from '../../../../shared/domain/job-fields.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { isPlanNumber } from '../../../../shared/domain/plan-number.ts';
@@ -189,12 +189,10 @@ async function originalSubmission(context: CliContext, selector: string): Promis
   const { client } = await context.node();
   const { submission } = await client.tasks.asked({ selector });
   if (submission !== null) return submission;
-  throw new FailureError(
-    fail(
-      'not-found',
-      `This machine does not have the original submission of job ${selector}.`,
-      `Run this on the machine that submitted it, or see its command: skein show ${selector}`,
-    ).failure,
+  throw failureError(
+    'not-found',
+    `This machine does not have the original submission of job ${selector}.`,
+    `Run this on the machine that submitted it, or see its command: skein show ${selector}`,
   );
 }
 

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { UserTransfer } from '../../../../shared/contract/sending.ts';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import {
   isTransferFinished,
   describeTransferContent,
@@ -152,10 +152,7 @@ async function waitForState(
     line.show('');
     stop.abort();
   }
-  throw new FailureError({
-    code: 'not-running',
-    message: `transfer ${id} was removed while this command was waiting`,
-  });
+  throw failureError('not-running', `transfer ${id} was removed while this command was waiting`);
 }
 
 function formatSendStatus(transfer: UserTransfer): string {
@@ -246,7 +243,7 @@ async function selectTransfer(context: CliContext, input: string | undefined): P
     throw usage(`${found.length} transfers are waiting`, 'Give the number of one, from skein inbox.');
   if (only !== undefined) return only;
   const message = number === undefined ? 'no transfer is waiting' : `there is no transfer with the number ${number}`;
-  throw new FailureError({ code: 'not-found', message, hint: 'List them with: skein inbox' });
+  throw failureError('not-found', message, 'List them with: skein inbox');
 }
 
 async function trust(context: CliContext, machine: string, always: boolean): Promise<number> {

@@ -3,7 +3,7 @@ import { readFile, readdir, realpath } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { Option, type Command } from 'commander';
-import { FailureError, type Failure } from '../../../../shared/domain/failure.ts';
+import { FailureError, failureError, type Failure } from '../../../../shared/domain/failure.ts';
 import { installationAt, type Installation } from '../../../../shared/domain/installation.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { menuFiles, setMenuFile } from '../../desktop-menu-files.ts';
@@ -123,9 +123,9 @@ async function refuseIfHung(home: string): Promise<void> {
   const lock = join(home, homeFiles.lock);
   const pid = Number(/\d+/.exec(await readFile(lock, 'utf8').catch(() => ''))?.[0]);
   if (pid > 0 && isProcessAlive(pid))
-    throw new FailureError({
-      code: 'timed-out',
-      message: `the node (process ${pid}) does not answer, so nothing was changed`,
-      hint: `End that process and try again. If it is not Skein, delete ${lock}.`,
-    });
+    throw failureError(
+      'timed-out',
+      `the node (process ${pid}) does not answer, so nothing was changed`,
+      `End that process and try again. If it is not Skein, delete ${lock}.`,
+    );
 }

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import { t } from '../../../../shared/language/i18n.ts';
 import { rootFolder } from '../../working-folder.ts';
 import { headlessPackage } from '../setup/installation.ts';
@@ -37,8 +37,8 @@ export class BundledCli {
 function parseCliError(stderr: string, cause: Error): FailureError {
   try {
     const { message, hint = '' } = (JSON.parse(stderr) as { error: { message: string; hint?: string } }).error;
-    return new FailureError({ code: 'not-running', message, hint });
+    return failureError('not-running', message, hint);
   } catch {
-    return new FailureError({ code: 'not-running', message: cause.message, hint: t('desktop.installSkeinAgain') });
+    return failureError('not-running', cause.message, t('desktop.installSkeinAgain'));
   }
 }

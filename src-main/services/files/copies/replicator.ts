@@ -1,5 +1,5 @@
 import { backoffMs } from '../../../../shared/domain/backoff.ts';
-import { fail, FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { holdRequestFor } from '../../../formats/blob-requests.ts';
@@ -56,8 +56,7 @@ interface CopyFetch extends Transfer, Omit<BlobFetchOptions, 'priority'> {
   readonly replacesBytes?: number;
 }
 
-export const noSpaceForCopy = (): FailureError =>
-  new FailureError(fail('disk-full', msg('status.noSpaceForInputs')).failure);
+export const noSpaceForCopy = (): FailureError => failureError('disk-full', msg('status.noSpaceForInputs'));
 
 /**
  * Keeps blobs on several machines. Every copy that this machine takes passes through `fetch`, which applies the

@@ -1,4 +1,4 @@
-import { FailureError, fail, toFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { toFailure, unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry, TaskKey } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -75,7 +75,7 @@ export class TaskFiles {
     const holders = found.flatMap(({ node, list }) => (list === best.list && node !== self ? node : []));
     await replicator.fetchSet(best, holders, hold, { priority: 'awaited', signal }).catch((error: unknown) => {
       const isFull = toFailure(error).code === 'disk-full';
-      throw isFull ? new FailureError(fail('disk-full', msg('run.noSpaceForState')).failure) : error;
+      throw isFull ? failureError('disk-full', msg('run.noSpaceForState')) : error;
     });
     return { entries: await readOutputList(store, best.list), workMs: best.workMs };
   }

@@ -3,7 +3,7 @@ import { mkdir, readdir, stat, utimes } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { UploadPart } from '../../../../shared/contract/uploads.ts';
-import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { UploadHandler } from '../../../api/service-interfaces.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -35,7 +35,7 @@ export class BrowserUploads {
   async write({ upload, path, offset, modifiedMs }: UploadPart, bytes: AsyncIterable<Uint8Array>): Promise<void> {
     const isWhole = [offset, modifiedMs].every((value) => Number.isSafeInteger(value) && value >= 0);
     if (!/^[0-9a-f-]{36}$/.test(upload) || !isSafeRelativePath(path) || !isWhole)
-      throw new FailureError(fail('bad-input', msg('files.invalidUpload', { path: path.slice(0, 200) })).failure);
+      throw failureError('bad-input', msg('files.invalidUpload', { path: path.slice(0, 200) }));
     const folder = this.folderOf(upload);
     const file = join(folder, path);
     try {
@@ -60,7 +60,7 @@ export class BrowserUploads {
     const folder = this.folderOf(upload);
     const names = (await readdir(folder).catch(nullIfNotFound(folder))) ?? [];
     if (names.length > 0) return names;
-    throw new FailureError(fail('not-found', msg('files.nothingUploaded'), msg('files.chooseAgain')).failure);
+    throw failureError('not-found', msg('files.nothingUploaded'), msg('files.chooseAgain'));
   }
 
   async remove(upload: string): Promise<void> {
@@ -77,7 +77,7 @@ export class BrowserUploads {
       else active += 1;
     }
     if (active >= uploadsMax)
-      throw new FailureError(fail('limit-reached', msg('files.tooManyUploads'), msg('files.waitAMoment')).failure);
+      throw failureError('limit-reached', msg('files.tooManyUploads'), msg('files.waitAMoment'));
   }
 }
 

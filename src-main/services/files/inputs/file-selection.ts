@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, posix, resolve, sep } from 'node:path';
-import { fail, FailureError, ok, type Result } from '../../../../shared/domain/failure.ts';
+import { fail, FailureError, ok, usageError, type Result } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
 import { joined, type Text } from '../../../../shared/language/message.ts';
@@ -224,5 +224,5 @@ function hasMatchedAncestor(path: string, matches: ReadonlySet<string>): boolean
 function rejectCollision(known: SelectedEntry | undefined, entry: SelectedEntry): SelectedEntry {
   if (known === undefined || (known.type === 'folder' && entry.type === 'folder')) return entry;
   const path = readableName(entry.path);
-  throw new FailureError(fail('bad-input', msg('files.inputsCollide', { path }), msg('files.renameInput')).failure);
+  throw usageError(msg('files.inputsCollide', { path }), msg('files.renameInput'));
 }

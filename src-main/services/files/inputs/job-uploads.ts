@@ -1,7 +1,7 @@
 import { mkdir, stat, utimes } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
-import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
@@ -87,7 +87,7 @@ export class JobUploads {
     if (name === undefined) return submission;
     const now = clock.wall() / 1_000;
     await utimes(join(home, name), now, now).catch(() => {
-      throw new FailureError(fail('not-found', msg('files.uploadsExpired'), msg('files.uploadAgain')).failure);
+      throw failureError('not-found', msg('files.uploadsExpired'), msg('files.uploadAgain'));
     });
     const results = pathWithin(home, resolve(submission.cwd, submission.outputFolder ?? '.'));
     if (results === null) return submission;

@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { isObject, parseJson } from '../../../../shared/domain/json.ts';
 import type { JobManifest, StagedEntry, ResultEntry } from '../../../../shared/domain/task.ts';
@@ -37,8 +37,10 @@ export async function readManifest(
   if (!bytes.ok) throw new FailureError(bytes.failure);
   const manifest = manifestSchema.safeParse(parseJson(Buffer.from(bytes.value).toString('utf8'))).data;
   if (manifest === undefined)
-    throw new FailureError(
-      fail('malformed', msg('files.unknownManifest', { hash: hash.slice(0, 12) }), msg('files.useSameVersion')).failure,
+    throw failureError(
+      'malformed',
+      msg('files.unknownManifest', { hash: hash.slice(0, 12) }),
+      msg('files.useSameVersion'),
     );
   return manifest.sharedIn === undefined ? manifest : { ...manifest, shared: await listOf(manifest.sharedIn) };
 }
@@ -54,7 +56,7 @@ export async function readDifference(store: ContentStore, listed: ResultList): P
   if (!bytes.ok) throw new FailureError(bytes.failure);
   const list = parseJson(Buffer.from(bytes.value).toString('utf8'));
   const files = parseResultEntries(isObject(list) ? list['files'] : list);
-  if (files === null) throw new FailureError(fail('corrupt', msg('files.outputListDamaged')).failure);
+  if (files === null) throw failureError('corrupt', msg('files.outputListDamaged'));
   return files;
 }
 

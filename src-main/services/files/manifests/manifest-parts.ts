@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
@@ -85,7 +85,7 @@ export class ManifestParts {
         if (source !== job.submitter) found ??= await this.#ask(source, job, task, options.signal);
       return found;
     });
-    if (part === null) throw new FailureError(fail('peer-unreachable', msg('files.noProvider')).failure);
+    if (part === null) throw failureError('peer-unreachable', msg('files.noProvider'));
     const files = filesOfPart(part);
     const isSurplus = part.files === '[]' && manifest.splits !== undefined;
     if ((files.length !== unread.length && !isSurplus) || files.some(({ path }, at) => path !== unread[at]?.path))

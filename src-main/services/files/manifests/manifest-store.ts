@@ -1,5 +1,5 @@
 import { blobsOfEnvironment } from '../../../../shared/domain/environment.ts';
-import { fail, FailureError, fallbackOnFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { fallbackOnFailure, unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -48,7 +48,7 @@ export class ManifestStore {
     const bytesMax = owner === null ? listBytesMax : pieceBytes;
     if (bytes.length > bytesMax) {
       const message = msg('files.manifestTooLarge', { count: bytes.length, max: bytesMax });
-      throw new FailureError(fail('limit-reached', message, msg('files.splitJob')).failure);
+      throw failureError('limit-reached', message, msg('files.splitJob'));
     }
     const { hash } = unwrapResult(await this.#store.putBytes(bytes, hold));
     this.#remember(hash, Promise.resolve(written));

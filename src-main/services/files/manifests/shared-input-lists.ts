@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import { fail, FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { parseJson } from '../../../../shared/domain/json.ts';
 import type { JobManifest, StagedEntry } from '../../../../shared/domain/task.ts';
@@ -39,8 +39,7 @@ export class SharedInputLists {
         parseJson(await decompress(unwrapResult(await this.#store.read(hash, listBytesMax)))),
         tasksPerJobMax,
       );
-    if (entries === null)
-      throw new FailureError(fail('malformed', msg('files.invalidFileList', { hash: hash.slice(0, 12) })).failure);
+    if (entries === null) throw failureError('malformed', msg('files.invalidFileList', { hash: hash.slice(0, 12) }));
     this.#remember(hash, entries);
     return entries;
   }

@@ -1,4 +1,4 @@
-import { FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import { hasSameSizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -80,7 +80,7 @@ async function storePlain(
 ): Promise<readonly StagedEntry[]> {
   const staged: StagedEntry[] = [];
   for (const file of files) {
-    if (signal?.aborted === true) throw new FailureError({ code: 'cancelled', message: msg('disk.readingCancelled') });
+    if (signal?.aborted === true) throw failureError('cancelled', msg('disk.readingCancelled'));
     staged.push(stagedFile(file, unwrapResult(await store.putFile(file.absolute, hold))));
     const [now] = await store.statReader.stat([file.absolute]);
     if (!now || !hasSameSizeAndTime(now, file)) onUnstableFile?.(file.absolute);

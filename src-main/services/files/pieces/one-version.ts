@@ -1,4 +1,4 @@
-import { fail, FailureError, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -37,8 +37,7 @@ export async function cutOneVersion(
     if (isReleased?.() === true) return uncut(changed);
     fileHash ??= await hashOf(after);
     made = await cut();
-    if ((await hashOf(await current())) !== fileHash)
-      throw new FailureError(fail('precondition-failed', changed).failure);
+    if ((await hashOf(await current())) !== fileHash) throw failureError('precondition-failed', changed);
   }
   return { ...made, pieces: made.pieces.map((piece) => ('hash' in piece ? piece : { ...piece, fileHash })) };
 }

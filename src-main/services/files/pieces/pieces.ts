@@ -3,7 +3,7 @@ import { access, copyFile, mkdir } from 'node:fs/promises';
 import { extname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { assert } from '../../../../shared/assert.ts';
-import { fail, FailureError, unwrapResult, usageError } from '../../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, usageError, failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -244,7 +244,7 @@ export class Pieces {
     const stats = await this.#options.store.statReader.stat(paths);
     return paths.map((path, at) => {
       if (stats[at]?.type === 'file') return toSelectedFile('', path, stats[at]);
-      throw new FailureError(fail('not-found', msg('disk.pathMissing', { path })).failure);
+      throw failureError('not-found', msg('disk.pathMissing', { path }));
     });
   }
 

@@ -2,7 +2,7 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { posix } from 'node:path';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { AddedText } from '../../../formats/change-log.ts';
@@ -92,7 +92,7 @@ export async function appendOnce(
   await using target = await open(toFsPath(to), O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW, part.mode);
   if (part.bytes === 0) return;
   const blob = await store.pathOf(part.hash);
-  const lost = (): FailureError => new FailureError({ code: 'not-found', message: msg('results.manifestGone') });
+  const lost = (): FailureError => failureError('not-found', msg('results.manifestGone'));
   if (blob === null) throw lost();
   const { size } = await target.stat();
   const offset = journal.offsetOf(part.path) ?? size;

@@ -1,9 +1,9 @@
 /** Answers `results.apply` and `results.undo`. */
 import { type ChangeReportView, reportedFilesMax } from '../../../../shared/contract/results.ts';
-import { type FailureCode, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError, usageError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { type JobId, jobId } from '../../../../shared/domain/ids.ts';
-import type { Text, Unrendered } from '../../../../shared/language/message.ts';
+import type { Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef, parseJobSelector } from '../../common/name-resolution.ts';
@@ -25,20 +25,33 @@ export async function changeFolder(
   const job = state.tasks.job(id);
   if (job !== null && job.submitter !== self) {
     const { name } = nodeRef(membership, job.submitter);
-    refuse('precondition-failed', msg('results.goToSubmitter', { id, name }), msg('changes.runThere'));
+    throw failureError('precondition-failed', msg('results.goToSubmitter', { id, name }), msg('changes.runThere'));
   }
   const { pending = 0, deferred, error = '' } = delivery.stateOf(id) ?? {};
-  if (pending > 0 && error !== '') refuse('precondition-failed', error, msg('changes.removeFirst', { job: id }));
+  if (pending > 0 && error !== '')
+    throw failureError('precondition-failed', error, msg('changes.removeFirst', { job: id }));
   if (job?.endedAt === null || pending > 0)
-    refuse('precondition-failed', msg('changes.notFinished', { job: id }), msg('changes.waitOrCancel', { job: id }));
+    throw failureError(
+      'precondition-failed',
+      msg('changes.notFinished', { job: id }),
+      msg('changes.waitOrCancel', { job: id }),
+    );
   if (action === 'apply' && deferred !== undefined)
-    refuse('precondition-failed', msg('changes.notFetched', { job: id }), msg('changes.fetchFirst', { job: id }));
+    throw failureError(
+      'precondition-failed',
+      msg('changes.notFetched', { job: id }),
+      msg('changes.fetchFirst', { job: id }),
+    );
   const outcome = await delivery.change(id, job, action, dryRun);
   if (outcome === null) {
     const record = job && (await submissions.read(job.manifest));
     // Releases up to 0.6 kept no log.
     if (job === null || Date.now() - job.submittedAt > undoDays * 24 * 3_600_000 || record?.sentFrom === undefined)
-      refuse('not-found', msg('changes.notOnRecord', { job: id }), msg('changes.keptFor', { days: undoDays }));
+      throw failureError(
+        'not-found',
+        msg('changes.notOnRecord', { job: id }),
+        msg('changes.keptFor', { days: undoDays }),
+      );
   }
   const { folder = '', done = [], left = [] } = outcome ?? {};
   return {
@@ -56,11 +69,6 @@ export async function changeFolder(
 }
 
 function wholeJob({ job, index }: ReturnType<typeof parseJobSelector>, selector: string): JobId {
-  return index === null
-    ? job
-    : refuse('bad-input', msg('changes.wholeJobsOnly', { selector }), msg('changes.nameTheJob', { job }));
-}
-
-function refuse(code: FailureCode, message: Text, hint: Text): never {
-  throw new FailureError({ code, message, hint });
+  if (index !== null) throw usageError(msg('changes.wholeJobsOnly', { selector }), msg('changes.nameTheJob', { job }));
+  return job;
 }

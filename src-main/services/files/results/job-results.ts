@@ -2,7 +2,7 @@ import { constants, type Stats } from 'node:fs';
 import { lstat, open, type FileHandle } from 'node:fs/promises';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import type { ResultFile, ResultPage, ResultRef } from '../../../../shared/contract/results.ts';
-import { fail, FailureError, fallbackOnFailure } from '../../../../shared/domain/failure.ts';
+import { FailureError, fallbackOnFailure, failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { isAsWritten, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
@@ -124,7 +124,7 @@ export class JobResults {
       task,
       folder: readableName(this.folder),
     });
-    throw new FailureError(fail('not-found', message, msg('results.maybeMoved')).failure);
+    throw failureError('not-found', message, msg('results.maybeMoved'));
   }
 
   /** Converts an absolute path to a `/`-separated path relative to the job's folder. */
@@ -186,7 +186,7 @@ export async function resolveWithinResults(results: JobResults, place: string): 
   const [root, folder] = await Promise.all([realPath(results.folder), realPath(dirname(place))]);
   if (root !== null && folder !== null && `${folder}${sep}`.startsWith(join(root, sep)))
     return join(folder, basename(place));
-  throw new FailureError(fail('not-authorised', msg('results.behindLink', { path: readableName(place) })).failure);
+  throw failureError('not-authorised', msg('results.behindLink', { path: readableName(place) }));
 }
 
 /** Opens a result for reading, refusing anything outside its job's folder. */
@@ -200,7 +200,7 @@ export async function openResultFile(results: JobResults, place: string): Promis
   } catch (error) {
     throw new FailureError(readFailure(readableName(place), error), { cause: error });
   }
-  throw new FailureError(fail('not-found', msg('results.noLongerAFile', { path: readableName(place) })).failure);
+  throw failureError('not-found', msg('results.noLongerAFile', { path: readableName(place) }));
 }
 
 export interface OpenResultHandle {

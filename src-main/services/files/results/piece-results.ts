@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -144,8 +144,7 @@ export class PieceResults {
     const [hold, remarks] = [store.hold(), new Array<Text>()];
     try {
       // A home that was restored from a backup does not know how the cut ended.
-      if (split.isBeingCut === true)
-        throw new FailureError({ code: 'precondition-failed', message: msg('split.notScanned') });
+      if (split.isBeingCut === true) throw failureError('precondition-failed', msg('split.notScanned'));
       const joined = await pieces.join(
         results,
         split,

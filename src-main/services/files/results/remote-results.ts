@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import type { NodeId, JobId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { mayReadJob, type Job } from '../../../core/tasks/job.ts';
@@ -85,7 +85,7 @@ export class RemoteResults {
       const name = this.#options.nameOf(submitter);
       const message = msg('results.notServed', { name });
       const hint = msg('results.retryOrOpenThere', { name });
-      throw new FailureError(fail('peer-unreachable', message, hint).failure, { cause: error });
+      throw failureError('peer-unreachable', message, hint, error);
     }
   }
 

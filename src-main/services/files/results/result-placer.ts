@@ -3,7 +3,7 @@ import { lineageSchema } from '../../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { outputPatterns } from '../../../../shared/domain/created-files.ts';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { ContentHash, JobId, WallTime } from '../../../../shared/domain/ids.ts';
@@ -104,8 +104,7 @@ export class ResultPlacer {
     const { record, spec } = job;
     const manifest = await this.#manifests.read(job.manifest);
     const item = manifest === null ? undefined : taskItemAt(manifest, task.index);
-    if (manifest === null || item === undefined)
-      throw new FailureError(fail('not-found', msg('results.manifestGone')).failure);
+    if (manifest === null || item === undefined) throw failureError('not-found', msg('results.manifestGone'));
     // The list comes from the worker, and may name files that nobody asked for.
     const difference = partitionRequestedOutputs(
       await readDifference(this.#store, task.list),

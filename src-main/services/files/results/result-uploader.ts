@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { isDeferred } from '../../../../shared/domain/created-files.ts';
-import { FailureError, fail, unwrapResult } from '../../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash, type JobId, type NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { attemptName } from '../../../core/delivery/attempt-map.ts';
@@ -93,7 +93,7 @@ export class ResultUploader {
         return null;
       }
     });
-    if (summary === null) throw new FailureError(fail('peer-unreachable', msg('results.submitterUnreachable')).failure);
+    if (summary === null) throw failureError('peer-unreachable', msg('results.submitterUnreachable'));
     if (isRetained) return summary;
     await expireSoon(
       this.#options.store,
@@ -120,9 +120,7 @@ export class ResultUploader {
     return this.#options.rpc.exchange(requests.offerResults, work.submitter, offer, signal, async (exchange) => {
       const response = await exchange.read(requests.offerResults.response);
       if ('refused' in response)
-        throw new FailureError(
-          fail('precondition-failed', msg('results.submitterRefused', { reason: response.refused })).failure,
-        );
+        throw failureError('precondition-failed', msg('results.submitterRefused', { reason: response.refused }));
       for (const hash of 'wanted' in response ? response.wanted : []) await this.#sendBlob(exchange, hash, entries);
       await exchange.closeWrite();
       const receipt = 'again' in response ? response : await exchange.read(messages.resultReceipt);

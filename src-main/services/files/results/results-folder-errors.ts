@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { access, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-import { fail, type Failure } from '../../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../../shared/domain/failure.ts';
 import { joined, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -17,12 +17,11 @@ export async function checkResultsFolder(folder: string): Promise<Failure | null
     if (found === null && above !== dirname(above)) continue;
     const name = readableName(above);
     if (found?.isDirectory() !== true)
-      return fail('bad-input', msg('results.notAFolder', { path: readableName(folder), name }), otherFolderHint)
-        .failure;
+      return makeFailure('bad-input', msg('results.notAFolder', { path: readableName(folder), name }), otherFolderHint);
     return access(toFsPath(above), constants.W_OK).then(
       () => null,
       ({ code }: NodeJS.ErrnoException) =>
-        fail('not-authorised', msg('results.writeDenied', { name }), privacyHint(code) ?? otherFolderHint).failure,
+        makeFailure('not-authorised', msg('results.writeDenied', { name }), privacyHint(code) ?? otherFolderHint),
     );
   }
 }

@@ -2,7 +2,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { ResultPage, ResultRef } from '../../../../shared/contract/results.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { createResultsArchive } from './results-archive.ts';
 import { openResultFile, type JobResults } from './job-results.ts';
@@ -47,8 +47,7 @@ export const createLocalResultsReader = (
   open: async (wanted, { offset, bytesMax }) => {
     const { place, state } = await results.find(wanted);
     const name = readableName(basename(place));
-    if (state === 'changed' && !changed)
-      throw new FailureError(fail('not-found', msg('results.fileChanged', { name })).failure);
+    if (state === 'changed' && !changed) throw failureError('not-found', msg('results.fileChanged', { name }));
     const { file, found } = await openResultFile(results, place);
     return { name, bytes: found.size, chunks: readChunks(file, offset, Math.min(found.size, offset + bytesMax)) };
   },

@@ -1,5 +1,5 @@
 import { addAbortListener } from 'node:events';
-import { fail, FailureError, ok, type Failure, type Result } from '../../../../shared/domain/failure.ts';
+import { FailureError, ok, makeFailure, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
@@ -76,7 +76,7 @@ export interface BlobFetchOptions {
 }
 
 const priorityOf = ({ priority }: BlobFetchOptions): TransferPriority => priority?.() ?? 'awaited';
-const fetchCancelled = fail('cancelled', msg('files.fetchCancelled')).failure;
+const fetchCancelled = makeFailure('cancelled', msg('files.fetchCancelled'));
 
 /** A blob that is being fetched. All waiters receive its progress. */
 interface InFlightFetch {
@@ -122,7 +122,7 @@ export class BlobExchange {
       asked.arrived?.(more);
     };
     const options = { ...asked, arrived };
-    let last: Failure = fail('not-found', msg('files.noProvider')).failure;
+    let last: Failure = makeFailure('not-found', msg('files.noProvider'));
     const done = await withBackoff(clock, retry, signal, async () => {
       const missing = [...(await store.missing(hashes))];
       if (missing.length === 0) return true;
@@ -211,7 +211,7 @@ export class BlobExchange {
       if (error instanceof Error && 'path' in error) return asLocalDiskFailure(readFailure('', error));
       return error instanceof FailureError
         ? error.failure
-        : fail('peer-unreachable', msg('files.fetchFailed', { error: String(error) })).failure;
+        : makeFailure('peer-unreachable', msg('files.fetchFailed', { error: String(error) }));
     }
   }
 

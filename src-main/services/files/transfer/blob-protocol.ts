@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { level32 } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
@@ -96,7 +96,7 @@ const bindMethods = (connection: BulkConnection): BulkConnection => ({
 });
 
 export const blobNotFoundError = (hash: ContentHash): FailureError =>
-  new FailureError(fail('not-found', `The other machine does not have file ${hash.slice(0, 12)}.`).failure);
+  failureError('not-found', `The other machine does not have file ${hash.slice(0, 12)}.`);
 
 /** Returns the length in bytes of a blob's piece at `index`. */
 export const blobPieceLength = ({ bytes }: Pick<PiecedBlob, 'bytes'>, index: number): number =>

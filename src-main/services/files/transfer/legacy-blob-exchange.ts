@@ -1,6 +1,12 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { fail, FailureError, unwrapResult, type Failure } from '../../../../shared/domain/failure.ts';
+import {
+  FailureError,
+  unwrapResult,
+  failureError,
+  makeFailure,
+  type Failure,
+} from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { blobsPerRequestMax } from '../../../formats/blob-requests.ts';
@@ -42,8 +48,7 @@ export class LegacyBlobExchange {
       await exchange.closeWrite();
       for (const hash of hashes) {
         const { bytes } = await exchange.read(requests.legacyFetchBlobs.response);
-        if (bytes < 0)
-          throw new FailureError(fail('not-found', msg('files.peerLacksFile', { hash: hash.slice(0, 12) })).failure);
+        if (bytes < 0) throw failureError('not-found', msg('files.peerLacksFile', { hash: hash.slice(0, 12) }));
         unwrapResult(await store.putStream({ hash, bytes }, exchange.bytes(bytes)));
       }
       return null;
@@ -53,7 +58,7 @@ export class LegacyBlobExchange {
       .catch((error: unknown) =>
         error instanceof FailureError
           ? error.failure
-          : fail('peer-unreachable', msg('files.fetchFailed', { error: String(error) })).failure,
+          : makeFailure('peer-unreachable', msg('files.fetchFailed', { error: String(error) })),
       );
   }
 

@@ -1,6 +1,6 @@
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
-import { unwrapResult, fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { IgnorePatterns, StagedEntry, StagedFile, StagedFolder } from '../../../../shared/domain/task.ts';
@@ -121,9 +121,7 @@ async function reconcile(
     // A folder that still holds ignored files stays, as with git.
     else if (entry === undefined && stamp.type === 'folder') await removeIfEmpty(join(root, path));
     else if (!(await removeTree(join(root, path))))
-      throw new FailureError(
-        fail('bad-input', msg('files.mountedInWorkspace', { path: readableName(join(root, path)) })).failure,
-      );
+      throw failureError('bad-input', msg('files.mountedInWorkspace', { path: readableName(join(root, path)) }));
   }
   const missing = [...wanted.values()].filter(({ path }) => !mirrored.has(path));
   const written: StagedEntry[] = [];

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
@@ -88,9 +88,7 @@ export async function scanTree(
 }
 
 export const tooManyFiles = (): FailureError =>
-  new FailureError(
-    fail('limit-reached', msg('files.tooManyMatches', { max: tasksPerJobMax }), msg('files.excludeSome')).failure,
-  );
+  failureError('limit-reached', msg('files.tooManyMatches', { max: tasksPerJobMax }), msg('files.excludeSome'));
 
 /** All folders above these paths. */
 export function parentsOf(paths: Iterable<string>): Set<string> {

@@ -1,4 +1,4 @@
-import { FailureError, fail } from '../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -99,5 +99,4 @@ async function keepConnected(stream: ResumableStream, first: FarEnd, reconnect: 
   stream.abort();
 }
 
-const unavailable = (task: string): FailureError =>
-  new FailureError(fail('not-found', msg('run.cannotAttach', { task })).failure);
+const unavailable = (task: string): FailureError => failureError('not-found', msg('run.cannotAttach', { task }));

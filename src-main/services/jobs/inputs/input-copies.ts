@@ -1,5 +1,5 @@
 import { blobsOfEnvironment } from '../../../../shared/domain/environment.ts';
-import { fail, FailureError, fallbackOnFailure, toFailure } from '../../../../shared/domain/failure.ts';
+import { fallbackOnFailure, toFailure, failureError } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates, type JobManifest } from '../../../../shared/domain/task.ts';
 import { codeOf } from '../../../../shared/language/message-codes.ts';
@@ -207,8 +207,7 @@ class JobCopy {
     // Refilling a partial copy as tasks finish would send the whole library once more, so only a handover makes one.
     let room =
       bytes <= copies.inputBudget ? Infinity : replicator.isHurried(this.#owner()) ? -copies.excess('inputs') : 0;
-    const tooLarge =
-      room === Infinity ? null : new FailureError(fail('disk-full', msg('status.inputsOverBudget')).failure);
+    const tooLarge = room === Infinity ? null : failureError('disk-full', msg('status.inputsOverBudget'));
     if (tooLarge !== null) this.#fail(tooLarge, 0);
     else if (codeOf(this.#error) === 'status.inputsOverBudget') this.#error = '';
     for (const batch of batches) {

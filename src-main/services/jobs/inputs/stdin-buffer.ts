@@ -1,6 +1,6 @@
 import { appendFile, mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { readFailure } from '../../common/file-failure.ts';
 import { removeFile } from '../../../os/single-files.ts';
@@ -41,7 +41,7 @@ export class StdinBuffer {
   /** Appends a chunk. Throws `bad-input` if it does not start where the last one ended, or a FailureError from the disk. */
   async add(offset: number, part: Uint8Array): Promise<void> {
     if (this.#ended || offset !== this.#bytes)
-      throw new FailureError(fail('bad-input', msg('run.stdinOffsetMismatch', { bytes: this.#bytes, offset })).failure);
+      throw failureError('bad-input', msg('run.stdinOffsetMismatch', { bytes: this.#bytes, offset }));
     try {
       if (offset === 0) {
         await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });

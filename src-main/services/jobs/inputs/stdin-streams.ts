@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { FailureError, fail, fallbackOnFailure } from '../../../../shared/domain/failure.ts';
+import { FailureError, fallbackOnFailure, failureError } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
@@ -58,7 +58,7 @@ export class StdinStreams {
    */
   async *wanted(job: JobId, signal: AbortSignal): AsyncGenerator<number> {
     const input = this.#bufferFor(job);
-    if (input === null) throw new FailureError(fail('not-found', msg('status.takesNoStdin', { job })).failure);
+    if (input === null) throw failureError('not-found', msg('status.takesNoStdin', { job }));
     try {
       yield* input.wanted(signal);
     } finally {
@@ -85,7 +85,7 @@ export class StdinStreams {
         this.#fetch(key, submitter, offset, signal),
       );
       if (part === null) return;
-      if (part.gone) throw new FailureError(fail('not-found', msg('status.stdinClosed')).failure);
+      if (part.gone) throw failureError('not-found', msg('status.stdinClosed'));
       offset += part.bytes.length;
       if (part.bytes.length > 0) yield part.bytes;
       if (part.ended) return;

@@ -1,5 +1,5 @@
 import { basename, dirname, join } from 'node:path';
-import { FailureError, fail, type Failure, type Result } from '../../../../shared/domain/failure.ts';
+import { FailureError, fail, failureError, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { JobManifest, StagedFile } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { stdinStagingPath } from '../../../formats/staged-entries.ts';
@@ -40,7 +40,7 @@ export async function resolveProcessStdin(
   try {
     await renameFile(join(folder.work, stdinStagingPath), path);
   } catch (error) {
-    throw new FailureError(fail('malformed', msg('status.stdinFileMissing')).failure, { cause: error });
+    throw failureError('malformed', msg('status.stdinFileMissing'), undefined, error);
   }
   return path;
 }

@@ -1,4 +1,10 @@
-import { fail, FailureError, unwrapResult, type Failure, type Result } from '../../../../shared/domain/failure.ts';
+import {
+  FailureError,
+  unwrapResult,
+  failureError,
+  type Failure,
+  type Result,
+} from '../../../../shared/domain/failure.ts';
 import { slot, type NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { LogCopy, type LogEntry, type LogSnapshot, type LogUpdate } from '../../../core/job-log/log-copy.ts';
@@ -56,7 +62,7 @@ export class JobLogStorage {
         updatedAt = logged.at;
         if (isSubmission({ logged })) this.#replayedJobs += 1;
         if (!copy?.apply({ slot: slot(copy.slot + 1), logged }))
-          throw new FailureError(fail('corrupt', msg('status.jobLogDamaged')).failure);
+          throw failureError('corrupt', msg('status.jobLogDamaged'));
       } else parts.push(body);
       if (kind !== recordKinds.lastPart) continue;
       const text = Buffer.concat(parts.splice(0));

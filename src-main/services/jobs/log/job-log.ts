@@ -1,4 +1,4 @@
-import { fail, toFailure, unwrapResult, type Failure, type Result } from '../../../../shared/domain/failure.ts';
+import { toFailure, unwrapResult, makeFailure, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { NodeId, SessionId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { outranks, takeoverDelayMs } from '../../../core/job-log/deputies.ts';
@@ -134,7 +134,7 @@ export class JobLog implements JobStore {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    this.#requests.end(fail('not-running', msg('status.leavingOrStopping')).failure);
+    this.#requests.end(makeFailure('not-running', msg('status.leavingOrStopping')));
     this.#upstream?.close();
     await this.#writer?.followers.drain();
     await this.#stepDown();

@@ -1,5 +1,5 @@
 import type { BulkOutput } from '../../../api/service-interfaces.ts';
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
@@ -65,7 +65,7 @@ export function findAttempt(
       key: { job, index: index ?? 0, attempt: attempt.assignedAs ?? attempt.number, token: attempt.token },
     };
   if (number === undefined) return null;
-  throw new FailureError(fail('not-found', msg('status.noSuchAttempt', { job, index: index ?? 0, number })).failure);
+  throw failureError('not-found', msg('status.noSuchAttempt', { job, index: index ?? 0, number }));
 }
 
 export interface AttemptLocation {

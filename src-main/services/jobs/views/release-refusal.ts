@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { automaticHold, type AbsenceDependencies } from './unreachable-reason.ts';
@@ -9,5 +9,5 @@ export function releaseRefusal(peer: AbsenceDependencies, job: Job): FailureErro
   const cause = peer.delivery.reasonOf(job.id) ?? peer.absentInputs.reasonOf(job) ?? automaticHold(peer, job);
   if (cause === null) return null;
   const message = msg('results.staysHeld', { id: job.id, reason: cause.reason });
-  return new FailureError(fail('precondition-failed', message, cause.hint).failure);
+  return failureError('precondition-failed', message, cause.hint);
 }

@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../shared/domain/failure.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
@@ -29,6 +29,6 @@ export async function askMember(
     shared: await scriptFiles(stats),
     items,
   });
-  if (output === null) throw new FailureError(fail('cancelled', msg('blender.readingCancelled')).failure);
+  if (output === null) throw failureError('cancelled', msg('blender.readingCancelled'));
   return output;
 }

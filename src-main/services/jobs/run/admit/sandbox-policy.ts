@@ -1,7 +1,7 @@
 import { appendFile, mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { SandboxConfig, SandboxState } from '../../../../../shared/contract/sandbox.ts';
-import { fail, FailureError, ok } from '../../../../../shared/domain/failure.ts';
+import { ok, failureError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../../../api/service-interfaces.ts';
@@ -71,7 +71,7 @@ export class SandboxPolicy {
   async #set({ on, network }: SandboxUpdate): Promise<SandboxState> {
     const next = { on: on ?? this.#choice.on, network: network ?? this.#choice.network };
     const { flaw } = await this.state();
-    if (next.on && flaw !== null) throw new FailureError(fail('precondition-failed', flaw).failure);
+    if (next.on && flaw !== null) throw failureError('precondition-failed', flaw);
     await this.#file.write(next);
     this.#choice = next;
     return { ...next, flaw };

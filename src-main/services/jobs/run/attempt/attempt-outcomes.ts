@@ -1,5 +1,5 @@
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
-import { fail, type Failure } from '../../../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import { type AttemptOutcome, type JobSpec, type TaskItem } from '../../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -78,5 +78,5 @@ export function lostOutputOf({ type, dropped }: ProcessExit, isFollowed: boolean
   const bytes = dropped.stdout + (isFollowed ? dropped.stderr : 0);
   return type !== 'exited' || bytes === 0
     ? null
-    : fail('disk-full', msg('run.outputLost', { size: byteAmount(bytes) })).failure;
+    : makeFailure('disk-full', msg('run.outputLost', { size: byteAmount(bytes) }));
 }

@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FailureError, fail, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError } from '../../../../../shared/domain/failure.ts';
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
@@ -79,8 +79,7 @@ export class Checkpoints {
     if (latest !== null) {
       this.#list = latest.entries;
       const reason = findUnsupportedPath(this.#current);
-      if (reason !== null)
-        throw new FailureError(fail('precondition-failed', msg('run.cannotCreateFiles', { reason })).failure);
+      if (reason !== null) throw failureError('precondition-failed', msg('run.cannotCreateFiles', { reason }));
       await removeTree(join(folder, state));
       await mkdir(join(folder, state));
       unwrapResult(await store.unpack(this.#current, folder));

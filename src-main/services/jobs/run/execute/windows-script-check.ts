@@ -5,7 +5,7 @@
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
-import { fail, type Failure } from '../../../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isPosixShell, shellOperand, shellScriptsIn } from '../../../common/shell-scripts.ts';
@@ -39,7 +39,7 @@ export async function windowsScriptFailure(
     if (inline.some((command) => command.includes(script.path.replace(/^\.\//, '')) && scriptOf(command) === null))
       continue;
     const message = problemOf(script, await readHead(join(folder, script.path)));
-    if (message !== null) return fail('bad-input', message).failure;
+    if (message !== null) return makeFailure('bad-input', message);
   }
   return null;
 }

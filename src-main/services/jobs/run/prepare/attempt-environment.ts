@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { formatPackageNames, specOn, versionIn, type Build } from '../../../../../shared/domain/environment.ts';
-import { fail } from '../../../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../../../shared/domain/failure.ts';
 import type { JobManifest } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { ProcessRequest } from '../../../../ports/process-runner.ts';
@@ -48,7 +48,7 @@ export async function prepareEnvironment(
       names: formatPackageNames(specs),
       system: `${process.platform} ${process.arch}`,
     });
-    throw new InstallError(fail('precondition-failed', message).failure);
+    throw new InstallError(makeFailure('precondition-failed', message));
   }
   const { argv, setup } = work.spec;
   // The converters that recipes run install nothing.

@@ -1,4 +1,4 @@
-import { fail, type Failure } from '../../../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../../../shared/domain/failure.ts';
 import type { JobSpec, StagedEntry, TaskItem } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { executableNameOf } from '../../../../core/tasks/job.ts';
@@ -42,4 +42,4 @@ async function isExecutableMissing(work: AttemptWork, item: TaskItem, context: P
 }
 
 const executableNotFound = ({ spec }: AttemptWork): Failure =>
-  fail('not-found', msg('run.programMissing', { program: executableNameOf(spec) })).failure;
+  makeFailure('not-found', msg('run.programMissing', { program: executableNameOf(spec) }));

@@ -1,5 +1,5 @@
 import { EventEmitter, once } from 'node:events';
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { hasRequiredVram } from '../../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { english } from '../../../../../shared/language/message.ts';
@@ -100,9 +100,7 @@ export class GpuAllocator {
       .filter(({ memoryBytes }) => hasRequiredVram(needs, memoryBytes))
       .sort((a, b) => a.memoryBytes - b.memoryBytes);
     if (suitable.length < count)
-      throw new FailureError(
-        fail('precondition-failed', msg('placement.tooFewGpus', { count: suitable.length, needed: count })).failure,
-      );
+      throw failureError('precondition-failed', msg('placement.tooFewGpus', { count: suitable.length, needed: count }));
     let own: readonly Gpu[];
     for (;;) {
       await this.refresh();

@@ -1,4 +1,4 @@
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import {
   fitsCapacity,
@@ -82,13 +82,13 @@ export class ResourceLimiter {
   #acquire(takes: TaskResources, isForeign: boolean, signal: AbortSignal, gate?: AdmissionGate): Promise<void> {
     return new Promise((resolve, reject) => {
       if (signal.aborted) {
-        reject(new FailureError(fail('cancelled', msg('run.cancelledBeforeStart')).failure));
+        reject(failureError('cancelled', msg('run.cancelledBeforeStart')));
         return;
       }
       const leave = (): void => {
         this.#waiting.delete(entry);
         gate?.leave();
-        reject(new FailureError(fail('cancelled', msg('run.cancelledBeforeStart')).failure));
+        reject(failureError('cancelled', msg('run.cancelledBeforeStart')));
       };
       const entry: Waiter = {
         gate,

@@ -1,4 +1,4 @@
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { LocalSockets } from '../../../../ports/local-sockets.ts';
@@ -32,8 +32,7 @@ export class TaskServices {
     if (port === undefined) return task();
     const other = await this.#sockets.connect({ port }, connectMs).catch(() => null);
     other?.abort('the health check is complete');
-    if (other !== null || this.#reserved.has(port))
-      throw new FailureError(fail('port-in-use', msg('run.portInUse', { port })).failure);
+    if (other !== null || this.#reserved.has(port)) throw failureError('port-in-use', msg('run.portInUse', { port }));
     this.#reserved.add(port);
     const ended = new AbortController();
     if (isOffered) void this.#offer(name.toLowerCase(), port, spec.private === true ? [submitter] : null, ended.signal);

@@ -1,7 +1,7 @@
 /** Keeps a submission from taking the mount point of an unplugged disk for an empty folder. */
 import { dirname, resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { fail, FailureError, toFailure } from '../../../../../shared/domain/failure.ts';
+import { FailureError, toFailure, failureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -25,7 +25,7 @@ const wantsResults = ({ outputs, stdoutTo, createdFiles, noOutput, split }: Chec
 export const missingDiskOf = ({ disks }: Ledger, folder: string): Promise<string | undefined> =>
   disks.missingFor(folder).catch((cause: unknown) => {
     const message = msg('submit.disksUnknown', { folder: readableName(folder), reason: toFailure(cause).message });
-    throw new FailureError(fail('disk-failed', message).failure, { cause });
+    throw failureError('disk-failed', message, undefined, cause);
   });
 
 export async function recordDisks({ disks }: Ledger, submission: CheckedSubmission): Promise<void> {
@@ -39,16 +39,14 @@ export async function requireResultsDisk(ledger: Ledger, submission: CheckedSubm
   const mount = wantsResults(submission) ? await missingDiskOf(ledger, folder) : undefined;
   if (mount === undefined) return;
   const hint = msg('results.connectOrCreate', { path: readableName(folder) });
-  throw new FailureError(fail('not-found', msg('results.diskUnplugged', { path: readableName(mount) }), hint).failure);
+  throw failureError('not-found', msg('results.diskUnplugged', { path: readableName(mount) }), hint);
 }
 
 /** Rethrows an error from selecting the inputs, with the true cause if they are on an unplugged disk. */
 export async function blameMissingDisk(ledger: Ledger, submission: CheckedSubmission, error: unknown): Promise<never> {
   if (!(error instanceof FailureError) || error.failure.code !== 'not-found') throw error;
   const message = await whyInputsAway(ledger, submission);
-  throw message === null
-    ? error
-    : new FailureError(fail('not-found', message, msg('results.connectAndRepeat')).failure);
+  throw message === null ? error : failureError('not-found', message, msg('results.connectAndRepeat'));
 }
 
 /** Names the unplugged disk that has inputs of the submission; null if there is none. */

@@ -1,6 +1,6 @@
 import { parseArrayOption } from '../../../../../shared/contract/each-options.ts';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { FailureError, fail, usageError } from '../../../../../shared/domain/failure.ts';
+import { usageError, failureError, type FailureError } from '../../../../../shared/domain/failure.ts';
 import type { TaskItem } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
@@ -13,9 +13,7 @@ interface Dimension {
 }
 
 const tooMany = (count: number): FailureError =>
-  new FailureError(
-    fail('limit-reached', msg('submit.tooManyTasks', { count, max: tasksPerJobMax }), msg('submit.splitJob')).failure,
-  );
+  failureError('limit-reached', msg('submit.tooManyTasks', { count, max: tasksPerJobMax }), msg('submit.splitJob'));
 
 /** Parses `--each` lists such as `lr=0.1,0.01` and `seed=1-5`. `\,` is a comma within a value. Throws `bad-input`. */
 export function parseDimensions(lists: readonly string[] = []): readonly Dimension[] {

@@ -1,5 +1,5 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { usageError } from '../../../../../shared/domain/failure.ts';
 import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import {
@@ -123,7 +123,7 @@ function templateForRows({ argv, outputs, env, matrix }: TemplateInput, table: P
       }),
     );
   const used = placeholdersIn([...argv, ...Object.values(env)]).filter((word) => findColumn(table, word) !== null);
-  if (used.length === 0) refuse(msg('submit.noColumnUsed'), columns);
+  if (used.length === 0) throw usageError(msg('submit.noColumnUsed'), columns);
   const all = [...argv, ...outputs, ...Object.values(env)];
   const columnIndices = columnIndicesOf(all);
   const unknown = [...new Set(placeholdersIn(all))].filter(
@@ -163,12 +163,8 @@ function checkMissing({ each, argv, outputs, env }: TemplateInput): void {
   const missing = missingPlaceholders([...argv, ...outputs, ...Object.values(env)], elementsOf(each))[0];
   if (missing === undefined) return;
   const option = missing === 'line' ? '--each-line' : '--each-file';
-  refuse(
+  throw usageError(
     msg(missing === 'line' ? 'submit.jobHasNoLines' : 'submit.jobHasNoFiles', { placeholder: `{${missing}}` }),
     msg('submit.useOptionOrEscape', { option, escaped: `{{${missing}}}` }),
   );
-}
-
-function refuse(message: Text, hint: Text): never {
-  throw new FailureError(fail('bad-input', message, hint).failure);
 }

@@ -1,5 +1,5 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { fail, FailureError, unwrapResult, type Result } from '../../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, type Result } from '../../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { parseRequirement, parseRequirementList } from '../../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
@@ -37,5 +37,5 @@ function parsePreference(preference: string, memberNamed: MemberNamed): string {
   if (need !== undefined && read?.ok === true && read.value.type !== 'program') return need;
   const { message } = member.failure;
   const hint = sentences(msg('submit.selectByAttribute'), member.failure.hint);
-  throw new FailureError(fail('bad-input', message, hint).failure);
+  throw failureError('bad-input', message, hint);
 }

@@ -1,6 +1,6 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { resultsPlaceholder } from '../../../../../shared/domain/allowed-commands.ts';
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { quoteShellCommand } from '../../../../../shared/domain/shell-quote.ts';
 import { argvLengthMax } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -37,12 +37,10 @@ export function expandResultsPlaceholder(
     });
   }, 'if-needed');
   if (words.length > argvLengthMax)
-    throw new FailureError(
-      fail(
-        'precondition-failed',
-        msg('submit.tooManyArguments', { count: words.length, max: argvLengthMax }),
-        msg('submit.listFilesInShell'),
-      ).failure,
+    throw failureError(
+      'precondition-failed',
+      msg('submit.tooManyArguments', { count: words.length, max: argvLengthMax }),
+      msg('submit.listFilesInShell'),
     );
   return [...words];
 }

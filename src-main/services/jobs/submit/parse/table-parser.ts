@@ -1,5 +1,5 @@
 import { CsvError, parse } from 'csv-parse/sync';
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { FailureError, failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { isObject } from '../../../../../shared/domain/json.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -29,13 +29,13 @@ const lineCharsMax = 65_536;
 export function readTable(marked: string, hasHeader = true): ParsedTable {
   const text = stripCodeFence(marked.replace(/^\uFEFF/, ''));
   const table = /^\s*(\{\s*["}]|\[\s*\{)/.test(text) ? jsonTable(text) : csvTable(text, hasHeader);
-  if (table.rows.length === 0) refuse(msg('submit.noRows'), msg('submit.addRowOrNoHeader'));
+  if (table.rows.length === 0) throw usageError(msg('submit.noRows'), msg('submit.addRowOrNoHeader'));
   if (table.rows.length > tasksPerJobMax) {
     const message = msg('submit.tooManyRows', { count: table.rows.length, max: tasksPerJobMax });
-    throw new FailureError(fail('limit-reached', message, msg('submit.splitJob')).failure);
+    throw failureError('limit-reached', message, msg('submit.splitJob'));
   }
   if (table.rows.some((row) => row.some((cell) => cell.includes('\0'))))
-    refuse(msg('submit.nulInCell'), msg('submit.removeIt'));
+    throw usageError(msg('submit.nulInCell'), msg('submit.removeIt'));
   return table;
 }
 
@@ -49,7 +49,10 @@ export function findColumn({ columns }: ParsedTable, name: string): number | nul
   const [found, second] = same.length > 0 ? same : alike;
   if (name.trim() === '') return null;
   if (found !== undefined && second !== undefined)
-    refuse(msg('submit.duplicateColumn', { name }), msg('submit.useColumnNumber', { example: `{${found + 1}}` }));
+    throw usageError(
+      msg('submit.duplicateColumn', { name }),
+      msg('submit.useColumnNumber', { example: `{${found + 1}}` }),
+    );
   if (found !== undefined) return found;
   return /^[1-9]\d{0,4}$/.test(name) && Number(name) <= columns.length ? Number(name) - 1 : null;
 }
@@ -76,7 +79,7 @@ function csvTable(text: string, hasHeader: boolean): ParsedTable {
   const columns = (header?.cells ?? []).map((cell) => cell.trim());
   const long = others.find(({ cells }) => filledWidth(cells) > columns.length);
   if (long !== undefined)
-    refuse(
+    throw usageError(
       msg('submit.tooManyCells', {
         line: long.line,
         cells: filledWidth(long.cells),
@@ -120,7 +123,7 @@ function csvRows(text: string, delimiter: string, linesAbove: number, to = -1): 
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
     const line = typeof error['lines'] === 'number' ? error['lines'] + linesAbove : 1;
-    return refuse(
+    throw usageError(
       error.code === 'CSV_QUOTE_NOT_CLOSED' ? msg('submit.unclosedQuote') : msg('submit.misplacedQuote', { line }),
       msg('submit.quoteWholeCell'),
     );
@@ -150,7 +153,7 @@ function detectSeparator(text: string): string {
   const most = Math.max(...readable.map(({ alike }) => alike));
   const [best, other] = readable.filter(({ alike }) => alike > 0 && alike === most);
   if (best !== undefined && other !== undefined)
-    refuse(
+    throw usageError(
       msg('submit.ambiguousSeparator', { first: best.separator, second: other.separator }),
       msg('submit.nameSeparator', { separator: best.separator }),
     );
@@ -204,24 +207,25 @@ const jsonObject = (text: string, where: Text): Readonly<Record<string, unknown>
   objectOf(jsonValue(text, where), where);
 
 function objectOf(value: unknown, where: Text): Readonly<Record<string, unknown>> {
-  return isObject(value) && !rawJson.isRawJSON(value)
-    ? value
-    : refuse(msg('submit.notJsonObject', { where }), msg('submit.oneObjectPerLine', { example: '{"name":"Anna"}' }));
+  if (isObject(value) && !rawJson.isRawJSON(value)) return value;
+  throw usageError(
+    msg('submit.notJsonObject', { where }),
+    msg('submit.oneObjectPerLine', { example: '{"name":"Anna"}' }),
+  );
 }
 
 function jsonValue(text: string, where: Text): unknown {
   try {
     return JSON.parse(text, preserveNumbers) as unknown;
   } catch {
-    return refuse(msg('submit.invalidJson', { where }), msg('submit.oneObjectPerLine', { example: '{"name":"Anna"}' }));
+    throw usageError(
+      msg('submit.invalidJson', { where }),
+      msg('submit.oneObjectPerLine', { example: '{"name":"Anna"}' }),
+    );
   }
 }
 
 function cellText(value: unknown): string {
   if (value === undefined || value === null) return '';
   return typeof value === 'string' ? value : JSON.stringify(value);
-}
-
-function refuse(message: Text, hint: Text): never {
-  throw new FailureError(fail('bad-input', message, hint).failure);
 }

@@ -1,6 +1,6 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { awaitsConsent } from '../../../../../shared/domain/accept-limits.ts';
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../../../shared/domain/ids.ts';
 import { joined, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -33,8 +33,7 @@ export function expandOnAll({ membership }: EachMachineDependencies, submission:
   const { on, ...rest } = submission;
   const [name, second] = [on ?? []].flat();
   if (name?.toLowerCase() !== 'all' || second !== undefined || resolveMember(membership, name).ok) return submission;
-  if (rest.isFollowed === true)
-    throw new FailureError(fail('bad-input', msg('submit.followOneMachine'), msg('submit.useWaitAndLogs')).failure);
+  if (rest.isFollowed === true) throw usageError(msg('submit.followOneMachine'), msg('submit.useWaitAndLogs'));
   return rest.each.type === 'once' ? { ...rest, each: { type: 'machines' } } : rest;
 }
 
@@ -88,9 +87,10 @@ export function forEachMachine(
       return reason === null || needsApproval;
     });
   if (machines.length === 0)
-    throw new FailureError(
-      fail('precondition-failed', joined([msg('submit.noEligibleMachine'), ...remarks], ' '), msg('submit.listPeers'))
-        .failure,
+    throw failureError(
+      'precondition-failed',
+      joined([msg('submit.noEligibleMachine'), ...remarks], ' '),
+      msg('submit.listPeers'),
     );
   return {
     ...plan,

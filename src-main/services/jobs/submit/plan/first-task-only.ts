@@ -1,5 +1,5 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
 import type { JobManager } from '../../assign/job-manager.ts';
@@ -10,7 +10,7 @@ import type { SubmissionPlan } from './submission-plan.ts';
 /** Throws `bad-input` for a trial run of a queue job, which would consume a message for good. */
 export function checkFirstOnly({ firstOnly, each }: Pick<CheckedSubmission, 'firstOnly' | 'each'>): void {
   if (firstOnly !== true || each.type !== 'messages') return;
-  throw new FailureError(fail('bad-input', msg('submit.cannotTryMessages'), msg('submit.useTestQueue')).failure);
+  throw usageError(msg('submit.cannotTryMessages'), msg('submit.useTestQueue'));
 }
 
 /** Reduces a plan to its first task. For an each-machine job, that is the task of the first online machine. */

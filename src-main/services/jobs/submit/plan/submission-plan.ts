@@ -2,7 +2,13 @@ import { isAbsolute, resolve } from 'node:path';
 import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import type { EnvironmentDetails } from '../../../../../shared/domain/environment.ts';
-import { fail, FailureError, type Result } from '../../../../../shared/domain/failure.ts';
+import {
+  FailureError,
+  failureError,
+  usageError,
+  unwrapResult,
+  type Result,
+} from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { specFieldsOf } from '../../../../../shared/domain/job-fields.ts';
@@ -115,7 +121,7 @@ export function checkAssigner({ assign, lock, each, after = [] }: CheckedSubmiss
           ? msg('submit.waitForJobs')
           : null;
   if (assign !== 'balanced' || what === null) return;
-  refuse(fail('bad-input', msg('submit.balancedCannot', { what }), msg('submit.omitBalanced')));
+  throw usageError(msg('submit.balancedCannot', { what }), msg('submit.omitBalanced'));
 }
 
 interface PlanSources {
@@ -134,13 +140,13 @@ export async function planSubmission(
   { claimedMessages = null, gathered = [], gitignore, ...forFiles }: PlanSources = {},
 ): Promise<SubmissionPlan> {
   if (!isAbsolute(submission.cwd))
-    refuse(fail('bad-input', msg('jobFile.folderNotAbsolute', { folder: submission.cwd })));
+    throw failureError('bad-input', msg('jobFile.folderNotAbsolute', { folder: submission.cwd }));
   const cwd = resolve(submission.cwd);
   const table = submission.each.type === 'rows' ? readTable(submission.each.text, submission.each.header) : null;
   const template = buildCommandTemplate(submission, table);
   checkOutputs(submission.outputs);
   if (submission.private === true && submission.resultsTo !== undefined)
-    refuse(fail('bad-input', msg('submit.privateJobWithQueue'), msg('submit.omitOne')));
+    throw usageError(msg('submit.privateJobWithQueue'), msg('submit.omitOne'));
   const folder = resolve(cwd, submission.outputFolder ?? '.');
   const folderFailure = submission.outputs.length === 0 ? null : await checkResultsFolder(folder);
   if (folderFailure !== null) throw new FailureError(folderFailure);
@@ -160,7 +166,7 @@ export async function planSubmission(
     used.includes(name) ? [] : msg('submit.listUnused', { placeholder: `{${name}}` }),
   );
   const input =
-    submission.stdin?.type === 'file' ? [unwrap(await selectStdinFile(submission.stdin.path, statCache))] : [];
+    submission.stdin?.type === 'file' ? [unwrapResult(await selectStdinFile(submission.stdin.path, statCache))] : [];
   const requested = [...shared.entries, ...withoutPaths(gathered, shared.entries)];
   // Other members write the messages of a queue, and must not be able to choose files of this machine.
   const tasks = claimedMessages === null ? elements.map(valuesOfItem) : [];
@@ -255,16 +261,13 @@ function checkPathConflicts(files: readonly SelectedFile[]): void {
   for (const { path, absolute } of files) {
     const other = known.get(path) ?? absolute;
     if (other !== absolute)
-      refuse(
-        fail(
-          'bad-input',
-          msg('submit.pathsCollide', {
-            first: readableName(other),
-            second: readableName(absolute),
-            path: readableName(path),
-          }),
-          msg('submit.useCommonFolder'),
-        ),
+      throw usageError(
+        msg('submit.pathsCollide', {
+          first: readableName(other),
+          second: readableName(absolute),
+          path: readableName(path),
+        }),
+        msg('submit.useCommonFolder'),
       );
     known.set(path, absolute);
   }
@@ -283,10 +286,9 @@ function longListOf(each: CheckedSubmission['each']): CompactElementList | undef
       : undefined;
   }
   if (each.type !== 'lines' || each.lines.length <= tasksPerJobMax) return undefined;
-  return (
-    packLines(each.lines) ??
-    refuse(fail('bad-input', msg('submit.delInElement'), msg('submit.removeDel', { max: tasksPerJobMax })))
-  );
+  const packed = packLines(each.lines);
+  if (packed === null) throw usageError(msg('submit.delInElement'), msg('submit.removeDel', { max: tasksPerJobMax }));
+  return packed;
 }
 
 /** Rejects a job with too many tasks, or with features that long jobs lack, before anything is stored. */
@@ -295,7 +297,7 @@ function checkLong({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: C
   if (isPlain && count <= tasksPerLongJobMax) return;
   const why = isPlain ? '' : phrase` ${msg('submit.largeJobConditions')}`;
   const message = msg('submit.tooManyTasks', { count, max: isPlain ? tasksPerLongJobMax : tasksPerJobMax });
-  refuse(fail('limit-reached', phrase`${message}${why}`, msg('submit.splitJob')));
+  throw failureError('limit-reached', phrase`${message}${why}`, msg('submit.splitJob'));
 }
 
 export const rangeLength = ({
@@ -316,7 +318,7 @@ async function planItems(
   { findResults, placeholders = [] }: PlanSources,
 ): Promise<Pick<SubmissionPlan, 'items' | 'remarks'>> {
   const { each, workflow, listSkipped } = submission;
-  if (each.type === 'messages') refuse(fail('internal', msg('submit.messagesNotTaken')));
+  if (each.type === 'messages') throw failureError('internal', msg('submit.messagesNotTaken'));
   // `forEachMachine` fills in the items later, since the machines are not known here.
   if (each.type === 'machines') return { items: [], remarks: [] };
   if (each.type !== 'files') return { items: itemsOf(each, template, table), remarks: lineWarnings(each) };
@@ -378,7 +380,7 @@ function itemsOf(
     case 'range': {
       const count = rangeLength(each);
       if (count < 1)
-        refuse(fail('bad-input', msg('submit.emptyRange', { from: each.from, to: each.to }), msg('submit.rangeOrder')));
+        throw usageError(msg('submit.emptyRange', { from: each.from, to: each.to }), msg('submit.rangeOrder'));
       return Array.from({ length: count }, (_, position) => ({
         file: null,
         line: null,
@@ -424,14 +426,16 @@ function specOf(
 export function checkSpecSize(spec: JobSpec): void {
   const bytes = Buffer.byteLength(JSON.stringify(spec));
   if (bytes > jobSpecBytesMax)
-    refuse(
-      fail('limit-reached', msg('submit.commandTooLarge', { bytes, max: jobSpecBytesMax }), msg('submit.useInputFile')),
+    throw failureError(
+      'limit-reached',
+      msg('submit.commandTooLarge', { bytes, max: jobSpecBytesMax }),
+      msg('submit.useInputFile'),
     );
 }
 
 function stopOf({ stopAfter }: CheckedSubmission): Pick<JobSpec, 'stopAfter'> {
   if (stopAfter === undefined) return {};
-  unwrap(parseStopAfter(stopAfter));
+  unwrapResult(parseStopAfter(stopAfter));
   return { stopAfter: stopAfter.trim().toLowerCase() };
 }
 
@@ -439,7 +443,7 @@ function machinesOf(
   on: CheckedSubmission['on'],
   memberNamed: (text: string) => Result<NodeId>,
 ): Pick<JobSpec, 'on' | 'among'> {
-  const nodes = [...new Set([on ?? []].flat().map((name) => unwrap(memberNamed(name))))].sort();
+  const nodes = [...new Set([on ?? []].flat().map((name) => unwrapResult(memberNamed(name))))].sort();
   const [only = null, second] = nodes;
   return second === undefined ? { on: only } : { on: null, among: nodes };
 }
@@ -448,15 +452,7 @@ function checkOutputs(outputs: readonly string[]): void {
   for (const output of outputs) {
     const outside = isAbsolute(output) || /^[A-Za-z]:/.test(output) || output.split(/[\\/]/).includes('..');
     if (outside || pathWithin(resolve('/'), resolve('/', output)) === null) {
-      refuse(fail('bad-input', msg('submit.outputOutsideFolder', { output }), msg('submit.useRelativeOutputs')));
+      throw usageError(msg('submit.outputOutsideFolder', { output }), msg('submit.useRelativeOutputs'));
     }
   }
-}
-
-function unwrap<Value>(result: Result<Value>): Value {
-  return result.ok ? result.value : refuse(result);
-}
-
-function refuse(result: ReturnType<typeof fail>): never {
-  throw new FailureError(result.failure);
 }

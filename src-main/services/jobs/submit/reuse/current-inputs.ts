@@ -1,6 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { pathPlaceholders } from '../../../common/placeholders.ts';
@@ -111,9 +111,7 @@ export async function withCurrentInputs(
   }
   const names = formatNameList([...skipped]);
   if (items.length === 0 && plan.items.length > 0)
-    throw new FailureError(
-      fail('not-found', msg('submit.onlyEarlierResults', { names }), msg('submit.giveFullName')).failure,
-    );
+    throw failureError('not-found', msg('submit.onlyEarlierResults', { names }), msg('submit.giveFullName'));
   const remarks = skipped.size === 0 ? [] : [msg('submit.earlierResultsSkipped', { names })];
   const isComplete = items.length === plan.items.length;
   return withFiles(

@@ -1,8 +1,7 @@
 import { basename, posix } from 'node:path';
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
-import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -24,7 +23,11 @@ export async function gatheredFiles(
   for (const step of upstream) if (step.isGathered) steps.push(await filesOf(peer, step));
   const files = [...new Map(steps.flat().map((file) => [file.absolute, file])).values()];
   if (files.length > tasksPerJobMax)
-    refuse(msg('submit.tooManyToGather', { max: tasksPerJobMax }), msg('submit.gatherInParts'));
+    throw failureError(
+      'precondition-failed',
+      msg('submit.tooManyToGather', { max: tasksPerJobMax }),
+      msg('submit.gatherInParts'),
+    );
   // Results with the same name are distinguished by the names that they have in their folder.
   const byName = Map.groupBy(files, ({ path }) => path);
   return files.map((file) =>
@@ -40,7 +43,8 @@ async function filesOf(peer: ResultsPeer, step: UpstreamStep): Promise<readonly 
   const id = step.job ?? producers[0]?.run.job ?? '';
   if (forgotten[0] !== undefined) refuseForgotten(forgotten[0]);
   for (const { isPending, run } of producers) if (isPending) refusePending(peer, run.job);
-  if (files.length === 0) refuse(msg('submit.noFilesReturned', { id }), msg('submit.nameOutputs'));
+  if (files.length === 0)
+    throw failureError('precondition-failed', msg('submit.noFilesReturned', { id }), msg('submit.nameOutputs'));
   const byName = Map.groupBy(
     files.map(({ result, file }) => file ?? refuseGone(result)),
     ({ path }) => path,
@@ -51,30 +55,31 @@ async function filesOf(peer: ResultsPeer, step: UpstreamStep): Promise<readonly 
 function requireSucceeded(peer: ResultsPeer, id: number): void {
   const job = peer.replica.state().tasks.job(jobId(id));
   if (job === null || job.submitter !== peer.self)
-    refuse(msg('submit.resultsElsewhere', { id }), msg('submit.gatherOnSubmitter'));
+    throw failureError('precondition-failed', msg('submit.resultsElsewhere', { id }), msg('submit.gatherOnSubmitter'));
   if (job.endedAt === null || (peer.delivery.stateOf(job.id)?.pending ?? 0) > 0) refusePending(peer, id);
   if (job.state !== 'succeeded')
-    refuse(msg('submit.jobNotSucceeded', { id, state: job.state }), msg('submit.retryFailed', { id }));
+    throw failureError(
+      'precondition-failed',
+      msg('submit.jobNotSucceeded', { id, state: job.state }),
+      msg('submit.retryFailed', { id }),
+    );
 }
 
 function refusePending(peer: ResultsPeer, id: number): never {
   requireFetched(peer, id);
-  refuse(msg('submit.resultsPending', { id }), msg('submit.waitForResults', { id }));
+  throw failureError('precondition-failed', msg('submit.resultsPending', { id }), msg('submit.waitForResults', { id }));
 }
 
 export function refuseForgotten(job: number): never {
-  refuse(msg('submit.resultsForgotten', { job }), msg('submit.submitStepsAgain'));
+  throw failureError('precondition-failed', msg('submit.resultsForgotten', { job }), msg('submit.submitStepsAgain'));
 }
 
 export function refuseGone({ entry, run }: TaskResult): never {
-  refuse(
+  throw failureError(
+    'precondition-failed',
     msg('submit.resultGone', { path: readableName(entry.path), id: run.job }),
     msg('submit.runAgain', { id: run.job }),
   );
-}
-
-function refuse(message: Text, hint: Text): never {
-  throw new FailureError(fail('precondition-failed', message, hint).failure);
 }
 
 /** The files for `{results}`: without the logs that the steps have appended to, unless there are no others. */

@@ -6,7 +6,7 @@ import {
   parseAfterOption,
 } from '../../../../../shared/domain/job-dependencies.ts';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
-import { fail, FailureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { jobId, type NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
@@ -39,20 +39,16 @@ export function withJobDependencies(
     const { selector, end } = unwrapResult(parseAfterOption(argument));
     const job = selectWholeJob({ replica, self }, selector);
     if (job >= firstLocalJob && isLegacyLog(state))
-      throw new FailureError(
-        fail('bad-input', msg('submit.cannotFollowBalancedJob', { job }), msg('submit.waitForJobFirst')).failure,
-      );
+      throw usageError(msg('submit.cannotFollowBalancedJob', { job }), msg('submit.waitForJobFirst'));
     return encodeJobDependency({ job, end });
   });
   const spec: JobSpec = { ...plan.spec, after: [...new Set(texts)] };
   const missed = findFailedDependency(state.tasks, spec);
   if (missed !== null)
-    throw new FailureError(
-      fail(
-        'precondition-failed',
-        msg('submit.alreadyFinished', { id: missed.id, state: missed.state }),
-        msg('submit.retryOrFollowEnded', { id: missed.id }),
-      ).failure,
+    throw failureError(
+      'precondition-failed',
+      msg('submit.alreadyFinished', { id: missed.id, state: missed.state }),
+      msg('submit.retryOrFollowEnded', { id: missed.id }),
     );
   return { ...plan, spec, remarks: [...plan.remarks, ...dependencyRemarks({ replica, self }, spec, plan)] };
 }

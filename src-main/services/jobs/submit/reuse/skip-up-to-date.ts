@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { FailureError, makeFailure } from '../../../../../shared/domain/failure.ts';
 import { hasSameSizeAndTime } from '../../../../../shared/domain/file-stamp.ts';
 import { jobId } from '../../../../../shared/domain/ids.ts';
 import type { StagedEntry, StagedFile } from '../../../../../shared/domain/task.ts';
@@ -53,11 +53,11 @@ export class AllUpToDateError extends FailureError {
 
   constructor(count: number, reused: ReusedTasks) {
     super(
-      fail(
+      makeFailure(
         'already-exists',
         count === 1 ? msg('submit.onlyTaskUpToDate') : msg('submit.allUpToDate', { count }),
         msg('submit.omitNewOnly'),
-      ).failure,
+      ),
     );
     this.reused = reused;
   }

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { FailureError, fail } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
@@ -84,12 +84,10 @@ export class UpstreamOverlay {
     if (job === undefined) return undefined;
     if (this.#forgotten.has(job)) refuseForgotten(job);
     if (selectedBy !== 'path') return 'left-over';
-    throw new FailureError(
-      fail(
-        'precondition-failed',
-        msg('submit.staleUpstreamFile', { job, path: readableName(file.path) }),
-        msg('submit.showJob', { job }),
-      ).failure,
+    throw failureError(
+      'precondition-failed',
+      msg('submit.staleUpstreamFile', { job, path: readableName(file.path) }),
+      msg('submit.showJob', { job }),
     );
   }
 
@@ -104,8 +102,10 @@ export class UpstreamOverlay {
   requireWhole({ absolute, path }: SelectedFile): void {
     if (!this.#scattered.has(pathKey(absolute))) return;
     const values = { path: readableName(path) };
-    throw new FailureError(
-      fail('precondition-failed', msg('submit.upstreamScattered', values), msg('submit.collectLines', values)).failure,
+    throw failureError(
+      'precondition-failed',
+      msg('submit.upstreamScattered', values),
+      msg('submit.collectLines', values),
     );
   }
 
@@ -113,9 +113,7 @@ export class UpstreamOverlay {
   requireInPlace({ absolute, path }: SelectedFile): void {
     const key = pathKey(absolute);
     if (this.#scattered.has(key) || pathKey(this.#byTarget.get(key)?.file?.absolute ?? absolute) === key) return;
-    throw new FailureError(
-      fail('precondition-failed', msg('submit.upstreamBeside', { path: readableName(path) })).failure,
-    );
+    throw failureError('precondition-failed', msg('submit.upstreamBeside', { path: readableName(path) }));
   }
 
   /**
@@ -171,11 +169,9 @@ export class UpstreamOverlay {
 const areSiblings = (one: StepResult, other: StepResult): boolean => isSameJob(one.result.run, other.result.run);
 
 function refuseEarly({ path }: SelectedFile, job: number): never {
-  throw new FailureError(
-    fail(
-      'precondition-failed',
-      msg('submit.upstreamMayReplace', { job, path: readableName(path) }),
-      msg('submit.gatherInsteadOfAfter', { job }),
-    ).failure,
+  throw failureError(
+    'precondition-failed',
+    msg('submit.upstreamMayReplace', { job, path: readableName(path) }),
+    msg('submit.gatherInsteadOfAfter', { job }),
   );
 }

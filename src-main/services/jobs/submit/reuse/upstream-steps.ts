@@ -1,7 +1,7 @@
 import { lineageSchema, type CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import type { ReusedTasks, Workflow } from '../../../../../shared/contract/workflow.ts';
 import { decodeJobDependency, parseAfterOption } from '../../../../../shared/domain/job-dependencies.ts';
-import { FailureError, fail, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { jobId, type JobId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Job } from '../../../../core/tasks/job.ts';
@@ -67,16 +67,14 @@ export async function findUpstreamSteps(
 export function requireFetched({ delivery }: ResultsPeer, id: number): void {
   if (delivery.stateOf(jobId(id))?.deferred === undefined) return;
   const message = msg('submit.resultsOnWorkers', { id });
-  throw new FailureError(fail('precondition-failed', message, msg('submit.fetchFirst', { id })).failure);
+  throw failureError('precondition-failed', message, msg('submit.fetchFirst', { id }));
 }
 
 /** Throws `bad-input` for a selector that names a task. */
 export function selectWholeJob({ replica, self }: Pick<ResultsPeer, 'replica' | 'self'>, selector: string): JobId {
   const { job, index } = parseJobSelector(replica.state(), self, selector, { orDeleted: true });
   if (index === null) return job;
-  throw new FailureError(
-    fail('bad-input', msg('submit.selectorIsTask', { selector }), msg('submit.followWholeJobs')).failure,
-  );
+  throw usageError(msg('submit.selectorIsTask', { selector }), msg('submit.followWholeJobs'));
 }
 
 /** How to find a job's results in the ledger, with those that it reused. The first piece stands for a split file. */

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
-import { FailureError, fail, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { unwrapResult, failureError, type FailureError } from '../../../../../shared/domain/failure.ts';
 import { queueName, type QueueName } from '../../../../../shared/domain/ids.ts';
 import type { JobMessages, StagedFile } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -67,10 +67,10 @@ export async function withClaimedMessages<Value>(
   submit: (messages: ClaimedMessages | null) => Promise<Value>,
 ): Promise<Value> {
   if (each.type !== 'messages') return submit(null);
-  if (stdin !== undefined) throw new FailureError(fail('bad-input', msg('submit.messageIsStdin')).failure);
+  if (stdin !== undefined) throw failureError('bad-input', msg('submit.messageIsStdin'));
   const { replica, sessionManager, store } = peer;
   const session = await sessionManager.waitUntilHeld(signal);
-  if (session === null) throw new FailureError(fail('no-coordinator', msg('submit.notConnectedYet')).failure);
+  if (session === null) throw failureError('no-coordinator', msg('submit.notConnectedYet'));
   const claimed = { queue: queueName(each.queue), session, claim: `job:${randomUUID()}` };
   const hold = store.hold();
   let count = 0;
@@ -165,12 +165,8 @@ async function packSmallMessages(
 const firstLine = ({ body }: Pick<QueueMessage, 'body'>): string => body.split(/\r?\n/, 1)[0] ?? '';
 
 const emptyQueueError = (queue: string): FailureError =>
-  new FailureError(
-    fail('not-found', msg('submit.queueEmpty', { queue }), msg('submit.inspectQueue', { queue })).failure,
-  );
+  failureError('not-found', msg('submit.queueEmpty', { queue }), msg('submit.inspectQueue', { queue }));
 
 function throwClaimLost(queue: QueueName): never {
-  throw new FailureError(
-    fail('precondition-failed', msg('submit.messagesRequeued', { queue }), msg('submit.submitAgain')).failure,
-  );
+  throw failureError('precondition-failed', msg('submit.messagesRequeued', { queue }), msg('submit.submitAgain'));
 }

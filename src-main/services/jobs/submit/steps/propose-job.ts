@@ -1,6 +1,6 @@
 import { namingJob } from '../../../../../shared/contract/submit-job.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
-import { fail, FailureError, isIndeterminate, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { FailureError, isIndeterminate, unwrapResult, failureError } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Job } from '../../../../core/tasks/job.ts';
@@ -55,7 +55,7 @@ export async function proposeJob(
   if (!proposed.ok && !isIndeterminate(proposed.failure.code)) await peer.submissions.forget(manifest);
   else if (!proposed.ok && number !== undefined) throw new FailureError(namingJob(proposed.failure, number));
   const answer = unwrapResult(proposed);
-  if (answer.type !== 'job-accepted') throw new FailureError(fail('internal', msg('submit.noJobNumber')).failure);
+  if (answer.type !== 'job-accepted') throw failureError('internal', msg('submit.noJobNumber'));
   if (number === undefined) await numbered?.(answer.job);
   return { ...job, id: answer.job };
 }

@@ -1,6 +1,6 @@
 import { assert } from '../../../../../shared/assert.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
-import { fail, FailureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import { FailureError, unwrapResult, failureError } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import type { StagedFile } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -188,12 +188,12 @@ export class InputReader {
         const hold = store.hold();
         const part = await this.#readPart(job, task, hold).finally(() => hold.release());
         if (part === null || (await store.missing(filesOfPart(part).map(({ hash }) => hash))).size > 0)
-          throw new FailureError(fail('disk-full', msg('submit.copyDoesNotFit', { size: byteAmount(bytes) })).failure);
+          throw failureError('disk-full', msg('submit.copyDoesNotFit', { size: byteAmount(bytes) }));
       };
       await unlessAborted(forEachConcurrently(order, concurrentReads - 1, copy), signal);
     } catch (error) {
       if (this.#options.replica.state().tasks.job(job.id)?.state === 'cancelled') return;
-      throw signal.aborted ? new FailureError(fail('cancelled', msg('disk.readingCancelled')).failure) : error;
+      throw signal.aborted ? failureError('cancelled', msg('disk.readingCancelled')) : error;
     } finally {
       job.copying = null;
       job.bytesToCopy = 0;

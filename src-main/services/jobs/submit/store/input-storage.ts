@@ -1,6 +1,6 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { level35 } from '../../../../core/levels/feature-levels.ts';
 import { checkFeatureLevel, type LevelView } from '../../../../core/node/level-gate.ts';
@@ -68,11 +68,9 @@ export async function chooseInputStorage(
       isSharedInPlace: !hasWorkspace && shared > smallInputBytes && !(await fits(shared)),
     };
   const message = msg('submit.copyDoesNotFit', { size: byteAmount(shared + own) });
-  throw new FailureError(
-    fail(
-      'disk-full',
-      message,
-      canBeInPlace ? msg('submit.useNoCopy') : (unsupported?.message ?? msg('files.freeSpace')),
-    ).failure,
+  throw failureError(
+    'disk-full',
+    message,
+    canBeInPlace ? msg('submit.useNoCopy') : (unsupported?.message ?? msg('files.freeSpace')),
   );
 }

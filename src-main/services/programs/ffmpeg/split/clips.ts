@@ -3,7 +3,7 @@
  * own depend on, and an edit list by which FFmpeg drops those after decoding. So the command needs no change.
  */
 import { extname, join } from 'node:path';
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Clip } from '../../../../formats/job-inputs.ts';
 import type { FormatContext } from '../../../files/pieces/file-format.ts';
@@ -110,7 +110,7 @@ const copyOf = (input: number): readonly string[] => [
 ];
 
 const inexactPiece = (): FailureError =>
-  new FailureError(fail('precondition-failed', msg('split.inexactPiece'), msg('split.runWhole')).failure);
+  failureError('precondition-failed', msg('split.inexactPiece'), msg('split.runWhole'));
 
 async function showsItsFrames(
   path: string,

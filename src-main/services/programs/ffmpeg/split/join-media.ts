@@ -1,7 +1,7 @@
 import { copyFile, writeFile } from 'node:fs/promises';
 import { extname, join } from 'node:path';
 import { assert } from '../../../../../shared/assert.ts';
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SplitFile } from '../../../../formats/job-inputs.ts';
@@ -192,8 +192,7 @@ function checkLength({ seconds, frames }: Part, expected: number): void {
   throw mismatch(msg('split.wrongLength', { seconds: seconds.toFixed(2), expected: expected.toFixed(2) }));
 }
 
-const mismatch = (message: Text): FailureError =>
-  new FailureError(fail('precondition-failed', message, msg('split.runWhole')).failure);
+const mismatch = (message: Text): FailureError => failureError('precondition-failed', message, msg('split.runWhole'));
 
 function writeList(pieces: readonly string[], seconds: readonly number[], { folder }: FormatContext): Promise<void> {
   const entry = (piece: string, at: number): string =>

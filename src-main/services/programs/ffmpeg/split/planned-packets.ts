@@ -1,5 +1,5 @@
 /** The pieces of a file that is read in place, which are cut one by one. */
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { PlannedPiece } from '../../../../formats/job-inputs.ts';
 import type { FormatContext } from '../../../files/pieces/file-format.ts';
@@ -28,8 +28,7 @@ export function planPackets(
   });
 }
 
-const sourceGone = (path: string): FailureError =>
-  new FailureError(fail('not-found', msg('split.sourceGone', { path })).failure);
+const sourceGone = (path: string): FailureError => failureError('not-found', msg('split.sourceGone', { path }));
 
 /** Cuts one planned piece, with the same packets as when the whole file is cut. Returns its path. */
 export async function extractPackets(

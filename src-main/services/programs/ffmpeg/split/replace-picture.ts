@@ -1,4 +1,4 @@
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { FormatContext } from '../../../files/pieces/file-format.ts';
 import {
@@ -62,7 +62,7 @@ export async function replacePicture(
     lost = differences(media, await probeMedia(target, context)).join(', ');
     if (lost === '') return;
   }
-  throw new FailureError(fail('precondition-failed', msg('split.notCopied', { lost }), msg('split.runWhole')).failure);
+  throw failureError('precondition-failed', msg('split.notCopied', { lost }), msg('split.runWhole'));
 }
 
 /** What FFmpeg does not carry from one MP4 file to the next by itself. */

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { fail, FailureError } from '../../../../../shared/domain/failure.ts';
+import { failureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { SplitFile } from '../../../../formats/job-inputs.ts';
 import type { FormatContext } from '../../../files/pieces/file-format.ts';
@@ -13,7 +13,7 @@ export async function addSourceTracks(
   context: FormatContext,
 ): Promise<void> {
   if ((await stat(source.absolute).catch(() => null))?.size !== source.bytes)
-    throw new FailureError(fail('not-found', msg('split.sourceGone', { path: source.absolute })).failure);
+    throw failureError('not-found', msg('split.sourceGone', { path: source.absolute }));
   const maps = ['-map', '0:V:0', '-c:0', 'copy', ...(await otherTracks(source.absolute, target, context))];
   await context.run([
     ...ffmpeg,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../src-main/core/machine/random.ts';
-import type { JobDetail } from '../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../shared/contract/job-views.ts';
 import { AckLedger, type ObservedItem } from '../../test/checkers/ack-ledger.ts';
 import { findSystemTool } from '../tools/system-tools.ts';
 import type { ChaosMachine } from './machines.ts';

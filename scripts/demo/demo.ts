@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { gunzipSync } from 'node:zlib';
-import type { JobDetail } from '../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../shared/contract/job-views.ts';
 import { buildNodeBundle } from '../build/build-desktop.ts';
 import { buildRenderer } from '../build/build-renderer.ts';
 import { demonstrateFeatures } from './demo-features.ts';

@@ -1,6 +1,6 @@
 import { usageError } from '../domain/failure.ts';
 import { joined } from '../language/message.ts';
-import type { Submission } from './tasks.ts';
+import type { Submission } from './submission.ts';
 import { msg } from '../language/msg.ts';
 
 /** The maximum number of tasks in a job. */

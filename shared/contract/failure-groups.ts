@@ -1,4 +1,4 @@
-import type { Task } from './tasks.ts';
+import type { Task } from './job-views.ts';
 
 /** How many failed tasks are asked for their last error line. */
 export const failuresRead = 50;

@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { missedRunPolicies } from '../domain/plan.ts';
 import { nodeRefSchema, procedure, textSchema, wallTimeSchema } from './common-schemas.ts';
 import { workflowStepSchema, scheduleTimeSchema } from './plans.ts';
-import { submissionSchema } from './tasks.ts';
+import { submissionSchema } from './submission.ts';
 
 /** Limit on the text of a job file. Longer lists belong in a separate file. */
 const textCharsMax = 4_194_304;

@@ -1,5 +1,5 @@
 import { taskStatusOf } from './task-status.ts';
-import type { Job, Task } from './tasks.ts';
+import type { Job, Task } from './job-views.ts';
 import { t, translated } from '../language/i18n.ts';
 import { storedText } from '../language/message.ts';
 

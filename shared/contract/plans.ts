@@ -3,7 +3,7 @@ import * as z from 'zod/mini';
 import { jobDependenciesMax, dependencyConditions } from '../domain/job-dependencies.ts';
 import { missedRunPolicies, planRunStates, planStates } from '../domain/plan.ts';
 import { procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
-import { submissionSchema } from './tasks.ts';
+import { submissionSchema } from './submission.ts';
 
 /** The maximum number of steps in a workflow. */
 const stepsMax = 100;

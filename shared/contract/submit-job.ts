@@ -2,7 +2,7 @@ import { FailureError, type Failure } from '../domain/failure.ts';
 import type { Text } from '../language/message.ts';
 import { msg } from '../language/msg.ts';
 import { failureOf, type SkeinClient } from './client.ts';
-import type { Submission } from './tasks.ts';
+import type { Submission } from './submission.ts';
 
 export type Submitted = Awaited<ReturnType<SkeinClient['tasks']['submit']>>;
 type Signal = NonNullable<NonNullable<Parameters<SkeinClient['tasks']['submit']>[1]>['signal']>;

@@ -10,7 +10,7 @@ import type { Plan } from './plans.ts';
 import type { UserTransfer } from './sending.ts';
 import { swarmStates, type overviewSchema } from './swarm.ts';
 import { taskStatusKinds, taskTotalsOf } from './task-status.ts';
-import { jobSchema, type Job } from './tasks.ts';
+import { jobSchema, type Job } from './job-views.ts';
 
 const unfinishedJobsMax = 50;
 const endedJobsMax = 20;

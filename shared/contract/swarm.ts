@@ -8,7 +8,7 @@ import { machineStatusSchema } from './machine-status.ts';
 import { consentRequestSchema, pauseSchema, versionSkewSchema } from './peers.ts';
 import { recovery } from './recovery.ts';
 import { jobStatusSchema } from './task-status.ts';
-import { jobSchema } from './tasks.ts';
+import { jobSchema } from './job-views.ts';
 
 /**
  * `none`: the machine has no swarm yet. `alone`: it is the only member. The other states are as shown in the status

@@ -2,7 +2,8 @@
 import * as z from 'zod/mini';
 import { namedStepsSchema, planSchema } from '../../shared/contract/plans.ts';
 import { userTransferSchema } from '../../shared/contract/sending.ts';
-import { jobSourceSchema, submissionSchema } from '../../shared/contract/tasks.ts';
+import { jobSourceSchema } from '../../shared/contract/job-views.ts';
+import { submissionSchema } from '../../shared/contract/submission.ts';
 import { reusedTasksSchema } from '../../shared/contract/workflow.ts';
 import { handOnModes } from '../../shared/domain/task.ts';
 import { byName, flag, hashField, ifValid, orElse, textField, timeField, validElements } from './fields.ts';

@@ -1,7 +1,8 @@
 /** Requests about jobs: their programs, input, output and results. */
 import * as z from 'zod/mini';
 import { inputFileSchema, resultPageSchema } from '../../shared/contract/results.ts';
-import { jobSourceSchema, jobTemplateSchema } from '../../shared/contract/tasks.ts';
+import { jobSourceSchema } from '../../shared/contract/job-views.ts';
+import { jobTemplateSchema } from '../../shared/contract/submission.ts';
 import { attachChannels } from '../../shared/domain/attach.ts';
 import { message, defineRequest, explained, anyMember } from './request-type.ts';
 import {

@@ -1,5 +1,5 @@
 import { isAbsolute, posix, relative, resolve, sep } from 'node:path';
-import type { Submission } from '../../shared/contract/tasks.ts';
+import type { Submission } from '../../shared/contract/submission.ts';
 import { isPackageFile } from '../../shared/domain/environment.ts';
 
 type Paths = Pick<

@@ -1,4 +1,4 @@
-import type { Job, JobChanges } from '../../shared/contract/tasks.ts';
+import type { Job, JobChanges } from '../../shared/contract/job-views.ts';
 import type { Frame } from './live-view.svelte.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { SkeinClient } from '../../shared/contract/client.ts';
-import type { Task } from '../../shared/contract/tasks.ts';
+import type { Task } from '../../shared/contract/job-views.ts';
 
 /** Caches the last error line of each failed task of one job. Each attempt is requested until a request succeeds. */
 export class LastErrors {

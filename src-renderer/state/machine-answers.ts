@@ -1,6 +1,6 @@
 /** The output of a command on all machines, with equal answers grouped as by `clush -b`. */
 import type { SkeinClient } from '../../shared/contract/client.ts';
-import type { Task } from '../../shared/contract/tasks.ts';
+import type { Task } from '../../shared/contract/job-views.ts';
 import { taskStatusOf } from '../../shared/contract/task-status.ts';
 import { finalTaskStates } from '../../shared/domain/task.ts';
 import { t } from '../../shared/language/i18n.ts';

@@ -1,5 +1,5 @@
 import type { ScheduleTime } from '../../shared/contract/plans.ts';
-import type { Submission } from '../../shared/contract/tasks.ts';
+import type { Submission } from '../../shared/contract/submission.ts';
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import { parseArrayOption } from '../../shared/contract/each-options.ts';
 import type { JobSchedule, MissedRunPolicy } from '../../shared/domain/plan.ts';

@@ -1,5 +1,5 @@
 import { taskStatusOf, type TaskStatus } from '../../shared/contract/task-status.ts';
-import type { Task } from '../../shared/contract/tasks.ts';
+import type { Task } from '../../shared/contract/job-views.ts';
 import { t, taskStatusLabel } from '../../shared/language/i18n.ts';
 
 /** A task's file or line, or else its number. The node labels a task that has only a number as `#3`. */

@@ -1,5 +1,5 @@
 import { failureOf } from '../../shared/contract/client.ts';
-import type { Timeline } from '../../shared/contract/tasks.ts';
+import type { Timeline } from '../../shared/contract/job-views.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { untilPageVisible, waitFor } from './live-view.svelte.ts';
 

@@ -1,6 +1,7 @@
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import { submitJob } from '../../shared/contract/submit-job.ts';
-import type { JobDetail, Submission } from '../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../shared/contract/job-views.ts';
+import type { Submission } from '../../shared/contract/submission.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { finalTaskStates } from '../../shared/domain/task.ts';
 import { LiveView } from './live-view.svelte.ts';

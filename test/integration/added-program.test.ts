@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { submissionSchema } from '../../shared/contract/tasks.ts';
+import { submissionSchema } from '../../shared/contract/submission.ts';
 import { english } from '../../shared/language/message.ts';
 import { createSkein } from '../../src-main/compose/compose.ts';
 import { reject } from '../../src-main/services/programs/conversion.ts';

@@ -6,7 +6,8 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
-import type { Job, Submission } from '../../shared/contract/tasks.ts';
+import type { Job } from '../../shared/contract/job-views.ts';
+import type { Submission } from '../../shared/contract/submission.ts';
 import { createdFilesLimits, deferredMs } from '../../shared/domain/created-files.ts';
 
 let swarm: LocalSwarm;

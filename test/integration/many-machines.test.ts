@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import * as z from 'zod/mini';
-import { submissionSchema } from '../../shared/contract/tasks.ts';
+import { submissionSchema } from '../../shared/contract/submission.ts';
 import { english } from '../../shared/language/message.ts';
 import { createSkein, type Skein } from '../../src-main/compose/compose.ts';
 import type { Call } from '../../src-main/api/service-interfaces.ts';

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import type { NodeProcess } from '../../scripts/swarm/node-process.ts';
 import { failureOf, joinSwarm } from '../../shared/contract/client.ts';
-import type { Submission } from '../../shared/contract/tasks.ts';
+import type { Submission } from '../../shared/contract/submission.ts';
 import { english } from '../../shared/language/message.ts';
 
 let swarm: LocalSwarm;

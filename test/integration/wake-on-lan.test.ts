@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
 import * as z from 'zod/mini';
-import { submissionSchema } from '../../shared/contract/tasks.ts';
+import { submissionSchema } from '../../shared/contract/submission.ts';
 import { until } from '../../scripts/swarm/node-process.ts';
 import { english } from '../../shared/language/message.ts';
 import { createWakeOnLan } from '../../src-main/adapters/system/wake-on-lan.ts';

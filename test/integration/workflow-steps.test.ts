@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import type { PlanRun } from '../../shared/contract/plans.ts';
-import type { Submission } from '../../shared/contract/tasks.ts';
+import type { Submission } from '../../shared/contract/submission.ts';
 import { fileDefaults } from '../../shared/domain/job-fields.ts';
 
 const waitMs = 60_000;

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { movedFileBytesMin } from '../../../src-main/ports/content-store.ts';
 import { formSwarm, untilSettled } from '../../swarm/local-swarm.ts';
 import { NodeProcess } from '../../swarm/node-process.ts';

@@ -1,6 +1,7 @@
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Job, Submission } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { LocalSwarm } from '../../swarm/local-swarm.ts';
 import { NodeProcess, until } from '../../swarm/node-process.ts';
 import { within } from '../measure.ts';

@@ -1,5 +1,6 @@
 import { constants } from 'node:os';
-import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../../shared/contract/job-views.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import { codeOf } from '../../../shared/language/message-codes.ts';
 import { english } from '../../../shared/language/message.ts';

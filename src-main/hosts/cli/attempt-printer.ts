@@ -1,4 +1,4 @@
-import type { AttemptView } from '../../../shared/contract/tasks.ts';
+import type { AttemptView } from '../../../shared/contract/job-views.ts';
 import { english } from '../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from './cli-context.ts';
 import { RepeatedOutput } from './repeated-output.ts';

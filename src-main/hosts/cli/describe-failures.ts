@@ -1,6 +1,6 @@
 import { failedTasksOf, failuresRead, groupFailures } from '../../../shared/contract/failure-groups.ts';
 import { taskStatusOf } from '../../../shared/contract/task-status.ts';
-import type { Job, Task } from '../../../shared/contract/tasks.ts';
+import type { Job, Task } from '../../../shared/contract/job-views.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import { english } from '../../../shared/language/message.ts';
 import type { CliContext } from './cli-context.ts';

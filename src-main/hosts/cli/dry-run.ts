@@ -1,5 +1,5 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { english } from '../../../shared/language/message.ts';

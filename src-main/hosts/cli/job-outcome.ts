@@ -1,4 +1,4 @@
-import type { JobDetail } from '../../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../../shared/contract/job-views.ts';
 import { finalTaskStates, type TaskState } from '../../../shared/domain/task.ts';
 import { exitCodes } from './exit-codes.ts';
 

@@ -1,4 +1,4 @@
-import { type Task } from '../../../shared/contract/tasks.ts';
+import type { Task } from '../../../shared/contract/job-views.ts';
 import { english } from '../../../shared/language/message.ts';
 import { writeAndFlush, type CliContext } from './cli-context.ts';
 import { selectsOneTask } from './job-outcome.ts';

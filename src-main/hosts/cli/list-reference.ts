@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import type { EachOptions } from '../../../shared/contract/each-options.ts';
 
 type Flags = EachOptions & Readonly<Record<string, unknown>>;

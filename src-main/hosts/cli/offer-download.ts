@@ -1,4 +1,4 @@
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import { english } from '../../../shared/language/message.ts';
 import type { CliContext } from './cli-context.ts';

@@ -2,7 +2,8 @@ import { createReadStream } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import { submitJob, type Submitted } from '../../../shared/contract/submit-job.ts';
-import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../../shared/contract/job-views.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import type { PieceSize } from '../../../shared/domain/piece-size.ts';
 import {
   commonLines,

@@ -1,5 +1,5 @@
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import type { CliContext } from './cli-context.ts';
 import { sanitizeForTerminal } from './sanitize-output.ts';
 import { formatTimeSpan } from './format.ts';

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { isWorkflow, parseScheduleOptions, type JobSchedule } from '../../../shared/domain/plan.ts';
 import { systemFolders } from '../../../shared/domain/system-folders.ts';
 import { decodeListFile, listBytesMax, readListFile } from '../../os/read-list-file.ts';

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import type { JobFieldName } from '../../../shared/domain/job-fields.ts';
 import { runAttached } from './attached-run.ts';
 import type { CliContext } from './cli-context.ts';

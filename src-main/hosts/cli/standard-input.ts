@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { transferTextCharsMax } from '../../../shared/domain/user-transfer.ts';
 import { usage, type CliContext, type CliEnvironment } from './cli-context.ts';
 import { readingStdin } from './unfinished-files.ts';

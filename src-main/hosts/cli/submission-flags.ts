@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
-import { type Submission, projectOf } from '../../../shared/contract/tasks.ts';
+import { type Submission, projectOf } from '../../../shared/contract/submission.ts';
 import { parseEachOptions, type EachOptions, type ListSource } from '../../../shared/contract/each-options.ts';
 import { hasRawBytes, readableName } from '../../../shared/domain/file-name-encoding.ts';
 import {

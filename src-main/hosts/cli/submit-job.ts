@@ -1,6 +1,6 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { namingJob, submitJob, type Submitted } from '../../../shared/contract/submit-job.ts';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { projectProgramOf } from '../../../shared/domain/program-use.ts';

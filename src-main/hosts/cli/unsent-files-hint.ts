@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { type Submission, projectOf } from '../../../shared/contract/tasks.ts';
+import { type Submission, projectOf } from '../../../shared/contract/submission.ts';
 import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
 import type { CliContext } from './cli-context.ts';
 import type { Submitted } from './submit-job.ts';

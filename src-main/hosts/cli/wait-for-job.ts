@@ -1,5 +1,5 @@
 import { jobStatusOf } from '../../../shared/contract/task-status.ts';
-import type { Job, JobDetail } from '../../../shared/contract/tasks.ts';
+import type { Job, JobDetail } from '../../../shared/contract/job-views.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { failureError } from '../../../shared/domain/failure.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';

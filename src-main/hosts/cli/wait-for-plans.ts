@@ -1,5 +1,5 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import { failureError } from '../../../shared/domain/failure.ts';
 import { setLongTimeout } from '../../../shared/domain/long-timer.ts';
 import { planRunLabels } from '../../../shared/domain/plan.ts';

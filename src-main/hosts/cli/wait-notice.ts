@@ -1,4 +1,4 @@
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import type { CliContext } from './cli-context.ts';
 
 const noticeAfterMs = 2_000;

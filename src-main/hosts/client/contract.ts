@@ -12,7 +12,8 @@ export type { Lock } from '../../../shared/contract/locks.ts';
 export type { Peer } from '../../../shared/contract/peers.ts';
 export type { Service } from '../../../shared/contract/services.ts';
 export type { Overview } from '../../../shared/contract/swarm.ts';
-export type { Job, JobDetail, Submission, Task } from '../../../shared/contract/tasks.ts';
+export type { Job, JobDetail, Task } from '../../../shared/contract/job-views.ts';
+export type { Submission } from '../../../shared/contract/submission.ts';
 
 type Answer<Output> = Output extends AsyncIterator<infer Frame, unknown, void> ? AsyncIterableIterator<Frame> : Output;
 

@@ -1,5 +1,5 @@
 import type { KvWatchFrame } from '../../../shared/contract/kv.ts';
-import type { JobDetail } from '../../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../../shared/contract/job-views.ts';
 import type { TopicEvent } from '../../../shared/contract/topics.ts';
 
 /** How far a subscription has got. */

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { parseEachOptions, type EachOptions, type ListSource } from '../../../shared/contract/each-options.ts';
 import { parseScheduleOptions, type JobSchedule, type ScheduleOptions } from '../../../shared/domain/plan.ts';
 import { parseFieldValue } from '../../../shared/domain/job-field-values.ts';

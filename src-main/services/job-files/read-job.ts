@@ -2,7 +2,7 @@ import { basename, extname, isAbsolute } from 'node:path';
 import { formatFieldPath } from '../../../shared/contract/input-errors.ts';
 import type { SavedJob } from '../../../shared/contract/job-files.ts';
 import { workflowStepSchema } from '../../../shared/contract/plans.ts';
-import { submissionSchema, type CheckedSubmission, type Submission } from '../../../shared/contract/tasks.ts';
+import { submissionSchema, type CheckedSubmission, type Submission } from '../../../shared/contract/submission.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';

@@ -1,6 +1,6 @@
 import { isAbsolute, join, posix } from 'node:path';
 import { stringify } from 'yaml';
-import { type CheckedSubmission, projectOf } from '../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../shared/contract/submission.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
 import { jobFields, type JobField } from '../../../shared/domain/job-fields.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';

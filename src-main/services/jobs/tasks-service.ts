@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
-import { submissionSchema, type CheckedSubmission, type JobDetail } from '../../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../../shared/contract/job-views.ts';
+import { submissionSchema, type CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { jobId, type ContentHash, type JobId } from '../../../shared/domain/ids.ts';

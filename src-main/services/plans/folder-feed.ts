@@ -2,7 +2,7 @@ import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { watch, type FSWatcher } from 'chokidar';
 import type { Plan, WatchFailure } from '../../../shared/contract/plans.ts';
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { toFailure, unwrapResult } from '../../../shared/domain/failure.ts';
 import { formatStamp, hasSameStat } from '../../../shared/domain/file-stamp.ts';
 import { jobId } from '../../../shared/domain/ids.ts';

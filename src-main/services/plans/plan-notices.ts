@@ -1,6 +1,6 @@
 /** What a plan tells the user that a job submitted by hand would have printed. */
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { toFailure } from '../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import { jobId } from '../../../shared/domain/ids.ts';

@@ -1,5 +1,5 @@
 import type { Plan, PlanRun } from '../../../shared/contract/plans.ts';
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import {
   FailureError,
   toFailure,

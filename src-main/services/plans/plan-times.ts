@@ -1,6 +1,6 @@
 /** When a plan is due, and how often its submission is tried. */
 import type { Plan, ScheduleTime } from '../../../shared/contract/plans.ts';
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import type { MissedRunPolicy } from '../../../shared/domain/plan.ts';
 import type { Unrendered } from '../../../shared/language/message.ts';

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { posix, resolve } from 'node:path';
 import type { PlansView } from '../../../shared/contract/plans.ts';
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { toFailure, unwrapResult, usageError } from '../../../shared/domain/failure.ts';
 import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
 import { phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';

@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { matchMachines } from '../../../shared/domain/machine-lookup.ts';
 import { codeOf } from '../../../shared/language/message-codes.ts';

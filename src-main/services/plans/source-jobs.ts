@@ -1,5 +1,5 @@
 /** A plan may run when the jobs that it depends on have long left the log, so it keeps what it needs to know of them. */
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { usageError } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import { parseAfterOption } from '../../../shared/domain/job-dependencies.ts';

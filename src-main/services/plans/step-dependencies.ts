@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { parseAfterOption } from '../../../shared/domain/job-dependencies.ts';
 import { returnsFiles } from '../../../shared/domain/created-files.ts';
 import { usageError, unwrapResult } from '../../../shared/domain/failure.ts';

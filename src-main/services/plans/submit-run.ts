@@ -1,5 +1,5 @@
 import { pause } from '../common/backoff.ts';
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import type { ReusedTasks } from '../../../shared/contract/workflow.ts';
 import { failureError } from '../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../shared/domain/ids.ts';

@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import type { ReusedTasks, Workflow } from '../../../shared/contract/workflow.ts';
 import { returnsFiles } from '../../../shared/domain/created-files.ts';
 import { jobId, type JobId, type NodeId, type WallTime } from '../../../shared/domain/ids.ts';

@@ -1,5 +1,5 @@
 /** What a program sees of a job while it is planned, on the submitter. */
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { JobSpec, StagedFile, StagedFolder, TaskItem } from '../../../shared/domain/task.ts';
 import type { Text } from '../../../shared/language/message.ts';

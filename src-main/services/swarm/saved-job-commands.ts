@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { parseLocalExecutable } from '../../../shared/domain/accept-limits.ts';
 import { allowedCharsMax, resultsPlaceholder, type AllowedCommand } from '../../../shared/domain/allowed-commands.ts';
 import { usageError } from '../../../shared/domain/failure.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
   import ChartNoAxesGantt from '@lucide/svelte/icons/chart-no-axes-gantt';
-  import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
+  import type { SwarmTimeline } from '../../../shared/contract/job-views.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import { TimelinePoller } from '../../state/timeline-poller.svelte.ts';

@@ -1,5 +1,5 @@
 import { submitJob } from '../../../shared/contract/submit-job.ts';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { t } from '../../../shared/language/i18n.ts';
 import { systemName } from '../../format/names.ts';
 import type { App } from '../../state/app.svelte.ts';

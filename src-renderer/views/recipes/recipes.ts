@@ -2,7 +2,7 @@ import { countByExtension } from '../../../shared/domain/count-by-extension.ts';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { SavedJob, TemplateField } from '../../../shared/contract/job-files.ts';
 import { recipeTranslation } from '../../../shared/language/i18n.ts';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import type { JobSchedule } from '../../../shared/domain/plan.ts';
 
 export type ParsedRecipe = Awaited<ReturnType<SkeinClient['jobFiles']['read']>>;

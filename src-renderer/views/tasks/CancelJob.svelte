@@ -1,6 +1,6 @@
 <script lang="ts">
   import { jobStatusOf } from '../../../shared/contract/task-status.ts';
-  import type { Job } from '../../../shared/contract/tasks.ts';
+  import type { Job } from '../../../shared/contract/job-views.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import ReasonField from '../parts/ReasonField.svelte';
   import { useApp } from '../../state/app.svelte.ts';

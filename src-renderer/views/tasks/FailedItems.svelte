@@ -1,7 +1,7 @@
 <script lang="ts">
   import CircleX from '@lucide/svelte/icons/circle-x';
   import { t } from '../../../shared/language/i18n.ts';
-  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
   import { describeFileFailure, failureCause, isExplainedBy } from '../../../shared/contract/job-title.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Laptop from '@lucide/svelte/icons/laptop-minimal';
   import LaptopCheck from '@lucide/svelte/icons/laptop-minimal-check';
-  import type { Job } from '../../../shared/contract/tasks.ts';
+  import type { Job } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
 

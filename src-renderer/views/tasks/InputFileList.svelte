@@ -5,7 +5,7 @@
   import { t } from '../../../shared/language/i18n.ts';
   import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
   import type { InputFile } from '../../../shared/contract/results.ts';
-  import type { Job } from '../../../shared/contract/tasks.ts';
+  import type { Job } from '../../../shared/contract/job-views.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import Meter from '../../components/Meter.svelte';

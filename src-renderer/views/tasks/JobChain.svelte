@@ -1,7 +1,7 @@
 <script lang="ts">
   import CornerDownRight from '@lucide/svelte/icons/corner-down-right';
   import { jobStatusOf } from '../../../shared/contract/task-status.ts';
-  import type { Job } from '../../../shared/contract/tasks.ts';
+  import type { Job } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import { buildJobChain } from './job-chain.ts';

@@ -2,7 +2,7 @@
   import Check from '@lucide/svelte/icons/check';
   import Undo from '@lucide/svelte/icons/undo-2';
   import type { ChangeReportView } from '../../../shared/contract/results.ts';
-  import type { Job } from '../../../shared/contract/tasks.ts';
+  import type { Job } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';

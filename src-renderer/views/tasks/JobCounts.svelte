@@ -1,6 +1,6 @@
 <script lang="ts">
   import { jobStatusOf } from '../../../shared/contract/task-status.ts';
-  import type { Job } from '../../../shared/contract/tasks.ts';
+  import type { Job } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { formatNumber } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';

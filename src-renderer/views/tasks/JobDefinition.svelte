@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { toSizeOption } from '../../../shared/domain/byte-sizes.ts';

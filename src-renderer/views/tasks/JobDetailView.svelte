@@ -9,7 +9,8 @@
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import SearchX from '@lucide/svelte/icons/search-x';
   import { rereadTasksOf, submitJob } from '../../../shared/contract/submit-job.ts';
-  import type { JobDetail, Submission } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
+  import type { Submission } from '../../../shared/contract/submission.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';

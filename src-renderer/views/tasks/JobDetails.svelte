@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ExplainPanel from './ExplainPanel.svelte';

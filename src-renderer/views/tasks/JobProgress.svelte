@@ -2,7 +2,7 @@
   import Gauge from '@lucide/svelte/icons/gauge';
   import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
   import { jobStatusOf } from '../../../shared/contract/task-status.ts';
-  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import Meter from '../../components/Meter.svelte';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import ChartNoAxesGantt from '@lucide/svelte/icons/chart-no-axes-gantt';
   import { untrack } from 'svelte';
-  import type { JobDetail, Timeline } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail, Timeline } from '../../../shared/contract/job-views.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import { useApp } from '../../state/app.svelte.ts';

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { taskStatusOf } from '../../../shared/contract/task-status.ts';
-  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';

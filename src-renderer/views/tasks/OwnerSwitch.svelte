@@ -1,6 +1,6 @@
 <script lang="ts">
   import { managedClient } from '../../../shared/contract/managed-client.ts';
-  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { fillWithCurrentTasks } from './duplicate-job.ts';

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { t } from '../../../shared/language/i18n.ts';
-  import type { Job } from '../../../shared/contract/tasks.ts';
+  import type { Job } from '../../../shared/contract/job-views.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';

@@ -4,7 +4,7 @@
   import CloudOff from '@lucide/svelte/icons/cloud-off';
   import type { SkeinClient } from '../../../shared/contract/client.ts';
   import type { ResultSelection } from '../../../shared/contract/results.ts';
-  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Job } from '../../../shared/contract/tasks.ts';
+  import type { Job } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { RowSelection } from '../../state/row-selection.svelte.ts';
   import { forEachRow } from '../parts/bulk-action.ts';

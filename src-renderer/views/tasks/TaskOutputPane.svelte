@@ -3,7 +3,7 @@
   import Download from '@lucide/svelte/icons/download';
   import { onDestroy, untrack } from 'svelte';
   import { VList, type VListHandle } from 'virtua/svelte';
-  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { ansiSpans } from '../../format/ansi.ts';

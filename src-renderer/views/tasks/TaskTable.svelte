@@ -1,6 +1,6 @@
 <script lang="ts">
   import { taskStatusOf } from '../../../shared/contract/task-status.ts';
-  import type { JobDetail } from '../../../shared/contract/tasks.ts';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import Meter from '../../components/Meter.svelte';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
   import { formatBytes, formatNumber, unbrokenPercents } from '../../format/bytes.ts';

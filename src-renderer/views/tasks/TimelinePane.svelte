@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
-  import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
+  import type { SwarmTimeline } from '../../../shared/contract/job-views.ts';
   import type { Failure } from '../../../shared/domain/failure.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import type { Job } from '../../../shared/contract/tasks.ts';
+  import type { Job } from '../../../shared/contract/job-views.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { pollUncollectedFiles, type UncollectedFiles } from '../../state/uncollected-files.ts';

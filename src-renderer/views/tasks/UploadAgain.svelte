@@ -1,6 +1,6 @@
 <script lang="ts">
   import { t } from '../../../shared/language/i18n.ts';
-  import type { Submission } from '../../../shared/contract/tasks.ts';
+  import type { Submission } from '../../../shared/contract/submission.ts';
   import Dialog from '../../components/Dialog.svelte';
   import { useApp } from '../../state/app.svelte.ts';
   import type { PickedEntry } from '../../state/chosen-files.ts';

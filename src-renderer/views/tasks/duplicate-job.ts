@@ -1,4 +1,5 @@
-import type { Submission, JobDetail, JobTemplate } from '../../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../../shared/contract/job-views.ts';
+import type { Submission, JobTemplate } from '../../../shared/contract/submission.ts';
 import { t, translated } from '../../../shared/language/i18n.ts';
 import { formatNameSummary } from '../../format/names.ts';
 import type { App } from '../../state/app.svelte.ts';

@@ -1,5 +1,5 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import { t } from '../../../shared/language/i18n.ts';
 import type { Outcome } from '../parts/bulk-action.ts';
 

@@ -1,5 +1,5 @@
 import type { Plan } from '../../../shared/contract/plans.ts';
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import { decodeJobDependency } from '../../../shared/domain/job-dependencies.ts';
 
 /** An entry in a chain of dependent jobs: a job, or a workflow step that has no job yet. */

@@ -1,5 +1,5 @@
 import { jobStatusOf } from '../../../shared/contract/task-status.ts';
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
 import { t } from '../../../shared/language/i18n.ts';

@@ -1,4 +1,4 @@
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import type { PlacementPolicy } from '../../../shared/domain/task.ts';
 import { t } from '../../../shared/language/i18n.ts';
 

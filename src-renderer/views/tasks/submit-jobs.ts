@@ -7,7 +7,7 @@ import { formatNameSummary } from '../../format/names.ts';
 import { formatMoment } from '../../format/time.ts';
 import type { App } from '../../state/app.svelte.ts';
 import { t, translated } from '../../../shared/language/i18n.ts';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
 
 const defaults = { ...fileDefaults, mayReadInPlace: true };

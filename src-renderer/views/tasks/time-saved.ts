@@ -1,4 +1,4 @@
-import type { Timeline } from '../../../shared/contract/tasks.ts';
+import type { Timeline } from '../../../shared/contract/job-views.ts';
 
 /**
  * Estimates how long a job would have taken on one machine with this many slots. If that machine ran some of the tasks,

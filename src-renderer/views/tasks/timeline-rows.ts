@@ -1,4 +1,4 @@
-import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
+import type { SwarmTimeline } from '../../../shared/contract/job-views.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import { naturalOrder } from '../../format/names.ts';
 

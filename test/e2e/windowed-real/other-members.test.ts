@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { joinSwarm } from '../../../shared/contract/client.ts';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { buildRenderer } from '../../../scripts/build/build-renderer.ts';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { NodeProcess } from '../../../scripts/swarm/node-process.ts';

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
-import { submissionSchema } from '../../../shared/contract/tasks.ts';
+import { submissionSchema } from '../../../shared/contract/submission.ts';
 import { root } from '../docs/user-shell.ts';
 import { household } from './household.ts';
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Lock } from '../../../shared/contract/locks.ts';
 import type { Peer, Policy } from '../../../shared/contract/peers.ts';
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import type { Facts, ObservedSwarm, Views, WorkProcess } from './observed-swarm.ts';
 
 export const lockNames = ['printer', 'scanner'];

@@ -7,7 +7,7 @@ import type { NodeProcess } from '../../../scripts/swarm/node-process.ts';
 import type { Lock } from '../../../shared/contract/locks.ts';
 import type { Peer, Policy } from '../../../shared/contract/peers.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import { UserShell } from '../docs/user-shell.ts';
 
 /** Records its process, and runs until SIGUSR1. */

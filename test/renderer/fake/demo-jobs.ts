@@ -1,5 +1,5 @@
 import type { ResultFile } from '../../../shared/contract/results.ts';
-import type { Job, JobDetail, Task, Timeline } from '../../../shared/contract/tasks.ts';
+import type { Job, JobDetail, Task, Timeline } from '../../../shared/contract/job-views.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
 

@@ -1,4 +1,4 @@
-import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
+import type { SwarmTimeline } from '../../../shared/contract/job-views.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import { demoJobs, demoPeers, nodes, type DemoVariant } from './demo-swarm.ts';
 

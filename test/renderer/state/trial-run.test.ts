@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SkeinClient } from '../../../shared/contract/client.ts';
-import type { Submission } from '../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../shared/contract/submission.ts';
 import { english } from '../../../shared/language/message.ts';
 import { TrialRun } from '../../../src-renderer/state/trial-run.svelte.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { SavedJob } from '../../../shared/contract/job-files.ts';
-import type { Timeline } from '../../../shared/contract/tasks.ts';
+import type { Timeline } from '../../../shared/contract/job-views.ts';
 import { nodeId, wallTime } from '../../../shared/domain/ids.ts';
 import { describeJobFile } from '../../../src-main/services/job-files/read-job.ts';
 import { installHint } from '../../../src-renderer/views/recipes/install-hints.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SwarmTimeline } from '../../../shared/contract/tasks.ts';
+import type { SwarmTimeline } from '../../../shared/contract/job-views.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import { busyShare, jobRunsOf } from '../../../src-renderer/views/tasks/timeline-job-runs.ts';
 import { barAt, buildTimelineRows, spansOf, ticksOf } from '../../../src-renderer/views/tasks/timeline-rows.ts';

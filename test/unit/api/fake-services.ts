@@ -1,6 +1,6 @@
 import type { ConsensusView, LogEntry } from '../../../shared/contract/consensus.ts';
 import type { Call, SkeinServices } from '../../../src-main/api/service-interfaces.ts';
-import type { Job, JobDetail, Task } from '../../../shared/contract/tasks.ts';
+import type { Job, JobDetail, Task } from '../../../shared/contract/job-views.ts';
 import type { Lock } from '../../../shared/contract/locks.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';

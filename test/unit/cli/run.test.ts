@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { AttemptView, Job, JobDetail } from '../../../shared/contract/tasks.ts';
+import type { AttemptView, Job, JobDetail } from '../../../shared/contract/job-views.ts';
 import { failureError } from '../../../shared/domain/failure.ts';
 import { berta, detail, framed, job, noon, stayOpen, task, type Fakes } from '../api/fake-services.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';

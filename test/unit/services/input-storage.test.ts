@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { toFailure } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
 import { level34, level35 } from '../../../src-main/core/levels/feature-levels.ts';

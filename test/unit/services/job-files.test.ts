@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
+import { submissionSchema, type Submission } from '../../../shared/contract/submission.ts';
 import { describeJobFile, parseJobFile } from '../../../src-main/services/job-files/read-job.ts';
 import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
 import { failingInEnglish } from '../failing-in-english.ts';

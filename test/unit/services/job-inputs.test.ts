@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { CheckedSubmission } from '../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';

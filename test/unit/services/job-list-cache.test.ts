@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Job } from '../../../shared/contract/tasks.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import { contentHash, jobId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { accumulateJobs } from '../../../src-renderer/state/accumulate-jobs.ts';

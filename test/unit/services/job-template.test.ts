@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { JobTemplate } from '../../../shared/contract/tasks.ts';
+import type { JobTemplate } from '../../../shared/contract/submission.ts';
 import { receivedTemplate } from '../../../src-main/services/files/results/job-template.ts';
 
 it.each(['/data/a', '~/a', '..', '../a', 'a/../../b', 'C:\\a', '-i /data/a'])(

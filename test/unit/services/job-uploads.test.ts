@@ -2,7 +2,7 @@ import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
+import { submissionSchema, type Submission } from '../../../shared/contract/submission.ts';
 import { JobUploads } from '../../../src-main/services/files/inputs/job-uploads.ts';
 import { BrowserUploads } from '../../../src-main/services/files/inputs/browser-uploads.ts';
 import { ManualClock, silentLogger } from './fakes.ts';

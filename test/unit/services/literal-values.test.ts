@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
+import { submissionSchema, type Submission } from '../../../shared/contract/submission.ts';
 import { parseArrayOption } from '../../../shared/contract/each-options.ts';
 import { fail } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';

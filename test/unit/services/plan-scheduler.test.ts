@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Plan } from '../../../shared/contract/plans.ts';
-import { submissionSchema, type Submission } from '../../../shared/contract/tasks.ts';
+import { submissionSchema, type Submission } from '../../../shared/contract/submission.ts';
 import { FailureError, fail, unwrapResult, type Failure } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId, sessionId, type JobId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { submissionSchema } from '../../../shared/contract/tasks.ts';
+import { submissionSchema } from '../../../shared/contract/submission.ts';
 import { unwrapResult, type FailureCode } from '../../../shared/domain/failure.ts';
 import { swarmId } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';

@@ -5,7 +5,7 @@ import type { Submitted } from '../../../../shared/contract/submit-job.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { inProject } from '../../../os/project-paths.ts';
 import { usage, type CliContext } from '../cli-context.ts';
-import { type Submission, projectOf } from '../../../../shared/contract/tasks.ts';
+import { type Submission, projectOf } from '../../../../shared/contract/submission.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { isWorkflow } from '../../../../shared/domain/plan.ts';
 import type { ActionFactory } from '../command-action.ts';

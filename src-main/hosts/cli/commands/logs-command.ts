@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import type { JobDetail, Task } from '../../../../shared/contract/tasks.ts';
+import type { JobDetail, Task } from '../../../../shared/contract/job-views.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { finalTaskStates, type TaskState } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { Plan, PlanRun } from '../../../../shared/contract/plans.ts';
 import { namingPlan, namingPlanRun } from '../../../../shared/contract/submit-job.ts';
-import type { Submission } from '../../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../../shared/contract/submission.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import { describePlanTrigger, planFlags, planRunLabels, type JobSchedule } from '../../../../shared/domain/plan.ts';
 import { english } from '../../../../shared/language/message.ts';

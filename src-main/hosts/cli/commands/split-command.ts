@@ -1,6 +1,6 @@
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import type { Command } from 'commander';
-import type { Submission } from '../../../../shared/contract/tasks.ts';
+import type { Submission } from '../../../../shared/contract/submission.ts';
 import { parsePieceSize } from '../../../../shared/domain/piece-size.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';

@@ -1,7 +1,8 @@
 import type { Command } from 'commander';
 import { rereadTasksOf } from '../../../../shared/contract/submit-job.ts';
 import { jobStatusOf, taskStatusOf } from '../../../../shared/contract/task-status.ts';
-import type { Job, JobDetail, Submission } from '../../../../shared/contract/tasks.ts';
+import type { Job, JobDetail } from '../../../../shared/contract/job-views.ts';
+import type { Submission } from '../../../../shared/contract/submission.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
 import { formatIecSize, toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { RunTool } from '../../../ports/local-tool.ts';

@@ -1,6 +1,6 @@
 import { mkdir, stat, utimes } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Clock } from '../../../ports/clock.ts';

@@ -1,7 +1,7 @@
 /** The folder that a job's results go to, which Skein creates at most once. */
 import { mkdir, stat, statfs } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { InputFile } from '../../../../shared/contract/results.ts';
-import { submissionSchema, type JobSource, type JobTemplate } from '../../../../shared/contract/tasks.ts';
+import type { JobSource } from '../../../../shared/contract/job-views.ts';
+import { submissionSchema, type JobTemplate } from '../../../../shared/contract/submission.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';

@@ -1,4 +1,4 @@
-import type { CheckedSubmission, JobTemplate } from '../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission, JobTemplate } from '../../../../shared/contract/submission.ts';
 import { copiedFieldsOf, specFieldsOf } from '../../../../shared/domain/job-fields.ts';
 import type { JobManifest, JobSpec } from '../../../../shared/domain/task.ts';
 

@@ -1,4 +1,4 @@
-import type { JobSource } from '../../../../shared/contract/tasks.ts';
+import type { JobSource } from '../../../../shared/contract/job-views.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { TaskRange } from '../../../../shared/domain/task-activity.ts';

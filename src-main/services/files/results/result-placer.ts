@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { lineageSchema } from '../../../../shared/contract/tasks.ts';
+import { lineageSchema } from '../../../../shared/contract/submission.ts';
 import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { outputPatterns } from '../../../../shared/domain/created-files.ts';

@@ -1,4 +1,5 @@
-import type { Job as JobView, CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import type { Job as JobView } from '../../../../shared/contract/job-views.ts';
+import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import {

@@ -1,7 +1,7 @@
 import { lstat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { submissionSchema, type CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import { submissionSchema, type CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';

@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import { toFailure } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../shared/language/message.ts';

@@ -1,4 +1,4 @@
-import type { SwarmTimeline, Timeline } from '../../../../shared/contract/tasks.ts';
+import type { SwarmTimeline, Timeline } from '../../../../shared/contract/job-views.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';

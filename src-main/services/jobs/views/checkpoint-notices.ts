@@ -1,4 +1,4 @@
-import type { JobDetail } from '../../../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../../../shared/contract/job-views.ts';
 import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Text, Unrendered } from '../../../../shared/language/message.ts';

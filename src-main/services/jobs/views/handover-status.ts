@@ -1,4 +1,4 @@
-import type { Job as JobView } from '../../../../shared/contract/tasks.ts';
+import type { Job as JobView } from '../../../../shared/contract/job-views.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Job as JobView } from '../../../../shared/contract/tasks.ts';
+import type { Job as JobView } from '../../../../shared/contract/job-views.ts';
 import type { Unrendered } from '../../../../shared/language/message.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { jobView, type JobViewDependencies } from './jobs-view.ts';

@@ -1,4 +1,9 @@
-import type { AttemptView, Job as JobView, JobDetail, Task as TaskView } from '../../../../shared/contract/tasks.ts';
+import type {
+  AttemptView,
+  Job as JobView,
+  JobDetail,
+  Task as TaskView,
+} from '../../../../shared/contract/job-views.ts';
 import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
 import type { Attempt, AttemptOutcome, JobManifest, JobSpec, TaskState } from '../../../../shared/domain/task.ts';
 import { storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';

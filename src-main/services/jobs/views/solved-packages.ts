@@ -1,4 +1,4 @@
-import type { JobDetail } from '../../../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../../../shared/contract/job-views.ts';
 import { parsePackageFile } from '../../../../shared/domain/environment.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';

@@ -1,4 +1,4 @@
-import type { JobDetail } from '../../../../shared/contract/tasks.ts';
+import type { JobDetail } from '../../../../shared/contract/job-views.ts';
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
 import type { Text, Unrendered } from '../../../../shared/language/message.ts';

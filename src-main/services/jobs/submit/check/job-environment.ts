@@ -1,7 +1,8 @@
 /** Gets the packages that a survey has found to be needed, or says what that would take. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { CheckedSubmission, DownloadOffer } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
+import type { DownloadOffer } from '../../../../../shared/contract/tasks.ts';
 import {
   platformNames,
   platforms as allPlatforms,

@@ -1,6 +1,6 @@
 /** Keeps a submission from taking the mount point of an unplugged disk for an empty folder. */
 import { dirname, resolve } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { FailureError, toFailure, failureError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { Text } from '../../../../../shared/language/message.ts';

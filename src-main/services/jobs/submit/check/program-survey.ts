@@ -1,5 +1,5 @@
 /** Finds out which packages a job needs, and for which machines. */
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { formatPackageNames, platformOf, type Platform } from '../../../../../shared/domain/environment.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { programUsesMax, type ProgramUse } from '../../../../../shared/domain/program-use.ts';

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { holdsSecret, isSecretVariable } from '../../../common/secret-text.ts';

@@ -1,7 +1,7 @@
 /** A job that is no project sends only named files. These are the others, which its command may look for in vain. */
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { lossyName, toFsPath } from '../../../../os/fs-path.ts';
 import { isFileManagerCache } from '../../../../os/own-folders.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';

@@ -1,7 +1,7 @@
 /** What tasks need in order to write where the command would write locally. */
 import { posix } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import type { StagedFolder } from '../../../../../shared/domain/task.ts';
 import {
   expandPlaceholders,

@@ -1,5 +1,5 @@
 import { parseArrayOption } from '../../../../../shared/contract/each-options.ts';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { usageError, failureError, type FailureError } from '../../../../../shared/domain/failure.ts';
 import type { TaskItem } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';

@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';

@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { unwrapResult, failureError, type Result } from '../../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { parseRequirement, parseRequirementList } from '../../../../../shared/domain/job-requirements.ts';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { submissionSchema, type CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { submissionSchema, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { parseEachOptions, type EachOptions, type ListSource } from '../../../../../shared/contract/each-options.ts';
 import { readListFile } from '../../../../os/read-list-file.ts';
 

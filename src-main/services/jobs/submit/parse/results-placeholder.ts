@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { resultsPlaceholder } from '../../../../../shared/domain/allowed-commands.ts';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { quoteShellCommand } from '../../../../../shared/domain/shell-quote.ts';

@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { level34 } from '../../../../core/levels/feature-levels.ts';

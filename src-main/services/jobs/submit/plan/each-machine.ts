@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { awaitsConsent } from '../../../../../shared/domain/accept-limits.ts';
 import { failureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../../../shared/domain/ids.ts';

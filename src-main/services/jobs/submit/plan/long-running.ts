@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { serviceNameSchema } from '../../../../../shared/contract/services.ts';
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { isPlainRelativePath } from '../../../files/manifests/portable-paths.ts';

@@ -1,6 +1,6 @@
 /** Applies `--with` to a plan: its packages, its variables, and a set-up for pip. Nothing is solved here. */
 import { createHash } from 'node:crypto';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { packageSpecsMax, type JobEnvironment } from '../../../../../shared/domain/environment.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';

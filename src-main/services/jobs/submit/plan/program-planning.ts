@@ -1,5 +1,5 @@
 /** Lets a program plan its own tasks and files. */
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { projectProgramOf } from '../../../../../shared/domain/program-use.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';

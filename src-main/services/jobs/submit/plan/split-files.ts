@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import { parsePieceSize } from '../../../../../shared/domain/piece-size.ts';

@@ -1,5 +1,5 @@
 import { isAbsolute, resolve } from 'node:path';
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import type { EnvironmentDetails } from '../../../../../shared/domain/environment.ts';
 import {

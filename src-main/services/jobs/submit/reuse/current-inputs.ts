@@ -1,5 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path';
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import { failureError } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { msg } from '../../../../../shared/language/msg.ts';

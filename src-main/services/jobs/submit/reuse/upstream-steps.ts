@@ -1,4 +1,4 @@
-import { lineageSchema, type CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { lineageSchema, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { ReusedTasks, Workflow } from '../../../../../shared/contract/workflow.ts';
 import { decodeJobDependency, parseAfterOption } from '../../../../../shared/domain/job-dependencies.ts';
 import { unwrapResult, failureError, usageError } from '../../../../../shared/domain/failure.ts';

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { unwrapResult, failureError, type FailureError } from '../../../../../shared/domain/failure.ts';
 import { queueName, type QueueName } from '../../../../../shared/domain/ids.ts';
 import type { JobMessages, StagedFile } from '../../../../../shared/domain/task.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { Workflow } from '../../../../../shared/contract/workflow.ts';
 import { contentHash } from '../../../../../shared/domain/ids.ts';
 import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';

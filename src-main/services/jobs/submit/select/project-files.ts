@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { dirname, join, resolve, extname, posix } from 'node:path';
-import { type CheckedSubmission, type Project, projectOf } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, type Project, projectOf } from '../../../../../shared/contract/submission.ts';
 import { usageError } from '../../../../../shared/domain/failure.ts';
 import type { IgnorePatterns } from '../../../../../shared/domain/task.ts';
 import type { Text } from '../../../../../shared/language/message.ts';

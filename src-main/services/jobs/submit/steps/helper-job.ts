@@ -1,4 +1,4 @@
-import { submissionSchema, type CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import { submissionSchema, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { JobId } from '../../../../../shared/domain/ids.ts';
 import type { HelperJob } from '../../../programs/planning.ts';
 import { findAttempt } from '../../output/bulk-output.ts';

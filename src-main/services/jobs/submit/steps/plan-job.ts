@@ -1,4 +1,4 @@
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/tasks.ts';
+import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';

@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { FailureError, storedFailure } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../../shared/domain/ids.ts';

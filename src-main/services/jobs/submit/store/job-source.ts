@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path';
-import type { CheckedSubmission, JobSource } from '../../../../../shared/contract/tasks.ts';
+import type { JobSource } from '../../../../../shared/contract/job-views.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';

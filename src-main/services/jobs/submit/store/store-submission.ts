@@ -1,4 +1,4 @@
-import type { CheckedSubmission } from '../../../../../shared/contract/tasks.ts';
+import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import { level32 } from '../../../../core/levels/feature-levels.ts';

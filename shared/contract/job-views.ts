@@ -1,0 +1,238 @@
+import * as z from 'zod/mini';
+import { assigners, jobPriorities, placementPolicies, taskStates } from '../domain/task.ts';
+import { nodeRefSchema, textSchema, wallTimeSchema } from './common-schemas.ts';
+import { adviceSchema } from './machine-status.ts';
+import { jobStatusSchema, taskStatusSchema } from './task-status.ts';
+
+/** Progress of a file transfer. The rate is 0 until it is known. */
+export const transferSchema = z.object({ bytes: z.number(), total: z.number(), bytesPerSecond: z.number() });
+
+const countsSchema = z.object({
+  waiting: z.number(),
+  active: z.number(),
+  succeeded: z.number(),
+  failed: z.number(),
+  cancelled: z.number(),
+});
+
+export const jobSourceSchema = z.object({
+  /** The name of the folder; empty for single files that a browser uploaded. */
+  folder: z.string(),
+  firstFile: z.string(),
+  fileCount: z.number(),
+  /** The title of the recipe, unless the user named the job. */
+  recipe: z.optional(z.string()),
+});
+export type JobSource = z.infer<typeof jobSourceSchema>;
+
+export const jobSchema = z.object({
+  id: z.number(),
+  name: z.string(),
+  /** For a job over files that returns files: what it works on. Other members that may read the job learn it a moment later. */
+  source: z.optional(jobSourceSchema),
+  command: z.string(),
+  state: z.enum(taskStates),
+  /** What the job is doing. Absent from nodes up to 0.4; see `jobStatusOf`. */
+  status: z.optional(jobStatusSchema),
+  taskCount: z.number(),
+  counts: countsSchema,
+  /** How many of the active tasks are on unreachable machines, and may have stopped. Absent for 0. */
+  unconfirmed: z.optional(z.number()),
+  /** The number of reruns: attempts beyond the first of each task. */
+  extraAttempts: z.number(),
+  /** Results that were rejected for a stale fencing token. */
+  refusedResults: z.number(),
+  submitter: nodeRefSchema,
+  submittedAt: wallTimeSchema,
+  endedAt: z.nullable(wallTimeSchema),
+  policy: z.enum(placementPolicies),
+  priority: z.optional(z.enum(jobPriorities)),
+  /** The job is on hold: none of its tasks start. */
+  held: z.optional(z.boolean()),
+  /** Skein holds the job until a disk or folder is usable, so it cannot be released. */
+  heldAutomatically: z.optional(z.boolean()),
+  atOnce: z.optional(z.number()),
+  once: z.optional(z.boolean()),
+  keepRunning: z.optional(z.boolean()),
+  timeoutUsual: z.optional(z.number()),
+  private: z.optional(z.boolean()),
+  assign: z.optional(z.enum(assigners)),
+  /** The `stopAfter` value that the job was submitted with. */
+  stopAfter: z.optional(z.string()),
+  /** The job's dependencies, such as `81:succeeded`. */
+  after: z.optional(z.array(z.string())),
+  lock: z.nullable(z.string()),
+  /** The machines that run or ran the job's tasks. */
+  where: z.array(nodeRefSchema),
+  /** One sentence that explains the job's current state. */
+  reason: textSchema,
+  /** How to resolve the wait that `reason` describes, if possible. */
+  hint: z.optional(textSchema),
+  /** If no machine may run the waiting tasks: all the steps that let one do so. `hint` says the same in words. */
+  advice: z.optional(z.array(adviceSchema)),
+  /**
+   * On the submitting machine: whether the job would continue without the submitter (`done`), soon will (`copying`), or
+   * would not (`needed`).
+   */
+  handover: z.optional(
+    z.object({ state: z.enum(['done', 'copying', 'needed']), words: textSchema, bytesLeft: z.optional(z.number()) }),
+  ),
+  /** Progress of file transfers to or from the job's workers, if any are known. */
+  transfer: z.optional(transferSchema),
+  /**
+   * Estimated completion time, from the durations of finished tasks and reported progress; absent if there is no
+   * estimate.
+   */
+  endsAt: z.optional(wallTimeSchema),
+  /** On the submitting machine: how many tasks' results have been delivered to the folder, and how many are pending. */
+  delivery: z.nullable(
+    z.object({
+      delivered: z.number(),
+      pending: z.number(),
+      folder: z.string(),
+      error: textSchema,
+      /** Sentences about results that were stored under an unexpected name. Absent from older nodes. */
+      remarks: z.optional(z.array(textSchema)),
+      /** Large results that wait on their workers for `results.fetch`, and when the first of them are deleted. */
+      deferred: z.optional(
+        z.object({
+          tasks: z.number(),
+          files: z.number(),
+          bytes: z.number(),
+          on: z.array(nodeRefSchema),
+          expiresAt: wallTimeSchema,
+        }),
+      ),
+    }),
+  ),
+});
+export type Job = z.infer<typeof jobSchema>;
+
+export const attemptSchema = z.object({
+  number: z.number(),
+  node: nodeRefSchema,
+  token: z.number(),
+  state: z.enum(taskStates),
+  assignedAt: wallTimeSchema,
+  startedAt: z.nullable(wallTimeSchema),
+  endedAt: z.nullable(wallTimeSchema),
+  /** Set on a `rejected` attempt that its machine handed back, so that the task could run elsewhere. */
+  moved: z.optional(z.boolean()),
+  /** The process was stopped because memory ran short, and the task starts over. */
+  requeued: z.optional(z.boolean()),
+  /** The process ran out of memory alone on the machine with the most room. */
+  fitsNowhere: z.optional(z.boolean()),
+  /** A description of how the attempt ended: "exit code 137: killed, probably out of memory". */
+  outcome: textSchema,
+  /** The process's exit code, or the shell's code for a command that cannot start (126, 127). */
+  exitCode: z.nullable(z.number()),
+  /** The signal that killed the process, such as SIGKILL. */
+  signal: z._default(z.nullable(z.string()), null),
+  /** The peak memory observed for the process and its descendants. Linux only. */
+  peakBytes: z.optional(z.number()),
+  reason: textSchema,
+});
+export type AttemptView = z.infer<typeof attemptSchema>;
+
+export const taskSchema = z.object({
+  job: z.number(),
+  index: z.number(),
+  state: z.enum(taskStates),
+  /** What the task is doing. Unlike `reason`, it does not repeat why the whole job waits. Absent from nodes up to 0.4. */
+  status: z.optional(taskStatusSchema),
+  /** The task's machine is unreachable, so `state` is only the last known one. */
+  unconfirmed: z.optional(z.boolean()),
+  /** The task has succeeded, but its files are not in their folder yet. Only the submitter knows. */
+  undelivered: z.optional(z.boolean()),
+  /** The task's file, line or index. Null on machines that do not hold the manifest. */
+  label: z.nullable(z.string()),
+  /** The task's values from `--each` lists or table columns. */
+  parameters: z.optional(z.record(z.string(), z.string())),
+  reason: textSchema,
+  /** The progress that the task reports with `skein progress`. */
+  progress: z.optional(z.object({ percent: z.number(), text: z.string() })),
+  attempts: z.array(attemptSchema),
+});
+export type Task = z.infer<typeof taskSchema>;
+
+export const jobsViewSchema = z.object({ jobs: z.array(jobSchema) });
+
+/** New and changed jobs, and the numbers of jobs that the swarm no longer retains. */
+export const jobChangesSchema = z.extend(jobsViewSchema, { gone: z.array(z.number()) });
+export type JobChanges = z.infer<typeof jobChangesSchema>;
+
+export const jobDetailSchema = z.object({
+  job: jobSchema,
+  /** What limits the job's speed, in one sentence. */
+  bottleneck: z.optional(textSchema),
+  /** Present if `race` would make the job faster, or would have. */
+  raceHint: z.optional(textSchema),
+  /** Once all tasks have succeeded, the machines on which they did. */
+  succeededOn: z.optional(z.array(nodeRefSchema)),
+  /** Sentences about hooks that have failed, files left in a workspace and, only from `show`, about checkpoints. */
+  notices: z.optional(z.array(textSchema)),
+  argv: z.array(z.string()),
+  env: z.record(z.string(), z.string()),
+  outputs: z.array(z.string()),
+  createdFiles: z.optional(z.boolean()),
+  retries: z.number(),
+  timeoutMs: z.nullable(z.number()),
+  slots: z.number(),
+  cores: z.optional(z.number()),
+  memoryBytes: z.optional(z.number()),
+  /** The only machines that may run the job; absent if any may. */
+  on: z.optional(z.array(nodeRefSchema)),
+  /** Each machine has one task. */
+  eachMachine: z.optional(z.boolean()),
+  /** As in a submission, with machines given by name. Absent if not set. */
+  needs: z.optional(z.string()),
+  notOn: z.optional(z.array(nodeRefSchema)),
+  prefer: z.optional(z.array(z.string())),
+  /** The machine whose owner is holding up the job: it could run the job, and no other machine may. */
+  owner: z.optional(nodeRefSchema),
+  /** The conda packages that the job has pinned. Absent on a machine that does not have its manifest. */
+  builds: z.optional(
+    z.array(
+      z.object({
+        platform: z.string(),
+        packages: z.array(z.object({ name: z.string(), version: z.string(), build: z.string() })),
+      }),
+    ),
+  ),
+  manifest: z.string(),
+  tasks: z.array(taskSchema),
+  tasksTotal: z.number(),
+});
+export type JobDetail = z.infer<typeof jobDetailSchema>;
+
+/**
+ * Every attempt of a job, for a timeline chart. Stored by column, because a list of objects would be several times
+ * larger.
+ */
+export const timelineSchema = z.object({
+  machines: z.array(nodeRefSchema),
+  /** Parallel arrays with one entry per attempt. */
+  attempts: z.object({
+    task: z.array(z.number()),
+    number: z.array(z.number()),
+    /** An index into `machines`. */
+    machine: z.array(z.number()),
+    state: z.array(z.enum(taskStates)),
+    assignedAt: z.array(wallTimeSchema),
+    /** Null until the process has started. */
+    startedAt: z.array(z.nullable(wallTimeSchema)),
+    endedAt: z.array(z.nullable(wallTimeSchema)),
+  }),
+});
+export type Timeline = z.infer<typeof timelineSchema>;
+
+/** The latest attempts of all jobs. `machines` includes machines that ran none. */
+export const swarmTimelineSchema = z.extend(timelineSchema, {
+  /** The timeline has every attempt that was active since this time, and none that ended earlier. */
+  since: wallTimeSchema,
+  /** False if there were too many attempts for one response, so the timeline starts later than requested. */
+  isWhole: z.boolean(),
+  jobs: z.array(z.object({ id: z.number(), name: z.string() })),
+  attempts: z.extend(timelineSchema.shape.attempts, { job: z.array(z.number()) }),
+});
+export type SwarmTimeline = z.infer<typeof swarmTimelineSchema>;

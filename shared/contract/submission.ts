@@ -1,0 +1,211 @@
+import * as z from 'zod/mini';
+import { jobFields } from '../domain/job-fields.ts';
+import { jobDependenciesMax } from '../domain/job-dependencies.ts';
+import { requirementsMax } from '../domain/job-requirements.ts';
+import { assigners, argvLengthMax, jobPriorities, placementPolicies, taskMemoryMin } from '../domain/task.ts';
+import { copiedFieldSchemas, eachSchema, intInRange, text } from './submission-fields.ts';
+import { reusedTasksSchema, workflowSchema } from './workflow.ts';
+import { interactiveModes } from '../domain/attach.ts';
+
+const listFileSchema = z.object({
+  type: z.enum(['lines', 'rows']),
+  path: text(4_096),
+  encoding: z.optional(text(100)),
+  header: z.optional(z.boolean()),
+  /** Its lines end with a null byte. */
+  null: z.optional(z.boolean()),
+});
+
+const projectSchema = z.object({
+  workdir: text(4_096),
+  setupDir: z.optional(text(4_096)),
+  isFiltered: z.optional(z.boolean()),
+});
+export type Project = z.infer<typeof projectSchema>;
+
+/** A job submission, as built by the submit form and `skein submit`. Paths refer to the submitting machine. */
+export const submissionSchema = z.object({
+  name: z.optional(text(120)),
+  argv: z.array(text(32_768)).check(z.minLength(1), z.maxLength(argvLengthMax)),
+  env: z._default(z.record(z.string(), z.string()), {}),
+  /** The folder that relative paths and globs are resolved against. */
+  cwd: text(4_096),
+  /** Files or folders placed into every attempt's folder under their path relative to `cwd`. */
+  inputs: z._default(z.array(text(4_096)), []),
+  /** Also sends the regular files under `cwd` that the command mentions. The CLI and the UI set this. */
+  namedFiles: z.optional(z.boolean()),
+  /**
+   * Patterns in `.gitignore` syntax. Matching paths are excluded from folders and globs, as are those matched by
+   * `.skeinignore` files.
+   */
+  exclude: z.optional(z.array(text(4_096)).check(z.maxLength(1_000))),
+  /** Also excludes `.git` and the files that git ignores. */
+  gitignore: z.optional(z.boolean()),
+  /**
+   * Creates one task per element, which replaces `{}`; the default is a single task. Globs are expanded on the
+   * submitting machine. A command over files or lines without a placeholder gets the element as its last argument. More
+   * than 100,000 tasks are possible only for lines or a range; they need feature level 32.
+   */
+  each: z._default(eachSchema, { type: 'once' }),
+  /**
+   * A local file with the lines or rows for `each`. It is read at submission time, because an earlier workflow step may
+   * create it.
+   */
+  list: z.optional(listFileSchema),
+  /** Where `each` and `matrix` were read from, for `jobFiles.reread`. */
+  origin: z.optional(
+    z.object({
+      list: z.optional(listFileSchema),
+      jobFile: z.optional(
+        z.object({
+          path: text(4_096),
+          folder: text(4_096),
+          step: z.string(),
+          values: z.record(z.string(), z.string()),
+        }),
+      ),
+      isPiped: z.optional(z.boolean()),
+    }),
+  ),
+  /** Globs of the result files to return, relative to the attempt's folder; may contain placeholders. */
+  outputs: z._default(z.array(text(4_096)), []),
+  /**
+   * Without `outputs` or `noOutput`, returns the files that tasks created or changed. The command line and the window
+   * set this. Needs feature level 34; below it no files are returned, with a warning.
+   */
+  createdFiles: z.optional(z.boolean()),
+  noOutput: z.optional(z.boolean()),
+  /** Permission bits to clear on new result files; defaults to the umask of the node process. */
+  umask: z.optional(intInRange({ least: 0, most: 0o777 })),
+  /** Where outputs go on this machine; default `cwd`. */
+  outputFolder: z.optional(text(4_096)),
+  /**
+   * Whether results overwrite existing files. Otherwise unrelated files keep their names, and results of earlier jobs
+   * are renamed to show which job they came from.
+   */
+  overwrite: z.optional(z.boolean()),
+  /**
+   * Skips elements for which the same command succeeded in an earlier job of this machine that is still in the log,
+   * provided the input files are unchanged and the results still exist. Fails with `already-exists` if no element is
+   * left.
+   */
+  newOnly: z.optional(z.boolean()),
+  /**
+   * Creates no tasks for files that are results of earlier runs of the same job. Implied by `newOnly`, schedules and
+   * steps.
+   */
+  skipOwnResults: z.optional(z.boolean()),
+  /** Runs only the first element, as a trial of the command. */
+  firstOnly: z.optional(z.boolean()),
+  /**
+   * A queue that gets one message per finished task, once its results are in their folder: JSON with `job`, `task`,
+   * `element`, `state`, `reason`, `exitCode`, `machine`, and `files` (local paths).
+   */
+  resultsTo: z.optional(text(200).check(z.minLength(1))),
+  /**
+   * Jobs that must finish first: `81` must succeed, `81:ended` may end in any way, `81:failed` must not succeed. Needs
+   * feature level 32.
+   */
+  after: z.optional(z.array(text(100)).check(z.maxLength(jobDependenciesMax))),
+  /**
+   * Succeeded jobs of this machine whose results every task gets as inputs, under the names they were delivered with.
+   * `{results}` in the command expands to these names. Fails with `precondition-failed` if the results have not
+   * arrived; `plans.follow` waits for them.
+   */
+  gather: z.optional(z.array(text(200)).check(z.maxLength(jobDependenciesMax))),
+  /** For a step of `plans.follow`: one task per result of this earlier step, as soon as it exists. Needs feature level 34. */
+  eachResult: z.optional(text(100)),
+  /** Filled in by the node for the steps of `plans.follow`. */
+  workflow: z.optional(workflowSchema),
+  lock: z.optional(text(200)),
+  retries: z._default(intInRange(jobFields.retries.kind), 0),
+  /**
+   * Cancels the remaining tasks after `3 failures`, `10%` (of the tasks failed) or `first success`. Needs feature level
+   * 32.
+   */
+  stopAfter: z.optional(text(40)),
+  timeoutMs: z.optional(z.number().check(z.gte(100))),
+  /** Name or id of the machine to run on, or a list of allowed machines. A list needs feature level 32. */
+  on: z.optional(z.union([text(200), z.array(text(200)).check(z.minLength(1), z.maxLength(100))])),
+  /**
+   * Requirements on the machine, such as `gpu, ram>=8G, tag:studio, ffmpeg>=6`. Needs feature level 32, as do `notOn`
+   * and `prefer`.
+   */
+  needs: z.optional(text(2_000)),
+  /** Names or ids of machines that must not run the job. */
+  notOn: z.optional(z.union([text(200), z.array(text(200)).check(z.maxLength(100))])),
+  /** Machines to prefer while they have capacity, by name, id or requirements as in `needs`. */
+  prefer: z.optional(z.union([text(200), z.array(text(200)).check(z.maxLength(requirementsMax))])),
+  /** Defaults to `fastest` from feature level 32, and to `least-loaded` below it. */
+  policy: z.optional(z.enum(placementPolicies)),
+  slots: z._default(intInRange(jobFields.slots.kind), 1),
+  /** Memory per task: a task is placed only where that much is free, and is killed if it uses more. Needs feature level 32. */
+  memoryBytes: z.optional(intInRange({ least: taskMemoryMin, most: Number.MAX_SAFE_INTEGER })),
+  ...copiedFieldSchemas,
+  /** Places the job's waiting tasks before or after those of other jobs. Needs feature level 3. */
+  priority: z.optional(z.enum(jobPriorities)),
+  /** Which machine assigns the job's tasks to workers; the coordinator by default. Needs feature level 32. */
+  assign: z.optional(z.enum(assigners)),
+  /** The standard input of every task: a local file, or data streamed with `feed` while it runs. Needs feature level 32. */
+  stdin: z.optional(
+    z.discriminatedUnion('type', [
+      z.object({
+        type: z.literal('file'),
+        path: text(4_096),
+        /** The caller leaves the file as it is until the job has ended, so it need not be copied. */
+        stays: z.optional(z.boolean()),
+      }),
+      z.object({ type: z.literal('fed') }),
+    ]),
+  ),
+  /**
+   * `true` sends the repository that contains `cwd`, or else that folder, and runs the command in `cwd`. An object sends `cwd` itself, and
+   * names the folders within it in which the command and the set-up run; all other paths are relative to `cwd`. `true` implies
+   * `isFiltered`, which leaves out secrets and large items, and makes `{file}` relative to `workdir`.
+   */
+  project: z.optional(z.union([z.boolean(), projectSchema])),
+  /** Connects each task's standard input and output to a client, which must attach to it. */
+  interactive: z.optional(z.enum(interactiveModes)),
+  /** The caller will read the job's output from the first byte, with `hold`. */
+  isFollowed: z.optional(z.boolean()),
+  /** Acts like `noCopy` if this machine is short of space for a copy of the inputs. */
+  mayReadInPlace: z.optional(z.boolean()),
+  /** Cuts files before any task starts, so that the tasks are exactly their pieces, in order. */
+  cutFirst: z.optional(z.boolean()),
+  /** The input is one piece of a larger one, which the caller has cut itself. */
+  isPiece: z.optional(z.boolean()),
+  /**
+   * The command has no side effects, so a task that fails is tried on another machine. Set for shipped recipes. With
+   * `interactive: 'pipe'`, it only lets a task be requeued when memory runs short; the client must then attach again.
+   */
+  repeatable: z.optional(z.boolean()),
+  /** The saved job that this was made from, and the values of its fields, so that the window can open it again. */
+  recipe: z.optional(z.object({ name: text(200), title: text(4_096), values: z.record(z.string(), z.string()) })),
+  /** A caller-chosen id for following this submission with `reading` and `watchSubmission`. */
+  ticket: z.optional(text(100)),
+});
+export type Submission = z.input<typeof submissionSchema>;
+
+/** The part of a stored submission that links its job to earlier jobs. */
+export const lineageSchema = z.object({
+  ...z.pick(submissionSchema, { gather: true, workflow: true }).shape,
+  reused: z.optional(reusedTasksSchema),
+});
+
+/** What another member needs, besides a job's details, to submit a similar job. It has no paths or hooks of the submitter. */
+export const jobTemplateSchema = z.object({
+  ...copiedFieldSchemas,
+  recipe: submissionSchema.shape.recipe,
+  /** Absent for a job over files. */
+  each: z.optional(eachSchema),
+  /** The names of the files and folders that every task got. */
+  inputs: submissionSchema.shape.inputs,
+});
+export type JobTemplate = z.infer<typeof jobTemplateSchema>;
+
+/** A submission with its defaults filled in. */
+export type CheckedSubmission = z.output<typeof submissionSchema>;
+
+/** The node turns `true` into an object before it plans a job. */
+export const projectOf = ({ project }: Pick<Submission, 'project'>): Project | undefined =>
+  typeof project === 'object' ? project : undefined;

@@ -24,7 +24,7 @@
   <div class="grid gap-1">
     <strong>{title}</strong>
     {#each translated(failure.message).split('\n') as line, at (at)}<span>{line}</span>{/each}
-    {#if failure.hint}<span class="soft">{translated(failure.hint)}</span>{/if}
+    {#if failure.hint}<span class="text-soft">{translated(failure.hint)}</span>{/if}
     <span class="hint">{t('app.code')} <code>{failure.code}</code></span>
     {#if onretry}<div class="mt-1">
         <button type="button" class="button button-small" onclick={onretry}>{t('common.tryAgain')}</button>
@@ -46,8 +46,5 @@
     color: var(--bad-ink);
     flex: none;
     margin-top: 1px;
-  }
-  .soft {
-    color: var(--text-soft);
   }
 </style>

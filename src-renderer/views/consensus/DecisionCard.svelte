@@ -37,7 +37,7 @@
       {/each}
       {#if voters.length === 0}<p class="hint">{t('consensus.noVoters')}</p>{/if}
     </div>
-    <p class="words" class:bad={!works} class:thin={works && view.quorum.mayFail === 0}>
+    <p class="words" class:text-bad={!works} class:text-warn={works && view.quorum.mayFail === 0}>
       {view.quorum.words}
     </p>
     {#if singleCopies}
@@ -150,12 +150,6 @@
     font-size: 15px;
     font-weight: 560;
     text-wrap: balance;
-  }
-  .bad {
-    color: var(--bad-ink);
-  }
-  .thin {
-    color: var(--warn-ink);
   }
   .waits {
     display: flex;

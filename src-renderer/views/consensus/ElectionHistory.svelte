@@ -28,7 +28,7 @@
     {#each events as event (event.id)}
       {@const look = looks[event.kind]}
       <li>
-        <span class="mark {look.tone}" aria-hidden="true"><look.icon size={15} /></span>
+        <span class="mark tone-{look.tone}" aria-hidden="true"><look.icon size={15} /></span>
         <div class="said">
           <p>
             <strong>{event.text}</strong>
@@ -42,7 +42,7 @@
               : t('consensus.reasonAndBallot', { reason: event.reason, ballot: event.ballot })}
           </p>
         </div>
-        <span class="hint when" title={formatClock(event.at, app.clock.wallTime)}
+        <span class="hint whitespace-nowrap" title={formatClock(event.at, app.clock.wallTime)}
           >{formatAgo(event.at, app.clock.wallTime)}</span
         >
       </li>
@@ -74,9 +74,6 @@
     flex: 1;
     min-width: 0;
   }
-  .when {
-    white-space: nowrap;
-  }
   .mark {
     flex: none;
     display: grid;
@@ -84,19 +81,5 @@
     width: 30px;
     height: 30px;
     border-radius: 8px;
-    background: var(--quiet-wash);
-    color: var(--text-soft);
-  }
-  .warn {
-    background: var(--warn-wash);
-    color: var(--warn-ink);
-  }
-  .bad {
-    background: var(--bad-wash);
-    color: var(--bad-ink);
-  }
-  .accent {
-    background: var(--accent-wash);
-    color: var(--accent-ink);
   }
 </style>

@@ -47,11 +47,11 @@
         {#each shown as entry (entry.slot)}
           <tr>
             <td class="number">{formatNumber(entry.slot)}</td>
-            <td class="nowrap"><code>{entry.type}</code></td>
+            <td class="whitespace-nowrap"><code>{entry.type}</code></td>
             <td class="about">{entry.text}</td>
-            <td class="nowrap">{entry.node?.name ?? '—'}</td>
-            <td class:refused={entry.refused}>{entry.outcome === '' ? t('consensus.done') : entry.outcome}</td>
-            <td class="nowrap hint">{formatAgo(entry.at, app.clock.wallTime)}</td>
+            <td class="whitespace-nowrap">{entry.node?.name ?? '—'}</td>
+            <td class:text-bad={entry.refused}>{entry.outcome === '' ? t('consensus.done') : entry.outcome}</td>
+            <td class="whitespace-nowrap hint">{formatAgo(entry.at, app.clock.wallTime)}</td>
           </tr>
         {:else}<tr><td colspan="6" class="hint">{t('consensus.noMatchingEntries')}</td></tr>{/each}
       </tbody>
@@ -82,14 +82,8 @@
     max-height: 420px;
     overflow-y: auto;
   }
-  .nowrap {
-    white-space: nowrap;
-  }
   .about {
     max-width: 380px;
     overflow-wrap: anywhere;
-  }
-  .refused {
-    color: var(--bad-ink);
   }
 </style>

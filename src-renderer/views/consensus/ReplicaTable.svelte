@@ -45,7 +45,7 @@
       <tbody>
         {#each view.replicas as replica (replica.node.id)}
           <tr>
-            <td class="nowrap"
+            <td class="whitespace-nowrap"
               ><strong>{replica.node.name}</strong>{#if differs(replica)}<span
                   class="chip tone-bad you"
                   title={differs(replica)}>{t('consensus.differs')}</span
@@ -54,13 +54,13 @@
                 small
               /></td
             >
-            <td class="nowrap"
+            <td class="whitespace-nowrap"
               >{#if replica.coordinator}<span class="chip tone-warn"><Crown size={13} />{t('common.coordinator')}</span
                 >{:else if replica.voter}<span class="chip tone-accent">{t('common.voter')}</span>{:else}<span
                   class="chip">{t('common.learner')}</span
                 >{/if}</td
             >
-            <td class="nowrap"
+            <td class="whitespace-nowrap"
               >{#if replica.reachable}<span class="chip tone-good">{t('consensus.yes')}</span>{:else}<span
                   class="chip tone-bad">{t('common.no')}</span
                 ><span class="hint aside">
@@ -69,7 +69,7 @@
                     : formatAgo(replica.lastSeen, app.clock.wallTime)}</span
                 >{/if}</td
             >
-            <td class="number nowrap"
+            <td class="number whitespace-nowrap"
               >{#if replica.committed === null}<span title={t('consensus.progressUnknown')}>—</span
                 >{:else}{formatNumber(replica.committed)}{#if (replica.saidAgeMs ?? 0) > freshMs}<span
                     class="hint aside"
@@ -77,14 +77,14 @@
                     · {t('consensus.ageOld', { age: formatAge(replica.saidAgeMs ?? 0) })}</span
                   >{/if}{/if}</td
             >
-            <td class="nowrap"
+            <td class="whitespace-nowrap"
               ><span class="lag"
                 ><Meter share={(replica.lagEntries ?? 0) / worstLag} tone="warn" />{lagWords(replica)}</span
               ></td
             >
-            <td class="number nowrap">{replica.sync === null ? '—' : formatDuration(replica.sync.p50Ms)}</td>
-            <td class="number nowrap">{replica.sync === null ? '—' : formatDuration(replica.sync.p99Ms)}</td>
-            <td class="number nowrap"
+            <td class="number whitespace-nowrap">{replica.sync === null ? '—' : formatDuration(replica.sync.p50Ms)}</td>
+            <td class="number whitespace-nowrap">{replica.sync === null ? '—' : formatDuration(replica.sync.p99Ms)}</td>
+            <td class="number whitespace-nowrap"
               >{replica.self
                 ? t('common.here')
                 : replica.roundTripMs === null
@@ -92,7 +92,7 @@
                   : formatDuration(replica.roundTripMs)}</td
             >
             <td class="number">{replica.rank ?? '—'}</td>
-            <td class="nowrap"
+            <td class="whitespace-nowrap"
               >{#if replica.incarnation}<code title={t('consensus.seatHint')}>{replica.incarnation.slice(0, 8)}</code
                 >{:else}<span class="hint">{t('common.none')}</span>{/if}</td
             >
@@ -107,9 +107,6 @@
   .you,
   .aside {
     margin-inline-start: 5px;
-  }
-  .nowrap {
-    white-space: nowrap;
   }
   .lag {
     display: inline-flex;

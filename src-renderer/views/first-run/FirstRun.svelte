@@ -63,7 +63,7 @@
   <section class="card near" aria-labelledby="near-title">
     <h2 id="near-title">{t('common.machinesNearby')}</h2>
     {#if overview.nearby.length === 0}
-      <p class="soft">
+      <p class="text-soft">
         {t('firstRun.noNearbyMachines')}
       </p>
     {:else}<NearbyMachines newSwarm={name} />{/if}
@@ -74,7 +74,7 @@
     <section class="card" aria-labelledby="create-title">
       <form onsubmit={(event) => void create(event)}>
         <h2 id="create-title">{t('firstRun.createASwarm')}</h2>
-        <p class="soft">
+        <p class="text-soft">
           {t('firstRun.createIntroStart')}
           <strong>{overview.self.name}</strong>{t('firstRun.createIntroEnd')}
           {permission()}
@@ -98,7 +98,7 @@
     <section class="card" aria-labelledby="join-title">
       <form onsubmit={(event) => void join(event)}>
         <h2 id="join-title">{t('common.joinWithLink')}</h2>
-        <p class="soft">
+        <p class="text-soft">
           {t('firstRun.askForInvitation')}
         </p>
         <label
@@ -168,8 +168,5 @@
   }
   h2 {
     font-size: 16px;
-  }
-  .soft {
-    color: var(--text-soft);
   }
 </style>

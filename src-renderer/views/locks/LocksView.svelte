@@ -77,7 +77,7 @@
           <tbody>
             {#each shown as lock (lock.name)}
               <tr data-row data-current={opened?.name === lock.name}>
-                <td class="nowrap first"
+                <td class="whitespace-nowrap first"
                   ><button
                     type="button"
                     class="row-link"
@@ -86,7 +86,7 @@
                 >
                 <td><LockState {lock} /></td>
                 <td class="wide"><p class="sentence">{lock.status.text}</p></td>
-                <td class="number nowrap spare minor"
+                <td class="number whitespace-nowrap spare minor"
                   >{lock.holder ? formatAge(app.clock.wallTime - lock.holder.since) : '—'}</td
                 >
               </tr>
@@ -108,9 +108,6 @@
 {#if releasing}<ForceRelease {...releasing} onclose={() => (releasing = null)} />{/if}
 
 <style>
-  .nowrap {
-    white-space: nowrap;
-  }
   .sentence {
     padding-block: 6px;
     overflow-wrap: anywhere;

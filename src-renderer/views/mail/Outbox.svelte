@@ -31,7 +31,7 @@
             <td>{to.name}</td>
             <td>{box}</td>
             <td>{formatAgo(at, app.clock.wallTime)}</td>
-            <td class:bad={isGivenUp}>{reason === '' ? t('mail.onItsWay') : reason}</td>
+            <td class:text-bad={isGivenUp}>{reason === '' ? t('mail.onItsWay') : reason}</td>
             <td class="number"
               ><button
                 type="button"
@@ -49,9 +49,3 @@
       {t('common.moreItems', { count: messages.length - shownMax })}
     </p>{/if}
 </section>
-
-<style>
-  .bad {
-    color: var(--bad-ink);
-  }
-</style>

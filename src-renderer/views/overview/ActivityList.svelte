@@ -15,14 +15,14 @@
   type Activity = Overview['activity'][number];
   const { activity }: { activity: readonly Activity[] } = $props();
   const app = useApp();
-  const icons: Readonly<Record<Activity['kind'], Icon>> = {
-    coordinator: Crown,
-    member: Monitor,
-    task: ListChecks,
-    lock: LockKeyhole,
-    config: GitCommitHorizontal,
-    refused: ShieldX,
-    policy: Shield,
+  const looks: Readonly<Record<Activity['kind'], { icon: Icon; tone: string }>> = {
+    coordinator: { icon: Crown, tone: 'warn' },
+    member: { icon: Monitor, tone: 'quiet' },
+    task: { icon: ListChecks, tone: 'accent' },
+    lock: { icon: LockKeyhole, tone: 'busy' },
+    config: { icon: GitCommitHorizontal, tone: 'quiet' },
+    refused: { icon: ShieldX, tone: 'bad' },
+    policy: { icon: Shield, tone: 'quiet' },
   };
   const kinds = ['all', 'task', 'coordinator', 'member', 'lock'] as const;
   const words = {
@@ -52,9 +52,9 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol class="list" tabindex="0" aria-label={t('overview.activityNewestFirst')}>
     {#each shown as entry (entry.id)}
-      {@const Picture = icons[entry.kind]}
+      {@const look = looks[entry.kind]}
       <li>
-        <span class="icon {entry.kind}" aria-hidden="true"><Picture size={14} strokeWidth={2} /></span>
+        <span class="icon tone-{look.tone}" aria-hidden="true"><look.icon size={14} strokeWidth={2} /></span>
         <div class="min-w-0 flex-1">
           <time datetime={new Date(entry.at).toISOString()} title={formatClock(entry.at, app.clock.wallTime)}
             >{formatAgo(entry.at, app.clock.wallTime)}</time
@@ -109,23 +109,5 @@
     width: 22px;
     height: 22px;
     border-radius: 7px;
-    background: var(--quiet-wash);
-    color: var(--text-soft);
-  }
-  .coordinator {
-    background: var(--warn-wash);
-    color: var(--warn-ink);
-  }
-  .task {
-    background: var(--accent-wash);
-    color: var(--accent-ink);
-  }
-  .lock {
-    background: var(--busy-wash);
-    color: var(--busy-ink);
-  }
-  .refused {
-    background: var(--bad-wash);
-    color: var(--bad-ink);
   }
 </style>

@@ -22,7 +22,7 @@
           <span class="hint"
             >{t('overview.coordinatorSince', { time: formatClock(lead.since, app.clock.wallTime) })}</span
           >
-          <p class="soft">{t('overview.coordinatorHint')}</p>
+          <p class="text-soft">{t('overview.coordinatorHint')}</p>
         </div>
       </div>
     {:else}
@@ -32,7 +32,7 @@
           <strong
             >{overview.state === 'electing' ? t('overview.choosingACoordinator') : t('overview.noCoordinator')}</strong
           >
-          <p class="soft">
+          <p class="text-soft">
             {overview.state === 'electing' ? t('overview.electingHint') : t('overview.noCoordinatorHint')}
           </p>
         </div>
@@ -64,8 +64,5 @@
   .crown.none {
     background: var(--quiet-wash);
     color: var(--text-faint);
-  }
-  .soft {
-    color: var(--text-soft);
   }
 </style>

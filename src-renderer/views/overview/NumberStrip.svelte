@@ -49,7 +49,7 @@
   {#each cells as cell (cell.label)}
     <div>
       <dt>{cell.label}</dt>
-      <dd class:bad={cell.isBad}>{cell.value}</dd>
+      <dd class:text-bad={cell.isBad}>{cell.value}</dd>
       <dd class="hint">{cell.note}</dd>
     </div>
   {/each}
@@ -79,8 +79,5 @@
     color: var(--text-soft);
     font-size: 12.5px;
     font-weight: 540;
-  }
-  .bad {
-    color: var(--bad-ink);
   }
 </style>

@@ -24,7 +24,7 @@
       <h1 id="lost-title">{line.failure?.code === 'not-authorised' ? t('app.notSignedIn') : t('app.disconnected')}</h1>
       <div id="lost-text" class="grid gap-2">
         <p>{translated(line.failure?.message ?? '')}</p>
-        {#if line.failure?.hint}<p class="soft">{translated(line.failure.hint)}</p>{/if}
+        {#if line.failure?.hint}<p class="text-soft">{translated(line.failure.hint)}</p>{/if}
       </div>
       <div class="flex flex-wrap items-center gap-3">
         <button type="button" class="button button-primary" onclick={tryNow}
@@ -65,8 +65,5 @@
     border-radius: 14px;
     background: var(--warn-wash);
     color: var(--warn-ink);
-  }
-  .soft {
-    color: var(--text-soft);
   }
 </style>

@@ -134,7 +134,10 @@
         <RecipeCommands steps={read.steps} />
       </div>
     {/if}
-    {#if failure}<p class="bad" role="alert">{translated(failure.message)} {translated(failure.hint ?? '')}</p>{/if}
+    {#if failure}<p class="text-bad" role="alert">
+        {translated(failure.message)}
+        {translated(failure.hint ?? '')}
+      </p>{/if}
     <div class="flex flex-wrap items-center gap-2">
       <button type="submit" class="button button-primary" disabled={busy || read === null || files.coming !== null}
         ><Send size={15} />{busy ? t('newJob.submitting') : t('newJob.submit')}</button
@@ -166,8 +169,5 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: 14px;
-  }
-  .bad {
-    color: var(--bad-ink);
   }
 </style>

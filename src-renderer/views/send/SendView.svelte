@@ -81,7 +81,7 @@
             bind:value={draft.text}
             aria-invalid={draft.isTooLong}></textarea></label
         >
-        {#if draft.isTooLong}<p class="problem" role="alert">
+        {#if draft.isTooLong}<p class="text-bad" role="alert">
             {t('send.textTooLong', { max: formatNumber(transferTextCharsMax) })}
           </p>{/if}
         <div class="files">
@@ -189,9 +189,6 @@
     place-items: center;
     min-width: 24px;
     min-height: 24px;
-  }
-  .problem {
-    color: var(--bad-ink);
   }
   li {
     display: flex;

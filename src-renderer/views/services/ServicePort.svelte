@@ -13,7 +13,7 @@
 </script>
 
 <div class="port">
-  {#if port?.failure}<span class="bad" role="status">{translated(port.failure.message)}</span>{/if}
+  {#if port?.failure}<span class="text-bad" role="status">{translated(port.failure.message)}</span>{/if}
   {#if address !== null}
     {#if isPage}<a class="link" href="http://{address}/" target="_blank" rel="noreferrer">{address}</a>
     {:else}<code>{address}</code>{/if}
@@ -37,8 +37,5 @@
     align-items: center;
     margin-inline-start: auto;
     gap: 8px;
-  }
-  .bad {
-    color: var(--bad-ink);
   }
 </style>

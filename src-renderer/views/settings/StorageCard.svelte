@@ -90,7 +90,7 @@
           >
         </div>
         {#if kept.stays.length > 0}
-          <ul class="stays">
+          <ul class="text-soft">
             {#each kept.stays as sentence (sentence)}<li>{sentence}</li>{/each}
           </ul>
         {/if}
@@ -147,9 +147,6 @@
 <style>
   .free {
     margin-inline-start: auto;
-  }
-  .stays {
-    color: var(--text-soft);
   }
   .path {
     overflow-wrap: anywhere;

@@ -106,7 +106,7 @@
       ><FolderUp size={14} />{t('newJob.chooseAFolder')}</button
     >
   {/if}
-  {#if files.failure}<p class="bad way" role="alert">
+  {#if files.failure}<p class="text-bad way" role="alert">
       {translated(files.failure.message)}
       {translated(files.failure.hint ?? '')}
     </p>{/if}
@@ -148,9 +148,6 @@
     align-items: center;
     gap: 4px 10px;
     overflow-wrap: anywhere;
-  }
-  .bad {
-    color: var(--bad-ink);
   }
   .large {
     justify-content: center;

@@ -69,7 +69,7 @@
   <div class="flex gap-2">
     <input
       id="{id}-path"
-      class="field mono"
+      class="field field-code"
       bind:value
       aria-invalid={invalid || failure !== null}
       aria-describedby="{id}-said"
@@ -89,7 +89,7 @@
     {#each app.places?.recent ?? [] as recent (recent)}<option value={recent}></option>{/each}
     {#if app.places}<option value={app.places.home}></option>{/if}
   </datalist>
-  <p class="hint" class:bad={failure !== null} id="{id}-said" role="status">
+  <p class="hint" class:text-bad={failure !== null} id="{id}-said" role="status">
     {#if failure}{translated(failure.message)} {translated(failure.hint ?? '')}
     {:else if folder && mustBeWritable && !folder.writable}{t('newJob.folderReadOnly')}
     {:else if folder}{folder.total === 0
@@ -116,14 +116,7 @@
   />{/if}
 
 <style>
-  .mono {
-    font-family: var(--font-mono);
-    font-size: 12.5px;
-  }
   .choose {
     flex: none;
-  }
-  .bad {
-    color: var(--bad-ink);
   }
 </style>

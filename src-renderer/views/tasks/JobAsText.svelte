@@ -127,7 +127,10 @@
         placeholder={"command: cwebp {file} -o {stem}.webp\neach-file: '*.png'\noutput: '{stem}.webp'"}
         spellcheck="false"
         autocapitalize="off"></textarea>
-      {#if failure}<p class="bad" role="alert">{translated(failure.message)} {translated(failure.hint ?? '')}</p>{/if}
+      {#if failure}<p class="text-bad" role="alert">
+          {translated(failure.message)}
+          {translated(failure.hint ?? '')}
+        </p>{/if}
       {#each warnings as warning (warning)}<p class="caution" role="status">{warning}</p>{/each}
     {:else}
       <pre class="code-block">{command}</pre>
@@ -169,8 +172,5 @@
     font-size: 12.5px;
     line-height: 1.55;
     white-space: pre;
-  }
-  .bad {
-    color: var(--bad-ink);
   }
 </style>

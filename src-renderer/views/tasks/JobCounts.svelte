@@ -32,7 +32,7 @@
   </div>
   <div>
     <dt>{t('common.failed')}</dt>
-    <dd class:bad={job.counts.failed > 0}>{formatNumber(job.counts.failed)}</dd>
+    <dd class:text-bad={job.counts.failed > 0}>{formatNumber(job.counts.failed)}</dd>
   </div>
   <div hidden={job.extraAttempts === 0}>
     <dt>{t('jobs.movedOrRepeated')}</dt>
@@ -75,8 +75,5 @@
   .counts dd {
     font-weight: 580;
     font-variant-numeric: tabular-nums;
-  }
-  .bad {
-    color: var(--bad-ink);
   }
 </style>

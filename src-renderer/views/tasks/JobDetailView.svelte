@@ -248,7 +248,7 @@
             .pending > 0
             ? t('jobs.deliveryPending', { pending: formatNumber(job.delivery.pending) })
             : ''}.
-          {#if job.delivery.error !== ''}<span class="bad">{job.delivery.error}</span>{/if}
+          {#if job.delivery.error !== ''}<span class="text-bad">{job.delivery.error}</span>{/if}
         </p>
         {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint">{remark}</p>{/each}
         <DeferredResults {job} />
@@ -376,9 +376,6 @@
     flex-wrap: wrap;
     align-items: center;
     gap: 4px 10px;
-  }
-  .bad {
-    color: var(--bad-ink);
   }
   .tabs {
     justify-self: start;

@@ -162,7 +162,7 @@
                         : ''}</span
                     >
                   </td>
-                  <td class="why wide" title={job.reason}
+                  <td class="text-soft wide" title={job.reason}
                     ><span class="line-clamp-3">{unbrokenPercents(jobStatusOf(job).text)}</span></td
                   >
                   <td class="where" class:minor={job.where.length === 0}
@@ -176,7 +176,7 @@
                   <td class="from" class:minor={job.submitter.id === self}
                     >{job.submitter.id === self ? t('common.here') : job.submitter.name}</td
                   >
-                  <td class="nowrap" title={formatClock(job.submittedAt, now)}
+                  <td class="whitespace-nowrap" title={formatClock(job.submittedAt, now)}
                     >{job.endedAt === null ? formatAge(now - job.submittedAt) : formatAgo(job.endedAt, now)}</td
                   >
                 </tr>
@@ -257,12 +257,6 @@
   .where,
   .from {
     overflow-wrap: anywhere;
-  }
-  .why {
-    color: var(--text-soft);
-  }
-  .nowrap {
-    white-space: nowrap;
   }
   .more {
     padding: 10px 12px;

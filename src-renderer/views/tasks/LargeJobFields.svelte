@@ -37,12 +37,12 @@
   >
 {/snippet}
 
-<section class="card">
+<section class="card form-section">
   <h2>{t('newJob.piecesTitle')}</h2>
-  <div class="two">
+  <div class="field-pair">
     {@render text('split', t('newJob.splitBy'), '30s, 20pages, 100M')}{@render count('batch', t('newJob.batch'))}
   </div>
-  <div class="two">
+  <div class="field-pair">
     <label
       ><span class="label">{t('newJob.matrix')}</span><textarea
         class="field"
@@ -57,9 +57,9 @@
   </div>
 </section>
 
-<section class="card">
+<section class="card form-section">
   <h2>{t('newJob.longRunningTitle')}</h2>
-  <div class="two">
+  <div class="field-pair">
     {@render text('state', t('newJob.stateFolder'), 'checkpoints')}{@render count('gpus', t('newJob.gpus'))}
   </div>
   <label
@@ -82,26 +82,14 @@
     text={t('newJob.keepRunning')}
     onchange={(on) => (copied.keepRunning = on)}
   />
-  <div class="two">{@render count('replicas', t('newJob.replicas'))}{@render count('port', t('newJob.port'))}</div>
-</section>
-
-<section class="card">
-  <h2>{t('newJob.whenItEnds')}</h2>
-  <div class="two">
-    {@render text('onEnd', t('newJob.onEnd'), '')}{@render text('webhook', t('newJob.webhook'), 'https://')}
+  <div class="field-pair">
+    {@render count('replicas', t('newJob.replicas'))}{@render count('port', t('newJob.port'))}
   </div>
 </section>
 
-<style>
-  section {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: 12px;
-    padding: 16px 18px 18px;
-  }
-  .two {
-    display: grid;
-    gap: 12px;
-    grid-template-columns: repeat(auto-fit, minmax(min(200px, 100%), 1fr));
-  }
-</style>
+<section class="card form-section">
+  <h2>{t('newJob.whenItEnds')}</h2>
+  <div class="field-pair">
+    {@render text('onEnd', t('newJob.onEnd'), '')}{@render text('webhook', t('newJob.webhook'), 'https://')}
+  </div>
+</section>

@@ -33,7 +33,7 @@
 </script>
 
 <div class="grid gap-4 min-w-0">
-  <section class="card part">
+  <section class="card form-section">
     <RadioCards legend={t('newJob.whoAssigns')} name="assign" choices={assignerChoices()} bind:chosen={draft.assign} />
     <label hidden={draft.assign === 'decentralized'}>
       <span class="label">{t('newJob.chooseBy')}</span>
@@ -43,7 +43,7 @@
     </label>
   </section>
 
-  <section class="card part">
+  <section class="card form-section">
     <h2>{t('newJob.whatToRun')}</h2>
     <div>
       <label
@@ -63,7 +63,7 @@
     />
   </section>
 
-  <section class="card part">
+  <section class="card form-section">
     <div class="flex flex-wrap items-center justify-between gap-3">
       <h2 id="each-title">{t('newJob.howOften')}</h2>
       <div class="segments" role="group" aria-labelledby="each-title">
@@ -82,7 +82,7 @@
     {:else if draft.each === 'lines'}
       <label
         ><span class="label">{t('newJob.linesEachBecomes')} <code>{'{line}'}</code></span><textarea
-          class="field mono"
+          class="field field-code"
           rows="4"
           bind:value={draft.lines}
           aria-invalid={wrong('lines')}
@@ -91,7 +91,7 @@
     {:else if draft.each === 'rows'}
       <label
         ><span class="label">{t('newJob.rowsLabel')}</span><textarea
-          class="field mono"
+          class="field field-code"
           rows="4"
           bind:value={draft.rows}
           aria-invalid={wrong('rows')}
@@ -107,7 +107,7 @@
           onchange={(event) => void takeTable(event.currentTarget.files?.[0])}
         /></label
       >
-      {#if isUnread}<p class="bad" role="alert">
+      {#if isUnread}<p class="text-bad" role="alert">
           {t('newJob.rowsNotUtf8')}
         </p>{/if}
       <p class="hint">
@@ -117,7 +117,7 @@
     {:else if draft.each === 'range'}
       <label
         ><span class="label">{t('newJob.numbers')}</span><input
-          class="field mono"
+          class="field field-code"
           bind:value={draft.numbers}
           aria-invalid={wrong('numbers')}
           placeholder={t('newJob.numbersPlaceholder')}
@@ -164,12 +164,12 @@
 
   <WhenFields {draft} invalid={wrong('time')} />
 
-  <section class="card part">
+  <section class="card form-section">
     <h2>{t('newJob.files')}</h2>
-    <div class="two">
+    <div class="field-pair">
       <label
         ><span class="label">{t('newJob.sharedInputs')}</span><textarea
-          class="field mono"
+          class="field field-code"
           rows="2"
           bind:value={draft.inputs}
           placeholder="settings.json"
@@ -177,7 +177,7 @@
       >
       <label
         ><span class="label">{t('newJob.bringBack')}</span><textarea
-          class="field mono"
+          class="field field-code"
           rows="2"
           bind:value={draft.outputs}
           disabled={draft.noOutput}
@@ -185,13 +185,13 @@
           spellcheck="false"></textarea></label
       >
     </div>
-    <div class="two">
+    <div class="field-pair">
       <CheckBox checked={draft.gitignore} text={t('newJob.useGitignore')} onchange={(on) => (draft.gitignore = on)} />
       <CheckBox checked={draft.noOutput} text={t('newJob.noOutputs')} onchange={(on) => (draft.noOutput = on)} />
     </div>
     <label
       ><span class="label">{t('newJob.doNotSend')} <span class="hint">{t('newJob.excludeHint')}</span></span><textarea
-        class="field mono"
+        class="field field-code"
         rows="1"
         bind:value={draft.exclude}
         placeholder="node_modules"
@@ -226,18 +226,18 @@
     >
   </section>
 
-  <section class="card part">
+  <section class="card form-section">
     <h2>{t('common.where')}</h2>
     <label
       ><span class="label">{t('newJob.itNeeds')}</span><input
-        class="field mono"
+        class="field field-code"
         bind:value={draft.needs}
         placeholder="gpu, ram>=8G, os=linux, tag:studio, ffmpeg>=6"
         autocapitalize="off"
         spellcheck="false"
       /></label
     >
-    <div class="two">
+    <div class="field-pair">
       <label
         ><span class="label">{t('newJob.prefer')} <span class="hint">{t('newJob.preferHint')}</span></span><input
           class="field"
@@ -257,7 +257,7 @@
         /></label
       >
     </div>
-    <div class="two">
+    <div class="field-pair">
       <label
         ><span class="label">{t('common.memoryPerTask')} <span class="hint">{t('newJob.atMost')}</span></span><input
           class="field"
@@ -279,7 +279,7 @@
         /></label
       >
     </div>
-    <div class="two">
+    <div class="field-pair">
       <label
         ><span class="label">{t('common.lock')} <span class="hint">{t('newJob.lockHint')}</span></span><input
           class="field"
@@ -299,7 +299,7 @@
         /></label
       >
     </div>
-    <div class="two">
+    <div class="field-pair">
       <label
         ><span class="label">{t('newJob.beginAfterJob')}</span><input
           class="field"
@@ -321,7 +321,7 @@
         /></label
       >
     </div>
-    <div class="two">
+    <div class="field-pair">
       <label>
         <span class="label">{t('common.priority')}</span>
         <select class="field" bind:value={draft.priority}>
@@ -340,9 +340,9 @@
     </div>
   </section>
 
-  <section class="card part">
+  <section class="card form-section">
     <h2>{t('newJob.ifItFails')}</h2>
-    <div class="two">
+    <div class="field-pair">
       <label
         ><span class="label">{t('common.retries')}</span><input
           type="number"
@@ -364,7 +364,7 @@
       >
     </div>
     {#if draft.each !== 'once'}
-      <div class="two">
+      <div class="field-pair">
         <label
           ><span class="label">{t('newJob.haltLabel')}</span><input
             class="field"
@@ -403,7 +403,7 @@
       <summary class="hint">{t('common.environment')}</summary>
       <label class="mt-2 block"
         ><span class="label">{t('newJob.envPlaceholder')}</span><textarea
-          class="field mono"
+          class="field field-code"
           rows="2"
           bind:value={draft.env}
           aria-invalid={wrong('env')}
@@ -416,24 +416,6 @@
 </div>
 
 <style>
-  .part {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: 12px;
-    padding: 16px 18px 18px;
-  }
-  .mono {
-    font-family: var(--font-mono);
-    font-size: 12.5px;
-  }
-  .two {
-    display: grid;
-    gap: 12px;
-    grid-template-columns: repeat(auto-fit, minmax(min(200px, 100%), 1fr));
-  }
-  .bad {
-    color: var(--bad-ink);
-  }
   summary {
     min-height: 24px;
   }

@@ -104,11 +104,11 @@
                     role={run.job === null ? 'img' : 'link'}
                     aria-label={tellOf(run)}
                     title={tellOf(run)}
-                    ><span class="mark {tone}"><Mark size={12} strokeWidth={3} /></span></svelte:element
+                    ><span class="mark tone-{tone}"><Mark size={12} strokeWidth={3} /></span></svelte:element
                   >
                 {/each}
               </span>
-              <span class:bad={toneOf(last) === 'bad'}>{translated(planRunLabels[last.state])}</span>
+              <span class:text-bad={toneOf(last) === 'bad'}>{translated(planRunLabels[last.state])}</span>
               {#if last.reason !== ''}<span class="hint">{last.reason}</span>{/if}
             {/if}
           </div>
@@ -214,28 +214,14 @@
     width: 18px;
     height: 18px;
     border-radius: 5px;
-    color: var(--good-ink);
-    background: var(--good-wash);
   }
-  .mark.bad {
-    color: var(--bad-ink);
-    background: var(--bad-wash);
-  }
-  .mark.busy {
-    color: var(--busy-ink);
-    background: var(--busy-wash);
-  }
-  .mark.quiet {
-    color: var(--text-soft);
+  .tone-quiet {
     background: var(--surface-sunken);
   }
   .acts {
     display: flex;
     justify-content: flex-end;
     gap: 6px;
-  }
-  .past > .bad {
-    color: var(--bad-ink);
   }
   @media (max-width: 900px) {
     ul {

@@ -24,7 +24,7 @@
 </script>
 
 <div class="grid gap-4 min-w-0">
-  <section class="card part">
+  <section class="card form-section">
     <CommandField {draft} invalid={wrong('command')} placeholder={'cwebp -q 80 {file} -o {stem}.webp'} />
     {#if draft.argv.ok && draft.argv.argv.length > 0 && draft.shell === null}
       <ol class="argv" aria-label={t('newJob.parsedArguments')}>
@@ -32,7 +32,7 @@
             {argument === '' ? t('common.empty') : argument}
           </li>{/each}
       </ol>
-    {:else if !draft.argv.ok}<p class="bad">{translated(draft.argv.message)}</p>
+    {:else if !draft.argv.ok}<p class="text-bad">{translated(draft.argv.message)}</p>
     {:else}<p class="hint">
         {t('newJob.commandHint')} <code>{'{}'}</code>
         {t('newJob.itemPlaceholderHint')}
@@ -43,7 +43,7 @@
         >{t('newJob.filesLabel')}
         {#if !draft.hasFiles}<span class="hint">{t('newJob.filesIn', { folder: draft.cwd })}</span>{/if}</span
       ><textarea
-        class="field mono"
+        class="field field-code"
         rows="2"
         bind:value={() => (draft.each === 'files' ? draft.globs : ''), setFiles}
         aria-invalid={wrong('globs')}
@@ -72,16 +72,6 @@
 </div>
 
 <style>
-  .part {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: 12px;
-    padding: 16px 18px 18px;
-  }
-  .mono {
-    font-family: var(--font-mono);
-    font-size: 12.5px;
-  }
   .argv {
     display: flex;
     flex-wrap: wrap;
@@ -101,9 +91,6 @@
     background: var(--busy-wash);
     color: var(--busy-ink);
     border-color: transparent;
-  }
-  .bad {
-    color: var(--bad-ink);
   }
   summary {
     padding: 0 4px 12px;

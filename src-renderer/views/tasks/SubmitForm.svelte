@@ -139,7 +139,7 @@
             ><FlaskConical size={15} />{draft.each === 'once' ? t('newJob.tryItFirst') : t('newJob.tryWithOne')}</button
           >{/if}
         <span class="hint"><kbd class="kbd">{t('common.ctrl')}</kbd> <kbd class="kbd">Enter</kbd></span>
-        {#if app.overview.view?.state === 'no-quorum'}<span class="waits">{t('newJob.noMajorityHint')}</span>{/if}
+        {#if app.overview.view?.state === 'no-quorum'}<span class="text-bad">{t('newJob.noMajorityHint')}</span>{/if}
       </div>
       {#if app.trial.job && draft.steps === null}<TrialCard
           {draft}
@@ -169,9 +169,6 @@
     padding: 10px 14px;
     border-radius: var(--radius);
     background: var(--bad-wash);
-    color: var(--bad-ink);
-  }
-  .waits {
     color: var(--bad-ink);
   }
   @media (max-width: 1020px) {

@@ -60,7 +60,7 @@
     >
       {translated(shown.failure.message)}
     </p>
-  {:else if 'failure' in shown}<p class="bad">
+  {:else if 'failure' in shown}<p class="text-bad">
       {translated(shown.failure.message)}
       {translated(shown.failure.hint ?? '')}
     </p>
@@ -144,8 +144,5 @@
     text-overflow: ellipsis;
     white-space: nowrap;
     color: var(--text-soft);
-  }
-  .bad {
-    color: var(--bad-ink);
   }
 </style>

@@ -80,13 +80,13 @@
                   ><Meter share={task.progress.percent / 100} widthPx={140} glides /></span
                 >{/if}</td
             >
-            <td class="nowrap">{attempt?.node.name === task.label ? '' : (attempt?.node.name ?? '—')}</td>
+            <td class="whitespace-nowrap">{attempt?.node.name === task.label ? '' : (attempt?.node.name ?? '—')}</td>
             {#if showsDetails}<td class="number">{attempt?.number ?? '—'}</td>
               <td class="number">{attempt?.token ?? '—'}</td>{/if}
-            {#if hasMemory}<td class="number nowrap" title={t('jobs.peakMemoryTooltip')}
+            {#if hasMemory}<td class="number whitespace-nowrap" title={t('jobs.peakMemoryTooltip')}
                 >{attempt?.peakBytes === undefined ? '—' : formatBytes(attempt.peakBytes)}</td
               >{/if}
-            <td class="number nowrap">{attempt === undefined ? '—' : formatRunTime(attempt)}</td>
+            <td class="number whitespace-nowrap">{attempt === undefined ? '—' : formatRunTime(attempt)}</td>
           </tr>
         {:else}<tr
             ><td colspan={5 + Number(hasMemory) + 2 * Number(showsDetails)} class="hint">{t('jobs.noTasksOnPage')}</td
@@ -141,9 +141,6 @@
   }
   .why {
     color: var(--text-soft);
-  }
-  .nowrap {
-    white-space: nowrap;
   }
   .error {
     display: block;

@@ -27,9 +27,9 @@
 </script>
 
 <div class="report">
-  {#if failed.length === 0}<p class="verdict good"><CircleCheck size={16} />{t('jobs.noTestFailed')}</p>
+  {#if failed.length === 0}<p class="verdict text-good"><CircleCheck size={16} />{t('jobs.noTestFailed')}</p>
   {:else}
-    <p class="verdict bad"><CircleX size={16} />{t('jobs.failedTests', { tests: failed.length })}</p>
+    <p class="verdict text-bad"><CircleX size={16} />{t('jobs.failedTests', { tests: failed.length })}</p>
     <ol>
       {#each failed.slice(0, shownMax) as { name, group, message }, at (at)}
         {@const part = truncateTestMessage(message)}
@@ -71,12 +71,6 @@
     align-items: center;
     gap: 7px;
     font-weight: 600;
-  }
-  .good {
-    color: var(--good-ink);
-  }
-  .bad {
-    color: var(--bad-ink);
   }
   ol {
     display: grid;

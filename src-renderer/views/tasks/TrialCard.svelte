@@ -58,7 +58,7 @@
       </p>
       {#if lines.length > 0}
         <pre class="code-block" aria-label={t('common.whatItWrote')}>{#each lines as line, at (at)}<span
-              class:err={line.stream === 'stderr'}>{withoutAnsi(line.text)}</span
+              class:text-bad={line.stream === 'stderr'}>{withoutAnsi(line.text)}</span
             >{/each}</pre>
       {/if}
       {#if trial.output.lines.length > linesMax}<p class="hint">
@@ -116,9 +116,6 @@
   }
   .about {
     margin-inline-end: 5px;
-  }
-  .err {
-    color: var(--bad-ink);
   }
   .pattern {
     max-width: 100%;

@@ -51,7 +51,7 @@
   });
 </script>
 
-<section class="card part">
+<section class="card form-section">
   <div class="flex flex-wrap items-center justify-between gap-3">
     <h2 id="when-title">{t('common.when')}</h2>
     <div class="segments" role="group" aria-labelledby="when-title">
@@ -98,7 +98,7 @@
           onclick={() => (draft.time = example)}>{example}</button
         >{/each}
     </div>
-    <p class="hint" class:bad={answer !== null && 'wrong' in answer} aria-live="polite">
+    <p class="hint" class:text-bad={answer !== null && 'wrong' in answer} aria-live="polite">
       {#if answer === null}{t('newJob.scheduleFilesHint')}
       {:else if 'wrong' in answer}{answer.wrong}
       {:else}{t('newJob.nextRuns', { times: answer.next.map((at) => formatMoment(at)).join(' · ') })}{draft.when ===
@@ -114,15 +114,3 @@
       />{/if}
   {/if}
 </section>
-
-<style>
-  .part {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: 12px;
-    padding: 16px 18px 18px;
-  }
-  .bad {
-    color: var(--bad-ink);
-  }
-</style>

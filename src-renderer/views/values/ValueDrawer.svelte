@@ -97,7 +97,7 @@
       {#if isNew}<NameField label={t('common.key')} example="config/colour" known={names} bind:value={key} />{/if}
       <label
         ><span class="label">{t('values.value')}</span><textarea
-          class="field mono"
+          class="field field-code"
           rows="6"
           maxlength="16384"
           spellcheck="false"
@@ -132,10 +132,3 @@
     </form>
   {/if}
 </DetailPane>
-
-<style>
-  .mono {
-    font-family: var(--font-mono);
-    font-size: 12.5px;
-  }
-</style>

@@ -89,7 +89,7 @@
                 >
                 <td class="value">{entry.value === '' ? t('common.empty') : short(entry.value)}</td>
                 <td class="number spare">{formatNumber(entry.version)}</td>
-                <td class="nowrap spare"
+                <td class="whitespace-nowrap spare"
                   >{formatAgo(entry.at, app.clock.wallTime)}
                   <span class="hint">{t('common.byName', { name: entry.by.name })}</span></td
                 >
@@ -142,9 +142,6 @@
 </div>
 
 <style>
-  .nowrap {
-    white-space: nowrap;
-  }
   .key {
     font-family: var(--font-mono);
     font-size: 12.5px;

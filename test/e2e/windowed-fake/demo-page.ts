@@ -1,5 +1,5 @@
 import { mount } from 'svelte';
-import { createFakeClient } from '../../../src-renderer/api/fake-transport.ts';
+import { createFakeClient } from '../../renderer/fake/fake-transport.ts';
 import { initWindowLanguage } from '../../../src-renderer/language/language-preference.ts';
 import { t } from '../../../shared/language/i18n.ts';
 import '../../../src-renderer/styles/base.css';

@@ -4,7 +4,7 @@ import { contract } from '../../../shared/contract/contract.ts';
 import { translated } from '../../../shared/language/i18n.ts';
 import { mapMessages, mapValues } from '../../../shared/language/message.ts';
 import { markTexts } from '../../../src-main/formats/texts.ts';
-import type { FakeHandlers } from '../../../src-renderer/api/fake-transport.ts';
+import type { FakeHandlers } from '../../renderer/fake/fake-transport.ts';
 
 const rendered = (schema: unknown, value: unknown) => mapMessages(markTexts(schema as never, value), translated);
 

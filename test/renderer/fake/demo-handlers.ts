@@ -1,6 +1,6 @@
 import { lockStatus } from '../../../shared/domain/lock-status.ts';
-import type { FakeHandlers } from '../../../src-renderer/api/fake-transport.ts';
-import { fakeFailure } from '../../../src-renderer/api/fake-transport.ts';
+import type { FakeHandlers } from './fake-transport.ts';
+import { fakeFailure } from './fake-transport.ts';
 import { submissionSchema } from '../../../shared/contract/submission.ts';
 import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
 import { demoConsensus, demoLog, demoRecovery } from './demo-consensus.ts';

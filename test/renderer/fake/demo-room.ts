@@ -2,7 +2,7 @@ import type { Peer } from '../../../shared/contract/peers.ts';
 import { english } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { machineStatus, type MachineFacts } from '../../../src-main/services/common/machine-status.ts';
-import { fakeFailure, type FakeHandlers } from '../../../src-renderer/api/fake-transport.ts';
+import { fakeFailure, type FakeHandlers } from './fake-transport.ts';
 import { demoHandlers, frames } from './demo-handlers.ts';
 import { withDemoTasks } from './demo-jobs.ts';
 import { demoLinks } from './demo-links.ts';

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { JobSummary, Summary } from '../../../shared/contract/summary.ts';
 import type { SystemNotification } from '../../../shared/domain/notification.ts';
 import { NotificationDetector } from '../../../shared/notifications/notification-detector.ts';
-import { createFakeClient } from '../../../src-renderer/api/fake-transport.ts';
+import { createFakeClient } from '../fake/fake-transport.ts';
 import { SystemNotifications } from '../../../src-renderer/state/system-notifications.svelte.ts';
 
 const job = (id: number, change: Partial<JobSummary> = {}): JobSummary => ({

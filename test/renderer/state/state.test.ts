@@ -1,7 +1,7 @@
 import type { Lock } from '../../../shared/contract/locks.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { english } from '../../../shared/language/message.ts';
-import { createFakeClient, fakeFailure } from '../../../src-renderer/api/fake-transport.ts';
+import { createFakeClient, fakeFailure } from '../fake/fake-transport.ts';
 import { LastErrors } from '../../../src-renderer/state/last-errors.svelte.ts';
 import { ReconnectingClient } from '../../../src-renderer/state/reconnecting-client.svelte.ts';
 import { LiveView, type Frame } from '../../../src-renderer/state/live-view.svelte.ts';

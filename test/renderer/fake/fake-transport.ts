@@ -1,7 +1,7 @@
 import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
-import { createSkeinClient, type SkeinClient } from '../../shared/contract/client.ts';
-import type { Failure } from '../../shared/domain/failure.ts';
-import { english } from '../../shared/language/message.ts';
+import { createSkeinClient, type SkeinClient } from '../../../shared/contract/client.ts';
+import type { Failure } from '../../../shared/domain/failure.ts';
+import { english } from '../../../shared/language/message.ts';
 
 /** Handles one procedure. Returns a value, or an async iterable for a streaming procedure. */
 export type FakeHandler = (input: unknown, signal: AbortSignal | undefined) => unknown;

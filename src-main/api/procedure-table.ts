@@ -6,9 +6,10 @@ import { contract } from '../../shared/contract/contract.ts';
 import { badInputFailure } from '../../shared/contract/input-errors.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
 import { fail, ok, type Result } from '../../shared/domain/failure.ts';
+import { isObject } from '../../shared/domain/json.ts';
+import { english } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import type { Call, SkeinServices } from './service-interfaces.ts';
-import { wildcardWarnings } from './topic-wildcards.ts';
 import { checkUnknownFields } from './unknown-fields.ts';
 
 /** A procedure of the contract bound to its service method, with its input and output validation. */
@@ -37,6 +38,18 @@ export function createProcedureTable(services: SkeinServices): ReadonlyMap<strin
     }
   }
   return table;
+}
+
+/** A level of a name that is a wildcard in MQTT or NATS, or the star of a glob. */
+const wildcard = /(?<=^|[/.])[#+>](?=$|[/.])|\*/;
+
+/** Warns of a subscription to a name that looks like a pattern. It stays valid, since a topic may have such a name. */
+function wildcardWarnings(procedure: string, input: unknown): readonly string[] {
+  // A subscriber that resumes has been told already.
+  if (procedure !== 'topics.subscribe' || !isObject(input) || input['cursor'] !== undefined) return [];
+  const topic = typeof input['topic'] === 'string' ? input['topic'].slice(0, 100) : '';
+  const at = topic.search(wildcard);
+  return at < 0 ? [] : [english(msg('messaging.noWildcards', { topic, start: topic.slice(0, at) }))];
 }
 
 function bindProcedure(path: string, procedure: AnyContractProcedure, method: Method): BoundProcedure {

@@ -1,6 +1,7 @@
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { phrase, type Text } from '../../../shared/language/message.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { Inventory } from '../inventory/inventory.ts';
 import { KvStore } from '../kv/kv-store.ts';
 import { lowestLevel, supportedLevel } from '../levels/feature-levels.ts';
@@ -8,11 +9,12 @@ import { LevelTable } from '../levels/level-table.ts';
 import { LockTable } from '../locks/lock-table.ts';
 import { Sessions } from '../locks/sessions.ts';
 import { tasksPerLongJobMax } from '../machine/limits.ts';
-import { liveAttemptOf } from '../tasks/job.ts';
+import { liveAttemptOf, tasksPerBlock } from '../tasks/job.ts';
 import type { MutableTask } from '../tasks/job.ts';
+import { isLongJob } from '../tasks/long-jobs.ts';
 import type { MutableJob } from '../tasks/mutable-job.ts';
 import { recreateJob, tallyRows } from '../tasks/job-record.ts';
-import { PackedTasks } from '../tasks/packed-tasks.ts';
+import { PackedTasks, packedIndicesOf, type PackedBlock } from '../tasks/packed-tasks.ts';
 import { QueueTable } from '../queues/queue-table.ts';
 import { RankTable } from '../ranks/rank-table.ts';
 import { TaskTable } from '../tasks/task-table.ts';
@@ -25,7 +27,6 @@ import { serializeTaskRows, taskFromRow } from './snapshot-task-rows.ts';
 import { toCanonicalJson } from './canonical-json.ts';
 import type { SwarmState } from './state.ts';
 import type { TextPart } from '../machine/lazy-text.ts';
-import { validatePackedTasks } from './validate-packed-tasks.ts';
 
 /** Version of the snapshot layout. Later additions are marked by feature levels instead. */
 const snapshotVersion = 5;
@@ -188,3 +189,23 @@ function parse(text: string): Result<unknown> {
 
 const corrupt = (what: Text): ReturnType<typeof fail> =>
   fail('corrupt', phrase`the snapshot cannot be read: ${what}`, 'Fetch a snapshot from another member.');
+
+/** Checks that a job's packed and unpacked tasks together make up whole blocks. Returns an error message, or null. */
+function validatePackedTasks(
+  job: Pick<JobSnapshot, 'id' | 'taskCount'>,
+  tasks: readonly TaskSnapshot[],
+  blocks: readonly PackedBlock[],
+): Text | null {
+  if (blocks.length === 0) return null;
+  const others = Map.groupBy(tasks, ({ index }) => Math.floor(index / tasksPerBlock));
+  const isRight = blocks.every((packed, at) => {
+    const [block, count] = packed;
+    const from = block * tasksPerBlock;
+    const to = Math.min(job.taskCount, from + tasksPerBlock);
+    const known = others.get(block) ?? [];
+    if (block <= (blocks[at - 1]?.[0] ?? -1) || count < 1 || count + known.length !== to - from) return false;
+    const all = new Set([...packedIndicesOf(packed), ...known.map(({ index }) => index)]);
+    return all.size === to - from && [...all].every((index) => index >= from && index < to);
+  });
+  return isLongJob(job) && isRight ? null : msg('log.finishedTasksMismatch', { id: job.id });
+}

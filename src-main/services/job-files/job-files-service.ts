@@ -9,10 +9,9 @@ import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import type { Replica } from '../replica/replica.ts';
 import { blamePasting } from './likely-mistakes.ts';
 import { OwnSavedJobs } from './own-saved-jobs.ts';
-import { describeJobFile } from './read-job.ts';
+import { describeJobFile, parseJobFile, type ParsedJobs } from './read-job.ts';
 import { rereadTasks } from './reread-tasks.ts';
-import { describeSavedJob, listSavedJobs, savedJobKey } from './saved-jobs.ts';
-import { parseRecipeOrJobFile } from './shipped-recipes.ts';
+import { describeSavedJob, listSavedJobs, savedJobKey, listShippedRecipes } from './saved-jobs.ts';
 import { withholdSecrets } from './withhold-secrets.ts';
 import { formatJobFile } from './write-job.ts';
 import { lineLocatorFor } from './yaml-entries.ts';
@@ -80,4 +79,16 @@ export function createJobFilesService(
       return {};
     },
   };
+}
+
+/**
+ * Parses a job file, and marks the steps of an unchanged shipped recipe as repeatable. Only recipes that race qualify:
+ * the others run the user's own code, such as a test suite, whose failure on one machine is a result.
+ */
+export async function parseRecipeOrJobFile(source: Parameters<typeof parseJobFile>[0]): Promise<ParsedJobs> {
+  const parsed = await parseJobFile(source);
+  if (source.argv !== undefined || !parsed.steps.some(({ submission }) => submission.race === true)) return parsed;
+  if (!(await listShippedRecipes()).some(({ text }) => text === source.text)) return parsed;
+  const steps = parsed.steps.map((step) => ({ ...step, submission: { ...step.submission, repeatable: true } }));
+  return { ...parsed, steps };
 }

@@ -1,6 +1,6 @@
 import { basename, extname, isAbsolute } from 'node:path';
 import { formatFieldPath } from '../../../shared/contract/input-errors.ts';
-import type { SavedJob } from '../../../shared/contract/job-files.ts';
+import type { SavedJob, TemplateField } from '../../../shared/contract/job-files.ts';
 import { workflowStepSchema } from '../../../shared/contract/plans.ts';
 import { submissionSchema, type CheckedSubmission, type Submission } from '../../../shared/contract/submission.ts';
 import { findClosestWord } from '../../../shared/domain/did-you-mean.ts';
@@ -10,7 +10,6 @@ import { programNameIn } from '../../../shared/domain/program-use.ts';
 import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { entryAsString, entryAsStrings } from './entry-values.ts';
-import { inputExtensionsOf, inputPatternsOf } from './input-extensions.ts';
 import { eachKeys, fieldKeys, scheduleKeys } from './job-file-keys.ts';
 import { blamePasting, likelyMistakes } from './likely-mistakes.ts';
 import { readFields } from './read-fields.ts';
@@ -179,4 +178,28 @@ function validateSubmission(
     phrase`${place(itemLine ?? invalidEntry?.line ?? line)}: ${formatFieldPath(path)}: ${issue?.message ?? ''}`,
     msg('jobFile.seeSubmitHelp'),
   );
+}
+
+/** A job's `each-file` patterns. For a workflow, the first step with `each-file` counts. */
+function inputPatternsOf(entries: readonly JobFileEntry[]): readonly string[] {
+  const steps = entries.find((entry) => entry.key === 'steps')?.entries ?? [];
+  return [entries, ...steps.map((step) => step.entries)]
+    .flatMap((section) => section.find((entry) => entry.key === 'each-file') ?? [])
+    .slice(0, 1)
+    .flatMap(entryAsStrings);
+}
+
+/** The file extensions that the patterns match, with fields at their defaults. */
+function inputExtensionsOf(patterns: readonly string[], templateFields: readonly TemplateField[]): string[] {
+  const defaults = new Map(templateFields.map(({ name, value }) => [name, value ?? '']));
+  const filled = patterns.map((pattern) =>
+    pattern.replace(/\{([\p{L}\p{N}_-]+)\}/gu, (whole, name: string) => defaults.get(name) ?? whole),
+  );
+  return [...new Set(filled.flatMap(extensionsIn))];
+}
+
+/** Returns `jpg` and `png` for `*.{jpg,png}`, and nothing for a pattern that matches any extension. */
+function extensionsIn(pattern: string): readonly string[] {
+  const [, several, one] = /\.(?:\{([\p{L}\p{N},]+)\}|([\p{L}\p{N}]+))$/u.exec(pattern) ?? [];
+  return (several?.split(',') ?? (one === undefined ? [] : [one])).map((extension) => extension.toLowerCase());
 }

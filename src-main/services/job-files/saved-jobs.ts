@@ -1,10 +1,11 @@
+import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
 import type { SavedJob } from '../../../shared/contract/job-files.ts';
 import { fallbackOnFailure } from '../../../shared/domain/failure.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
+import { programFolder } from '../../os/program-files.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import { examplesFolder } from '../common/examples-folder.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { Replica } from '../replica/replica.ts';
 import { describeJobFile } from './read-job.ts';
@@ -33,6 +34,12 @@ export async function listSavedJobs({
   }
   return [...found.values()].toSorted((one, other) => (one.name < other.name ? -1 : 1));
 }
+
+/** The shipped recipes are next to the built executable, or in the checkout when running from source. Empty if absent. */
+const examplesFolder = (): string =>
+  ['jobs', '../../../examples/jobs']
+    .map((folder) => join(programFolder(import.meta.dirname), folder))
+    .find((folder) => existsSync(folder)) ?? '';
 
 export async function listShippedRecipes(): Promise<readonly SavedJob[]> {
   const folder = examplesFolder();

@@ -10,6 +10,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Command } from '../../core/state-machine/command.ts';
 import { describeLeftOut, describeSoleFailing, successfulWorkers } from '../../core/tasks/describe-blame.ts';
+import { planGivingWay } from '../../core/tasks/fairness/give-way.ts';
 import { hasStarted, priorityOf, type Job } from '../../core/tasks/job.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
@@ -29,6 +30,7 @@ import { findAttempt } from './output/bulk-output.ts';
 import { readInterleavedOutput } from './output/interleaved-output.ts';
 import { lastErrors } from './output/last-errors.ts';
 import { findUncollectedFiles, type UnaskedFilesDependencies } from './output/uncollected-files.ts';
+import { checkpointNotices, describeUnseen, memoryNotices, unreturnedNotices } from './views/job-notices.ts';
 import { releaseRefusal } from './views/release-refusal.ts';
 import { taskCommand } from './run/attempt/task-command.ts';
 import type { StdinStreams } from './inputs/stdin-streams.ts';
@@ -53,16 +55,12 @@ import { InputReadProgress } from './submit/store/input-read-progress.ts';
 import { SubmissionWatchers } from './submit/submission-watchers.ts';
 import { submitJob } from './submit/submit-job.ts';
 import { swarmTimelineOf, timelineOf } from './views/attempt-timeline.ts';
-import { checkpointNotices } from './views/checkpoint-notices.ts';
 import { explain, type ExplainDependencies } from './views/explain-job.ts';
-import { giveWayView } from './views/give-way-view.ts';
 import { JobChangeTracker, JobListCache, type JobChanges } from './views/job-list-cache.ts';
 import { jobObstacle, whyNotOn } from './views/job-obstacle.ts';
 import { jobDetail, jobsView, jobView, workersOf, type JobViewDependencies, type TaskPage } from './views/jobs-view.ts';
-import { memoryNotices } from './views/memory-notices.ts';
 import { findUnmetRequirements } from './views/unmet-requirements.ts';
-import { unreturnedNotices } from './views/unreturned-notices.ts';
-import { describeUnseen } from './views/unseen-notice.ts';
+import type { AbsenceDependencies } from './views/unreachable-reason.ts';
 
 const previewPaths = 100;
 const previewTasks = 5;
@@ -468,5 +466,21 @@ async function readLog(
     missingBytes: 0,
     droppedBytes: 0,
     source: 'none',
+  };
+}
+
+/** How many workers of the pool that consists of these jobs should leave each machine. */
+function giveWayView(
+  peer: AbsenceDependencies,
+  jobs: readonly number[],
+): Awaited<ReturnType<SkeinServices['tasks']['giveWay']>> {
+  const [view, pool] = [peer.jobs.view.placement(), new Set(jobs.map(jobId))];
+  const [busy, idle] = [planGivingWay(view, pool, false), planGivingWay(view, pool, true)];
+  return {
+    machines: [...new Set([...busy, ...idle])].map((worker) => ({
+      node: nodeRef(peer.membership, worker.node),
+      busy: busy.filter((each) => each === worker).length,
+      idle: idle.filter((each) => each === worker).length,
+    })),
   };
 }

@@ -7,7 +7,7 @@ import type { SetAsideEntries } from '../../core/paxos/epochs.ts';
 import type { ReplicaPosition } from '../../core/paxos/journal-replay.ts';
 import type { VoterConfig } from '../../core/paxos/voters.ts';
 import type { LoggedRequest } from '../../core/state-machine/command.ts';
-import type { RequestOf } from '../../formats/request-type.ts';
+import type { RequestOf, ResponseOf } from '../../formats/request-type.ts';
 import { requests } from '../../formats/requests.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
@@ -19,7 +19,6 @@ import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
 import { RecoveryAcceptor, awaitingConfirmation } from './recovery-acceptor.ts';
 import type { KnownOrder, RecoveryOrderStore } from './recovery-order-store.ts';
-import { encodeOrderVerdict, decodeOrderVerdict, type OrderVerdict } from './order-verdict.ts';
 import { checkAbandonedNames, planRecovery, type RecoveryPlan } from './recovery-plan.ts';
 import type { Replica } from '../replica/replica.ts';
 import { mayPromise, encodeSurvivorStatus, chooseRecoveryVoters, type Survivor } from './survivors.ts';
@@ -58,6 +57,20 @@ export interface QuorumRecoveryOptions {
   readonly advance: () => ReplicaPosition;
   readonly setAside: () => readonly SetAsideEntries<LoggedRequest>[];
   readonly input: (input: NodeInput) => void;
+}
+
+type OrderVerdict = ResponseOf<typeof requests.recoveryOrder>;
+
+/** Encodes a machine's verdict on an order: how much longer it waits, or why it refuses. */
+const encodeOrderVerdict = (verdict: Result<number | null>): OrderVerdict =>
+  verdict.ok ? { waitMs: verdict.value } : { message: verdict.failure.message, hint: verdict.failure.hint };
+
+function decodeOrderVerdict({ promised, waitMs, message, hint }: OrderVerdict): Result<number | null> {
+  if (waitMs !== undefined) return ok(waitMs);
+  // Versions without second signatures send only `promised`.
+  return promised === true
+    ? ok(0)
+    : fail('precondition-failed', message ?? msg('recovery.noReason'), hint ?? msg('recovery.runAgain'));
 }
 
 /**

@@ -10,15 +10,16 @@ import type { NetworkProbe } from '../../ports/network-probe.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { WordComparison } from '../../swarm/pairing-protocol.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
-import { resolveMember } from '../common/name-resolution.ts';
+import { resolveMember, listedJobs } from '../common/name-resolution.ts';
 import type { ReachabilityProbe } from '../doctor/reachability-probe.ts';
+import type { ResultDelivery } from '../files/results/result-delivery.ts';
 import { handOverCopies, handOverForGood, type HandoverParts } from '../jobs/handover.ts';
 import { jobFindings } from '../jobs/views/job-diagnostics.ts';
+import type { Replica } from '../replica/replica.ts';
 import { majorityFindings, buildOverview, type LocalNodeInfo, type OverviewDependencies } from './overview-view.ts';
 import { pendingApprovals } from './owner-approval.ts';
 import type { PairingRequests } from './pairing-requests.ts';
 import type { PolicyFile } from './owner-policy.ts';
-import { refuseIfUndelivered } from './undelivered-results.ts';
 import { versionsView } from './version-messages.ts';
 import { provenanceOf } from '../common/provenance.ts';
 import { createDoctor } from '../doctor/doctor.ts';
@@ -200,4 +201,20 @@ export function refuseIfLastAdmin(peer: Pick<SwarmDependencies, 'self' | 'member
   const isAdmin = peer.membership.member(peer.self)?.role === 'admin';
   if (!isAdmin || others.length === 0 || others.some((member) => member.role === 'admin')) return;
   throw failureError('precondition-failed', msg('swarm.onlyAdmin'), msg('swarm.inviteAdminFirst'));
+}
+
+/** Throws if results have arrived that cannot be written to their folder, since leaving would discard them. */
+function refuseIfUndelivered({
+  replica,
+  delivery,
+}: {
+  readonly replica: Replica;
+  readonly delivery: ResultDelivery;
+}): void {
+  const blocked = listedJobs(replica.state()).find(
+    ({ id }) => delivery.undelivered(id) > 0 && (delivery.stateOf(id)?.error !== '' || delivery.reasonOf(id) !== null),
+  );
+  if (blocked === undefined) return;
+  const message = msg('status.resultsUndelivered', { id: blocked.id });
+  throw failureError('precondition-failed', message, msg('swarm.repairFolderOrForce'));
 }

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
+import { parseRecipeOrJobFile } from '../../../src-main/services/job-files/job-files-service.ts';
 import { listShippedRecipes } from '../../../src-main/services/job-files/saved-jobs.ts';
-import { parseRecipeOrJobFile } from '../../../src-main/services/job-files/shipped-recipes.ts';
 
 async function marksOf(recipe: string, { added = '', argv }: { added?: string; argv?: string[] } = {}) {
   const text = (await listShippedRecipes()).find(({ name }) => name === recipe)!.text + added;

@@ -17,15 +17,22 @@ import {
   symlinkSync,
   utimesSync,
   writeSync,
+  readdirSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { parentPort } from 'node:worker_threads';
-import type { FileFingerprints } from '../../../ports/content-store.ts';
+import { moveTreeSync } from '../../../os/own-folders.ts';
+import type { FileFingerprints, FolderHandoverResult, FolderHandover } from '../../../ports/content-store.ts';
 import { toFileTime } from './file-time.ts';
 import { list, statAsRows } from './threaded-stat.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import { changeMarkOf, removeChangedFiles, hasReliableCtime, waitForNextTick } from './change-marks.ts';
-import { reuseTaskFolder } from './task-folder-reuse.ts';
+import {
+  changeMarkOf,
+  removeChangedFiles,
+  hasReliableCtime,
+  waitForNextTick,
+  resetTaskFolderMode,
+} from './change-marks.ts';
 import { commitBlob, renameDurably, extractFiles } from './durable-writes.ts';
 import type {
   PackResult,
@@ -180,4 +187,24 @@ function writeAll(file: number, bytes: Uint8Array): void {
 function serializeError(error: unknown): FileWorkerError {
   const { code = '', message, path = '' } = error as NodeJS.ErrnoException;
   return { code, message, path: String(path) };
+}
+
+/**
+ * Empties a finished task's folder and renames it for a new task. Blocks, so it runs in a worker thread. After a
+ * failure the caller removes the old folder and creates the new one.
+ */
+function reuseTaskFolder({ from, to }: FolderHandover): FolderHandoverResult {
+  try {
+    removeChangedFiles(from.work, new Map());
+    if (readdirSync(from.root).length === 1) {
+      resetTaskFolderMode(from.root);
+      moveTreeSync(from.root, to.root);
+      return 'root';
+    }
+    mkdirSync(to.root, { mode: 0o700 });
+    moveTreeSync(from.work, to.work);
+    return 'work';
+  } catch {
+    return 'nothing';
+  }
 }

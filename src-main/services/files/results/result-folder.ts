@@ -26,7 +26,6 @@ import { pathWithin } from '../paths/path-matching.ts';
 import { realPath } from '../paths/real-path.ts';
 import { appendOnce, appendRuleFor } from './appended-results.ts';
 import { type Findings, type ResultPolicy, type Spot, examine, givenVersions, holds } from './file-facts.ts';
-import { resultMode } from './result-modes.ts';
 import type { Replacement } from './task-changes.ts';
 
 export interface ResultSource extends ResultPolicy {
@@ -469,4 +468,22 @@ async function findFreeName(
     const name = conflictName(path, from, count);
     if ((await statsAt(name)) === null || (await isSameEntry(name))) return name;
   }
+}
+
+/** The permission bits of a result, as close as possible to what the same command would have left locally. */
+function resultMode(
+  made: number,
+  {
+    umask,
+    replaced,
+    wasInput,
+  }: { readonly umask: number; readonly replaced: Stats | null; readonly wasInput: boolean },
+): number {
+  if (replaced === null) return made & ~umask;
+  const old = replaced.mode & 0o777;
+  // The task received the file with the old bits, so any difference is the process's own chmod.
+  if (wasInput) return made & (~umask | old);
+  // Overwriting a file keeps its permissions, but a result that the process made private stays private.
+  const executable = made & 0o111 & (old >> 2);
+  return ((old & 0o666) | executable) & ((made & 0o077) === 0 ? 0o700 : 0o777);
 }

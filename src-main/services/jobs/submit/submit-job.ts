@@ -5,7 +5,7 @@ import type { Text } from '../../../../shared/language/message.ts';
 import type { SkeinServices } from '../../../api/service-interfaces.ts';
 import { stillBeingWrittenWarning } from '../../../os/wait-for-writers.ts';
 import { outlookWarnings } from '../views/executable-probe.ts';
-import { describeUnseen } from '../views/unseen-notice.ts';
+import { describeUnseen } from '../views/job-notices.ts';
 import { withListFileRead } from './parse/read-task-list.ts';
 import { checkFirstOnly } from './plan/first-task-only.ts';
 import { warningsShown } from './plan/plan-warnings.ts';

@@ -4,6 +4,8 @@ import type {
   JobDetail,
   Task as TaskView,
 } from '../../../../shared/contract/job-views.ts';
+import { parsePackageFile } from '../../../../shared/domain/environment.ts';
+import { compareText } from '../../../../shared/domain/ids.ts';
 import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
 import type { Attempt, AttemptOutcome, JobManifest, JobSpec, TaskState } from '../../../../shared/domain/task.ts';
 import { storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';
@@ -45,7 +47,6 @@ import { bottleneckOf } from './job-bottleneck.ts';
 import { adviceForSuspended, jobObstacle } from './job-obstacle.ts';
 import { unconfirmedAttempts } from './machine-work.ts';
 import { releaseRefusal } from './release-refusal.ts';
-import { solvedPackages } from './solved-packages.ts';
 import { readJobStatus, readTaskStatus, type StatusSources } from './status-facts.ts';
 import { findUnmetRequirements } from './unmet-requirements.ts';
 import { unreachableReason, type AbsenceDependencies } from './unreachable-reason.ts';
@@ -131,6 +132,17 @@ function deliveryOf({ delivery, membership }: JobViewDependencies, job: Job): Un
   const { workers, ...size } = deferred;
   return { ...rest, deferred: { ...size, on: workers.map((node) => nodeRef(membership, node)) } };
 }
+
+/** The versions that a job has pinned, by name. */
+const solvedPackages = (manifest: JobManifest | null): Pick<JobDetail, 'builds'> =>
+  manifest?.environment === undefined
+    ? {}
+    : {
+        builds: manifest.environment.builds.map(({ platform, packages }) => ({
+          platform,
+          packages: packages.map(({ file }) => parsePackageFile(file)).sort((a, b) => compareText(a.name, b.name)),
+        })),
+      };
 
 /** `manifest` is null if this machine does not have it; the tasks then have no labels. */
 export function jobDetail(

@@ -1,23 +1,23 @@
 /** Plans a job with `uses: blender[project]`: each scene's task becomes chunks of frames, with the files that the scene needs. */
 import { dirname, join, relative, resolve } from 'node:path';
-import { usageError } from '../../../../shared/domain/failure.ts';
+import { usageError, failureError } from '../../../../shared/domain/failure.ts';
 import { flagsFor, formatNameList } from '../../../../shared/domain/format-name-list.ts';
-import { joined, type Text } from '../../../../shared/language/message.ts';
+import { joined, english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import type { FileStatReader } from '../../../ports/file-stats.ts';
 import { refuseTogether } from '../../common/refuse-together.ts';
 import { Exclusions } from '../../files/inputs/exclusions.ts';
 import type { SelectedFile } from '../../files/inputs/folder-walk.ts';
 import { pathWithin } from '../../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../../files/paths/real-path.ts';
-import type { PlanningContext, TaskPlan } from '../planning.ts';
-import { askMember } from './ask-member.ts';
+import type { PlanningContext, TaskPlan, Submitting } from '../planning.ts';
 import { findInstallations, leastVersionFor, pinVersion } from './blender-version.ts';
 import { findColourConfig } from './colour-config.ts';
 import { chunksOf, frameCount, framesPerChunk } from './frame-chunks.ts';
-import { fromPortable, ProjectLayout, scriptFiles, toPortable } from './project-paths.ts';
+import { fromPortable, ProjectLayout, scriptFiles, toPortable, taskScripts } from './project-paths.ts';
 import { readScenes } from './read-scenes.ts';
 import { SceneFiles, type FoundReference } from './scene-files.ts';
-import type { SceneReader } from './scene-reader.ts';
+import type { SceneReader, SceneQuestion } from './scene-reader.ts';
 import {
   filesOf,
   gapsIn,
@@ -182,4 +182,31 @@ function tasksOf(
     }));
   });
   return { layout, shared: needed[0]?.filter(isShared) ?? [], items: items.map((item, index) => ({ ...item, index })) };
+}
+
+/** Has a member with this version describe the scenes, and returns what it has printed. Throws a FailureError. */
+async function askMember(
+  questions: readonly SceneQuestion[],
+  version: string,
+  stats: FileStatReader,
+  { runHelperJob }: Submitting,
+): Promise<string> {
+  const layout = new ProjectLayout(
+    questions.flatMap(({ scene, libraries }) => [scene, ...libraries].map(({ path }) => path)),
+  );
+  const items = questions.map(({ scene, libraries }, index) => ({
+    ...{ file: null, line: scene.path.replace(/.*\//, ''), index },
+    named: { project: JSON.stringify({ scene: scene.path, root: layout.root }) },
+    namedFiles: layout.place([scene, ...libraries]),
+  }));
+  const output = await runHelperJob({
+    name: english(msg('blender.readingJob')),
+    argv: ['blender', '-b', '--python', `${taskScripts}/describe.py`, '--', '{project}'],
+    uses: ['blender'],
+    needs: `blender=${version}`,
+    shared: await scriptFiles(stats),
+    items,
+  });
+  if (output === null) throw failureError('cancelled', msg('blender.readingCancelled'));
+  return output;
 }

@@ -3,15 +3,15 @@ import {
   restrictsCommands,
   setsNoEnv,
   whyLimited,
+  whyDeclined,
   type AcceptLimits,
   type TaskInputSummary,
-  whyDeclined,
 } from '../../../../../shared/domain/accept-limits.ts';
 import { specOn } from '../../../../../shared/domain/environment.ts';
 import type { NodeId, SwarmId } from '../../../../../shared/domain/ids.ts';
 import type { AcceptPolicy, Role } from '../../../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../../../shared/domain/sharing-conditions.ts';
-import type { JobManifest, TaskItem } from '../../../../../shared/domain/task.ts';
+import type { JobManifest, TaskItem, JobSpec } from '../../../../../shared/domain/task.ts';
 import { english, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Clock } from '../../../../ports/clock.ts';
@@ -19,8 +19,10 @@ import type { ExecutableResolver } from '../../../../ports/executable-lookup.ts'
 import type { ExecutableVersionProbe } from '../../../../ports/executable-version.ts';
 import type { ProcessRunner, SharedResourceLimits } from '../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
+import { placeholderValuesIn } from '../../../common/placeholders.ts';
 import { unavailableMessage } from '../../../common/unavailability.ts';
 import type { AttemptFolder } from '../../../files/task-folders/attempt-folder.ts';
+import type { FilePlaceholder } from '../../../programs/planning.ts';
 import type { ProgramRegistry } from '../../../programs/program-registry.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import { JobSignatures } from '../../log/job-signature.ts';
@@ -29,7 +31,6 @@ import { broken } from '../attempt/attempt-outcomes.ts';
 import { enforcePolicy } from './enforce-policy.ts';
 import { installedOnlyRunner } from './installed-only-runner.ts';
 import type { SandboxPolicy } from './sandbox-policy.ts';
-import { taskParameters } from './task-parameters.ts';
 
 export interface AdmissionOptions {
   readonly self: NodeId;
@@ -49,6 +50,24 @@ export interface AdmissionOptions {
   /** The submitter's current role; null if it is no longer a member. */
   readonly roleOf: (node: NodeId) => Role | null;
 }
+
+/** The submitter-controlled inputs of one task, which the worker checks against its owner's policy. */
+const taskParameters = (
+  { argv, interactive }: Pick<JobSpec, 'argv' | 'interactive'>,
+  { shared, stdin }: JobManifest,
+  item: TaskItem,
+  placeholders: readonly FilePlaceholder[],
+): TaskInputSummary => ({
+  values: argv
+    .flatMap((within) => placeholderValuesIn(within, item).map((text) => ({ text, within })))
+    .filter(
+      ({ text, within }) =>
+        !placeholders.some(({ name, values }) => within.includes(`{${name}}`) && values.includes(text)),
+    ),
+  isBatch: item.more !== undefined,
+  hasInput: (stdin ?? interactive) !== undefined,
+  hasLinks: [shared, item.inputs].some((entries) => entries.some(({ type }) => type === 'link')),
+});
 
 /** Applies the owner's rules to an attempt: when it arrives, before its command starts, and while that runs. */
 export class Admission {

@@ -6,7 +6,7 @@ import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
 import { removeFile } from '../../../../os/single-files.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
-import type { ProcessExit, ProcessRequest } from '../../../../ports/process-runner.ts';
+import type { ProcessExit, ProcessRequest, RunningProcess } from '../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { expandPlaceholders } from '../../../common/placeholders.ts';
 import { succeeds } from '../../../common/succeeds.ts';
@@ -25,7 +25,6 @@ import { taskCommand } from '../attempt/task-command.ts';
 import { taskEnvironment } from '../attempt/task-environment.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
 import { Checkpoints, type CheckpointOptions } from './checkpoints.ts';
-import { ProcessHolders } from './process-holders.ts';
 import { runVerified, type VerifiedExit } from './verified-run.ts';
 import { windowsScriptFailure } from './windows-script-check.ts';
 
@@ -88,6 +87,27 @@ export async function runProcess(
     { spec, item, isWhole, probed, request, launcher, programs: context.programs, signal: stop },
     (command) => supervise(work, task, { ...request, argv: command }, context, { signal, stop }),
   );
+}
+
+/** Lets several parties suspend one process. It runs while none of them holds it. */
+class ProcessHolders {
+  readonly #process: RunningProcess;
+  readonly #holding = new Set<RunningProcess>();
+
+  constructor(process: RunningProcess) {
+    this.#process = process;
+  }
+
+  add(): RunningProcess {
+    const hold = (isHeld: boolean): void => {
+      const wasHeld = this.#holding.size > 0;
+      if (isHeld) this.#holding.add(handle);
+      else this.#holding.delete(handle);
+      if (wasHeld !== this.#holding.size > 0) this.#process.hold(!wasHeld);
+    };
+    const handle = { ...this.#process, hold };
+    return handle;
+  }
 }
 
 /** `stop` aborts with `signal`, and also when the task's lock is lost. */

@@ -11,7 +11,7 @@ import {
   type Platform,
   type StoredBuild,
 } from '../../../../../shared/domain/environment.ts';
-import { FailureError, fallbackOnFailure, usageError } from '../../../../../shared/domain/failure.ts';
+import { FailureError, fallbackOnFailure, usageError, toResult } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { formatProgramUse } from '../../../../../shared/domain/program-use.ts';
@@ -23,13 +23,19 @@ import { nodeRef } from '../../../common/name-resolution.ts';
 import { idOfBuild } from '../../../environments/environments.ts';
 import { installerFiles } from '../../../environments/micromamba-release.ts';
 import { totalBytes } from '../../../environments/package-downloader.ts';
-import type { SolveOptions } from '../../../environments/package-exchange.ts';
+import type { SolveOptions, PackageLock } from '../../../environments/package-exchange.ts';
 import { inexactPackages } from '../../../environments/package-specs.ts';
 import { scriptsFolderOf } from '../../../programs/scripts-folder.ts';
 import { unsolvedEnvironment } from '../plan/package-plan.ts';
+import { membersOf } from '../plan/possible-workers.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
-import { platformOfMember, type JobEnvironmentDependencies, type Need, type ProgramSurvey } from './program-survey.ts';
-import { solveNeed } from './solve-need.ts';
+import {
+  platformOfMember,
+  platformsOf,
+  type JobEnvironmentDependencies,
+  type Need,
+  type ProgramSurvey,
+} from './program-survey.ts';
 
 /** The builds, if their packages are on this machine already. */
 async function storedBuilds(peer: JobEnvironmentDependencies, need: Need, hold?: BlobPin): Promise<Build[] | null> {
@@ -201,4 +207,27 @@ async function provideBuilds(
     stored.push({ ...build, packages: (await packages.stored(build.packages, hold)) ?? [], installer });
   }
   return { builds: stored, solvedAt, readyOn: [...statuses].flatMap(([node, { isReady }]) => (isReady ? node : [])) };
+}
+
+/** Solves packages for the platforms that their environment file allows. Throws a FailureError. */
+async function solveNeed(
+  peer: JobEnvironmentDependencies,
+  { title, specs, platforms, request }: Need,
+  options: SolveOptions,
+): Promise<PackageLock> {
+  const isListed = (platform: Platform): boolean => request?.platforms.includes(platform) ?? true;
+  if (platforms.length > 0 && !platforms.some(isListed)) {
+    const system = platforms.map((platform) => platformNames[platform]).join(', ');
+    throw usageError(
+      msg('packages.notListed', { system }),
+      msg('packages.addPlatform', { names: platforms.join(', ') }),
+    );
+  }
+  // Solving for all members keeps the versions the same when the next job is for other machines.
+  const known = [...new Set([...platformsOf(peer, membersOf(peer)), ...platforms])].filter(isListed);
+  const { fallback, otherChannels = [] } = request ?? {};
+  const solved = await toResult(() => peer.packages.solve(title, specs, known, { ...options, fallback }));
+  if (solved.ok) return { ...solved.value, builds: solved.value.builds.filter(({ platform }) => isListed(platform)) };
+  if (solved.failure.code !== 'bad-input' || otherChannels.length === 0) throw new FailureError(solved.failure);
+  throw usageError(solved.failure.message, msg('packages.mayNeedChannel', { names: otherChannels.join(', ') }));
 }

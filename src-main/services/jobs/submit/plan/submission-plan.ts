@@ -41,7 +41,6 @@ import type { FilePlaceholder, PlannedItem, TaskPlan } from '../../../programs/p
 import { selectStdinFile } from '../../inputs/task-stdin.ts';
 import { parseDimensions, withCombinations } from '../parse/combinations.ts';
 import { buildCommandTemplate, type CommandTemplate } from '../parse/command-template.ts';
-import { habitWarnings } from '../parse/habit-warnings.ts';
 import { parsePlacementConstraints } from '../parse/placement-constraints.ts';
 import { hasSpacesAround, spacesRemark } from '../parse/row-warnings.ts';
 import { readTable, type ParsedTable } from '../parse/table-parser.ts';
@@ -455,4 +454,15 @@ function checkOutputs(outputs: readonly string[]): void {
       throw usageError(msg('submit.outputOutsideFolder', { output }), msg('submit.useRelativeOutputs'));
     }
   }
+}
+
+/** Warns of GNU Parallel's syntax, which Skein passes to the command as it is. */
+function habitWarnings(argv: readonly string[]): readonly Text[] {
+  if (argv.some((word) => /\bparallel(\s|$)/.test(word))) return [];
+  const numbers = [...new Set(placeholdersIn(argv))].filter((name) => name === '#' || name === '%');
+  const separator = argv.find((word) => /^:{3,4}\+?$/.test(word));
+  return [
+    ...numbers.map((name) => msg('submit.noSuchCounter', { typed: `{${name}}`, placeholder: '{index}' })),
+    ...(separator === undefined ? [] : [msg('submit.noArgumentLists', { separator, placeholder: '{x}' })]),
+  ];
 }

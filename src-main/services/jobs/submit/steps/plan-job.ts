@@ -2,6 +2,7 @@ import { type CheckedSubmission, projectOf } from '../../../../../shared/contrac
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
+import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import { hasAlternatives } from '../../../../../shared/domain/job-requirements.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -13,8 +14,8 @@ import { resolveMember } from '../../../common/name-resolution.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
+import { isOpenDatabase } from '../../../files/paths/open-databases.ts';
 import { checkWebhook } from '../../hooks/job-hooks.ts';
-import { withDatabaseWarning } from '../check/database-warning.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
 import { checkOlderWorkers } from '../check/old-worker-compatibility.ts';
 import { withSecretWarnings } from '../check/secret-warnings.ts';
@@ -239,4 +240,17 @@ function withImpliedOptions(submission: CheckedSubmission): CheckedSubmission {
 function requireLevel(peer: SubmissionPlanDependencies, what: Text, level: number): void {
   const failure = checkFeatureLevel(what, level, levelViewOf(peer));
   if (failure !== null) throw new FailureError(failure);
+}
+
+/** Warns of databases whose copy may lack their latest changes. Only the usual names are looked at, since each costs system calls. */
+async function withDatabaseWarning(plan: SubmissionPlan): Promise<SubmissionPlan> {
+  const open: string[] = [];
+  for (const { path, absolute } of filesOfPlan(plan))
+    if (/\.(db|sqlite)3?$/i.test(path) && (await isOpenDatabase(absolute))) open.push(path);
+  return open.length === 0
+    ? plan
+    : {
+        ...plan,
+        remarks: [msg('submit.databaseOpen', { names: formatNameList([...new Set(open)]) }), ...plan.remarks],
+      };
 }

@@ -1,18 +1,21 @@
 /** The caller may delete its files once `submit` returns, so it waits for the cut or the copy while the first tasks run. */
+import { namingJob } from '../../../../../shared/contract/submit-job.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
-import type { ContentHash } from '../../../../../shared/domain/ids.ts';
-import type { Text } from '../../../../../shared/language/message.ts';
+import { FailureError, toFailure } from '../../../../../shared/domain/failure.ts';
+import type { ContentHash, JobId } from '../../../../../shared/domain/ids.ts';
+import { english, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { pieceBytes } from '../../../../core/machine/limits.ts';
 import { filesOf } from '../../../../formats/staged-entries.ts';
+import { succeeds } from '../../../common/succeeds.ts';
 import { planWarnings } from '../plan/plan-warnings.ts';
+import type { ResultsPeer } from '../record/recorded-results.ts';
 import { usesHandedFiles } from '../select/handed-files.ts';
 import type { StartedJob } from './propose-job.ts';
 import { releasePieces } from './release-pieces.ts';
 import type { StoredJob } from './store-job.ts';
 import type { SubmitDependencies, SubmitRequest } from './submit-request.ts';
 import { clearUnannounced } from './unannounced-jobs.ts';
-import { cancelUncopied } from './withdraw-job.ts';
 
 /** Returns the warnings about the job's plan and inputs. A failure cancels the job. */
 export async function secureInputs(
@@ -60,4 +63,27 @@ async function advertiseInputs({ manifests, exchange }: SubmitDependencies, mani
   const list = await manifests.read(manifest).catch(() => null);
   const files = filesOf([...(list?.shared ?? []), ...(list?.items ?? []).flatMap(({ inputs }) => inputs)]);
   for (const { hash, bytes } of files) if (bytes > pieceBytes) exchange.holders.announce(hash);
+}
+
+/** A submission that fails must leave no job running. Returns the error to report. */
+async function cancelUncopied(
+  peer: ResultsPeer,
+  { id: job, manifest }: { readonly id: JobId; readonly manifest: ContentHash },
+  cause: unknown,
+): Promise<FailureError> {
+  const cancelled = await peer.replica.propose({
+    type: 'tasks-cancelled',
+    job,
+    indices: null,
+    by: 'Skein',
+    reason: english(msg('submit.notReadToEnd')),
+  });
+  // The user may retry the job.
+  if (cancelled.ok) await succeeds(clearUnannounced(peer, manifest));
+  return new FailureError(
+    cancelled.ok
+      ? { ...toFailure(cause), hint: msg('submit.startedJobCancelled', { job }) }
+      : namingJob(toFailure(cause), job),
+    { cause },
+  );
 }

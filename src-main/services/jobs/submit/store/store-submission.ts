@@ -1,5 +1,8 @@
+import { basename, dirname } from 'node:path';
+import type { JobSource } from '../../../../../shared/contract/job-views.ts';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
+import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
 import { level32 } from '../../../../core/levels/feature-levels.ts';
 import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
@@ -12,7 +15,6 @@ import { missingDiskOf, recordDisks } from '../check/missing-disks.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { needsFolderPerTask } from '../plan/task-values.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
-import { jobSourceOf } from './job-source.ts';
 import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] & ResultsPeer & { readonly jobUploads: JobUploads };
@@ -73,4 +75,22 @@ export async function storeSubmission(
     peer.submissions.writeRequest(manifest, { ...asked, reused: plan.reused }),
   ]);
   return manifest;
+}
+
+/** What a job with a task for each file, or for each piece of one, works on. */
+function jobSourceOf(
+  { items, splits = [] }: SubmissionPlan,
+  { cwd, name, recipe }: CheckedSubmission,
+  uploads: JobUploads,
+): JobSource | undefined {
+  const [first] = items;
+  if (!first?.file || first.more !== undefined) return undefined;
+  // The folder of an upload has a random name.
+  const isUploadRoot = uploads.contains(cwd) && !uploads.contains(dirname(cwd));
+  return {
+    folder: isUploadRoot ? '' : readableName(basename(cwd)),
+    firstFile: readableName(basename(first.file.path)),
+    fileCount: splits.reduce((files, { count }) => files - (count - 1), items.length),
+    recipe: name === recipe?.name || name === recipe?.title ? recipe?.title : undefined,
+  };
 }

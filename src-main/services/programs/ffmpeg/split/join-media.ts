@@ -15,7 +15,6 @@ import {
   spanOf,
   type Media,
 } from '../media-probe.ts';
-import { withParameterSets } from './parameter-sets.ts';
 import { replacePicture } from './replace-picture.ts';
 import { addSourceTracks } from './source-tracks.ts';
 
@@ -198,4 +197,15 @@ function writeList(pieces: readonly string[], seconds: readonly number[], { fold
   const entry = (piece: string, at: number): string =>
     `file ${piece}\n${seconds[at] === undefined ? '' : `duration ${seconds[at].toFixed(6)}\n`}`;
   return writeFile(join(folder, 'list'), pieces.map(entry).join(''));
+}
+
+/**
+ * Copies the picture of an HEVC piece with its parameter sets before each key frame, and returns the copy's name. A joined file
+ * has only the header of its first piece, and versions of x265 write different ones. For H.264, FFmpeg does this when it joins.
+ */
+async function withParameterSets(piece: string, { run }: FormatContext): Promise<string> {
+  const copy = `sets-${piece}`;
+  const tag = /\.mkv$/i.test(piece) ? [] : ['-tag:v', 'hev1', '-write_tmcd', '0'];
+  await run([...ffmpeg, '-i', piece, '-map', '0:V:0', '-c', 'copy', '-bsf:v', 'hevc_mp4toannexb', ...tag, copy]);
+  return copy;
 }

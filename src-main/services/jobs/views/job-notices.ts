@@ -1,0 +1,66 @@
+import type { JobDetail } from '../../../../shared/contract/job-views.ts';
+import { formatApproximateDuration } from '../../../../shared/domain/approximate-duration.ts';
+import { returnsFiles } from '../../../../shared/domain/created-files.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { NodeId } from '../../../../shared/domain/ids.ts';
+import { quoteShellArgument } from '../../../../shared/domain/shell-quote.ts';
+import type { Text, Unrendered } from '../../../../shared/language/message.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { mayReadJob, type Job } from '../../../core/tasks/job.ts';
+import { neededBytesOf } from '../../../core/tasks/memory/peak-history.ts';
+import type { MutableJob } from '../../../core/tasks/mutable-job.ts';
+import type { TaskFiles } from '../../files/copies/task-files.ts';
+
+/** Each task takes a request to every machine. */
+const tasksMax = 10;
+const unseenShownMax = 3;
+
+/** Says for the first unfinished tasks of a job with `--state` how much work a move would lose. */
+export async function checkpointNotices(
+  { held, self }: { readonly held: Pick<TaskFiles, 'findCheckpoints'>; readonly self: NodeId },
+  job: Job,
+  tasks: Unrendered<JobDetail>['tasks'],
+  now: number,
+): Promise<Text[]> {
+  if (job.spec.state === undefined || !mayReadJob(job, self)) return [];
+  const begun = tasks.filter(({ state, attempts }) => state !== 'succeeded' && attempts.length > 0).slice(0, tasksMax);
+  return Promise.all(
+    begun.map(async ({ index }) => {
+      const [latest] = await held.findCheckpoints({ job: job.id, index });
+      const task = `${job.id}.${index}`;
+      if (latest === undefined) return msg('status.noCheckpoint', { task });
+      return msg('status.checkpointAge', {
+        task,
+        age: formatApproximateDuration(Math.max(1_000, now - latest.madeAt)),
+      });
+    }),
+  );
+}
+
+/** Says how many of a job's tasks were stopped and requeued because memory ran short. */
+export function memoryNotices(job: MutableJob | undefined): Text[] {
+  if (job === undefined || job.extraAttempts + job.waiting.size === 0) return [];
+  let count = 0;
+  for (const task of job.touched.values()) if (neededBytesOf(task) > 0) count += 1;
+  return count === 0 ? [] : [msg('status.requeuedForMemory', { count })];
+}
+
+/** Says where the files are that a command in a project wrote before it was cancelled or lost. */
+export function unreturnedNotices({ spec }: Job, tasks: Unrendered<JobDetail>['tasks']): Text[] {
+  if (spec.workdir === undefined || !returnsFiles(spec)) return [];
+  const stopped = tasks.filter(({ state }) => state === 'cancelled' || state === 'lost');
+  const machines = stopped.flatMap(({ attempts }) =>
+    attempts.flatMap(({ startedAt, node }) => (startedAt === null ? [] : node.name)),
+  );
+  return [...new Set(machines)].map((name) =>
+    msg('status.filesInWorkspace', { name, machine: quoteShellArgument(name) }),
+  );
+}
+
+/** Says that a job's tasks do not get these files of its folder. */
+export const describeUnseen = (names: readonly string[]): Text =>
+  msg('submit.unseenFiles', {
+    names: [...names.slice(0, unseenShownMax).map(readableName), ...(names.length > unseenShownMax ? ['…'] : [])].join(
+      ', ',
+    ),
+  });

@@ -1,11 +1,11 @@
 import { eventIterator } from '@orpc/contract';
 import * as z from 'zod/mini';
-import { lockStatusKinds } from '../domain/lock-status.ts';
+import { lockModes, lockStatusKinds } from '../domain/lock-status.ts';
 import { absences } from '../domain/member.ts';
 import { nodeRefSchema, procedure, textSchema, viewOf, wallTimeSchema } from './common-schemas.ts';
 import { barrier } from './barrier.ts';
 
-const modeSchema = z.enum(['exclusive', 'shared', 'permit']);
+const modeSchema = z.enum(lockModes);
 
 const holderSchema = z.object({
   node: nodeRefSchema,

@@ -4,6 +4,7 @@ import { formatApproximateDuration } from './approximate-duration.ts';
 import { formatNameList } from './format-name-list.ts';
 import type { Absence } from './member.ts';
 
+export const lockModes = ['exclusive', 'shared', 'permit'] as const;
 export const lockStatusKinds = ['held', 'held-offline', 'delayed', 'awaited', 'uncertain', 'free'] as const;
 export type LockStatusKind = (typeof lockStatusKinds)[number];
 
@@ -15,7 +16,7 @@ interface Claim {
 interface Holder extends Claim {
   readonly label: string;
   readonly keeps: boolean;
-  readonly mode: 'exclusive' | 'shared' | 'permit';
+  readonly mode: (typeof lockModes)[number];
   readonly reachable: boolean;
   readonly away?: Absence | undefined;
 }

@@ -28,10 +28,21 @@ export function canGrantMode(lock: Lock, mode: LockMode): boolean {
   }
 }
 
+/** The kind of lock that a mode belongs to: a semaphore with this many permits, or null for a read-write lock. */
+export function permitsOf(mode: LockMode): number | null {
+  switch (mode.type) {
+    case 'exclusive':
+    case 'shared':
+      return null;
+    case 'permit':
+      return mode.permits;
+  }
+}
+
 /** Returns a failure if the lock is in use as a different kind (reader-writer lock or semaphore size), otherwise null. */
 export function checkLockKind(lock: Lock, mode: LockMode): Failure | null {
   const [used] = [...occupiedModes(lock), ...lock.waiters.map((waiter) => waiter.mode)];
-  if (used === undefined || describeKind(used) === describeKind(mode)) return null;
+  if (used === undefined || permitsOf(used) === permitsOf(mode)) return null;
   return makeFailure(
     'precondition-failed',
     msgToStore('stored.lockModeConflict', { name: lock.name, used: describeKind(used), mode: describeKind(mode) }),

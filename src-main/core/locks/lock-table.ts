@@ -6,7 +6,7 @@ import { msgToStore } from '../../../shared/language/msg.ts';
 import { locksMax, waitersPerLockMax } from '../machine/limits.ts';
 import type { LockMode, LockOwner, RequestedLock } from './commands.ts';
 import { acceptsJobWaiter, isJobFirst, jobClaim, jobOfClaim, jobsSession } from './job-waiters.ts';
-import { canGrantMode, checkLockKind } from './lock-rules.ts';
+import { canGrantMode, checkLockKind, permitsOf } from './lock-rules.ts';
 import { isSameClaim, lockHistoryMax } from './records.ts';
 import type {
   Lock,
@@ -214,9 +214,9 @@ export class LockTable {
     const holder = lock?.holders.find((each) => each.token === token && isSameClaim(each, claim));
     if (lock === undefined || holder === undefined) return notHeldFailure(name, token, lock);
     if (holder.mode.type === 'shared') return ok([]);
-    if (holder.mode.type === 'permit') {
+    if (holder.mode.type === 'permit')
       return fail('precondition-failed', msgToStore('stored.semaphoreHasNoModes', { name }));
-    }
+    holder.mode.type satisfies 'exclusive';
     const reader: LockHolder = { ...holder, mode: { type: 'shared' } };
     lock.holders = lock.holders.map((each) => (each === holder ? reader : each));
     return ok([{ type: 'downgraded', name, holder: reader }, ...this.#grantWaiting([lock], moment)]);
@@ -523,7 +523,7 @@ const isUnused = (lock: Lock): boolean =>
 const isTicketed = (lock: Lock): boolean => lock.waiters.every(({ ticket }) => ticket !== undefined);
 
 const isSameMode = (left: LockMode, right: LockMode): boolean =>
-  left.type === right.type && (left.type !== 'permit' || right.type !== 'permit' || left.permits === right.permits);
+  left.type === right.type && permitsOf(left) === permitsOf(right);
 
 const copyClaim = ({ session, node, owner, label }: LockClaim): LockClaim => ({ session, node, owner, label });
 

@@ -28,6 +28,7 @@ import * as tasks from './apply-tasks.ts';
 import type { Command, CommandOf, Request } from './command.ts';
 import { machineAttributeFields } from './inventory-schema.ts';
 import { acceptLimitsRequiredLevel } from './accept-limits-schema.ts';
+import { lockModeRequirements } from './lock-schema.ts';
 import { newMessageFields } from './queue-schema.ts';
 import { highestRequirement, requiredLevelIn, type LevelRequirement } from './schema.ts';
 import { adminsMay, onlyCoordinatorMay, anyRoleMay, workersMay, type CommandPermission } from './permissions.ts';
@@ -179,7 +180,11 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     lesser: lockOfTask,
     isOwn: isOwnSession,
     whenFull: false,
-    requiredLevel: ({ ticketed }) => (ticketed === true ? { level: level3, what: msg('feature.ticketedLock') } : null),
+    requiredLevel: ({ ticketed, wishes }) =>
+      highestRequirement([
+        ticketed === true ? { level: level3, what: msg('feature.ticketedLock') } : null,
+        ...wishes.map(({ mode }) => lockModeRequirements[mode.type]),
+      ]),
     apply: locks.requestLocks,
   },
   'lock-abandoned': {

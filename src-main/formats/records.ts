@@ -25,13 +25,21 @@ import { storedTransferSchema, storedPlanSchema, hookSchema, hookFailureSchema }
 import { keptSetSchema, type KeptSet } from './kept-set.ts';
 import { owedResultsField } from './owed-results.ts';
 import { policySchema, closedPolicy } from './owner-policy.ts';
+import { encodeMessage, explained } from './request-type.ts';
 import { tailSchema, tailMessageBytesMax, leftoverPaths } from './tails.ts';
+import { restoreMessages } from './texts.ts';
 import { managementChangeSchema } from '../../shared/contract/management.ts';
 
 const stampsByPath = z.array(z.tuple([z.string(), z.string()]));
 
 const version = z.literal(1);
 const port = count.check(z.gte(1), z.lte(65_535));
+
+/** The format and size limit of a record with messages for users, which are stored as values beside their English text. */
+function withMessages<Value extends object>(bytesMax: number, schema: z.ZodMiniType<Value>) {
+  const type = explained(bytesMax, schema);
+  return { format: { ...json(type.schema), print: (value: Value) => encodeMessage(type, value) }, bytesMax };
+}
 
 /** These stay when the machine leaves a swarm. */
 const machineRecords = {
@@ -145,8 +153,10 @@ const machineRecords = {
   plans: defineRecord({
     file: 'plans/*.json',
     about: 'a schedule, a watched folder, or the steps of a workflow',
-    format: json(z.union([z.object({ plans: z.array(orElse(storedPlanSchema, null)) }), storedPlanSchema])),
-    bytesMax: 256 * MiB,
+    ...withMessages(
+      256 * MiB,
+      z.union([z.object({ plans: z.array(orElse(storedPlanSchema, null)) }), storedPlanSchema]),
+    ),
     ifDamaged: 'ignore',
   }),
   lastPlan: defineRecord({
@@ -200,15 +210,10 @@ const machineRecords = {
 
 /** Skein 0.3 left out the fields that `implied` derives from a record's name. Its records of messages were empty. */
 const keptSet = (file: string, about: string, implied: (key: string) => object) => {
+  const { format, bytesMax } = withMessages(64 * KiB, keptSetSchema);
   const parse: Format<KeptSet>['parse'] = (content, key) =>
-    keptSetSchema.safeParse({ ...implied(key), ...(parseJson(content.toString()) as object) }).data;
-  return defineRecord({
-    file,
-    about,
-    format: { ...json(keptSetSchema), parse },
-    bytesMax: 64 * KiB,
-    ifDamaged: 'ignore',
-  });
+    keptSetSchema.safeParse(restoreMessages({ ...implied(key), ...(parseJson(content.toString()) as object) })).data;
+  return defineRecord({ file, about, format: { ...format, parse }, bytesMax, ifDamaged: 'ignore' });
 };
 
 /** These move to `left/` when the machine leaves its swarm. The membership comes first; see `archiveMembership`. */
@@ -299,21 +304,20 @@ const swarmRecords = {
   transfers: defineRecord({
     file: 'sending/parcels.json',
     about: 'incoming and outgoing transfers of `skein send`',
-    format: json(
+    ...withMessages(
+      256 * MiB,
       z.object({
         next: orElse(z.number(), 1),
         always: validElements(nodeIdField),
         parcels: validElements(storedTransferSchema),
       }),
     ),
-    bytesMax: 256 * MiB,
     ifDamaged: 'ignore',
   }),
   hook: defineRecord({
     file: 'hooks/*',
     about: 'a pending `--on-end` command or webhook, or why it failed',
-    format: json(z.union([hookSchema, hookFailureSchema])),
-    bytesMax: MiB,
+    ...withMessages(MiB, z.union([hookSchema, hookFailureSchema])),
     ifDamaged: 'ignore',
   }),
   submissionRequest: defineRecord({

@@ -22,7 +22,7 @@ import { parsedBy } from './fields.ts';
 const formsField = '$texts';
 const depthMax = 16;
 
-/** Adds the forms of a document's messages, so that the receiver can show them in its user's language. */
+/** Adds the forms of a document's messages, so that its reader can show them in any language. */
 export function withForms(document: object): object {
   const forms = formsOf(document);
   return forms === undefined ? document : { ...document, [formsField]: forms };
@@ -32,11 +32,7 @@ const plainForm = ({ form }: Message): unknown => mapMessages(form, plainForm);
 
 function formsOf(value: unknown): unknown {
   if (isMessage(value)) return plainForm(value);
-  if (typeof value !== 'object' || value === null) return undefined;
-  const entries = Object.entries(value)
-    .map(([name, field]) => [name, formsOf(field)] as const)
-    .filter(([, forms]) => forms !== undefined);
-  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+  return mapMessages(value, plainForm) === value ? undefined : mapValues(value as Record<string, unknown>, formsOf);
 }
 
 /** The inverse of `withForms`. A form counts only if this machine's catalog gives the same English text. */

@@ -2,8 +2,13 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { submissionSchema } from '../../shared/contract/submission.ts';
 import { toFailure } from '../../shared/domain/failure.ts';
 import { wallTime } from '../../shared/domain/ids.ts';
+import { missedRunPolicies, planStates } from '../../shared/domain/plan.ts';
+import { userTransferStates } from '../../shared/domain/user-transfer.ts';
+import { english, mapMessages, storedText } from '../../shared/language/message.ts';
+import { msg } from '../../shared/language/msg.ts';
 import { records } from '../../src-main/formats/records.ts';
 import {
   decodeMessage,
@@ -37,6 +42,51 @@ async function folder(): Promise<string> {
   onTestFinished(() => rm(path, { recursive: true, force: true }));
   return path;
 }
+
+describe('a record with messages', () => {
+  const text = msg('results.recoveredInto', { folder: 'It failed. Try again: 1.5 s' });
+  const machine = { id: 'a', name: 'anna' };
+  const transfer = {
+    shown: {
+      ...{ id: 1, incoming: false, machine, at: 0, text: 'hello', names: [], nameCount: 0, fileCount: 0, bytes: 0 },
+      ...{ state: userTransferStates[0], arrived: 0, bytesPerSecond: 0, note: text, paths: [], seen: false },
+    },
+    ...{ key: 'k', list: null, remark: text, settled: false, forgotten: false },
+  };
+  const plan = {
+    shown: {
+      ...{ id: 1, name: 'n', command: 'true', folder: '/', when: { type: 'after', text: '1' } },
+      ...{ watch: { waiting: 0, failed: [], error: text }, state: planStates[0], nextAt: null },
+      ...{ missed: missedRunPolicies[0], overlap: false, runs: [] },
+    },
+    ...{ submission: submissionSchema.parse({ argv: ['true'], cwd: '/' }), since: 0, manifest: null },
+  };
+  const key = { job: 1, index: 0, attempt: 1, token: 1 };
+  const kept = { kind: 'results', list: 'ab'.repeat(32), madeAt: 0, key, submitter: 'a', remarks: [text] };
+  const read = ({ format }: RecordType<unknown>, content: string | Uint8Array) =>
+    format.parse(Buffer.from(content), '1');
+
+  it.each<[keyof typeof records, object]>([
+    ['hook', { manifest: 'm', text, at: 0 }],
+    ['transfers', { next: 2, always: [], parcels: [transfer] }],
+    ['plans', { plans: [plan] }],
+    ['keptResults', kept],
+  ])('%s keeps them as values, beside the text that older releases write and read', (name, value) => {
+    const type: RecordType<unknown> = records[name];
+    const printed = type.format.print(value);
+    expect(read(type, printed)).toEqual(value);
+    expect(JSON.parse(printed.toString())).toEqual({ ...english(value), $texts: expect.anything() });
+    expect(read(type, JSON.stringify(value))).toEqual(mapMessages(value, (each) => storedText(english(each))));
+  });
+
+  it('has only their text if the values would exceed its size limit', () => {
+    const remarks = Array.from({ length: 20 }, () => msg('results.recoveredInto', { folder: '語'.repeat(700) }));
+    const type: RecordType<unknown> = records.keptResults;
+    const printed = type.format.print({ ...kept, remarks });
+    expect(printed.length).toBeLessThanOrEqual(type.bytesMax);
+    expect(english(read(type, printed))).toEqual(english({ ...kept, remarks }));
+  });
+});
 
 describe('a stored record', () => {
   it.each(Object.entries<RecordType<unknown>>(records))('%s treats a torn file as it declares', async (_, type) => {

@@ -1,8 +1,10 @@
-import { appendFile, mkdtemp, rm, truncate, stat } from 'node:fs/promises';
+import { appendFile, mkdtemp, rm, truncate, stat, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { contentHash } from '../../../shared/domain/ids.ts';
+import { english, storedText } from '../../../shared/language/message.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { attemptName, AttemptNumberMap } from '../../../src-main/core/delivery/attempt-map.ts';
 import { stagedFile } from '../../../src-main/formats/staged-entries.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
@@ -44,6 +46,17 @@ it('a record lists the outputs of each attempt, despite concurrent writes and af
       (await each.read(manifest))?.waiting.has('102#1'),
     ]).toEqual([false, true]);
   }
+});
+
+it('a notice is read back as a value, and older releases find its text', async () => {
+  const notice = msg('results.recoveredInto', { folder: 'It failed. Try again: 1.5 s' });
+  await records.recordRemarks(manifest, [notice]);
+  const shown = async () => (await new SubmissionRecords(home).read(manifest))?.notices.shown;
+  expect(await shown()).toEqual([notice]);
+
+  const path = join(home, manifest);
+  await writeFile(path, (await readFile(path, 'utf8')).replace(/^notice .*\n/m, ''));
+  expect(await shown()).toEqual([storedText(english(notice))]);
 });
 
 it('an entry truncated by a crash is ignored, and later entries are read', async () => {

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
-import { parseJson } from '../../../../shared/domain/json.ts';
+import { isObject, parseJson } from '../../../../shared/domain/json.ts';
 import type { JobManifest, ResultEntry } from '../../../../shared/domain/task.ts';
-import { english, storedText, type Text } from '../../../../shared/language/message.ts';
+import { english, isMessage, storedText, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { AttemptNumberMap } from '../../../core/delivery/attempt-map.ts';
 import type { Job } from '../../../core/tasks/job.ts';
@@ -12,6 +12,7 @@ import { submissionRecordSchema, type SubmissionRecord } from '../../../formats/
 import { appendedTextsSchema } from '../../../formats/ledger.ts';
 import { lineLogs, records } from '../../../formats/records.ts';
 import { isHash, serializeEntries, parseResultEntries } from '../../../formats/staged-entries.ts';
+import { restoreMessages, withForms } from '../../../formats/texts.ts';
 import { LineLog } from '../../../store/line-log.ts';
 import { listKeys, StoredRecord, type RecordType } from '../../../store/record.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
@@ -95,6 +96,7 @@ interface LiveHistory extends SubmissionRecord {
 
 const ledgerPrefix = 'ledger ';
 const remarkPrefix = 'remark ';
+const noticePrefix = 'notice ';
 const publishedPrefix = 'told ';
 const spilledPrefix = 'spilled ';
 const cutPrefix = 'cut ';
@@ -287,8 +289,7 @@ export class SubmissionRecords {
   async recordRemarks(manifest: ContentHash, remarks: readonly Text[]): Promise<void> {
     if (remarks.length === 0) return;
     const notices = (await this.#historyOf(manifest))?.notices ?? new ResultNotices();
-    for (const remark of remarks)
-      if (notices.add(remark)) await this.#append(manifest, remarkPrefix + JSON.stringify(remark), false);
+    for (const remark of remarks) if (notices.add(remark)) await this.#append(manifest, remarkLines(remark), false);
   }
 
   async recordEnded(manifest: ContentHash, ended: boolean): Promise<void> {
@@ -376,6 +377,10 @@ function parseRecordLine(line: string): LiveHistory | null {
   return data === undefined ? null : newHistory(data);
 }
 
+/** Releases up to 0.6 read only the second line. After the first, it is a repeat, which `ResultNotices` drops. */
+const remarkLines = (text: Text): string =>
+  `${noticePrefix}${JSON.stringify(withForms({ text }))}\n${remarkPrefix}${JSON.stringify(text)}`;
+
 function addReceived(history: LiveHistory, at: number, name: string, list: ResultList): void {
   history.received.set(name, at);
   if (!history.delivered.has(name)) history.waiting.set(name);
@@ -392,6 +397,8 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
     history.delivered.set(delivered);
     history.waiting.delete(delivered);
   }
+  const notice = event.startsWith(noticePrefix) ? restoreMessages(parseJson(event.slice(noticePrefix.length))) : null;
+  if (isObject(notice) && isMessage(notice['text'])) history.notices.add(notice['text']);
   const remark = event.startsWith(remarkPrefix) ? parseJson(event.slice(remarkPrefix.length)) : null;
   if (typeof remark === 'string') history.notices.add(storedText(remark));
   if (event.startsWith(publishedPrefix))

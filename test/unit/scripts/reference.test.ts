@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { variableGroups } from '../../../scripts/reference/environment.ts';
 import { documentedFiles } from '../../../scripts/reference/files.ts';
 import { handWrittenNames, referenceFolder, renderReference } from '../../../scripts/reference/pages.ts';
+import { submissionSchema } from '../../../shared/contract/submission.ts';
 import { homeFiles } from '../../../src-main/hosts/home-folder.ts';
 import { swarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
 
@@ -40,4 +41,11 @@ it('documents every file and folder that the source names in a home', () => {
   const folders = Object.values(swarmHome('.')).filter((path) => typeof path === 'string' && path !== '.');
   const undocumented = [...Object.values(homeFiles), ...folders].filter((name) => !documentedFiles.includes(name));
   expect(undocumented, 'update src-main/formats/records.ts').toEqual([]);
+});
+
+it('the Python executor accepts exactly the fields of a submission', () => {
+  const [, listed = ''] = /^FIELDS = """([^"]*)/m.exec(readFileSync(join(root, 'python/skein/_job.py'), 'utf8')) ?? [];
+  expect(listed.match(/\w+/g), 'update FIELDS in python/skein/_job.py, and run `npm run reference`').toEqual(
+    Object.keys(submissionSchema.shape).sort(),
+  );
 });

@@ -12,12 +12,8 @@ export function jobTitle({ name, source }: Pick<Job, 'name' | 'source'>): string
   return `${recipe} · ${files}`;
 }
 
-/** What ImageMagick, FFmpeg, Tesseract and qpdf say about a damaged input, or one of the wrong kind. */
-const unreadable =
-  /no (images|pixels) defined|no decode delegate|improper image header|not a jpeg|insufficient image data|corrupt|invalid data found|error opening input|moov atom|cannot be read|can't find startxref/i;
-
-export const describeFileFailure = (name: string, lastError: string): string =>
-  unreadable.test(lastError) ? t('jobs.fileUnreadable', { name }) : t('jobs.fileFailed', { name });
+export const describeFileFailure = (name: string, isUnreadable = false): string =>
+  isUnreadable ? t('jobs.fileUnreadable', { name }) : t('jobs.fileFailed', { name });
 
 /** The program's last error line if it has failed by itself, without ImageMagick's source position; else Skein's reason. */
 export const failureCause = (task: Task, lastError: string): string =>

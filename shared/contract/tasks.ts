@@ -298,10 +298,17 @@ export const tasks = {
   giveWay: procedure
     .input(z.object({ jobs: z.array(z.int()).check(z.maxLength(1_000)) }))
     .output(z.object({ machines: z.array(z.object({ node: nodeRefSchema, busy: z.number(), idle: z.number() })) })),
-  /** For each of the given tasks, returns the line of standard error that explains its failure, if there is one. */
+  /**
+   * For each of the given tasks, returns the line of standard error that explains its failure, if there is one.
+   * `isUnreadable`: with this line, a known program reports an input that is damaged or of the wrong kind.
+   */
   lastErrors: procedure
     .input(z.object({ selector: selectorSchema, tasks: z.array(z.int()).check(z.maxLength(100)) }))
-    .output(z.object({ errors: z.array(z.object({ task: z.number(), text: z.string() })) })),
+    .output(
+      z.object({
+        errors: z.array(z.object({ task: z.number(), text: z.string(), isUnreadable: z.optional(z.boolean()) })),
+      }),
+    ),
   /**
    * Lists files that a job wrote but did not return. For a job of this machine that returns no files: the first few
    * files that its tasks created or changed (now deleted with the task folders), and output patterns that would return

@@ -42,5 +42,5 @@ async function firstFailure({ id, source, taskCount }: JobSummary, { tasks }: Cl
   const errors = task.state === 'failed' ? (await tasks.lastErrors({ selector, tasks: [task.index] })).errors : [];
   const cause = failureCause(task, errors[0]?.text ?? '');
   if (task.label === null || (taskCount === 1 && source === undefined)) return cause;
-  return `${describeFileFailure(task.label, cause)}\n${cause}`;
+  return `${describeFileFailure(task.label, errors[0]?.isUnreadable)}\n${cause}`;
 }

@@ -1,13 +1,19 @@
 import type { SkeinClient } from '../../shared/contract/client.ts';
 import type { Task } from '../../shared/contract/job-views.ts';
 
+type LastError = Awaited<ReturnType<SkeinClient['tasks']['lastErrors']>>['errors'][number];
+
 /** Caches the last error line of each failed task of one job. Each attempt is requested until a request succeeds. */
 export class LastErrors {
-  #texts = $state.raw<ReadonlyMap<string, string>>(new Map());
+  #errors = $state.raw<ReadonlyMap<string, LastError | undefined>>(new Map());
   readonly #requested = new Set<string>();
 
   of(task: Task): string {
-    return this.#texts.get(attemptKey(task)) ?? '';
+    return this.#errors.get(attemptKey(task))?.text ?? '';
+  }
+
+  isUnreadable(task: Task): boolean {
+    return this.#errors.get(attemptKey(task))?.isUnreadable === true;
   }
 
   async find(client: SkeinClient, job: number, tasks: readonly Task[]): Promise<void> {
@@ -19,9 +25,8 @@ export class LastErrors {
       for (const task of failed) this.#requested.delete(attemptKey(task));
       throw error;
     });
-    const texts = new Map(errors.map(({ task, text }) => [task, text]));
-    const found = failed.map((task) => [attemptKey(task), texts.get(task.index) ?? ''] as const);
-    this.#texts = new Map([...this.#texts, ...found]);
+    const found = failed.map((task) => [attemptKey(task), errors.find((error) => error.task === task.index)] as const);
+    this.#errors = new Map([...this.#errors, ...found]);
   }
 }
 

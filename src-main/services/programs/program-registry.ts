@@ -101,6 +101,10 @@ export class ProgramRegistry {
     return this.get(argv[0])?.adaptCommand?.(argv, versionOf) ?? argv;
   }
 
+  reportsUnreadableInput(errorLine: string): boolean {
+    return this.all.some(({ unreadableInput }) => unreadableInput?.test(errorLine));
+  }
+
   /** Derives a percentage from ordinary output. Returns null if no program recognises it. */
   progressOf(sample: OutputSample): number | null {
     for (const { progress } of this.all) {

@@ -24,6 +24,8 @@ export interface Program {
   readonly adaptCommand?: (argv: readonly string[], versionOf: ExecutableVersionProbe) => Promise<readonly string[]>;
   /** Returns a percentage if the output is this program's. It is asked about every task, since a script may start it. */
   readonly progress?: (sample: OutputSample) => number | null;
+  /** Matches its error line for an input that is damaged or of the wrong kind. Like `progress`, it is tried for every task. */
+  readonly unreadableInput?: RegExp;
   /** The kind of file that it splits and joins, whichever program works on the pieces. */
   readonly format?: FileFormat;
   /** For `--verify`. It is chosen by the command, so that a submitter cannot choose what else runs on a worker. */

@@ -18,7 +18,7 @@
 
   const headingOf = ({ first, names }: FailureGroup): string =>
     detail.job.source !== undefined && names.length === 1
-      ? describeFileFailure(names.join(), errors.of(first))
+      ? describeFileFailure(names.join(), errors.isUnreadable(first))
       : t('jobs.itemsFailed', {
           names: formatNameSummary(
             names.map((label) => taskName({ index: 0, label })),

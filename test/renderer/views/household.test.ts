@@ -37,8 +37,6 @@ it('a job is titled by its recipe and files, and only a damaged file is called u
   const source = { recipe: 'Shrink photos', folder: '', firstFile: 'a.jpg', fileCount: 3 };
   expect(jobTitle({ name: 'pictures', source })).toBe('Shrink photos · a.jpg and 2 more');
   expect(jobTitle({ name: 'mine', source: { ...source, recipe: undefined } })).toBe('mine');
-  expect(describeFileFailure('a.mov', './a.mov: Invalid data found when processing input')).toBe(
-    'a.mov could not be read.',
-  );
-  expect(describeFileFailure('a.mov', 'No space left on device')).toBe('a.mov could not be processed.');
+  expect(describeFileFailure('a.mov', true)).toBe('a.mov could not be read.');
+  expect(describeFileFailure('a.mov')).toBe('a.mov could not be processed.');
 });

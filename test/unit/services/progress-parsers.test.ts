@@ -49,3 +49,13 @@ describe('progress parsed from the output of a process', () => {
       expect(percentOf(text), text).toBeNull();
   });
 });
+
+it.each([
+  ["convert: no images defined `a.jpg' @ error/convert.c/ConvertImageCommand/3229.", true],
+  ['./a.mov: Invalid data found when processing input', true],
+  ['Image file a.png cannot be read!', true],
+  ["qpdf: a.pdf: can't find startxref", true],
+  ['No space left on device', false],
+])('whether “%s” reports an unreadable input is %s', (line, expected) => {
+  expect(testPrograms.reportsUnreadableInput(line)).toBe(expected);
+});

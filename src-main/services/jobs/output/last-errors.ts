@@ -3,6 +3,7 @@ import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
+import type { ProgramRegistry } from '../../programs/program-registry.ts';
 import type { Replica } from '../../replica/replica.ts';
 import { findAttempt } from './bulk-output.ts';
 import type { OutputReader } from './output-reader.ts';
@@ -15,6 +16,7 @@ export interface LastErrorsDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly logs: OutputReader;
+  readonly programs: ProgramRegistry;
 }
 
 /** The last error line of each task's latest attempt. Tasks whose worker does not answer are left out. */
@@ -23,7 +25,7 @@ export async function lastErrors(
   job: JobId,
   tasks: readonly number[],
   signal: AbortSignal,
-): Promise<{ task: number; text: string }[]> {
+): Promise<{ task: number; text: string; isUnreadable: boolean }[]> {
   const gate = new ConcurrencyLimiter(concurrency);
   const errors = await Promise.all(
     tasks.map((task) =>
@@ -38,7 +40,9 @@ export async function lastErrors(
       }),
     ),
   );
-  return errors.filter(({ text }) => text !== '');
+  return errors.flatMap(({ task, text }) =>
+    text === '' ? [] : { task, text, isUnreadable: peer.programs.reportsUnreadableInput(text) },
+  );
 }
 
 /**

@@ -28,6 +28,7 @@ export const ffmpegProgram: Program = {
     download: { packages: ['ffmpeg=*=gpl*'], megabytes: 160 },
   },
   versionArgument: '-version',
+  unreadableInput: /invalid data found|error opening input|moov atom|corrupt/i,
   features: {
     usual: 'h264',
     test: (encoder) => ({

@@ -43,5 +43,7 @@ export const imageMagickProgram: Program = {
   },
   features: pictureFeatures,
   peakMegabytes: () => 300,
+  unreadableInput:
+    /no (images|pixels) defined|no decode delegate|improper image header|not a jpeg|insufficient image data|corrupt/i,
   verify: verifyPicture,
 };

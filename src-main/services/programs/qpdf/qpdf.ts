@@ -11,5 +11,6 @@ export const qpdfProgram: Program = {
     download: { packages: ['qpdf'], megabytes: 14 },
     folders: { win32: ['$ProgramFiles/qpdf*/bin'] },
   },
+  unreadableInput: /can't find startxref/i,
   format: pdfFormat,
 };

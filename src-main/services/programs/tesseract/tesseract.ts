@@ -22,6 +22,7 @@ export const tesseractProgram: Program = {
     folders: { win32: ['$ProgramFiles/Tesseract-OCR', '$LOCALAPPDATA/Programs/Tesseract-OCR'] },
   },
   features: tesseractLanguages,
+  unreadableInput: /cannot be read/i,
   verify: verifyText,
 };
 

@@ -1,11 +1,9 @@
-import type { AnyContractProcedure } from '@orpc/contract';
-import { isContractProcedure } from '@orpc/contract';
+import { isContractProcedure, type AnyContractProcedure } from '@orpc/contract';
 import type { $ZodType } from 'zod/v4/core';
 import { createOutputParser } from '../../shared/contract/output-parser.ts';
 import { contract } from '../../shared/contract/contract.ts';
 import { badInputFailure } from '../../shared/contract/input-errors.ts';
-import type { Failure } from '../../shared/domain/failure.ts';
-import { fail, ok, type Result } from '../../shared/domain/failure.ts';
+import { fail, ok, type Failure, type Result } from '../../shared/domain/failure.ts';
 import { isObject } from '../../shared/domain/json.ts';
 import { english } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';

@@ -1,9 +1,7 @@
-import { implement, ORPCError } from '@orpc/server';
-import type { Router } from '@orpc/server';
+import { implement, ORPCError, type Router } from '@orpc/server';
 import * as z from 'zod/mini';
 import englishIssues from 'zod/v4/locales/en.js';
-import { contract } from '../../shared/contract/contract.ts';
-import type { SkeinContract } from '../../shared/contract/contract.ts';
+import { contract, type SkeinContract } from '../../shared/contract/contract.ts';
 import { ok, unwrapResult } from '../../shared/domain/failure.ts';
 import { english, render, type Wording } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';

@@ -1,8 +1,7 @@
 import { mkdir, open, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { randomBytes } from 'node:crypto';
-import { fail, ok, makeFailure } from '../../shared/domain/failure.ts';
-import type { Failure, Result } from '../../shared/domain/failure.ts';
+import { fail, ok, makeFailure, type Failure, type Result } from '../../shared/domain/failure.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { removeFile, renameFile, syncFolder } from '../os/single-files.ts';
 

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { base32 } from 'multiformats/bases/base32';
-import { fail, ok } from '../../shared/domain/failure.ts';
-import type { Failure, Result } from '../../shared/domain/failure.ts';
+import { fail, ok, type Failure, type Result } from '../../shared/domain/failure.ts';
 import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
 import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';

@@ -1,8 +1,6 @@
 import { assert } from '../../shared/assert.ts';
-import { ok } from '../../shared/domain/failure.ts';
-import type { Result } from '../../shared/domain/failure.ts';
-import { wallTime } from '../../shared/domain/ids.ts';
-import type { SwarmId } from '../../shared/domain/ids.ts';
+import { ok, type Result } from '../../shared/domain/failure.ts';
+import { wallTime, type SwarmId } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { packAddresses, unpackAddresses } from './address-codec.ts';

@@ -1,5 +1,4 @@
-import { ok } from '../../shared/domain/failure.ts';
-import type { Result } from '../../shared/domain/failure.ts';
+import { ok, type Result } from '../../shared/domain/failure.ts';
 import { swarmId, wallTime } from '../../shared/domain/ids.ts';
 import { parseJson } from '../../shared/domain/json.ts';
 import { msg } from '../../shared/language/msg.ts';

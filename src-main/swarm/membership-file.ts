@@ -1,11 +1,9 @@
-import { fail, ok, toResult, toFailure } from '../../shared/domain/failure.ts';
-import type { Failure, Result } from '../../shared/domain/failure.ts';
+import { fail, ok, toResult, toFailure, type Failure, type Result } from '../../shared/domain/failure.ts';
 import type { WallTime } from '../../shared/domain/ids.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { records } from '../formats/records.ts';
 import { StoredRecord } from '../store/record.ts';
-import { decodeMembership } from './membership-set.ts';
-import type { MembershipSet } from './membership-set.ts';
+import { decodeMembership, type MembershipSet } from './membership-set.ts';
 import { createGenesis, isDisplayName, nameCharsMax } from './signed-records.ts';
 import type { Signer } from './signature.ts';
 

@@ -1,8 +1,6 @@
 import { createHash } from 'node:crypto';
-import { fail, ok, unwrapResult } from '../../shared/domain/failure.ts';
-import type { Result } from '../../shared/domain/failure.ts';
-import { compareText } from '../../shared/domain/ids.ts';
-import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
+import { fail, ok, unwrapResult, type Result } from '../../shared/domain/failure.ts';
+import { compareText, type NodeId, type SwarmId, type WallTime } from '../../shared/domain/ids.ts';
 import { parseJson, isObject } from '../../shared/domain/json.ts';
 import type { Role } from '../../shared/domain/member.ts';
 import { english, type Text } from '../../shared/language/message.ts';
@@ -10,10 +8,8 @@ import { msg } from '../../shared/language/msg.ts';
 import { parseGenesis, parseMembershipRecord, swarmIdOf } from './signed-records.ts';
 import type { Genesis, MembershipRecord, SignedRecord } from './signed-records.ts';
 import { isLeave } from './record-ordering.ts';
-import { resolveMembership } from './resolve-membership.ts';
-import type { FormerMember, Member, ResolvedMembership } from './resolve-membership.ts';
-import { signAdmission, signRemoval } from './sign-membership.ts';
-import type { SignerKnowledge } from './sign-membership.ts';
+import { resolveMembership, type FormerMember, type Member, type ResolvedMembership } from './resolve-membership.ts';
+import { signAdmission, signRemoval, type SignerKnowledge } from './sign-membership.ts';
 import type { Signer } from './signature.ts';
 
 export type { Member } from './resolve-membership.ts';

@@ -1,10 +1,8 @@
-import { ok, fail } from '../../shared/domain/failure.ts';
-import type { Result } from '../../shared/domain/failure.ts';
+import { ok, fail, type Result } from '../../shared/domain/failure.ts';
 import type { WallTime } from '../../shared/domain/ids.ts';
 import { msg } from '../../shared/language/msg.ts';
 import type { Invitation } from './invitation.ts';
-import { computePairingProof, proofsMatch } from './pairing-protocol.ts';
-import type { Transcript } from './pairing-protocol.ts';
+import { computePairingProof, proofsMatch, type Transcript } from './pairing-protocol.ts';
 
 /**
  * Wrong secrets after which an invitation is closed. A 128-bit secret cannot be guessed; the limit only stops the

@@ -1,6 +1,5 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
-import { failureCodes } from '../../shared/domain/failure.ts';
-import type { Failure } from '../../shared/domain/failure.ts';
+import { failureCodes, type Failure } from '../../shared/domain/failure.ts';
 import type { NodeId, SwarmId } from '../../shared/domain/ids.ts';
 import { parseJson, isObject } from '../../shared/domain/json.ts';
 import type { Role } from '../../shared/domain/member.ts';

@@ -1,5 +1,4 @@
-import { wallTime } from '../../shared/domain/ids.ts';
-import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
+import { wallTime, type NodeId, type SwarmId, type WallTime } from '../../shared/domain/ids.ts';
 import type { Role } from '../../shared/domain/member.ts';
 import {
   recordNumberMax,
@@ -7,8 +6,10 @@ import {
   revocationReasonCharsMax,
   signGrant,
   signRevocation,
+  type Genesis,
+  type MembershipRecord,
+  type SignedRecord,
 } from './signed-records.ts';
-import type { Genesis, MembershipRecord, SignedRecord } from './signed-records.ts';
 import { isLeave, isRemoval } from './record-ordering.ts';
 import type { ResolvedMembership } from './resolve-membership.ts';
 import type { Signer } from './signature.ts';

@@ -1,8 +1,6 @@
-import { createPublicKey, verify } from 'node:crypto';
-import type { KeyObject } from 'node:crypto';
+import { createPublicKey, verify, type KeyObject } from 'node:crypto';
 import { base58btc } from 'multiformats/bases/base58';
-import { nodeId } from '../../shared/domain/ids.ts';
-import type { NodeId } from '../../shared/domain/ids.ts';
+import { nodeId, type NodeId } from '../../shared/domain/ids.ts';
 
 /** Signs with one machine's private key. */
 export interface Signer {

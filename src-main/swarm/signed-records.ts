@@ -1,13 +1,9 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { fail, ok } from '../../shared/domain/failure.ts';
-import type { Result } from '../../shared/domain/failure.ts';
-import { nodeId, swarmId, wallTime } from '../../shared/domain/ids.ts';
-import type { NodeId, SwarmId, WallTime } from '../../shared/domain/ids.ts';
+import { fail, ok, type Result } from '../../shared/domain/failure.ts';
+import { nodeId, swarmId, wallTime, type NodeId, type SwarmId, type WallTime } from '../../shared/domain/ids.ts';
 import { isObject, parseJson } from '../../shared/domain/json.ts';
-import { roles } from '../../shared/domain/member.ts';
-import type { Grant, Revocation, Role } from '../../shared/domain/member.ts';
-import { isNodeId, verifySignature } from './signature.ts';
-import type { Signer } from './signature.ts';
+import { roles, type Grant, type Revocation, type Role } from '../../shared/domain/member.ts';
+import { isNodeId, verifySignature, type Signer } from './signature.ts';
 
 /** The founder's signed record that creates a swarm. Its hash is the swarm's id. */
 export interface Genesis {

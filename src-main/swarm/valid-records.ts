@@ -1,7 +1,6 @@
 import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Genesis, GrantRecord, MembershipRecord } from './signed-records.ts';
-import { isRemoval } from './record-ordering.ts';
-import type { RecordCausality } from './record-ordering.ts';
+import { isRemoval, type RecordCausality } from './record-ordering.ts';
 
 /**
  * Returns the valid records: those whose signer was an admin, and that every later removal of the signer had seen. The

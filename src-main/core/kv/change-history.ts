@@ -1,9 +1,7 @@
-import { slot } from '../../../shared/domain/ids.ts';
-import type { Slot } from '../../../shared/domain/ids.ts';
+import { slot, type Slot } from '../../../shared/domain/ids.ts';
 import { kvChangesBytesMax, kvChangesKeptMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
-import { keyOf, revisionOf } from './records.ts';
-import type { KvChange } from './records.ts';
+import { keyOf, revisionOf, type KvChange } from './records.ts';
 
 /** Dropped entries are removed from the front of the array in batches of this size, to amortise the cost. */
 const droppedEntriesMax = 1_000;

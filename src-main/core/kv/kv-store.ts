@@ -1,5 +1,4 @@
-import { ok, makeFailure } from '../../../shared/domain/failure.ts';
-import type { Failure, Result } from '../../../shared/domain/failure.ts';
+import { ok, makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import type { KvKey, NodeId, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
@@ -8,11 +7,9 @@ import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import { ChangeHistory } from './change-history.ts';
 import { validateKvTransaction } from './validate-transaction.ts';
 import type { KvOperation, KvTransaction } from './commands.ts';
-import { evaluateKvCompare } from './compare.ts';
-import type { IsLockHeld } from './compare.ts';
+import { evaluateKvCompare, type IsLockHeld } from './compare.ts';
 import type { KvAnswer, KvChange, KvEntry } from './records.ts';
-import { SortedKeys } from './sorted-keys.ts';
-import type { KeyRange } from './sorted-keys.ts';
+import { SortedKeys, type KeyRange } from './sorted-keys.ts';
 
 export interface KvLogPosition {
   readonly slot: Slot;

@@ -1,5 +1,4 @@
-import { fail, ok } from '../../../shared/domain/failure.ts';
-import type { Result } from '../../../shared/domain/failure.ts';
+import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 import { membersMax } from '../machine/limits.ts';
 import { lowestLevel } from './feature-levels.ts';

@@ -1,5 +1,4 @@
-import { compareText } from '../../../shared/domain/ids.ts';
-import type { LockName, SessionId } from '../../../shared/domain/ids.ts';
+import { compareText, type LockName, type SessionId } from '../../../shared/domain/ids.ts';
 import type { LockOwner } from './commands.ts';
 
 export interface LockClaimKey {

@@ -1,5 +1,4 @@
-import { fencingToken } from '../../../shared/domain/ids.ts';
-import type { FencingToken, SessionId, Slot } from '../../../shared/domain/ids.ts';
+import { fencingToken, type FencingToken, type SessionId, type Slot } from '../../../shared/domain/ids.ts';
 import type { LockOwner } from './commands.ts';
 import type { Lock, LockWaiter } from './records.ts';
 

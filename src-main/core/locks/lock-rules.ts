@@ -1,5 +1,4 @@
-import { makeFailure } from '../../../shared/domain/failure.ts';
-import type { Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { holdersPerLockMax, lockDelayMaxMs, locksPerRequestMax } from '../machine/limits.ts';
 import type { LockMode, RequestedLock } from './commands.ts';

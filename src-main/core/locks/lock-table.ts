@@ -1,5 +1,4 @@
-import { fail, ok, makeFailure } from '../../../shared/domain/failure.ts';
-import type { Failure, Result } from '../../../shared/domain/failure.ts';
+import { fail, ok, makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { compareText, fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, JobId, LockName, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
@@ -7,22 +6,22 @@ import { locksMax, waitersPerLockMax } from '../machine/limits.ts';
 import type { LockMode, LockOwner, RequestedLock } from './commands.ts';
 import { acceptsJobWaiter, isJobFirst, jobClaim, jobOfClaim, jobsSession } from './job-waiters.ts';
 import { canGrantMode, checkLockKind, permitsOf } from './lock-rules.ts';
-import { isSameClaim, lockHistoryMax } from './records.ts';
-import type {
-  Lock,
-  LockRequestResult,
-  LockChange,
-  LockClaim,
-  LockDelay,
-  LockEndCause,
-  LockHolder,
-  LockLogPosition,
-  LockTenure,
-  LockTerms,
-  LockWaiter,
+import {
+  isSameClaim,
+  lockHistoryMax,
+  type Lock,
+  type LockRequestResult,
+  type LockChange,
+  type LockClaim,
+  type LockDelay,
+  type LockEndCause,
+  type LockHolder,
+  type LockLogPosition,
+  type LockTenure,
+  type LockTerms,
+  type LockWaiter,
 } from './records.ts';
-import { LockClaimIndex } from './claim-index.ts';
-import type { LockClaimKey } from './claim-index.ts';
+import { LockClaimIndex, type LockClaimKey } from './claim-index.ts';
 import { localSuccessorsOf } from './local-handoff.ts';
 
 interface MutableLock {

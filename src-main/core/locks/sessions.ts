@@ -1,8 +1,6 @@
 import { membersMax } from '../machine/limits.ts';
-import { fail, ok } from '../../../shared/domain/failure.ts';
-import type { Result } from '../../../shared/domain/failure.ts';
-import type { NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
-import { compareText } from '../../../shared/domain/ids.ts';
+import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import { compareText, type NodeId, type SessionId, type WallTime } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 
 /**

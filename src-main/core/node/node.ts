@@ -40,8 +40,7 @@ import { createNodeComponents } from './components.ts';
 import type { LinearizableReads } from './linearizable-reads.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 import type { RequestForwarder } from './request-forwarder.ts';
-import type { RoleState } from './role-state.ts';
-import { type KnownCoordinator } from './role-state.ts';
+import type { RoleState, KnownCoordinator } from './role-state.ts';
 
 /** Rounds in which a node's components react to one another within one step. Remaining work waits for the next input. */
 const settleRoundsMax = 8;

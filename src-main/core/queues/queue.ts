@@ -4,14 +4,15 @@ import type { FencingToken, NodeId, QueueName, SessionId, Slot, WallTime } from 
 import { codeOf } from '../../../shared/language/message-codes.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { MessageOutcome, NewMessage } from './commands.ts';
-import { claimOwnerName, machineLostReason } from './records.ts';
-import type {
-  QueueMessageState,
-  QueueMessage,
-  QueueSnapshot,
-  SessionLoss,
-  QueueDelivery,
-  QueueConsumer,
+import {
+  claimOwnerName,
+  machineLostReason,
+  type QueueMessageState,
+  type QueueMessage,
+  type QueueSnapshot,
+  type SessionLoss,
+  type QueueDelivery,
+  type QueueConsumer,
 } from './records.ts';
 import { ReadyMessageHeap } from './ready-message-heap.ts';
 import type { TextPart } from '../machine/lazy-text.ts';

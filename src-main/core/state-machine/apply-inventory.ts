@@ -1,6 +1,5 @@
 import { sessionNotAlive } from '../locks/sessions.ts';
-import { doneWith, refused } from './apply-result.ts';
-import type { ApplyResult, ApplyContext } from './apply-result.ts';
+import { doneWith, refused, type ApplyResult, type ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
 
 export function describeMachine({ state }: ApplyContext, command: CommandOf<'machine-described'>): ApplyResult {

@@ -1,7 +1,6 @@
 import type { KvCommand } from '../kv/commands.ts';
 import type { KvChange } from '../kv/records.ts';
-import { applied, refused } from './apply-result.ts';
-import type { ApplyResult, ApplyContext } from './apply-result.ts';
+import { applied, refused, type ApplyResult, type ApplyContext } from './apply-result.ts';
 import type { StateEvent } from './events.ts';
 
 export function transact({ state, slot, at }: ApplyContext, command: KvCommand): ApplyResult {

@@ -1,6 +1,5 @@
 import type { LevelCommand } from '../levels/commands.ts';
-import { doneWith, refused } from './apply-result.ts';
-import type { ApplyResult, ApplyContext } from './apply-result.ts';
+import { doneWith, refused, type ApplyResult, type ApplyContext } from './apply-result.ts';
 
 /** Checks the sessions again, because a machine with an older version may have opened one since the raise was proposed. */
 export function raiseLevel({ state }: ApplyContext, { level }: LevelCommand): ApplyResult {

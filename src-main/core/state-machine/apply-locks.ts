@@ -1,7 +1,5 @@
-import { makeFailure } from '../../../shared/domain/failure.ts';
-import type { Failure, Result } from '../../../shared/domain/failure.ts';
-import { jobId } from '../../../shared/domain/ids.ts';
-import type { JobId, LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
+import { makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { jobId, type JobId, type LockName, type NodeId, type SessionId } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { jobClaim } from '../locks/job-waiters.ts';
 import { validateLockRequest } from '../locks/lock-rules.ts';
@@ -9,8 +7,7 @@ import type { LockChange } from '../locks/records.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { lockDelayDefaultMs, reasonCharsMax } from '../machine/limits.ts';
 import { attemptOwner, isAttemptOwner, liveCount, type Job } from '../tasks/job.ts';
-import { applied, doneWith, lockEvents, refused } from './apply-result.ts';
-import type { ApplyResult, ApplyContext } from './apply-result.ts';
+import { applied, doneWith, lockEvents, refused, type ApplyResult, type ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
 
 const lockNameCharsMax = 200;

@@ -1,5 +1,4 @@
-import { doneWith, refused } from './apply-result.ts';
-import type { ApplyResult, ApplyContext } from './apply-result.ts';
+import { doneWith, refused, type ApplyResult, type ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 

@@ -1,13 +1,11 @@
 import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { lowestLevel, level34 } from '../levels/feature-levels.ts';
-import { sessionNotAlive } from '../locks/sessions.ts';
-import type { Session } from '../locks/sessions.ts';
+import { sessionNotAlive, type Session } from '../locks/sessions.ts';
 import type { SessionEnd } from '../tasks/task-rules.ts';
 import { kvEvents } from './apply-kv.ts';
 import { queueEvents } from './apply-queues.ts';
-import { doneWith, endedEvents, lockEvents, refused } from './apply-result.ts';
-import type { ApplyResult, ApplyContext } from './apply-result.ts';
+import { doneWith, endedEvents, lockEvents, refused, type ApplyResult, type ApplyContext } from './apply-result.ts';
 import type { Capacity, CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
 import { isHeldByOpenTask } from './job-messages.ts';

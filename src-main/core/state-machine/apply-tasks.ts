@@ -1,7 +1,5 @@
-import { makeFailure } from '../../../shared/domain/failure.ts';
-import type { Failure, Result } from '../../../shared/domain/failure.ts';
-import { fencingToken, ownerOf } from '../../../shared/domain/ids.ts';
-import type { JobId, SessionId } from '../../../shared/domain/ids.ts';
+import { makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
+import { fencingToken, ownerOf, type JobId, type SessionId } from '../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../shared/domain/task.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';

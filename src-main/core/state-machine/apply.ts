@@ -1,6 +1,5 @@
 import type { Slot } from '../../../shared/domain/ids.ts';
-import { refused } from './apply-result.ts';
-import type { ApplyResult, ApplyContext } from './apply-result.ts';
+import { refused, type ApplyResult, type ApplyContext } from './apply-result.ts';
 import { applyCommand, permissionFor } from './command-table.ts';
 import type { Command, LoggedRequest } from './command.ts';
 import { cancelDependentJobs } from './cancel-dependent-jobs.ts';

@@ -1,7 +1,6 @@
 import type { JobId } from '../../../shared/domain/ids.ts';
 import { findFailedDependency, describeFailedDependency } from '../tasks/job-dependencies.ts';
-import { endAttemptLocks, endedEvents } from './apply-result.ts';
-import type { ApplyContext } from './apply-result.ts';
+import { endAttemptLocks, endedEvents, type ApplyContext } from './apply-result.ts';
 import type { Command } from './command.ts';
 import type { StateEvent } from './events.ts';
 import { taskRulesOf } from './legacy-task-rules.ts';

@@ -1,5 +1,4 @@
-import { makeFailure } from '../../../shared/domain/failure.ts';
-import type { Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { roles, type Role } from '../../../shared/domain/member.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';

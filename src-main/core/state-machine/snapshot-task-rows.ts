@@ -1,7 +1,6 @@
 import type { SessionId } from '../../../shared/domain/ids.ts';
 import type { Attempt, AttemptOutcome } from '../../../shared/domain/task.ts';
-import { tasksPerBlock } from '../tasks/job.ts';
-import type { MutableTask } from '../tasks/job.ts';
+import { tasksPerBlock, type MutableTask } from '../tasks/job.ts';
 import type { MutableJob } from '../tasks/mutable-job.ts';
 import { withFieldsInSchemaOrder } from './schema.ts';
 import { outcomeVariants } from './job-schema.ts';

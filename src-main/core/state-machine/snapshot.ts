@@ -1,5 +1,4 @@
-import { fail, ok } from '../../../shared/domain/failure.ts';
-import type { Result } from '../../../shared/domain/failure.ts';
+import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { Inventory } from '../inventory/inventory.ts';
@@ -9,8 +8,7 @@ import { LevelTable } from '../levels/level-table.ts';
 import { LockTable } from '../locks/lock-table.ts';
 import { Sessions } from '../locks/sessions.ts';
 import { tasksPerLongJobMax } from '../machine/limits.ts';
-import { liveAttemptOf, tasksPerBlock } from '../tasks/job.ts';
-import type { MutableTask } from '../tasks/job.ts';
+import { liveAttemptOf, tasksPerBlock, type MutableTask } from '../tasks/job.ts';
 import { isLongJob } from '../tasks/long-jobs.ts';
 import type { MutableJob } from '../tasks/mutable-job.ts';
 import { recreateJob, tallyRows } from '../tasks/job-record.ts';

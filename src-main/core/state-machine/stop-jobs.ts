@@ -3,8 +3,7 @@ import { msgToStore } from '../../../shared/language/msg.ts';
 import type { Job } from '../tasks/job.ts';
 import { exceedsFailureLimit, longJobFailuresMax } from '../tasks/long-jobs.ts';
 import { metStopCondition } from '../tasks/stop-condition.ts';
-import { endAttemptLocks, endedEvents } from './apply-result.ts';
-import type { ApplyContext } from './apply-result.ts';
+import { endAttemptLocks, endedEvents, type ApplyContext } from './apply-result.ts';
 import type { Command } from './command.ts';
 import type { StateEvent } from './events.ts';
 

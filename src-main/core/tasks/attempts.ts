@@ -3,8 +3,7 @@ import type { Attempt, TaskState } from '../../../shared/domain/task.ts';
 import { attemptsKeptMax } from '../machine/limits.ts';
 import { isOpen, type MutableTask, type Task } from './job.ts';
 import type { MutableJob } from './mutable-job.ts';
-import { avoidedMachinesMax } from './retry-policy.ts';
-import type { AttemptVerdict } from './retry-policy.ts';
+import { avoidedMachinesMax, type AttemptVerdict } from './retry-policy.ts';
 import type { TaskRules } from './task-rules.ts';
 
 /** Updates the task's failure counts and the machines to avoid or exclude after an attempt has ended. */

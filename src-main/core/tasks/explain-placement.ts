@@ -6,13 +6,11 @@ import { msg } from '../../../shared/language/msg.ts';
 import { describeAwaitedBlame } from './describe-blame.ts';
 import { describeReservation, reservationAgainst } from './fairness/describe-reservation.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
-import type { Job, Task } from './job.ts';
-import { isJobAllowedOn, narrowJobToTask, liveAttemptOf, liveCount, whyHeldBack } from './job.ts';
+import { isJobAllowedOn, narrowJobToTask, liveAttemptOf, liveCount, whyHeldBack, type Job, type Task } from './job.ts';
 import { describeMemoryShortage } from './memory/describe-memory.ts';
 import { neededBytesOf } from './memory/peak-history.ts';
 import { describeExecutableAvailability } from './missing-executable.ts';
 import { hashDistance, hashOfNode, hashOfTask } from './hash-distance.ts';
-import type { PlacementView } from './placement.ts';
 import {
   avoidedFor,
   backlogOf,
@@ -20,6 +18,7 @@ import {
   describeSlotUsage,
   schedulableJobs,
   whyIneligible,
+  type PlacementView,
 } from './placement.ts';
 import { CostModel } from './cost-model.ts';
 import { Forecast } from './forecast.ts';

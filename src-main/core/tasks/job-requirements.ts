@@ -17,8 +17,7 @@ import { byteAmount, toSizeOption } from '../../../shared/domain/byte-sizes.ts';
 import type { JobSpec } from '../../../shared/domain/task.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
-import type { Job, Task } from './job.ts';
-import { executableNameOf } from './job.ts';
+import { executableNameOf, type Job, type Task } from './job.ts';
 import type { WorkerChooser, WorkerAllocation, Worker } from './worker-choosers.ts';
 import { memoryForTasks } from './task-resources.ts';
 

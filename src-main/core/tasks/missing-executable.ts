@@ -10,8 +10,7 @@ import {
   requiredExecutables,
   withoutRequirements,
 } from './job-requirements.ts';
-import { whyIneligible } from './placement.ts';
-import type { Worker } from './placement.ts';
+import { whyIneligible, type Worker } from './placement.ts';
 
 /** Machines listed by name in a message; the rest are only counted. */
 const namedMax = 5;

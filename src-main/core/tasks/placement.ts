@@ -8,10 +8,9 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { Assignment } from './commands.ts';
 import { describeUnmetDependencies } from './job-dependencies.ts';
 import { traitsOf } from './job-kinds.ts';
-import type { Job, Task } from './job.ts';
+import { isJobAllowedOn, isBelowConcurrencyLimit, type Job, type Task } from './job.ts';
 import { neededBytesOf } from './memory/peak-history.ts';
 import type { MutableJob } from './mutable-job.ts';
-import { isJobAllowedOn, isBelowConcurrencyLimit } from './job.ts';
 import {
   isPreferredWorker,
   unmetJobRequirements,
@@ -35,8 +34,11 @@ import {
   resourcesOn,
   runMsUnderLoad,
   withExpectedMemory,
+  type Reservation,
+  type WorkerChooser,
+  type WorkerAllocation,
+  type Worker,
 } from './worker-choosers.ts';
-import type { Reservation, WorkerChooser, WorkerAllocation, Worker } from './worker-choosers.ts';
 import { fitsCapacity, resourcesPerTask, type TaskResources } from './task-resources.ts';
 import { SoonestFirstChooser } from './soonest-first-chooser.ts';
 import type { TaskTable } from './task-table.ts';

@@ -1,9 +1,7 @@
-import { fail, ok, makeFailure } from '../../../shared/domain/failure.ts';
-import type { Failure, Result } from '../../../shared/domain/failure.ts';
+import { fail, ok, makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { jobId } from '../../../shared/domain/ids.ts';
 import type { FencingToken, JobId, LockName, NodeId, SessionId, WallTime } from '../../../shared/domain/ids.ts';
-import type { Attempt, JobSpec, TaskState } from '../../../shared/domain/task.ts';
-import { finalTaskStates } from '../../../shared/domain/task.ts';
+import { finalTaskStates, type Attempt, type JobSpec, type TaskState } from '../../../shared/domain/task.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { jobsMax } from '../machine/limits.ts';
 import {
@@ -36,8 +34,11 @@ import {
   mayStartRace,
   isOpen,
   liveAttemptOf,
+  type Job,
+  type LiveAttempt,
+  type MutableTask,
+  type Task,
 } from './job.ts';
-import type { Job, LiveAttempt, MutableTask, Task } from './job.ts';
 import { PeakHistory, type PastPeak } from './memory/peak-history.ts';
 import type { MutableJob } from './mutable-job.ts';
 import { advanceCursor, createJob, moveTask, setUntouched, taskOf, tasksInState, touchTask } from './job-record.ts';

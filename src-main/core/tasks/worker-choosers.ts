@@ -1,5 +1,4 @@
-import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import { compareText } from '../../../shared/domain/ids.ts';
+import { compareText, type NodeId, type SessionId } from '../../../shared/domain/ids.ts';
 import type { AcceptLimits } from '../../../shared/domain/accept-limits.ts';
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';

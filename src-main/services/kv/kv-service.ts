@@ -1,12 +1,10 @@
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import { unwrapResult, failureError, type FailureError } from '../../../shared/domain/failure.ts';
-import { fencingToken, kvKey, lockName, slot, type NodeId } from '../../../shared/domain/ids.ts';
-import type { SessionId } from '../../../shared/domain/ids.ts';
+import { fencingToken, kvKey, lockName, slot, type NodeId, type SessionId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { KvCompare, KvOperation } from '../../core/kv/commands.ts';
 import type { KvEntry } from '../../core/kv/records.ts';
-import { prefixRange } from '../../core/kv/sorted-keys.ts';
-import type { KeyRange } from '../../core/kv/sorted-keys.ts';
+import { prefixRange, type KeyRange } from '../../core/kv/sorted-keys.ts';
 import { isTokenAheadOfLog } from '../../core/locks/local-handoff.ts';
 import { kvBytesMax, kvKeysMax } from '../../core/machine/limits.ts';
 import type { CommandResult } from '../../core/state-machine/command.ts';

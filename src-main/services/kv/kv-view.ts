@@ -1,6 +1,5 @@
 import type { KvChange as ChangeView, KvEntry as EntryView } from '../../../shared/contract/kv.ts';
-import type { NodeId } from '../../../shared/domain/ids.ts';
-import { ownerOf } from '../../../shared/domain/ids.ts';
+import { ownerOf, type NodeId } from '../../../shared/domain/ids.ts';
 import type { KvAnswer, KvChange, KvEntry } from '../../core/kv/records.ts';
 
 /** Looks up a machine's id and display name. */

@@ -1,14 +1,11 @@
 import type { KvWatchFrame } from '../../../shared/contract/kv.ts';
 import { FailureError, failureError, makeFailure } from '../../../shared/domain/failure.ts';
-import { slot } from '../../../shared/domain/ids.ts';
-import type { Slot } from '../../../shared/domain/ids.ts';
+import { slot, type Slot } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { keyOf, revisionOf } from '../../core/kv/records.ts';
-import { isInKeyRange } from '../../core/kv/sorted-keys.ts';
-import type { KeyRange } from '../../core/kv/sorted-keys.ts';
+import { isInKeyRange, type KeyRange } from '../../core/kv/sorted-keys.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
-import { changeView } from './kv-view.ts';
-import type { NodeNameLookup } from './kv-view.ts';
+import { changeView, type NodeNameLookup } from './kv-view.ts';
 import type { Replica } from '../replica/replica.ts';
 
 /** The replica that a watch reads, and the lookup for the machine names in its frames. */

@@ -1,8 +1,7 @@
 import type * as z from 'zod/mini';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { LinkRate } from '../../core/tasks/measurements.ts';
-import type { linkRatesField } from '../../formats/fields.ts';
-import { linkRatesMax } from '../../formats/fields.ts';
+import { linkRatesMax, type linkRatesField } from '../../formats/fields.ts';
 import { records } from '../../formats/records.ts';
 import { decodeMessage } from '../../formats/request-type.ts';
 import { messages } from '../../formats/requests.ts';

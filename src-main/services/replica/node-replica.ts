@@ -8,9 +8,8 @@ import type { NodeEvent } from '../../core/node/messages.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ReadIndex } from '../../runtime/read-index.ts';
-import type { RequestTracker } from '../../runtime/request-tracker.ts';
+import { refusal, type RequestTracker } from '../../runtime/request-tracker.ts';
 import type { ProposeOptions, Replica, ReplicaStatus } from './replica.ts';
-import { refusal } from '../../runtime/request-tracker.ts';
 
 export interface NodeReplicaOptions {
   readonly self: NodeId;

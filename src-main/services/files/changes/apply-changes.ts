@@ -5,8 +5,7 @@ import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts
 import { forEachConcurrently } from '../../common/concurrency.ts';
 import { isOpenDatabase } from '../paths/open-databases.ts';
 import { applyDeletions, type ApplyOptions } from './apply-deletions.ts';
-import type { FolderEditor } from './folder-editor.ts';
-import { type Step, concurrentReads, isAt, stepTo } from './folder-editor.ts';
+import { concurrentReads, isAt, stepTo, type FolderEditor, type Step } from './folder-editor.ts';
 import { type ByteRange, isSameVersion, modeOf } from './versions.ts';
 
 export async function applyChanges(editor: FolderEditor, options: ApplyOptions): Promise<void> {

@@ -6,8 +6,7 @@ import { forEachConcurrently } from '../../common/concurrency.ts';
 import { foldName } from '../manifests/portable-paths.ts';
 import { isOpenDatabase } from '../paths/open-databases.ts';
 import { parentsOf } from '../workspaces/scan-tree.ts';
-import type { FolderEditor } from './folder-editor.ts';
-import { type Step, byDepth, concurrentReads, isAt, isListed, stepTo } from './folder-editor.ts';
+import { byDepth, concurrentReads, isAt, isListed, stepTo, type FolderEditor, type Step } from './folder-editor.ts';
 import type { PathHistory } from './folder-history.ts';
 import { statsAt, describeText } from './versions.ts';
 

@@ -7,14 +7,12 @@ import { keepOwnership, readAttributes, writeAttributes } from '../../../os/exte
 import { toFsPath } from '../../../os/fs-path.ts';
 import { respell, removeEmptyFolder, removeFile, renameFile, syncFolder } from '../../../os/single-files.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import type { KeyedMutex } from '../../common/concurrency.ts';
-import { forEachConcurrently } from '../../common/concurrency.ts';
+import { forEachConcurrently, type KeyedMutex } from '../../common/concurrency.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { shortHash } from '../ledger/runs.ts';
 import { isMissing } from '../paths/existence.ts';
 import type { FolderHistory } from './folder-history.ts';
-import type { ChangeLog } from './change-log.ts';
-import { copyVersion } from './change-log.ts';
+import { copyVersion, type ChangeLog } from './change-log.ts';
 import { isSameVersion, readVersion, statsAt } from './versions.ts';
 
 /** The steps of one batch share their syncs. */

@@ -3,8 +3,7 @@ import { compareText } from '../../../../shared/domain/ids.ts';
 import type { ChangeNotice } from '../../../formats/change-log.ts';
 import { isInGitFolder } from '../workspaces/scan-tree.ts';
 import type { FolderEditor } from './folder-editor.ts';
-import type { FolderHistory } from './folder-history.ts';
-import { type PathHistory } from './folder-history.ts';
+import type { FolderHistory, PathHistory } from './folder-history.ts';
 
 const namesMax = 5;
 

@@ -3,8 +3,7 @@ import { compareText } from '../../../../shared/domain/ids.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
 import type { PathHistory } from './folder-history.ts';
-import type { FolderEditor } from './folder-editor.ts';
-import { type Current, type Step, byDepth, concurrentReads, isAt } from './folder-editor.ts';
+import { byDepth, concurrentReads, isAt, type FolderEditor, type Current, type Step } from './folder-editor.ts';
 import { describeText, isSameVersion, modeOf } from './versions.ts';
 
 export async function undoChanges(editor: FolderEditor, store: ContentStore): Promise<void> {

@@ -24,8 +24,7 @@ import { appendRuleFor } from './appended-results.ts';
 import { taskEndedBy } from './attempt-names.ts';
 import { rejectResults } from './reject-results.ts';
 import type { ResultsJob } from './result-placer.ts';
-import type { SubmissionRecords } from './submission-records.ts';
-import { type SubmissionHistory } from './submission-records.ts';
+import type { SubmissionRecords, SubmissionHistory } from './submission-records.ts';
 
 export interface FolderChangesOptions {
   readonly store: ContentStore;

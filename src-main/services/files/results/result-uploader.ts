@@ -28,8 +28,7 @@ import {
   summarizeEntries,
   parseResultEntries,
 } from '../../../formats/staged-entries.ts';
-import type { Exchange } from '../../common/exchange.ts';
-import { malformed } from '../../common/exchange.ts';
+import { malformed, type Exchange } from '../../common/exchange.ts';
 import { storedAttemptNumber } from './attempt-names.ts';
 import type { SubmissionRecords } from './submission-records.ts';
 

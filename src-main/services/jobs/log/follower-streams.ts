@@ -8,8 +8,7 @@ import type { Request } from '../../../core/state-machine/command.ts';
 import { messages } from '../../../formats/requests.ts';
 import { pause } from '../../common/backoff.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
-import type { Exchange } from '../../common/exchange.ts';
-import { malformed } from '../../common/exchange.ts';
+import { malformed, type Exchange } from '../../common/exchange.ts';
 import { jobDigests, jobDigest, type JobDigests } from './job-digests.ts';
 import { mayWriteLogs, type JobLogContext } from './job-log-context.ts';
 import {

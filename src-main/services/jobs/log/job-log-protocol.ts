@@ -3,8 +3,7 @@ import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { slot, type Slot } from '../../../../shared/domain/ids.ts';
 import type { LogUpdate } from '../../../core/job-log/log-copy.ts';
 import type { Request } from '../../../core/state-machine/command.ts';
-import type { requests } from '../../../formats/requests.ts';
-import { messages } from '../../../formats/requests.ts';
+import { messages, type requests } from '../../../formats/requests.ts';
 import { decodeLogEntry, decodeLogRequest, encodeLogEntry, encodeLogRequest } from '../../../runtime/entry-codec.ts';
 import type { Exchange } from '../../common/exchange.ts';
 

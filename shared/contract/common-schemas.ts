@@ -30,6 +30,7 @@ export const provenanceSchema = z.object({
   /** The last log slot that this view reflects. */
   slot: z.number(),
 });
+export type Provenance = z.infer<typeof provenanceSchema>;
 
 /**
  * One frame of a live view: the whole view with a sequence number. The source coalesces changes to a sustained rate of
@@ -37,6 +38,12 @@ export const provenanceSchema = z.object({
  */
 export const viewOf = <Schema extends z.ZodMiniType>(schema: Schema) =>
   z.object({ sequence: z.number(), provenance: provenanceSchema, view: schema });
+
+export interface Frame<View> {
+  readonly sequence: number;
+  readonly provenance: Provenance;
+  readonly view: View;
+}
 
 export const nodeRefSchema = z.object({ id: z.string(), name: z.string() });
 export const wallTimeSchema = z.number();

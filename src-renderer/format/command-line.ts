@@ -1,5 +1,5 @@
 import { flagName, jobFields, type JobField, type JobFieldName } from '../../shared/domain/job-fields.ts';
-import { planFlags } from '../../shared/domain/plan.ts';
+import { planFlags, type JobSchedule } from '../../shared/domain/plan.ts';
 import { quoteShellArgument, quoteShellCommand } from '../../shared/domain/shell-quote.ts';
 import { formatArrayOption, formatFieldValue } from '../../shared/domain/job-field-values.ts';
 
@@ -18,13 +18,6 @@ export interface CommandLineSubmission extends Readonly<Partial<Record<JobFieldN
     | undefined;
 }
 
-/** A job's schedule, in the shape of the API contract. */
-export interface CommandLineSchedule {
-  readonly when: { readonly type: 'every' | 'at' | 'watch'; readonly text: string };
-  readonly missed: string;
-  readonly overlap: boolean;
-}
-
 /** A list with more lines than this is shown as a file name instead of inline. */
 const previewLinesMax = 12;
 
@@ -32,7 +25,7 @@ const previewLinesMax = 12;
  * The POSIX shell command that submits exactly this job. Input lines are piped in through standard input, unless
  * `listFileName` names a file for them.
  */
-export function submitCommandLine(submission: CommandLineSubmission, plan: CommandLineSchedule | null = null): string {
+export function submitCommandLine(submission: CommandLineSubmission, plan: JobSchedule | null = null): string {
   const flags = [...timeFlags(plan), ...eachFlags(submission), ...plainFlags(submission)];
   const command = ['skein submit', ...flags, '--', quoteShellCommand(submission.argv)].join(' ');
   const each = submission.each;
@@ -46,7 +39,7 @@ export function listFileName({ each }: Pick<CommandLineSubmission, 'each'>): str
   return each?.type === 'lines' && each.lines.length > previewLinesMax ? 'lines.txt' : null;
 }
 
-function timeFlags(plan: CommandLineSchedule | null): readonly string[] {
+function timeFlags(plan: JobSchedule | null): readonly string[] {
   if (plan === null) return [];
   const { when, missed, overlap } = plan;
   return [

@@ -1,5 +1,5 @@
+import type { Frame } from '../../shared/contract/common-schemas.ts';
 import type { Job, JobChanges } from '../../shared/contract/job-views.ts';
-import type { Frame } from './live-view.svelte.ts';
 
 /**
  * Turns a stream of job changes into the whole list after each change, newest first. Unchanged jobs keep their object

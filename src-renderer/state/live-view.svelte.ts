@@ -1,18 +1,7 @@
 import { failureOf } from '../../shared/contract/client.ts';
+import type { Frame, Provenance } from '../../shared/contract/common-schemas.ts';
 import { backoffMs } from '../../shared/domain/backoff.ts';
 import type { Failure } from '../../shared/domain/failure.ts';
-
-export interface Provenance {
-  readonly consistency: 'quorum' | 'local' | 'gossip' | 'stale';
-  readonly ageMs: number;
-  readonly slot: number;
-}
-
-export interface Frame<View> {
-  readonly sequence: number;
-  readonly provenance: Provenance;
-  readonly view: View;
-}
 
 /** Opens the streaming call, which ends when the signal aborts. */
 export type OpenFrames<View> = (signal: AbortSignal) => Promise<AsyncIterable<Frame<View>>>;

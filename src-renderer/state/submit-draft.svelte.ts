@@ -2,7 +2,7 @@ import type { ScheduleTime } from '../../shared/contract/plans.ts';
 import type { Submission } from '../../shared/contract/submission.ts';
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
 import { parseArrayOption } from '../../shared/contract/each-options.ts';
-import type { JobSchedule, MissedRunPolicy } from '../../shared/domain/plan.ts';
+import type { JobSchedule } from '../../shared/domain/plan.ts';
 import { formatArrayOption } from '../../shared/domain/job-field-values.ts';
 import {
   copiedFieldNames,
@@ -334,11 +334,7 @@ function findProblems(draft: SubmitDraft): readonly DraftProblem[] {
 const minutesOf = ({ timeoutMinutes }: SubmitDraft): number => Number(timeoutMinutes.replace(',', '.'));
 
 /** The job's schedule, in the user's time zone; null to run now. */
-function toSchedule(draft: SubmitDraft): {
-  readonly when: ScheduleTime;
-  readonly missed: MissedRunPolicy;
-  readonly overlap: boolean;
-} | null {
+function toSchedule(draft: SubmitDraft): (JobSchedule & { readonly when: ScheduleTime }) | null {
   if (draft.when === 'now') return null;
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   return {

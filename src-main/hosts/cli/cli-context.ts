@@ -1,3 +1,4 @@
+import type { Provenance } from '../../../shared/contract/common-schemas.ts';
 import { FailureError, failureError, type Failure } from '../../../shared/domain/failure.ts';
 import { escapeControls } from '../../../shared/domain/escape-controls.ts';
 import type { NodeConnection } from './node-connection.ts';
@@ -46,12 +47,8 @@ export interface CliEnvironment {
   wall(): number;
 }
 
-/** One frame of a live view. */
-export interface ViewFrame<View> {
-  readonly sequence: number;
-  readonly provenance: { readonly consistency: string; readonly ageMs: number; readonly slot: number };
-  readonly view: View;
-}
+/** A frame of a live view, or another response that states its source. */
+type Dated = { readonly provenance: Provenance };
 
 export interface Listing {
   readonly headers: readonly string[];
@@ -79,7 +76,7 @@ export interface CliContext {
   note(line: string): void;
   /** Prints a JSON document if the output format is JSON. Returns whether it printed. */
   outJson(kind: string, fields: object): boolean;
-  list<View>(kind: string, frame: ViewFrame<View>, items: readonly object[], listing: Listing): void;
+  list(kind: string, frame: Dated, items: readonly object[], listing: Listing): void;
   /** Prints a table, with headers if enabled, or nothing if there are no rows. Lines are truncated to `columns`. */
   table(headers: readonly string[], rows: readonly (readonly string[])[], columns?: number | null): void;
   /** The connection to the node, opened on first use and reopened after it was lost. */
@@ -127,7 +124,7 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
       return true;
     },
     list(kind, frame, items, listing) {
-      if (context.outJson(kind, { ...provenanceFields(frame, world.wall()), items })) return;
+      if (outViewJson(context, kind, frame, { items })) return;
       if (options.format === 'name') {
         for (const name of listing.names) context.outRaw(name);
         return;
@@ -163,8 +160,12 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
   return context;
 }
 
+/** Like `outJson`, for fields of a view: the document also says how fresh they are. */
+export const outViewJson = (context: CliContext, kind: string, { provenance }: Dated, fields: object): boolean =>
+  context.outJson(kind, { ...provenanceFields(provenance, context.world.wall()), ...fields });
+
 /** Warns if a frame is stale, so that old data is never presented as the swarm's current state. */
-export function warnIfStale(context: CliContext, frame: ViewFrame<unknown>): void {
+export function warnIfStale(context: CliContext, frame: Dated): void {
   const { consistency, ageMs } = frame.provenance;
   if (consistency !== 'stale') return;
   context.note(

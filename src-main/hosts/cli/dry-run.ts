@@ -1,23 +1,17 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
-import type { Submission } from '../../../shared/contract/submission.ts';
 import { formatIecSize } from '../../../shared/domain/byte-sizes.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { english } from '../../../shared/language/message.ts';
 import type { CliContext } from './cli-context.ts';
 import { exitCodes } from './exit-codes.ts';
 import { formatArgv, formatCountOf } from './format.ts';
+import type { RequestedStep } from './requested-jobs.ts';
 import { withCallerVariables } from './submit-job.ts';
 
 type DryRun = Awaited<ReturnType<SkeinClient['tasks']['dryRun']>>;
 
-interface Step {
-  readonly name: string;
-  readonly submission: Submission;
-  readonly after: readonly string[];
-}
-
 /** Lists the tasks, commands and files of a job or workflow without submitting anything. */
-export async function dryRun(context: CliContext, steps: readonly Step[]): Promise<number> {
+export async function dryRun(context: CliContext, steps: readonly RequestedStep[]): Promise<number> {
   const listed = [];
   for (const step of steps) listed.push({ step, job: await previewStep(context, step) });
   const jobs = listed.map(({ step, job }) => ({ name: step.name, argv: step.submission.argv, ...job }));
@@ -36,14 +30,14 @@ export async function dryRun(context: CliContext, steps: readonly Step[]): Promi
   return exitCodes.done;
 }
 
-const predecessorsOf = ({ after, submission }: Step): readonly string[] => [
+const predecessorsOf = ({ after, submission }: RequestedStep): readonly string[] => [
   ...after,
   ...(submission.gather ?? []),
   ...[submission.eachResult ?? []].flat(),
 ];
 
 /** Returns null for a step that depends on results that earlier steps have not produced yet. */
-async function previewStep(context: CliContext, step: Step): Promise<DryRun | null> {
+async function previewStep(context: CliContext, step: RequestedStep): Promise<DryRun | null> {
   const { client } = await context.node();
   try {
     return await client.tasks.dryRun(await withCallerVariables(context, step.submission));

@@ -26,6 +26,10 @@ export function formatTable(
   });
 }
 
+/** Formats names and their values in two columns. */
+export const formatFields = (rows: readonly (readonly string[])[], paint: Paint): string[] =>
+  formatTable(['', ''], rows, { paint, headers: false, columns: null });
+
 function fit(cells: readonly string[], columns: number | null): readonly string[] {
   const last = cells.at(-1);
   if (columns === null || last === undefined) return cells;

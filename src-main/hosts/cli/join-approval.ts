@@ -1,6 +1,6 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
 import type { CliContext } from './cli-context.ts';
-import { promptUser, canPrompt, isYes } from './prompt.ts';
+import { canPrompt, askYesOrNo } from './prompt.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { NearbyMachine, PairingRequest } from '../../../shared/contract/swarm.ts';
 import { formatPolicy } from './format-policy.ts';
@@ -58,16 +58,14 @@ export async function promptSharingPolicy(context: CliContext, client: SkeinClie
     );
     return;
   }
-  const question = `Allow everyone in “${swarm}” to run commands on this machine with your permissions? [y/N] `;
-  const from = isYes(await promptUser(context, question)) ? 'everyone' : 'nobody';
+  const question = `Allow everyone in “${swarm}” to run commands on this machine with your permissions?`;
+  const from = (await askYesOrNo(context, question)) ? 'everyone' : 'nobody';
   const management =
     policy.management === true ||
-    isYes(
-      await promptUser(
-        context,
-        'Let the swarm’s admins manage this machine from theirs? They can then run commands on it. [y/N] ',
-      ),
-    );
+    (await askYesOrNo(
+      context,
+      'Let the swarm’s admins manage this machine from theirs? They can then run commands on it.',
+    ));
   const { only = [] } = await client.policy.set({ accepts: { from }, management });
   if (from === 'everyone' && only.length > 0)
     context.note(`Your restriction still applies. Only: ${formatAllowlist(only)}.`);
@@ -84,9 +82,7 @@ export const pairingVerb = (isMember: boolean, { swarm, alone }: NearbyMachine):
 export const promptAdminRole = async (context: CliContext, { name, role, swarm }: PairingRequest): Promise<boolean> =>
   swarm === undefined &&
   role === 'worker' &&
-  isYes(
-    await promptUser(
-      context,
-      `Is “${name}” your own, and may it be an admin too? It can then take over if this machine is lost. [y/N] `,
-    ),
-  );
+  (await askYesOrNo(
+    context,
+    `Is “${name}” your own, and may it be an admin too? It can then take over if this machine is lost.`,
+  ));

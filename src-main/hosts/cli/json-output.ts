@@ -1,3 +1,4 @@
+import type { Provenance } from '../../../shared/contract/common-schemas.ts';
 import { escapeJsonControls } from '../../../shared/domain/escape-controls.ts';
 import { english, isText } from '../../../shared/language/message.ts';
 
@@ -12,15 +13,8 @@ const timestampFields = new Set(['at', 'since', 'lastSeen']);
 export const formatJsonDocument = (kind: string, fields: object): string =>
   escapeJsonControls(JSON.stringify({ v: 1, kind, ...(convertUnits(fields) as object) }));
 
-interface Frame<View> {
-  readonly sequence: number;
-  readonly provenance: { readonly consistency: string; readonly ageMs: number; readonly slot: number };
-  readonly view: View;
-}
-
 /** The JSON fields that state a view's consistency level, time and log slot. */
-export function provenanceFields(frame: Frame<unknown>, now: number): object {
-  const { consistency, ageMs, slot } = frame.provenance;
+export function provenanceFields({ consistency, ageMs, slot }: Provenance, now: number): object {
   return { consistency, asOf: new Date(now - ageMs).toISOString(), slot };
 }
 

@@ -3,11 +3,12 @@ import type { CliContext } from './cli-context.ts';
 import type { Peer } from '../../../shared/contract/peers.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import { labelFor, MachineOutcomes } from './machine-outcomes.ts';
+import { collect } from './option-values.ts';
 import { selectMachines } from './select-machines.ts';
 
 export const machineOption = (
   help = 'do this on other machines that allow management (admins only): a name, tag:NAME or “all”; repeatable',
-): Option => new Option('--machine <name>', help).argParser((value, before: string[] = []) => [...before, value]);
+): Option => new Option('--machine <name>', help).argParser(collect);
 
 /** Wraps a command so that it runs for each machine that `--machine` names, with its calls going there. */
 export const onMachine =

@@ -86,7 +86,7 @@ export interface StartedNode {
 
 /** Starts the node as a detached process and waits until it responds. If it does not, throws with the tail of its log. */
 export async function startNodeInBackground(context: CliContext, args: readonly string[]): Promise<StartedNode> {
-  const running = await controlRequest(context.home, 'GET', '/control/status').catch(() => null);
+  const running = await runningNode(context.home);
   if (running !== null) {
     throw failureError(
       'already-exists',
@@ -140,6 +140,9 @@ export async function startNodeInBackground(context: CliContext, args: readonly 
 
 type NodeStatus = Readonly<Record<string, unknown>>;
 
+export const runningNode = (home: string): Promise<NodeStatus | null> =>
+  controlRequest(home, 'GET', '/control/status').catch(() => null);
+
 /**
  * Waits until a node accepted by `isExpected` responds on the control socket. Returns null on success, otherwise a
  * description of the problem.
@@ -152,7 +155,7 @@ export async function waitUntilReady(
   const timeoutMs = settled === undefined ? startTimeoutMs : watchedStartTimeoutMs;
   const deadline = performance.now() + timeoutMs;
   while (performance.now() < deadline && settled?.aborted !== true) {
-    const status = await controlRequest(home, 'GET', '/control/status').catch(() => null);
+    const status = await runningNode(home);
     if (status !== null && isExpected(status)) return null;
     await pause();
   }
@@ -181,8 +184,10 @@ async function isFull(folder: string): Promise<boolean> {
   return disk !== null && disk.bavail * disk.bsize < freeBytesMin;
 }
 
-/** Waits until the node has released its home's lock file, which is its last action. Throws `timed-out`. */
-export async function waitUntilStopped(home: string, pid: number): Promise<void> {
+/** Stops the node, and waits until it has released its home's lock file, which is its last action. Throws `timed-out`. */
+export async function stopNode(home: string, status: NodeStatus): Promise<void> {
+  await controlRequest(home, 'POST', '/control/stop');
+  const pid = Number(status['pid']);
   const deadline = performance.now() + stopTimeoutMs;
   while (performance.now() < deadline) {
     const claimed = await stat(join(home, homeFiles.lock)).catch(() => null);

@@ -2,7 +2,7 @@ import type { Submission } from '../../../shared/contract/submission.ts';
 import { formatNameList } from '../../../shared/domain/format-name-list.ts';
 import { english } from '../../../shared/language/message.ts';
 import type { CliContext } from './cli-context.ts';
-import { canPrompt, isYes, promptUser } from './prompt.ts';
+import { canPrompt, askYesOrNo } from './prompt.ts';
 
 /** On a terminal, asks whether to download a program without which the job cannot run. Returns the submission to make. */
 export async function offerDownload(context: CliContext, submission: Submission): Promise<Submission> {
@@ -14,9 +14,6 @@ export async function offerDownload(context: CliContext, submission: Submission)
   if (offer?.isRequired !== true) return submission;
   const machines = formatNameList(offer.machines.map(({ name }) => name));
   const size = `${Math.round(offer.bytes / 1_000_000)} MB`;
-  const answer = await promptUser(
-    context,
-    `${offer.name} is missing on ${english(machines)}. Get it from conda-forge (${size})? [y/N] `,
-  );
-  return isYes(answer) ? { ...submission, download: true } : submission;
+  const question = `${offer.name} is missing on ${english(machines)}. Get it from conda-forge (${size})?`;
+  return (await askYesOrNo(context, question)) ? { ...submission, download: true } : submission;
 }

@@ -22,17 +22,9 @@ export function ownPackage(): OwnPackage | null {
 
 function readSkeinVersion(path: string): string | null {
   try {
-    const parsed: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    if (
-      typeof parsed === 'object' &&
-      parsed !== null &&
-      'name' in parsed &&
-      parsed.name === 'skein' &&
-      'version' in parsed
-    )
-      return String(parsed.version);
+    const { name, version } = JSON.parse(readFileSync(path, 'utf8')) as { name?: unknown; version?: string };
+    return name === 'skein' ? (version ?? null) : null;
   } catch {
     return null; // No readable package.json here; the caller tries the parent folder.
   }
-  return null;
 }

@@ -20,4 +20,13 @@ export function requireTerminal(context: CliContext, scriptHint: string): void {
   if (!canPrompt(context)) throw usage('confirmation is required, but there is no terminal to ask on', scriptHint);
 }
 
-export const isYes = (answer: string): boolean => /^y(es)?$/i.test(answer);
+export const askYesOrNo = async (context: CliContext, question: string): Promise<boolean> =>
+  /^y(es)?$/i.test(await promptUser(context, `${question} [y/N] `));
+
+/** Asks for the confirmation that `--yes` skips. */
+export async function confirmChange(context: CliContext, question: string): Promise<boolean> {
+  requireTerminal(context, 'Use --yes to skip the confirmation.');
+  const isConfirmed = await askYesOrNo(context, question);
+  if (!isConfirmed) context.note('Nothing was changed.');
+  return isConfirmed;
+}

@@ -6,7 +6,7 @@ import { decodeListFile, listBytesMax, readListFile } from '../../os/read-list-f
 import { usage, type CliContext } from './cli-context.ts';
 import { findSavedJob } from './find-saved-job.ts';
 import { isPipe } from './list-reference.ts';
-import { isYes, promptUser, requireTerminal } from './prompt.ts';
+import { requireTerminal, askYesOrNo } from './prompt.ts';
 import { readStdinBytes } from './standard-input.ts';
 import {
   buildSubmission,
@@ -29,7 +29,7 @@ export interface RequestedJobs {
   readonly isFollowing: boolean;
 }
 
-interface RequestedStep {
+export interface RequestedStep {
   readonly name: string;
   readonly submission: Submission;
   readonly after: readonly string[];
@@ -113,7 +113,7 @@ async function confirmSavedJob(
   if (by === null || by.id === view.self?.id || isConfirmed) return { text, title };
   context.note(`${by.name} saved this:\n\n${text}`);
   requireTerminal(context, 'Add --yes to run it as it is, or keep your own copy: skein saved NAME > FILE');
-  if (!isYes(await promptUser(context, 'Run it as your job? [y/N] ')))
+  if (!(await askYesOrNo(context, 'Run it as your job?')))
     throw usage('nothing was submitted', 'See others: skein saved');
   return { text, title };
 }

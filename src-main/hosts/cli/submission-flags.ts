@@ -18,6 +18,7 @@ import { english } from '../../../shared/language/message.ts';
 import { listBytesMax, decodeListFile, readListFile } from '../../os/read-list-file.ts';
 import { usage, type CliContext } from './cli-context.ts';
 import { listReference } from './list-reference.ts';
+import { collect } from './option-values.ts';
 import { readStdinBytes } from './standard-input.ts';
 
 /** The flags of `submit` and `run`, as parsed by commander. */
@@ -33,8 +34,6 @@ export interface SubmissionFlags extends EachOptions, ScheduleOptions {
   /** False if `-n` is given. */
   readonly stdin?: boolean;
 }
-
-const collect = (value: string, before: readonly string[] | undefined): readonly string[] => [...(before ?? []), value];
 
 const repeatableKinds: ReadonlySet<string> = new Set(['texts', 'machines', 'variables'] satisfies FieldKind['type'][]);
 

@@ -1,10 +1,11 @@
+import type { Frame } from '../../../shared/contract/common-schemas.ts';
 import type { Lock } from '../../../shared/contract/locks.ts';
 import { describe, expect, test, vi } from 'vitest';
 import { english } from '../../../shared/language/message.ts';
 import { createFakeClient, fakeFailure } from '../fake/fake-transport.ts';
 import { LastErrors } from '../../../src-renderer/state/last-errors.svelte.ts';
 import { ReconnectingClient } from '../../../src-renderer/state/reconnecting-client.svelte.ts';
-import { LiveView, type Frame } from '../../../src-renderer/state/live-view.svelte.ts';
+import { LiveView } from '../../../src-renderer/state/live-view.svelte.ts';
 import { formatRoute, parseRoute } from '../../../src-renderer/state/router.svelte.ts';
 import { withoutAnsi } from '../../../src-renderer/format/ansi.ts';
 import type { OutputLine } from '../../../src-renderer/format/output-lines.ts';

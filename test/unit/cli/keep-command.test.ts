@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import { exitCodes } from '../../../src-main/hosts/cli/exit-codes.ts';
-import { parseSizeArgument } from '../../../src-main/hosts/cli/parse-size.ts';
+import { parseSizeArgument } from '../../../src-main/hosts/cli/option-values.ts';
 import { framed, overview } from '../api/fake-services.ts';
 import { cliHarness, type CliHarness } from './cli-harness.ts';
 

@@ -7,7 +7,7 @@ import { toSizeOption } from '../../../../shared/domain/byte-sizes.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
-import { parseSizeArgument } from '../parse-size.ts';
+import { parseSizeArgument } from '../option-values.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { reportRunningForOthers } from '../running-for-others.ts';
 import { parseSharingTerms } from '../sharing-terms.ts';
@@ -126,20 +126,16 @@ async function accept(context: CliContext, flags: AcceptFlags, what: string | un
   // Naming a saved job approves its current version, which is then shown to the user.
   const anew = (choices ?? []).flatMap((choice) => parseSavedJobEntry(choice.trim()) ?? []).map((name) => ({ name }));
   const policy = await client.policy.set({
-    ...(accepts === undefined ? {} : { accepts }),
-    ...(choices === undefined ? {} : { only: choices }),
+    accepts,
+    only: choices,
     ...(anew.length === 0 ? {} : { anew }),
-    ...(asks === undefined ? {} : { asks }),
+    asks,
     ...(flags.askAgain === true ? { answers: [] } : {}),
-    ...(flags.wake === undefined ? {} : { wakes: flags.wake }),
-    ...(cores === undefined
-      ? {}
-      : { cores: parseLimit(cores, (input) => parseIntegerOption('--cores', input, 1, 1_024) ?? null) }),
-    ...(memory === undefined ? {} : { memoryBytes: parseLimit(memory, sizeParser('--memory', sharedMemoryMin)) }),
-    ...(network === undefined
-      ? {}
-      : { filesPerSecond: parseLimit(network, sizeParser('--network', filesPerSecondMin)) }),
-    ...(slots === undefined ? {} : { slots }),
+    wakes: flags.wake,
+    cores: parseLimit(cores, (input) => parseIntegerOption('--cores', input, 1, 1_024)),
+    memoryBytes: parseLimit(memory, sizeParser('--memory', sharedMemoryMin)),
+    filesPerSecond: parseLimit(network, sizeParser('--network', filesPerSecondMin)),
+    slots,
     ...(flags.when === undefined ? {} : { when: parseSharingTerms(flags.when) }),
   });
   if ((accepts ?? choices ?? asks) !== undefined) await reportRunningForOthers(context);
@@ -215,7 +211,7 @@ async function answerRequest(
     throw usage('--always and --always-program cannot be used together', 'Run the command once with each.');
   const about = always === true ? 'machine' : alwaysProgram === true ? 'program' : undefined;
   const { client } = await context.node();
-  const policy = await client.policy.answer({ job, yes, ...(about === undefined ? {} : { always: about }) });
+  const policy = await client.policy.answer({ job, yes, always: about });
   if (context.outJson('Policy', policy)) return exitCodes.done;
   const undo = about === undefined ? '' : ' To be asked again: skein accept commands --ask-again';
   context.note(`${yes ? 'It may run here.' : 'It does not run here.'}${undo}`);
@@ -239,8 +235,8 @@ async function warnAboutPrograms(context: CliContext, programs: readonly string[
 }
 
 /** Parses a resource limit; "all" gives null, meaning unlimited. */
-const parseLimit = (input: string, read: (input: string) => number | null): number | null =>
-  input.trim().toLowerCase() === 'all' ? null : read(input);
+const parseLimit = (input: string | undefined, read: (input: string) => number | undefined) =>
+  input === undefined ? undefined : input.trim().toLowerCase() === 'all' ? null : read(input);
 
 const sizeParser =
   (flag: string, least: number) =>

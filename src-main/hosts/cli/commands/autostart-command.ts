@@ -2,12 +2,11 @@ import type { Command } from 'commander';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
-import { controlRequest } from '../control-request.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { createAutostart } from '../autostart.ts';
 import { makeHome } from '../../make-home.ts';
 import { extractNodeFlags } from '../../node-flags.ts';
-import { waitUntilReady, waitUntilStopped } from '../node-process.ts';
+import { waitUntilReady, runningNode, stopNode } from '../node-process.ts';
 
 /** Adds `skein service`, which controls whether Skein starts when the user logs in. */
 export function addAutostartCommand(program: Command, run: ActionFactory): void {
@@ -35,11 +34,8 @@ async function on(context: CliContext, atNextLogin: boolean): Promise<number> {
   if (flags.length > 0)
     context.note(`The service keeps ${flags.join(' ')}. To drop that, run skein daemon stop, then skein service on.`);
   if (atNextLogin) return report(context, true, `Skein starts when you log in. ${service.describeLimitation()}`.trim());
-  const running = await controlRequest(home, 'GET', '/control/status').catch(() => null);
-  if (running !== null) {
-    await controlRequest(home, 'POST', '/control/stop');
-    await waitUntilStopped(home, Number(running['pid']));
-  }
+  const running = await runningNode(home);
+  if (running !== null) await stopNode(home, running);
   await service.start();
   const problem = await waitUntilReady(home);
   if (problem !== null)

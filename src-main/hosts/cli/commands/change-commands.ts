@@ -3,7 +3,7 @@ import type { ChangeReportView } from '../../../../shared/contract/results.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { isYes, promptUser, requireTerminal } from '../prompt.ts';
+import { requireTerminal, askYesOrNo } from '../prompt.ts';
 
 type Action = 'apply' | 'undo';
 
@@ -59,7 +59,7 @@ async function change(
   if (preview !== null && preview.fileCount > 0) {
     print(context, action, preview, context.note);
     requireTerminal(context, `To go ahead: skein undo ${preview.job} --yes`);
-    if (!isYes(await promptUser(context, `Undo job ${preview.job}? [y/N] `)))
+    if (!(await askYesOrNo(context, `Undo job ${preview.job}?`)))
       throw usage('nothing was changed', `See the job: skein show ${preview.job}`);
   }
   // Meanwhile, “last” may have become another job.

@@ -1,13 +1,12 @@
 import type { Command } from 'commander';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { ConsensusView, ReplicaView } from '../../../../shared/contract/consensus.ts';
-import { warnIfStale, type CliContext } from '../cli-context.ts';
+import { warnIfStale, outViewJson, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { formatFields } from '../format-table.ts';
 import { followUntilInterrupted } from '../reconnect.ts';
-import { provenanceFields } from '../json-output.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
-import { formatTable } from '../format-table.ts';
 import { formatTimeAgo, formatTimeSpan } from '../format.ts';
 
 const eventsShown = 8;
@@ -39,8 +38,7 @@ export function addConsensusCommands(program: Command, run: ActionFactory): void
 async function status(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const frame = await client.consensus.status();
-  if (context.outJson('Consensus', { ...provenanceFields(frame, context.world.wall()), ...frame.view }))
-    return exitCodes.done;
+  if (outViewJson(context, 'Consensus', frame, frame.view)) return exitCodes.done;
   warnIfStale(context, frame);
   for (const line of statusLines(context, frame.view)) context.out(line);
   return exitCodes.done;
@@ -78,7 +76,7 @@ function statusLines(context: CliContext, view: ConsensusView): string[] {
         : `${formatMillis(sync.p50Ms)} to keep a write, 99 % within ${formatMillis(sync.p99Ms)}, worst ${formatMillis(sync.worstMs)}`,
     ],
   ].map(([name = '', value = '']) => [paint(name), value]);
-  const lines = formatTable(['', ''], rows, { paint: context.paint, headers: false, columns: null });
+  const lines = formatFields(rows, context.paint);
   if (log.singleCopies !== null)
     lines.push(
       context.paint('warn', `1 copy: ${log.singleCopies.count} entries from slot ${log.singleCopies.firstSlot} on`),

@@ -4,7 +4,7 @@ import type { Overview } from '../../../../shared/contract/swarm.ts';
 import { english } from '../../../../shared/language/message.ts';
 import type { CliContext } from '../cli-context.ts';
 import { controlRequest } from '../control-request.ts';
-import { runNode, startNodeInBackground, waitUntilStopped } from '../node-process.ts';
+import { runNode, startNodeInBackground, stopNode } from '../node-process.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { hasDesktop, openInBrowser } from '../open-browser.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -92,8 +92,7 @@ async function stop(context: CliContext): Promise<number> {
   const before = await controlRequest(context.home, 'GET', '/control/status');
   const overview = await readOverview(context).catch(() => null);
   const tasks = overview?.self.status.tasks ?? null;
-  await controlRequest(context.home, 'POST', '/control/stop');
-  await waitUntilStopped(context.home, Number(before['pid']));
+  await stopNode(context.home, before);
   const interrupted =
     tasks === null
       ? ' It did not report its tasks, so some may have been interrupted.'

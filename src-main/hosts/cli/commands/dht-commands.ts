@@ -53,6 +53,8 @@ interface TraceFlags {
   readonly trace?: boolean;
 }
 
+type RecordFlags = TraceFlags & { readonly of?: string };
+
 type Lookup = Awaited<ReturnType<SkeinClient['table']['lookup']>>;
 
 /**
@@ -65,7 +67,7 @@ async function traceLookup(
   key: string,
   of?: string,
 ): Promise<{ readonly lookup?: Lookup }> {
-  return trace ? { lookup: await client.table.lookup({ key, ...(of === undefined ? {} : { of }) }) } : {};
+  return trace ? { lookup: await client.table.lookup({ key, of }) } : {};
 }
 
 function printTrace(context: CliContext, { lookup }: { readonly lookup?: Lookup }): void {
@@ -86,10 +88,10 @@ async function put(context: CliContext, _flags: object, name: string, input: str
   return exitCodes.done;
 }
 
-async function get(context: CliContext, flags: TraceFlags & { readonly of?: string }, name: string): Promise<number> {
+async function get(context: CliContext, flags: RecordFlags, name: string): Promise<number> {
   const { of } = flags;
   const { client } = await context.node();
-  const { records } = await client.table.get({ name, ...(of === undefined ? {} : { of }) });
+  const { records } = await client.table.get({ name, of });
   const [newest] = records;
   if (newest === undefined) {
     context.note(`No record named “${name}” was found.`);
@@ -129,14 +131,10 @@ async function remove(context: CliContext, _flags: object, name: string): Promis
   return removed ? exitCodes.done : exitCodes.notFound;
 }
 
-async function closest(
-  context: CliContext,
-  flags: TraceFlags & { readonly of?: string },
-  name: string,
-): Promise<number> {
+async function closest(context: CliContext, flags: RecordFlags, name: string): Promise<number> {
   const { of } = flags;
   const { client } = await context.node();
-  const found = await client.table.place({ name, ...(of === undefined ? {} : { of }) });
+  const found = await client.table.place({ name, of });
   const trace = await traceLookup(client, flags, name, of);
   if (context.outJson('TablePlace', { ...found, ...trace })) return exitCodes.done;
   printTrace(context, trace);

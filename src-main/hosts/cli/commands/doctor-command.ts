@@ -2,11 +2,11 @@ import type { Command } from 'commander';
 import type { Finding } from '../../../../shared/contract/diagnosis.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
-import { promptUser, isYes, requireTerminal } from '../prompt.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { controlRequest } from '../control-request.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { waitUntilReady } from '../node-process.ts';
+import { confirmChange } from '../prompt.ts';
 import type { Tone } from '../terminal-colours.ts';
 
 const findingStyles: Readonly<Record<Finding['state'], readonly [glyph: string, tone: Tone]>> = {
@@ -42,13 +42,9 @@ async function renewKey(context: CliContext, { yes = false }: DoctorFlags): Prom
       `This key is that of the only admin. Unless another machine has a copy, nobody can invite or remove machines any more. It moves to the folder “left” in ${context.home}.`,
     );
   if (!yes) {
-    requireTerminal(context, 'Use --yes to skip the confirmation.');
     const consequence =
       swarm === null ? '' : ` It will then be in no swarm; the machine it was cloned from stays in “${swarm.name}”.`;
-    if (!isYes(await promptUser(context, `Make a new key for this machine?${consequence} [y/N] `))) {
-      context.note('Nothing was changed.');
-      return exitCodes.interrupted;
-    }
+    if (!(await confirmChange(context, `Make a new key for this machine?${consequence}`))) return exitCodes.interrupted;
   }
   const before = await controlRequest(context.home, 'GET', '/control/status');
   const { renewed } = await client.swarm.renew();

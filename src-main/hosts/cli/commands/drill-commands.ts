@@ -3,7 +3,7 @@ import { drillMsMax, drillMsMin, type DrillReport } from '../../../../shared/con
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
-import { promptUser, isYes, requireTerminal } from '../prompt.ts';
+import { requireTerminal, askYesOrNo } from '../prompt.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { resolveMachineId } from '../resolve-machine.ts';
 import { untilInterrupted } from '../until-interrupted.ts';
@@ -45,7 +45,7 @@ async function unplug(context: CliContext, flags: UnplugFlags, machine: string):
     context.note(context.paint('warn', stops));
     if (flags.yes !== true) {
       requireTerminal(context, 'Use --yes to skip the confirmation.');
-      if (!isYes(await promptUser(context, `Unplug ${machine} anyway? [y/N] `))) return exitCodes.interrupted;
+      if (!(await askYesOrNo(context, `Unplug ${machine} anyway?`))) return exitCodes.interrupted;
     }
   }
   const drill = await client.outages.begin({ machine: id, forMs });

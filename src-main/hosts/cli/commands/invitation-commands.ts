@@ -3,9 +3,10 @@ import { failureOf, type SkeinClient } from '../../../../shared/contract/client.
 import { invitationMachinesMax, type Invitation } from '../../../../shared/contract/swarm.ts';
 import { isLoopbackOnly } from '../../../../shared/domain/address.ts';
 import { roles } from '../../../../shared/domain/member.ts';
-import { usage, type CliContext } from '../cli-context.ts';
+import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
-import { promptUser, canPrompt, isYes } from '../prompt.ts';
+import { parseChoice } from '../option-values.ts';
+import { canPrompt, askYesOrNo } from '../prompt.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { decideJoinRequest, promptAdminRole } from '../join-approval.ts';
 import { exitCodes } from '../exit-codes.ts';
@@ -63,8 +64,7 @@ interface InviteFlags {
 }
 
 async function invite(context: CliContext, flags: InviteFlags): Promise<number> {
-  const role = flags.role === undefined ? 'worker' : roles.find((known) => known === flags.role);
-  if (role === undefined) throw usage(`--role cannot be “${flags.role ?? ''}”`, `Give one of ${roles.join(', ')}.`);
+  const role = parseChoice('--role', flags.role ?? 'worker', roles);
   const machines = parseIntegerOption('--machines', flags.machines, 1, invitationMachinesMax) ?? 1;
   const ttlMs = parseDuration(flags.ttl ?? '10m', '--ttl');
   const { client } = await context.node();
@@ -109,8 +109,8 @@ async function askUntilDecided(context: CliContext, client: SkeinClient, invitat
       continue;
     }
     if (request.caution !== undefined) context.note(request.caution);
-    const question = `“${request.name}” (${request.os}) asks to join as ${request.role}. Its screen shows: ${request.words.join(' ')}. Admit it? [y/N] `;
-    const admit = isYes(await promptUser(context, question));
+    const question = `“${request.name}” (${request.os}) asks to join as ${request.role}. Its screen shows: ${request.words.join(' ')}. Admit it?`;
+    const admit = await askYesOrNo(context, question);
     const asAdmin = admit && (await promptAdminRole(context, request));
     if (!many) return decideJoinRequest(context, request.id, admit, asAdmin);
     try {

@@ -4,7 +4,7 @@ import { formatPackageNames } from '../../../../shared/domain/environment.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { parseSizeArgument } from '../parse-size.ts';
+import { parseSizeArgument } from '../option-values.ts';
 import { formatTimeAgo } from '../format.ts';
 import { machineFlag, machineOption, onMachine } from '../machine-option.ts';
 

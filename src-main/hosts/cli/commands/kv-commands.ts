@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
+import type { Provenance } from '../../../../shared/contract/common-schemas.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { KvEntry, KvTransactionInput } from '../../../../shared/contract/kv.ts';
-import { usage, type CliContext } from '../cli-context.ts';
+import { usage, outViewJson, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { provenanceFields } from '../json-output.ts';
 import { readStdin } from '../standard-input.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { formatTimeAgo } from '../format.ts';
@@ -17,12 +17,6 @@ const keysPerPage = 500;
 /** The node's limit for a value; anything larger would be refused there anyway. */
 const valueBytesMax = 16_384;
 const transactionBytesMax = 1_048_576;
-
-interface Provenance {
-  readonly consistency: string;
-  readonly ageMs: number;
-  readonly slot: number;
-}
 
 /** Adds `skein kv`, the swarm's replicated key-value store for small values. */
 export function addKvCommands(program: Command, run: ActionFactory): void {
@@ -85,7 +79,7 @@ async function get(context: CliContext, flags: { readonly staleOk?: boolean }, k
     context.note(`skein: there is no key “${key}”`);
     return exitCodes.notFound;
   }
-  if (!context.outJson('KvEntry', { ...provenanceOf(context, provenance), ...entry })) context.outRaw(entry.value);
+  if (!outViewJson(context, 'KvEntry', { provenance }, entry)) context.outRaw(entry.value);
   return exitCodes.done;
 }
 
@@ -116,13 +110,8 @@ async function compareAndSet(context: CliContext, flags: CompareFlags, key: stri
   const expected = flags.absent === true ? null : flags.expect;
   const text = await readValue(context, value);
   const { client } = await context.node();
-  const done = await client.kv.compareAndSet({
-    key,
-    value: text,
-    withSession: flags.withSession === true,
-    ...(revision === undefined ? {} : { revision }),
-    ...(expected === undefined ? {} : { expected }),
-  });
+  const withSession = flags.withSession === true;
+  const done = await client.kv.compareAndSet({ key, value: text, withSession, revision, expected });
   if (!context.outJson('KvPut', { key, ...done })) context.note(`“${key}” has revision ${done.revision} now.`);
   return exitCodes.done;
 }
@@ -130,7 +119,7 @@ async function compareAndSet(context: CliContext, flags: CompareFlags, key: stri
 async function remove(context: CliContext, flags: { readonly revision?: string }, key: string): Promise<number> {
   const revision = parseIntegerOption('--revision', flags.revision, 1, revisionMax);
   const { client } = await context.node();
-  const done = await client.kv.delete({ key, ...(revision === undefined ? {} : { revision }) });
+  const done = await client.kv.delete({ key, revision });
   if (!context.outJson('KvDeleted', { key, ...done })) {
     context.note(done.deleted ? `“${key}” is deleted.` : `skein: there is no key “${key}”`);
   }
@@ -156,9 +145,9 @@ async function range(context: CliContext, flags: RangeFlags, prefix: string | un
   let total = 0;
   for (;;) {
     const page = await client.kv.range({
-      ...(prefix === undefined ? {} : { prefix }),
-      ...(from === undefined ? {} : { from }),
-      ...(flags.to === undefined ? {} : { to: flags.to }),
+      prefix,
+      from,
+      to: flags.to,
       limit: Math.min(keysPerPage, limit - entries.length),
       keysOnly: flags.keysOnly === true,
       stale: flags.staleOk === true,
@@ -171,7 +160,7 @@ async function range(context: CliContext, flags: RangeFlags, prefix: string | un
   }
   warnIfLocalRead(context, provenance);
   const now = context.world.wall();
-  context.list('KvList', { sequence: 0, provenance, view: null }, entries, {
+  context.list('KvList', { provenance }, entries, {
     headers: ['KEY', 'REVISION', 'VERSION', 'CHANGED', 'BY', ...(flags.keysOnly === true ? [] : ['VALUE'])],
     rows: entries.map((entry) => [
       entry.key,
@@ -226,7 +215,7 @@ function parseTransaction(text: string): KvTransactionInput {
 async function showUsage(context: CliContext): Promise<number> {
   const { client } = await context.node();
   const { provenance, ...usage } = await client.kv.usage();
-  if (context.outJson('KvUsage', { ...provenanceOf(context, provenance), ...usage })) return exitCodes.done;
+  if (outViewJson(context, 'KvUsage', { provenance }, usage)) return exitCodes.done;
   context.out(
     `${usage.keys} of ${usage.keysMax} keys, ${formatIecSize(usage.bytes)} of ${formatIecSize(usage.bytesMax)}; a watch may begin at revision ${usage.oldestRevision}.`,
   );
@@ -235,9 +224,6 @@ async function showUsage(context: CliContext): Promise<number> {
 
 const readValue = async (context: CliContext, value: string): Promise<string> =>
   value === '-' ? await readStdin(context, 'the value', valueBytesMax) : value;
-
-const provenanceOf = (context: CliContext, provenance: Provenance): object =>
-  provenanceFields({ sequence: 0, provenance, view: null }, context.world.wall());
 
 /** Reports the age of a read from the local replica. A quorum read prints no warning. */
 function warnIfLocalRead(context: CliContext, { consistency, ageMs, slot }: Provenance): void {

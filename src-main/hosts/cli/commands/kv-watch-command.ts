@@ -14,14 +14,7 @@ export async function watchKeys(context: CliContext, flags: WatchFlags, prefix: 
   const fromRevision = parseIntegerOption('--from-revision', flags.fromRevision, 1, Number.MAX_SAFE_INTEGER);
   let isAnnounced = false;
   await followUntilInterrupted(context, async (client, signal) => {
-    const frames = await client.kv.watch(
-      {
-        ...(prefix === undefined ? {} : { prefix }),
-        ...(flags.key === undefined ? {} : { key: flags.key }),
-        ...(fromRevision === undefined ? {} : { fromRevision }),
-      },
-      { signal },
-    );
+    const frames = await client.kv.watch({ prefix, key: flags.key, fromRevision }, { signal });
     for await (const { through, changes } of frames) {
       if (!isAnnounced) context.note(`Watching from revision ${fromRevision ?? through + 1}. Press Ctrl+C to stop.`);
       isAnnounced = true;

@@ -1,10 +1,9 @@
 import type { Command } from 'commander';
 import type { Lock } from '../../../../shared/contract/locks.ts';
-import type { CliContext } from '../cli-context.ts';
+import { outViewJson, type CliContext } from '../cli-context.ts';
 import { warnIfStale } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { provenanceFields } from '../json-output.ts';
 import { formatTimeAgo, formatTimeSpan } from '../format.ts';
 
 /** Adds the read-only lock commands `list`, `show` and `history`. */
@@ -66,7 +65,7 @@ async function show(context: CliContext, _flags: object, name: string): Promise<
   const frame = await client.locks.show({ name });
   const lock = frame.view;
   const now = context.world.wall();
-  if (context.outJson('Lock', { ...provenanceFields(frame, now), ...lock })) return exitCodes.done;
+  if (outViewJson(context, 'Lock', frame, lock)) return exitCodes.done;
   warnIfStale(context, frame);
   context.out(`${lock.name}: ${lock.status.kind}${lock.permits === null ? '' : `, a semaphore of ${lock.permits}`}`);
   context.out(lock.status.text);
@@ -101,7 +100,7 @@ async function history(context: CliContext, _flags: object, name: string): Promi
   const frame = await client.locks.show({ name });
   const { history: tenures } = frame.view;
   const now = context.world.wall();
-  if (context.outJson('LockHistory', { ...provenanceFields(frame, now), name, items: tenures })) return exitCodes.done;
+  if (outViewJson(context, 'LockHistory', frame, { name, items: tenures })) return exitCodes.done;
   warnIfStale(context, frame);
   const rows = tenures.map((tenure) => [
     String(tenure.token),

@@ -5,13 +5,12 @@ import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { Peer } from '../../../../shared/contract/peers.ts';
 import { parseTag } from '../../../../shared/domain/machine-attributes.ts';
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
-import { warnIfStale, type CliContext } from '../cli-context.ts';
+import { warnIfStale, outViewJson, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { provenanceFields } from '../json-output.ts';
+import { formatFields } from '../format-table.ts';
 import { parseLoadSpan, showLoad, type LoadSpan } from '../load-table.ts';
 import { resolvePeer, resolveMachineId } from '../resolve-machine.ts';
-import { formatTable } from '../format-table.ts';
 import { formatTimeAgo, formatTimeSpan } from '../format.ts';
 
 /** Adds `skein peer show`, which prints a machine's attributes, tags and installed programs, or its load history. */
@@ -55,16 +54,14 @@ async function show(context: CliContext, machine: string, asked: readonly string
   const peer = resolvePeer(frame.view.peers, machine);
   const programs =
     asked.length === 0 ? [] : (await client.peers.programs({ id: peer.id, programs: [...asked] })).programs;
-  if (context.outJson('Peer', { ...provenanceFields(frame, context.world.wall()), ...peer, programs }))
-    return exitCodes.done;
+  if (outViewJson(context, 'Peer', frame, { ...peer, programs })) return exitCodes.done;
   warnIfStale(context, frame);
   const rows = [
     ...peerRows(peer, context.world.wall()),
     ...programs.map((each) => [each.program, formatProgramStatus(each)]),
   ];
   const painted = rows.map(([name = '', value = '']) => [context.paint('quiet', name), value]);
-  for (const line of formatTable(['', ''], painted, { paint: context.paint, headers: false, columns: null }))
-    context.out(line);
+  for (const line of formatFields(painted, context.paint)) context.out(line);
   return exitCodes.done;
 }
 

@@ -5,10 +5,10 @@ import type { NearbyMachine } from '../../../../shared/contract/swarm.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
-import { promptUser, canPrompt, isYes } from '../prompt.ts';
+import { formatTable } from '../format-table.ts';
+import { canPrompt, askYesOrNo } from '../prompt.ts';
 import { decideJoinRequest, pairingVerb, promptAdminRole } from '../join-approval.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { formatTable } from '../format-table.ts';
 
 /** A machine that has just started is discovered within this time. */
 const discoveryTimeoutMs = 10_000;
@@ -60,16 +60,9 @@ export async function pairWithNearby(
     context.note(`“${machine.name}” must show the same words: ${shown}. Then, on both: skein approve ID`);
     return exitCodes.done;
   }
-  const admit = isYes(
-    await promptUser(context, `Does “${machine.name}” show the same words? ${words.join(' ')} [y/N] `),
-  );
-  return decideJoinRequest(
-    context,
-    id,
-    admit,
-    admit && (await promptAdminRole(context, machine)),
-    leaves !== undefined,
-  );
+  const admit = await askYesOrNo(context, `Does “${machine.name}” show the same words? ${words.join(' ')}`);
+  const asAdmin = admit && (await promptAdminRole(context, machine));
+  return decideJoinRequest(context, id, admit, asAdmin, leaves !== undefined);
 }
 
 async function findNearby(

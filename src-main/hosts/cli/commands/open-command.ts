@@ -4,7 +4,7 @@ import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { controlRequest } from '../control-request.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { startNodeInBackground } from '../node-process.ts';
+import { startNodeInBackground, runningNode } from '../node-process.ts';
 import { hasDesktop, openInWindow } from '../open-browser.ts';
 
 /** Adds `skein open`, which shows the UI as an app window. The desktop's menu entry runs this command. */
@@ -24,7 +24,7 @@ async function open(context: CliContext): Promise<number> {
       'there is no desktop to open a window on',
       'To get an address to open in a browser, run: skein daemon open',
     );
-  const running = await controlRequest(context.home, 'GET', '/control/status').catch(() => null);
+  const running = await runningNode(context.home);
   if (running === null) await startNodeInBackground(context, ['--home', context.home]);
   const { page } = await controlRequest(context.home, 'POST', '/control/ui-page');
   if (typeof page === 'string' && (await openInWindow(page, env))) return exitCodes.done;

@@ -9,7 +9,7 @@ import { localTimeZone, timeZoneFailure } from '../../../os/local-time-zone.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { formatTable } from '../format-table.ts';
+import { formatFields } from '../format-table.ts';
 import { formatCountOf, formatLocalTime } from '../format.ts';
 import { followJob, type WaitFlags } from '../report-submission.ts';
 import type { RequestedJobs } from '../requested-jobs.ts';
@@ -135,8 +135,7 @@ async function show(context: CliContext, selector: string): Promise<number> {
       ['missed', plan.missed === 'run' ? 'runs once when this machine is back' : 'skipped'],
       ['overlap', plan.overlap ? 'runs may overlap' : 'skipped while the previous run is active'],
     );
-  for (const line of formatTable(['', ''], english(rows), { paint: context.paint, headers: false, columns: null }))
-    context.out(line);
+  for (const line of formatFields(english(rows), context.paint)) context.out(line);
   if (plan.runs.length > 0) context.out('');
   context.table(
     ['DUE', 'STATE', 'JOB', 'REMARK'],

@@ -3,7 +3,7 @@ import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import { quoteShellCommand } from '../../../../shared/domain/shell-quote.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
-import { promptUser, canPrompt, isYes, requireTerminal } from '../prompt.ts';
+import { promptUser, canPrompt, requireTerminal, askYesOrNo, confirmChange } from '../prompt.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { describePendingRecovery, waitForEpoch, type OpenedEpoch } from '../wait-for-recovery.ts';
@@ -73,8 +73,8 @@ async function recoverSwarm(context: CliContext, flags: RecoverFlags): Promise<n
   showPlan(context, plan);
   const asked = plan.obstacle === null ? plan.orders.find(({ mayConfirm }) => mayConfirm) : undefined;
   if (asked === undefined || !canPrompt(context)) return exitCodeForPlan(plan);
-  const question = 'Confirm the recovery so that the swarm continues now? [y/N] ';
-  if (isYes(await promptUser(context, question)))
+  const question = 'Confirm the recovery so that the swarm continues now?';
+  if (await askYesOrNo(context, question))
     return executeRecovery(
       context,
       asked.abandon.map(({ id }) => id),
@@ -199,14 +199,8 @@ async function confirmByNames(context: CliContext, plan: RecoveryPlan): Promise<
 
 async function startOver(context: CliContext, name: string, { yes = false, force = false }): Promise<number> {
   const { client } = await context.node();
-  if (!yes) {
-    requireTerminal(context, 'Use --yes to skip the confirmation.');
-    const question = `Leave this swarm and create “${name}”? Its list of jobs, values, queues and locks stay behind, and files kept here for other machines may be lost. [y/N] `;
-    if (!isYes(await promptUser(context, question))) {
-      context.note('Nothing was changed.');
-      return exitCodes.interrupted;
-    }
-  }
+  const question = `Leave this swarm and create “${name}”? Its list of jobs, values, queues and locks stay behind, and files kept here for other machines may be lost.`;
+  if (!yes && !(await confirmChange(context, question))) return exitCodes.interrupted;
   const swarm = await client.swarm.startOver({ name, force });
   if (context.outJson('Swarm', swarm)) return exitCodes.done;
   context.note(

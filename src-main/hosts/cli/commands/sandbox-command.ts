@@ -29,10 +29,7 @@ async function sandbox(context: CliContext, { network }: SandboxFlags, setting?:
     throw usage(`“${setting}” is neither on nor off`, 'Use: skein sandbox on, or skein sandbox off');
   const { client } = await context.node();
   const hasChanges = setting !== undefined || network !== undefined;
-  const changes = {
-    ...(setting === undefined ? {} : { on: setting === 'on' }),
-    ...(network === undefined ? {} : { network }),
-  };
+  const changes = { on: setting === undefined ? undefined : setting === 'on', network };
   const now = hasChanges ? await client.sandbox.set(changes) : await client.sandbox.get();
   if (context.outJson('Sandbox', now)) return exitCodes.done;
   if (hasChanges && now.on) await reportRunningForOthers(context);

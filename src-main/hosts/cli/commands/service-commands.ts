@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import type { Service } from '../../../../shared/contract/services.ts';
 import { serviceCallHeaders } from '../../../../shared/contract/service-calls.ts';
-import { balancePolicies, type BalancePolicy } from '../../../../shared/domain/balance-policies.ts';
+import { balancePolicies } from '../../../../shared/domain/balance-policies.ts';
 import { encodeMachine, encodeTarget } from '../../call-target.ts';
 import { usage, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
@@ -10,6 +10,7 @@ import { serveCommand } from '../command-server.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { parseLocalAddress } from '../local-address.ts';
+import { parseChoice, collect } from '../option-values.ts';
 import { callService } from '../service-call.ts';
 import { followUntilInterrupted } from '../reconnect.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
@@ -55,10 +56,6 @@ Examples:
 
 /** Adds the commands that list, register, call and forward services. */
 export function addServiceCommands(program: Command, run: ActionFactory): void {
-  const collect = (value: string, before: readonly string[] | undefined): readonly string[] => [
-    ...(before ?? []),
-    value,
-  ];
   program.command('services').description('list the services available in the swarm').action(run(list));
   program
     .command('serve')
@@ -165,7 +162,7 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
 async function forward(context: CliContext, flags: RoutingFlags, name: string, input?: string): Promise<number> {
   const port = parseIntegerOption('the port', input, 1, 65_535);
   await followUntilInterrupted(context, async (client, signal) => {
-    const wanted = { name: name.toLowerCase(), ...parseRoutingFlags(flags), ...(port === undefined ? {} : { port }) };
+    const wanted = { name: name.toLowerCase(), ...parseRoutingFlags(flags), port };
     for await (const event of await client.services.forward(wanted, { signal })) {
       if (event.type === 'listening') {
         if (!context.outJson('Forward', { port: event.port })) context.outRaw(`127.0.0.1:${event.port}`);
@@ -192,14 +189,8 @@ function call(context: CliContext, flags: CallFlags, name: string, path: string)
   });
 }
 
-function parseRoutingFlags({ on, policy: input }: RoutingFlags): {
-  readonly on?: string;
-  readonly policy?: BalancePolicy;
-} {
-  const policy = balancePolicies.find((known) => known === input);
-  if (input !== undefined && policy === undefined)
-    throw usage(`--policy cannot be “${input}”`, `Give one of ${balancePolicies.join(', ')}.`);
-  return { ...(on === undefined ? {} : { on }), ...(policy === undefined ? {} : { policy }) };
+function parseRoutingFlags({ on, policy }: RoutingFlags) {
+  return { on, policy: policy === undefined ? undefined : parseChoice('--policy', policy, balancePolicies) };
 }
 
 function parseHeader(line: string): readonly [string, string] {

@@ -1,16 +1,16 @@
 import type { Command } from 'commander';
+import type { Frame } from '../../../../shared/contract/common-schemas.ts';
 import { taskTotalsOf } from '../../../../shared/contract/task-status.ts';
 import { formatIecSize } from '../../../../shared/domain/byte-sizes.ts';
 import type { DiskUsage } from '../../../../shared/contract/disk.ts';
 import type { Overview } from '../../../../shared/contract/swarm.ts';
-import { warnIfStale, type CliContext, type ViewFrame } from '../cli-context.ts';
+import { warnIfStale, outViewJson, type CliContext } from '../cli-context.ts';
 import { exitCodes } from '../exit-codes.ts';
+import { formatFields } from '../format-table.ts';
 import { pairingVerb } from '../join-approval.ts';
 import { followUntilInterrupted } from '../reconnect.ts';
-import { provenanceFields } from '../json-output.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { formatApprovalRequest } from './accept-command.ts';
-import { formatTable } from '../format-table.ts';
 import { formatCountOf, formatTimeSpan } from '../format.ts';
 
 /** The most join or approval requests that the status shows; their own commands list the rest. */
@@ -46,8 +46,8 @@ async function watch(context: CliContext): Promise<number> {
   return exitCodes.interrupted;
 }
 
-function print(context: CliContext, frame: ViewFrame<Overview>): void {
-  if (context.outJson('Status', { ...provenanceFields(frame, context.world.wall()), ...frame.view })) return;
+function print(context: CliContext, frame: Frame<Overview>): void {
+  if (outViewJson(context, 'Status', frame, frame.view)) return;
   warnIfStale(context, frame);
   for (const line of statusLines(context, frame.view)) context.out(line);
 }
@@ -95,11 +95,8 @@ export function statusLines(context: CliContext, view: Overview): string[] {
     ...inboxRows(view.inbox ?? []),
     ['home', kept === null ? self.home : `${self.home}, files kept: ${formatDiskUsage(kept)}`],
   ];
-  const lines = formatTable(
-    ['', ''],
-    rows.map(([name, value]) => [context.paint('quiet', name), value]),
-    { paint: context.paint, headers: false, columns: null },
-  );
+  const painted = rows.map(([name, value]) => [context.paint('quiet', name), value]);
+  const lines = formatFields(painted, context.paint);
   for (const { id, name, os, words, caution, leaves, swarm: offered } of view.requests.slice(0, requestsMax))
     lines.push(
       context.paint(

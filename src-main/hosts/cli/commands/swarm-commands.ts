@@ -2,12 +2,12 @@ import type { Command } from 'commander';
 import { joinSwarm } from '../../../../shared/contract/client.ts';
 import type { CliContext } from '../cli-context.ts';
 import { formatCountOf } from '../format.ts';
-import { promptUser, isYes, requireTerminal } from '../prompt.ts';
 import { promptSharingPolicy } from '../join-approval.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { formatPolicy } from '../format-policy.ts';
 import { keptPlanNames, notePausedPlans } from '../kept-plans.ts';
+import { confirmChange } from '../prompt.ts';
 
 /** Adds `skein init`, `join` and `leave`. */
 export function addSwarmCommands(program: Command, run: ActionFactory): void {
@@ -95,24 +95,14 @@ async function leave(context: CliContext, { yes = false, force = false }: LeaveF
   const { client } = await context.node();
   const { swarm, members, self } = (await client.swarm.overview()).view;
   if (swarm !== null && !yes) {
-    requireTerminal(context, 'Use --yes to skip the confirmation.');
     const { tasks } = self.status;
     const interrupted = tasks === 0 ? '' : `That interrupts ${formatCountOf(tasks, 'task')} here. `;
     const consequence =
       members.total > 1
         ? 'This machine will need a new invitation to rejoin, and pending results of its own jobs will not be delivered.'
         : 'It is the last machine: nobody can join this swarm again.';
-    if (
-      !isYes(
-        await promptUser(
-          context,
-          `Leave “${swarm.name}”? ${interrupted}${consequence} Unfinished jobs and workflows end. [y/N] `,
-        ),
-      )
-    ) {
-      context.note('Nothing was changed.');
-      return exitCodes.interrupted;
-    }
+    const question = `Leave “${swarm.name}”? ${interrupted}${consequence} Unfinished jobs and workflows end.`;
+    if (!(await confirmChange(context, question))) return exitCodes.interrupted;
   }
   const plans = await keptPlanNames(client);
   const slow = setTimeout(() => context.note('Handing over to the other machines…'), 2_000);

@@ -13,20 +13,19 @@ import { isPlanNumber } from '../../../../shared/domain/plan-number.ts';
 import { describePlanTrigger } from '../../../../shared/domain/plan.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { localTimeZone } from '../../../os/local-time-zone.ts';
-import { usage, warnIfStale, type CliContext } from '../cli-context.ts';
+import { usage, warnIfStale, outViewJson, type CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { describeFailures } from '../describe-failures.ts';
 import { dryRun } from '../dry-run.ts';
 import { addEachFlags } from '../each-flags.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { formatTable } from '../format-table.ts';
+import { formatFields } from '../format-table.ts';
 import { formatArgv, formatCountOf, formatTimeAgo, formatTimeSpan } from '../format.ts';
 import { groupJobFlags } from '../help-groups.ts';
 import { outcomeExitCode, selectsOneTask } from '../job-outcome.ts';
 import { jobTable } from '../job-table.ts';
-import { provenanceFields } from '../json-output.ts';
 import { offerDownload } from '../offer-download.ts';
-import { parseSizeArgument } from '../parse-size.ts';
+import { parseSizeArgument } from '../option-values.ts';
 import { reportSubmission, waitsForJob, type WaitFlags } from '../report-submission.ts';
 import { resolveRequestedJobs } from '../requested-jobs.ts';
 import { stdinUnsupportedMessage, withInputFile } from '../standard-input.ts';
@@ -244,8 +243,7 @@ async function show(context: CliContext, flags: ShowFlags, selector: string): Pr
   const offset = parseIntegerOption('--offset', flags.offset, 0, 1_000_000_000) ?? 0;
   const limit = parseIntegerOption('--limit', flags.limit, 1, 1_000) ?? 100;
   const frame = await client.tasks.show({ selector, offset, limit });
-  if (context.outJson('Task', { ...provenanceFields(frame, context.world.wall()), ...frame.view }))
-    return exitCodes.done;
+  if (outViewJson(context, 'Task', frame, frame.view)) return exitCodes.done;
   if (context.format === 'name') {
     context.out(String(frame.view.job.id));
     return exitCodes.done;
@@ -318,8 +316,7 @@ function printDetail(context: CliContext, detail: JobDetail, failures: readonly 
     ]);
     for (const remark of resultRemarks(job)) fields.push(['', remark]);
   }
-  for (const line of formatTable(['', ''], fields, { paint: context.paint, headers: false, columns: null }))
-    context.out(line);
+  for (const line of formatFields(fields, context.paint)) context.out(line);
   context.out('');
   const hasMemory = detail.tasks.some(({ attempts }) => attempts.some(({ peakBytes }) => peakBytes !== undefined));
   const memory = (cell: string): readonly string[] => (hasMemory ? [cell] : []);

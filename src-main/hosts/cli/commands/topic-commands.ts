@@ -3,13 +3,14 @@ import type { SkeinClient } from '../../../../shared/contract/client.ts';
 import type { TopicEvent } from '../../../../shared/contract/topics.ts';
 import { topicOrders, topicOrderLabels } from '../../../../shared/domain/topic-order.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { usage, type CliContext } from '../cli-context.ts';
+import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
 import { parseDuration } from '../../../../shared/domain/duration.ts';
 import { parseIntegerOption } from '../../../../shared/domain/parse-integer.ts';
 import { withConfirmedOutput } from '../confirmed-output.ts';
 import { exitCodes } from '../exit-codes.ts';
 import { sendLines, withEachLineHint } from '../input-lines.ts';
+import { parseChoice } from '../option-values.ts';
 import { resumingClient } from '../reconnect.ts';
 import { readStdin } from '../standard-input.ts';
 import { formatTimeAgo } from '../format.ts';
@@ -62,13 +63,11 @@ async function list(context: CliContext): Promise<number> {
 
 async function publish(
   context: CliContext,
-  flags: { readonly order?: string; readonly eachLine?: boolean },
+  flags: { readonly order: string; readonly eachLine?: boolean },
   name: string,
   input: string,
 ): Promise<number> {
-  const order = topicOrders.find((known) => known === flags.order);
-  if (order === undefined)
-    throw usage(`--order cannot be “${flags.order ?? ''}”`, `Give one of ${topicOrders.join(', ')}.`);
+  const order = parseChoice('--order', flags.order, topicOrders);
   const post = async (client: SkeinClient, body: string): Promise<void> => {
     context.outJson('TopicPost', { topic: name, ...(await client.topics.publish({ topic: name, body, order })) });
   };

@@ -11,10 +11,9 @@ import { desktopAutostartEntry, homeFiles } from '../../home-folder.ts';
 import { createAutostart } from '../autostart.ts';
 import type { CliContext } from '../cli-context.ts';
 import type { ActionFactory } from '../command-action.ts';
-import { controlRequest } from '../control-request.ts';
 import { exitCodes } from '../exit-codes.ts';
-import { waitUntilStopped, actOnHome } from '../node-process.ts';
-import { canPrompt, isYes, promptUser } from '../prompt.ts';
+import { actOnHome, runningNode, stopNode } from '../node-process.ts';
+import { canPrompt, askYesOrNo } from '../prompt.ts';
 import { isProcessAlive } from '../../process-alive.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
@@ -47,10 +46,10 @@ const lastSteps: Readonly<Record<Installation, string>> = {
 
 async function uninstall(context: CliContext, flags: UninstallFlags): Promise<number> {
   const { home, world } = context;
-  const question = `Also leave the swarm, and delete this machine’s key, settings, schedules and cache in ${home}? Result files stay. [y/N] `;
+  const question = `Also leave the swarm, and delete this machine’s key, settings, schedules and cache in ${home}? Result files stay.`;
   const isAsked = flags.keepData !== true && canPrompt(context);
-  const deletes = existsSync(home) && (flags.deleteData ?? (isAsked && isYes(await promptUser(context, question))));
-  const running = await controlRequest(home, 'GET', '/control/status').catch(() => null);
+  const deletes = existsSync(home) && (flags.deleteData ?? (isAsked && (await askYesOrNo(context, question))));
+  const running = await runningNode(home);
   if (running === null) await refuseIfHung(home);
   if (deletes) await depart(context, { isRunning: running !== null, force: flags.force === true });
   const service = createAutostart(home, world.env);
@@ -60,10 +59,7 @@ async function uninstall(context: CliContext, flags: UninstallFlags): Promise<nu
     await removeFile(join(world.env['XDG_CONFIG_HOME'] || join(homedir(), '.config'), desktopAutostartEntry));
     for (const file of Object.values(menuFiles)) await setMenuFile(file, null, world.env);
   }
-  if (running !== null) {
-    await controlRequest(home, 'POST', '/control/stop');
-    await waitUntilStopped(home, Number(running['pid']));
-  }
+  if (running !== null) await stopNode(home, running);
   const failure = await actOnHome(context, deletes ? 'deleteData' : 'checkDeparture');
   if (deletes && failure !== null) throw new FailureError(failure);
   if (context.outJson('Uninstalled', { home, dataDeleted: deletes })) return exitCodes.done;

@@ -13,7 +13,6 @@ import { JobInfo } from '../services/files/results/job-info.ts';
 import { ResultDownloader } from '../services/files/results/result-downloader.ts';
 import { TailStore } from '../services/files/results/tail-store.ts';
 import { classifyRetainedBlobs, findRetentionReasons } from '../services/disk/retained-blobs.ts';
-import { level35 } from '../core/levels/feature-levels.ts';
 import { LinkScheduler } from '../services/files/transfer/link-scheduler.ts';
 import { TaskActivities } from '../services/jobs/output/task-activities.ts';
 import { LinkRates } from '../services/load/link-rates.ts';
@@ -112,7 +111,7 @@ export function createFileParts(
     link,
     supportsPacing: (node) => {
       const { levels } = replica.state();
-      return (levels.versionOf(node)?.supports ?? levels.level) >= level35;
+      return (levels.canOn(node) ?? levels.can).pacedTransfers;
     },
     bulk: rateLimitedConnections(traffic.watch(stayAwake.watchTransfers(bulk)), limits),
     table: network.dht,

@@ -1,7 +1,7 @@
 import type { Failure } from '../../shared/domain/failure.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
-import { level32 } from '../core/levels/feature-levels.ts';
+import { levelOf } from '../core/levels/feature-levels.ts';
 import type { MachineContext } from './consensus.ts';
 import type { StackWithJobs } from './job-logs.ts';
 import { queueBytesInLog } from '../core/machine/limits.ts';
@@ -21,10 +21,10 @@ export function createMessageParts(
   const { exchange, replicator } = files;
   const common = { self, store, exchange, connected: () => network.transport.connected() };
   const tooEarly = (): Failure | null =>
-    checkFeatureLevel(msg('feature.largeMessage'), level32, levelViewOf({ replica, membership }));
+    checkFeatureLevel(msg('feature.largeMessage'), levelOf.queues, levelViewOf({ replica, membership }));
   const exceedsLogQuota = (bytes: number): boolean => {
     const { queues, levels } = replica.state();
-    return levels.level >= level32 && queues.bytes + bytes > queueBytesInLog;
+    return levels.can.queues && queues.bytes + bytes > queueBytesInLog;
   };
   const resultMessages = new ResultQueuePublisher({
     ...{ ...files, self, store, replica, logger },

@@ -1,6 +1,6 @@
 /** Requests for blobs, and about their copies on other machines; see docs/protocols/files.md. */
 import * as z from 'zod/mini';
-import { level35 } from '../core/levels/feature-levels.ts';
+import { canAt } from '../core/levels/feature-levels.ts';
 import { pieceBytes } from '../core/machine/limits.ts';
 import { keptSetSchema, type KeptSet } from './kept-set.ts';
 import { message, anyMember, defineRequest } from './request-type.ts';
@@ -92,12 +92,12 @@ export const legacyBlobRequests = {
 };
 
 export function holdRequestFor({ kind }: KeptSet, level: number): typeof blobRequests.holdCopy {
-  if (level >= level35 || kind === 'checkpoint' || kind === 'intermediate') return blobRequests.holdCopy;
+  if (canAt(level).unifiedCopies || kind === 'checkpoint' || kind === 'intermediate') return blobRequests.holdCopy;
   return kind === 'results' ? legacyBlobRequests.legacyHoldResults : legacyBlobRequests.legacyHoldMessage;
 }
 
 export const sendRequestFor = (level: number): typeof blobRequests.sendDeferredResults =>
-  level >= level35 ? blobRequests.sendDeferredResults : legacyBlobRequests.legacySendResults;
+  canAt(level).unifiedCopies ? blobRequests.sendDeferredResults : legacyBlobRequests.legacySendResults;
 
 /** On a bulk connection, requests are pipelined and answered in order. A response is followed by the bytes it announces. */
 export const blobMessages = {

@@ -2,7 +2,6 @@ import type { Failure, Result } from '../../shared/domain/failure.ts';
 import type { LockName, SessionId } from '../../shared/domain/ids.ts';
 import type { Text } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
-import { level3 } from '../core/levels/feature-levels.ts';
 import type { LockOwner } from '../core/locks/commands.ts';
 import { isSameClaim, type Lock } from '../core/locks/records.ts';
 import { isStandbyClaim, standbyOwner, findLocalHolder, type LocalLockHolder } from '../core/locks/local-handoff.ts';
@@ -198,7 +197,7 @@ export class LockClaims {
   }
 
   #hasTickets(): boolean {
-    return this.#options.state().levels.level >= level3;
+    return this.#options.state().levels.can.ticketedLocks;
   }
 
   #onRequestResult(queue: LocalLockQueue, claim: LockClaim, waits: boolean, result: Result<CommandResult>): void {

@@ -4,7 +4,7 @@ import { rewriteSources } from '../simulator/mutants/rewrite-sources.ts';
 
 const levelsFile = 'src-main/core/levels/feature-levels.ts';
 // Read the file instead of importing it, because a module that is already loaded cannot be rewritten.
-const [supported = ''] = /export const supportedLevel = \w+;/.exec(readFileSync(levelsFile, 'utf8')) ?? [];
+const [supported = ''] = /export const supportedLevel = .+;/.exec(readFileSync(levelsFile, 'utf8')) ?? [];
 
 rewriteSources([
   {
@@ -14,13 +14,14 @@ rewriteSources([
   },
   {
     file: 'src-main/core/state-machine/job-schema.ts',
-    original: "  priority: added(11, enumeration(jobPriorities), { level: level3, what: msg('feature.priority') }),\n",
+    original:
+      "  priority: added(11, enumeration(jobPriorities), { level: levelOf.priorities, what: msg('feature.priority') }),\n",
     mutated: '',
   },
   {
     file: 'src-main/core/state-machine/job-schema.ts',
     original:
-      "  among: added(12, boxedList('Nodes', node, membersMax), {\n    level: firstJobLogLevel,\n    what: msg('feature.machineList'),\n  }),\n",
+      "  among: added(12, boxedList('Nodes', node, membersMax), {\n    level: levelOf.machineChoice,\n    what: msg('feature.machineList'),\n  }),\n",
     mutated: '',
   },
   {

@@ -5,6 +5,7 @@ import type { LockMode } from '../../src-main/core/locks/commands.ts';
 import type { LockHolder } from '../../src-main/core/locks/records.ts';
 import type { NodeMachine } from '../../src-main/core/node/node.ts';
 import { rankPerBand, topBand } from '../../src-main/core/ranks/rank-table.ts';
+import { level38 } from '../released-levels.ts';
 import { mixedLockPrefix } from './checkers/histories.ts';
 import type { MembershipFaults } from './membership-faults.ts';
 import { between, chance, pick } from './random-streams.ts';
@@ -18,7 +19,6 @@ const patienceMs = 60_000;
 const departureMs = 10_000;
 const pollMs = 50;
 /** From this level on, one of several holders of a token can be released alone, and a voter is told that it may go. */
-const level38 = 38;
 
 const scanner = lockName(`${mixedLockPrefix}scanner`);
 const catalog = lockName(`${mixedLockPrefix}catalog`);

@@ -1,5 +1,4 @@
 import { queueName, type SessionId } from '../../shared/domain/ids.ts';
-import { level32 } from '../../src-main/core/levels/feature-levels.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
 import type { NodeEvent } from '../../src-main/core/node/messages.ts';
 import type { NodeMachine } from '../../src-main/core/node/node.ts';
@@ -7,6 +6,7 @@ import type { MessageOutcome } from '../../src-main/core/queues/commands.ts';
 import type { QueueDelivery } from '../../src-main/core/queues/records.ts';
 import type { Command } from '../../src-main/core/state-machine/command.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
+import { level32 } from '../released-levels.ts';
 import { chance, exponential, pick } from './random-streams.ts';
 
 export interface QueueClientOptions {

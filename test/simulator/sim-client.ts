@@ -9,7 +9,6 @@ import {
 import type { Result } from '../../shared/domain/failure.ts';
 import { jobPriorities, type AttemptOutcome, type JobSpec, type PlacementPolicy } from '../../shared/domain/task.ts';
 import { dependencyConditions } from '../../shared/domain/job-dependencies.ts';
-import { level32 } from '../../src-main/core/levels/feature-levels.ts';
 import type { NodeEvent } from '../../src-main/core/node/messages.ts';
 import type { NodeMachine } from '../../src-main/core/node/node.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
@@ -22,6 +21,7 @@ import { attemptOwner } from '../../src-main/core/tasks/job.ts';
 import type { Clock } from '../../src-main/ports/clock.ts';
 import type { ReadIndex } from '../../src-main/runtime/read-index.ts';
 import type { RequestTracker } from '../../src-main/runtime/request-tracker.ts';
+import { level32 } from '../released-levels.ts';
 import { jobLock } from './checkers/histories.ts';
 import { ReturningLockClients } from './returning-lock-clients.ts';
 import { between, chance, exponential, pick } from './random-streams.ts';

@@ -1,5 +1,4 @@
 /** Job logs as Skein 0.2 writes them, in which an attempt ends with its session. */
-import { level34 } from '../levels/feature-levels.ts';
 import type { SwarmState } from '../state-machine/state.ts';
 import { liveTaskStates, type Task } from '../tasks/job.ts';
 import { TaskTable } from '../tasks/task-table.ts';
@@ -33,7 +32,7 @@ const legacyLogRules: LogRules = {
 };
 
 export const logRulesOf = ({ levels }: Pick<SwarmState, 'levels'>): LogRules =>
-  levels.level >= level34 ? logRules : legacyLogRules;
+  levels.can.resilientJobs ? logRules : legacyLogRules;
 
 /** A task has at most one open attempt and no rounds, so one version replaces the other entirely. */
 function replaces(remote: Task, local: Task): boolean {

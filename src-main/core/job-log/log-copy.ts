@@ -1,7 +1,7 @@
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { slot, type JobId, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { firstJobLogLevel } from '../levels/feature-levels.ts';
+import { levelOf } from '../levels/feature-levels.ts';
 import { firstLocalJob } from '../machine/limits.ts';
 import type { ApplyResult } from '../state-machine/apply-result.ts';
 import { apply } from '../state-machine/apply.ts';
@@ -52,7 +52,7 @@ export class LogCopy {
   static empty(owner: NodeId, random: number): LogCopy {
     const nextJob = firstLocalJob + Math.floor(random * 9 * firstLocalJob);
     const state = { ...createState(), tasks: TaskTable.restore({ nextJob, jobs: [] }) };
-    state.levels.initialize(firstJobLogLevel);
+    state.levels.initialize(levelOf.jobLogs);
     // Start at slot 1, because slot 0 denotes a follower without a copy.
     return new LogCopy(owner, state, slot(1));
   }

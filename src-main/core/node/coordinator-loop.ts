@@ -2,7 +2,6 @@ import { nodeId, type NodeId, type WallTime } from '../../../shared/domain/ids.t
 import type { Role } from '../../../shared/domain/member.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { level32, upcomingLevel } from '../levels/feature-levels.ts';
 import { instant, type Instant } from '../machine/time.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import type { Departure } from '../membership/voter-selection-input.ts';
@@ -151,7 +150,7 @@ export class CoordinatorLoop {
     if (!duties.keepsSeats(now, this.#voterView(replica.config))) return;
     if (node === self) return this.onSeatKept();
     const { levels } = state();
-    if ((levels.versionOf(node)?.supports ?? levels.level) >= upcomingLevel) send(node, { type: 'seat-kept' });
+    if ((levels.canOn(node) ?? levels.can).keptSeats) send(node, { type: 'seat-kept' });
   }
 
   onSeatKept(): void {
@@ -346,7 +345,7 @@ export class CoordinatorLoop {
   #batchedRenewals(): readonly Request[] {
     const { replica, proposals, audience, state } = this.#options;
     const { levels, sessions } = state();
-    if (replica.inFlight > 0 || replica.freeSlots <= 0 || levels.level < level32) return [];
+    if (replica.inFlight > 0 || replica.freeSlots <= 0 || !levels.can.batchedRenewals) return [];
     return audience.isLarge ? proposals.takeRenewals(sessions) : [];
   }
 
@@ -367,7 +366,7 @@ export class CoordinatorLoop {
   /** The requester's role. A member that has been removed in the meantime may still release what it holds. */
   #roleOf({ client, sequence }: Request): { readonly role?: Role } {
     const { state, roleOf } = this.#options;
-    if (sequence === 0 || state().levels.level < level32) return {};
+    if (sequence === 0 || !state().levels.can.roles) return {};
     return { role: roleOf(nodeId(client.slice(0, client.indexOf('#')))) ?? 'observer' };
   }
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import { level32 } from '../levels/feature-levels.ts';
+import { canAt } from '../levels/feature-levels.ts';
 import type { NodeTiming } from '../machine/timing.ts';
 import { findVoter, type VoterConfig } from '../paxos/voters.ts';
 
@@ -108,7 +108,7 @@ export class HeartbeatAudience {
    * long.
    */
   get #pacesVotersWithLearners(): boolean {
-    return this.isLarge && this.#hasSeveralVoters && this.#options.level() >= level32;
+    return this.isLarge && this.#hasSeveralVoters && canAt(this.#options.level()).slowHeartbeats;
   }
 
   /** Sends the next heartbeat to these learners too, because they are about to be needed. */
@@ -129,7 +129,7 @@ export class HeartbeatAudience {
 
   /** Gated by feature level, because older versions treat a longer interval as a failed coordinator. */
   get #mayExtendInterval(): boolean {
-    return this.#options.level() >= level32;
+    return canAt(this.#options.level()).slowHeartbeats;
   }
 }
 

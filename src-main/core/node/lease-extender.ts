@@ -1,5 +1,4 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import { level36 } from '../levels/feature-levels.ts';
 import type { Instant } from '../machine/time.ts';
 import type { Replica } from '../paxos/replica.ts';
 import type { LoggedRequest, Request } from '../state-machine/command.ts';
@@ -34,7 +33,7 @@ export class LeaseExtender {
   }
 
   get isEnabled(): boolean {
-    return this.#options.state().levels.level >= level36;
+    return this.#options.state().levels.can.unloggedRenewals;
   }
 
   /** Heartbeats are numbered within a term, so nothing carries over. */

@@ -1,6 +1,5 @@
 import { ownerOf, type LockName, type NodeId, type Slot } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
-import { upcomingLevel } from '../levels/feature-levels.ts';
 import type { SwarmState } from '../state-machine/state.ts';
 import type { SlotTimer } from './slot-timers.ts';
 
@@ -45,7 +44,7 @@ function formerMembersLocks(
         if (!isGone(node)) return [];
         const isShared = holders.some((other) => other.token === token && !isGone(other.node));
         // Older versions release every holder of a token, so until they are updated the others must finish first.
-        if (isShared && levels.level < upcomingLevel) return [];
+        if (isShared && !levels.can.releaseOneHolder) return [];
         const release = { name, expectedToken: token, by: 'Skein', reason: msgToStore('stored.formerMember') };
         const end = { type: 'lock-force-released', ...release, ...(isShared ? { node } : {}) } as const;
         return [{ key: `former-member/${node}/${token}/${name}`, delayMs: membershipSyncMs, end }];

@@ -16,7 +16,7 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';
 import { argvLengthMax } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { level32 } from '../levels/feature-levels.ts';
+import { levelOf } from '../levels/feature-levels.ts';
 import { idCharsMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import type { Capacity } from './command.ts';
 import {
@@ -88,6 +88,6 @@ export const acceptLimitsRequiredLevel = (command: { readonly capacity: Capacity
   command.capacity.limits === undefined
     ? null
     : (requiredLevelIn(acceptLimitsFields, command.capacity.limits) ?? {
-        level: level32,
+        level: levelOf.acceptLimits,
         what: msg('feature.restrictedPrograms'),
       });

@@ -1,6 +1,6 @@
 import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
-import { lowestLevel, level34 } from '../levels/feature-levels.ts';
+import { lowestLevel } from '../levels/feature-levels.ts';
 import { sessionNotAlive, type Session } from '../locks/sessions.ts';
 import type { SessionEnd } from '../tasks/task-rules.ts';
 import { kvEvents } from './apply-kv.ts';
@@ -94,7 +94,7 @@ function endSession({ state, slot, at }: ApplyContext, session: Session<Capacity
   const attempts = state.tasks.endSession(session, how, taskRulesOf(state), at);
   const locks = state.locks.endSession(session.id, how !== 'closed', { slot, at });
   const keys = state.kv.endSession(session.id, session.node, { slot, at });
-  const loss = state.levels.level >= level34 ? how : 'legacy';
+  const loss = state.levels.can.resilientJobs ? how : 'legacy';
   const queues = state.queues.endSession(session.id, loss, { slot, at }, (owner) =>
     isHeldByOpenTask(state, session.id, owner),
   );

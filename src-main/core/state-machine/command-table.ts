@@ -1,17 +1,7 @@
 import type { NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { msg, msgToStore } from '../../../shared/language/msg.ts';
 import type { KvOperation } from '../kv/commands.ts';
-import {
-  lowestLevel,
-  unreachableLevel,
-  level36,
-  level35,
-  level32,
-  firstJobLogLevel,
-  level34,
-  level3,
-  upcomingLevel,
-} from '../levels/feature-levels.ts';
+import { lowestLevel, unreachableLevel, levelOf } from '../levels/feature-levels.ts';
 import type { LockTable } from '../locks/lock-table.ts';
 import { tasksPerJobMax } from '../machine/limits.ts';
 import { isAttemptOwner } from '../tasks/job.ts';
@@ -78,19 +68,19 @@ const lockOfTask = {
   is: ({ owner }: CommandOf<'lock-requested' | 'locks-requested'>) => isAttemptOwner(owner),
 };
 
-const queuesRequirement: LevelRequirement = { level: level32, what: msg('feature.queue') };
+const queuesRequirement: LevelRequirement = { level: levelOf.queues, what: msg('feature.queue') };
 const balancedJobInLog: LevelRequirement = {
   level: unreachableLevel,
   what: msg('feature.balancedJobInLog'),
 };
-const longJobs: LevelRequirement = { level: level32, what: msg('feature.longJob', { max: tasksPerJobMax }) };
+const longJobs: LevelRequirement = { level: levelOf.longJobs, what: msg('feature.longJob', { max: tasksPerJobMax }) };
 const missingExecutables: LevelRequirement = {
-  level: firstJobLogLevel,
+  level: levelOf.missingExecutables,
   what: msg('feature.missingProgram'),
 };
-const signedJobs: LevelRequirement = { level: firstJobLogLevel, what: msg('feature.signedJob') };
+const signedJobs: LevelRequirement = { level: levelOf.signedJobs, what: msg('feature.signedJob') };
 
-const resilientJobs: LevelRequirement = { level: level34, what: msg('feature.resilientJob') };
+const resilientJobs: LevelRequirement = { level: levelOf.resilientJobs, what: msg('feature.resilientJob') };
 
 /** The rules for every log command. */
 export const commandTable: { readonly [Type in Command['type']]: CommandRule<CommandOf<Type>> } = {
@@ -112,7 +102,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: onlyCoordinatorMay(msgToStore('stored.renewOtherSessions')),
     isOwn: nobody,
     whenFull: true,
-    requiredLevel: () => ({ level: level32, what: msg('feature.batchedRenewal') }),
+    requiredLevel: () => ({ level: levelOf.batchedRenewals, what: msg('feature.batchedRenewal') }),
     apply: sessions.renewSessions,
   },
   'session-closed': {
@@ -144,7 +134,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     inJobLog: true,
     requiredLevel: ({ facts }) =>
       requiredLevelIn(machineAttributeFields, facts) ?? {
-        level: firstJobLogLevel,
+        level: levelOf.describedMachines,
         what: msg('feature.machineAttributes'),
       },
     apply: describeMachine,
@@ -182,7 +172,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     whenFull: false,
     requiredLevel: ({ ticketed, wishes }) =>
       highestRequirement([
-        ticketed === true ? { level: level3, what: msg('feature.ticketedLock') } : null,
+        ticketed === true ? { level: levelOf.ticketedLocks, what: msg('feature.ticketedLock') } : null,
         ...wishes.map(({ mode }) => lockModeRequirements[mode.type]),
       ]),
     apply: locks.requestLocks,
@@ -216,7 +206,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: anybody,
     whenFull: true,
     requiredLevel: ({ type, node }) =>
-      node === undefined ? null : { level: upcomingLevel, what: msg('feature.command', { type }) },
+      node === undefined ? null : { level: levelOf.releaseOneHolder, what: msg('feature.command', { type }) },
     apply: locks.forceReleaseLock,
   },
   'lock-delay-ended': {
@@ -262,7 +252,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: workersMay(msgToStore('stored.useQueues')),
     isOwn: isOwnSession,
     whenFull: false,
-    requiredLevel: () => ({ level: level32, what: msg('feature.messageJob') }),
+    requiredLevel: () => ({ level: levelOf.queues, what: msg('feature.messageJob') }),
     apply: queues.claimMessages,
   },
   'message-unwanted': {
@@ -311,7 +301,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
         job.spec.assign === 'balanced' ? balancedJobInLog : null,
         isLongJob(job) ? longJobs : null,
         (job.number ?? job.attended ?? job.blocked) === undefined ? null : resilientJobs,
-        job.undelivered === undefined ? null : { ...resilientJobs, level: level36 },
+        job.undelivered === undefined ? null : { ...resilientJobs, level: levelOf.rejectedResults },
         job.lacking === undefined ? null : missingExecutables,
         job.signature === undefined ? null : signedJobs,
         requiredLevelIn(jobSpecFields, job.spec),
@@ -352,7 +342,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     right: onlyCoordinatorMay(msgToStore('stored.assignTasks')),
     isOwn: nobody,
     whenFull: true,
-    since: level36,
+    since: levelOf.lockQueues,
     apply: locks.setJobQueued,
   },
   'tasks-taken': {
@@ -360,7 +350,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: isOwnSession,
     whenFull: false,
     inJobLog: true,
-    requiredLevel: () => ({ level: firstJobLogLevel, what: msg('feature.takingTasks') }),
+    requiredLevel: () => ({ level: levelOf.decentralizedJobs, what: msg('feature.takingTasks') }),
     apply: tasks.takeTasks,
   },
   'attempts-progressed': {
@@ -377,7 +367,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     inJobLog: true,
     requiredLevel: ({ results }) =>
       results.some(({ ranMs }) => ranMs !== undefined)
-        ? { level: level35, what: msg('feature.runTimes') }
+        ? { level: levelOf.runTimes, what: msg('feature.runTimes') }
         : results.some(({ outcome }) =>
               outcome.type === 'broken'
                 ? outcome.unstarted !== undefined
@@ -406,7 +396,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: (from, { submitter }) => submitter === from,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: () => ({ ...resilientJobs, level: level36 }),
+    requiredLevel: () => ({ ...resilientJobs, level: levelOf.rejectedResults }),
     apply: tasks.rejectResults,
   },
   'job-deleted': {
@@ -414,7 +404,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     isOwn: (from, { submitter }) => submitter === from,
     whenFull: true,
     inJobLog: true,
-    requiredLevel: () => ({ level: level35, what: msg('feature.removingJobs') }),
+    requiredLevel: () => ({ level: levelOf.deletedJobs, what: msg('feature.removingJobs') }),
     apply: tasks.deleteJob,
   },
   'job-arranged': {
@@ -423,7 +413,7 @@ export const commandTable: { readonly [Type in Command['type']]: CommandRule<Com
     whenFull: true,
     inJobLog: true,
     requiredLevel: () => ({
-      level: level32,
+      level: levelOf.arrangedJobs,
       what: msg('feature.arrangingJobs'),
     }),
     apply: tasks.arrangeJob,

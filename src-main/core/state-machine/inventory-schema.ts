@@ -6,7 +6,7 @@ import {
   type MachineAttributes,
 } from '../../../shared/domain/machine-attributes.ts';
 import { wakeInterfacesMax, type WakeOnLanInfo, type WakeOnLanInterface } from '../../../shared/domain/wake-on-lan.ts';
-import { level34, level32 } from '../levels/feature-levels.ts';
+import { levelOf } from '../levels/feature-levels.ts';
 import { idCharsMax, membersMax, nameCharsMax } from '../machine/limits.ts';
 import { acceptLimits } from './accept-limits-schema.ts';
 import { added, count, list, record, required, text, boxedList, type FieldsOf } from './schema.ts';
@@ -36,8 +36,8 @@ export const machineAttributeFields: FieldsOf<MachineAttributes> = {
   diskBytes: required(6, count),
   graphics: list(7, text(nameCharsMax), graphicsMax),
   tags: list(8, text(tagCharsMax), tagsMax),
-  vram: added(10, boxedList('Vram', count, graphicsMax), level34),
-  wake: added(9, wakeable, level32),
+  vram: added(10, boxedList('Vram', count, graphicsMax), levelOf.gpus),
+  wake: added(9, wakeable, levelOf.wakeOnLan),
 };
 
 export const machineAttributes = record('MachineFacts', machineAttributeFields);

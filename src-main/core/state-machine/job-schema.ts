@@ -21,7 +21,7 @@ import {
   type TaskSize,
 } from '../../../shared/domain/task.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { firstJobLogLevel, level3, level32, level34, level35, level36, level37 } from '../levels/feature-levels.ts';
+import { levelOf } from '../levels/feature-levels.ts';
 import { idCharsMax, jobSpecBytesMax, membersMax, nameCharsMax, reasonCharsMax } from '../machine/limits.ts';
 import { listedSizesMax } from '../tasks/task-sizes.ts';
 import {
@@ -68,8 +68,8 @@ const jobFiles = record<JobFiles>('JobFiles', {
   sharedBytes: required(2, count),
   ownBytes: required(3, count),
   gathered: added(4, boxedList('Gathered', count as Schema<JobId>, jobDependenciesMax), null),
-  sizes: added(5, boxedList('TaskSizes', taskSize, listedSizesMax), level35),
-  places: added(6, boxedList('PlannedPlaces', plannedPlace, membersMax), level37),
+  sizes: added(5, boxedList('TaskSizes', taskSize, listedSizesMax), levelOf.taskSizes),
+  places: added(6, boxedList('PlannedPlaces', plannedPlace, membersMax), levelOf.plannedPieces),
 });
 
 const jobEnvironment = record<JobEnvironment>('JobEnvironment', {
@@ -92,60 +92,60 @@ export const jobSpecFields: FieldsOf<JobSpec> = {
   policy: required(
     9,
     enumeration(placementPolicies, {
-      fastest: { level: level32, what: msg('feature.fastestPolicy') },
-      pack: { level: level32, what: msg('feature.packPolicy') },
-      spread: { level: level32, what: msg('feature.spreadPolicy') },
+      fastest: { level: levelOf.placementPolicies, what: msg('feature.fastestPolicy') },
+      pack: { level: levelOf.placementPolicies, what: msg('feature.packPolicy') },
+      spread: { level: levelOf.placementPolicies, what: msg('feature.spreadPolicy') },
     }),
   ),
   slots: required(10, count),
-  priority: added(11, enumeration(jobPriorities), { level: level3, what: msg('feature.priority') }),
+  priority: added(11, enumeration(jobPriorities), { level: levelOf.priorities, what: msg('feature.priority') }),
   among: added(12, boxedList('Nodes', node, membersMax), {
-    level: firstJobLogLevel,
+    level: levelOf.machineChoice,
     what: msg('feature.machineList'),
   }),
-  private: added(13, flag, { level: firstJobLogLevel, what: msg('feature.privateJob') }),
+  private: added(13, flag, { level: levelOf.privateJobs, what: msg('feature.privateJob') }),
   needs: added(16, boxedList('Needs', text(requirementCharsMax), requirementsMax), {
-    level: firstJobLogLevel,
+    level: levelOf.machineChoice,
     what: msg('feature.requirements'),
   }),
   notOn: added(17, boxedList('Nodes', node, membersMax), {
-    level: firstJobLogLevel,
+    level: levelOf.machineChoice,
     what: msg('feature.excludedMachines'),
   }),
   prefer: added(18, boxedList('Wishes', text(idCharsMax), requirementsMax), {
-    level: firstJobLogLevel,
+    level: levelOf.machineChoice,
     what: msg('feature.preferredMachines'),
   }),
-  stopAfter: added(19, text(nameCharsMax), { level: firstJobLogLevel, what: msg('feature.stopCondition') }),
+  stopAfter: added(19, text(nameCharsMax), { level: levelOf.stopConditions, what: msg('feature.stopCondition') }),
   after: added(20, boxedList('After', text(nameCharsMax), jobDependenciesMax), {
-    level: firstJobLogLevel,
+    level: levelOf.jobDependencies,
     what: msg('feature.dependency'),
   }),
-  eachMachine: added(21, flag, { level: firstJobLogLevel, what: msg('feature.eachMachine') }),
-  atOnce: added(22, count, { level: level32, what: msg('feature.atOnce') }),
-  timeoutUsual: added(24, count, { level: level32, what: msg('feature.automaticTimeout') }),
-  cores: added(25, count, { level: level32, what: msg('feature.cores') }),
-  memoryBytes: added(26, count, { level: level32, what: msg('feature.memory') }),
-  files: added(27, jobFiles, { level: level32, what: msg('feature.fileSizes') }),
-  createdFiles: added(28, flag, { level: level34, what: msg('feature.createdFiles') }),
-  gpus: added(29, count, { level: level34, what: '--gpus' }),
-  state: added(30, anyText, { level: level34, what: '--state' }),
-  keepRunning: added(31, flag, { level: level34, what: '--keep-running' }),
-  port: added(32, count, { level: level34, what: '--port' }),
-  stdoutTo: added(33, anyText, { level: level34, what: '--stdout' }),
-  handOn: added(34, enumeration(handOnModes), { level: level34, what: 'each-result' }),
-  setup: added(35, anyText, { level: level34, what: '--setup' }),
-  workspace: added(36, anyText, { level: level34, what: msg('feature.workspace') }),
-  workdir: added(37, anyText, { level: level34, what: msg('feature.workspace') }),
-  interactive: added(38, enumeration(interactiveModes), { level: level34, what: msg('feature.interactive') }),
-  race: added(39, flag, { level: level35, what: '--race' }),
-  isSearch: added(40, flag, { level: level35, what: '--split' }),
-  environment: added(41, jobEnvironment, { level: level35, what: '--with' }),
-  repeatable: added(42, flag, { level: level36, what: 'repeatable' }),
-  assumedBytes: added(43, count, { level: level36, what: 'uses' }),
-  once: added(23, flag, { level: level32, what: msg('feature.once') }),
-  assign: added(14, enumeration(assigners), { level: firstJobLogLevel, what: msg('feature.decentralized') }),
-  messages: added(15, jobMessages, { level: level32, what: msg('feature.messageJob') }),
+  eachMachine: added(21, flag, { level: levelOf.machineChoice, what: msg('feature.eachMachine') }),
+  atOnce: added(22, count, { level: levelOf.jobLimits, what: msg('feature.atOnce') }),
+  timeoutUsual: added(24, count, { level: levelOf.jobLimits, what: msg('feature.automaticTimeout') }),
+  cores: added(25, count, { level: levelOf.jobLimits, what: msg('feature.cores') }),
+  memoryBytes: added(26, count, { level: levelOf.jobLimits, what: msg('feature.memory') }),
+  files: added(27, jobFiles, { level: levelOf.fileSizes, what: msg('feature.fileSizes') }),
+  createdFiles: added(28, flag, { level: levelOf.createdFiles, what: msg('feature.createdFiles') }),
+  gpus: added(29, count, { level: levelOf.gpus, what: '--gpus' }),
+  state: added(30, anyText, { level: levelOf.checkpoints, what: '--state' }),
+  keepRunning: added(31, flag, { level: levelOf.residentJobs, what: '--keep-running' }),
+  port: added(32, count, { level: levelOf.residentJobs, what: '--port' }),
+  stdoutTo: added(33, anyText, { level: levelOf.outputFiles, what: '--stdout' }),
+  handOn: added(34, enumeration(handOnModes), { level: levelOf.resultHandOn, what: 'each-result' }),
+  setup: added(35, anyText, { level: levelOf.workspaces, what: '--setup' }),
+  workspace: added(36, anyText, { level: levelOf.workspaces, what: msg('feature.workspace') }),
+  workdir: added(37, anyText, { level: levelOf.workspaces, what: msg('feature.workspace') }),
+  interactive: added(38, enumeration(interactiveModes), { level: levelOf.terminals, what: msg('feature.interactive') }),
+  race: added(39, flag, { level: levelOf.races, what: '--race' }),
+  isSearch: added(40, flag, { level: levelOf.searchPieces, what: '--split' }),
+  environment: added(41, jobEnvironment, { level: levelOf.packages, what: '--with' }),
+  repeatable: added(42, flag, { level: levelOf.memoryEstimates, what: 'repeatable' }),
+  assumedBytes: added(43, count, { level: levelOf.memoryEstimates, what: 'uses' }),
+  once: added(23, flag, { level: levelOf.runOnce, what: msg('feature.once') }),
+  assign: added(14, enumeration(assigners), { level: levelOf.decentralizedJobs, what: msg('feature.decentralized') }),
+  messages: added(15, jobMessages, { level: levelOf.queues, what: msg('feature.messageJob') }),
 };
 
 const reason = required(1, text(reasonCharsMax));

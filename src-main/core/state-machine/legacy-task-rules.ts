@@ -3,7 +3,6 @@
  * machine is a member, and to the log entries that those releases stored.
  */
 import { msgToStore } from '../../../shared/language/msg.ts';
-import { level34, level32, firstJobLogLevel, level36 } from '../levels/feature-levels.ts';
 import type { LevelTable } from '../levels/level-table.ts';
 import { traitsOf } from '../tasks/job-kinds.ts';
 import { judgeLoss, lostAttemptsMax, type AttemptVerdict } from '../tasks/retry-policy.ts';
@@ -41,9 +40,9 @@ const rulesOf3: TaskRules = {
   movesPastMissingExecutable: false,
 };
 
-export function taskRulesOf({ levels: { level } }: { readonly levels: LevelTable }): TaskRules {
-  if (level >= level34) return level >= level36 ? taskRules : rulesOf34;
-  return level >= level32 ? rulesOf32 : level >= firstJobLogLevel ? rulesOfNewJobLog : rulesOf3;
+export function taskRulesOf({ levels: { can } }: { readonly levels: LevelTable }): TaskRules {
+  if (can.resilientJobs) return can.lockQueues ? taskRules : rulesOf34;
+  return can.deepPrefetch ? rulesOf32 : can.jobLogs ? rulesOfNewJobLog : rulesOf3;
 }
 
 function judgeLostCount(attempt: number, lost: number): Pick<AttemptVerdict, 'task' | 'reason'> {

@@ -1,6 +1,6 @@
 import type { ContentHash, NodeId, SessionId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { level32 } from '../levels/feature-levels.ts';
+import { levelOf } from '../levels/feature-levels.ts';
 import {
   idCharsMax,
   largeMessageCopiesMax,
@@ -26,7 +26,7 @@ export const newMessageFields: FieldsOf<NewMessage> = {
   key: required(3, text(nameCharsMax)),
   retries: required(4, count),
   delayMs: required(5, count),
-  large: added(6, largeBody, { level: level32, what: msg('feature.largeMessage') }),
+  large: added(6, largeBody, { level: levelOf.queues, what: msg('feature.largeMessage') }),
 };
 
 export const queueConsumerFields: FieldsOf<QueueConsumer> = {

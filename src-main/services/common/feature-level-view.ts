@@ -1,5 +1,4 @@
 import type { Text } from '../../../shared/language/message.ts';
-import { level34 } from '../../core/levels/feature-levels.ts';
 import type { LevelView } from '../../core/node/level-gate.ts';
 import { type SwarmStateView } from '../../core/state-machine/state.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -18,4 +17,4 @@ export const levelViewOf = ({ replica, membership }: LevelViewDependencies): Lev
 
 /** A message for users about what still works without a majority. */
 export const noMajorityMessage = (state: SwarmStateView): Text =>
-  state.levels.level >= level34 ? msg('node.onlyJobsContinue') : msg('node.everythingWaits');
+  state.levels.can.resilientJobs ? msg('node.onlyJobsContinue') : msg('node.everythingWaits');

@@ -2,7 +2,7 @@ import { dhtValueBytesMax } from '../../../shared/contract/dht.ts';
 import { FailureError, fail, ok, unwrapResult, failureError, type Result } from '../../../shared/domain/failure.ts';
 import { wallTime, type WallTime } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { upcomingLevel } from '../../core/levels/feature-levels.ts';
+import { levelOf } from '../../core/levels/feature-levels.ts';
 import { dhtBytesMax, dhtRecordsMax } from '../../core/machine/limits.ts';
 import { checkFeatureLevel, type LevelView } from '../../core/node/level-gate.ts';
 import { records } from '../../formats/records.ts';
@@ -68,7 +68,7 @@ export class OwnDhtRecords {
   }
 
   get recordsMax(): number {
-    return this.#options.levelView().state.levels.level >= upcomingLevel ? dhtRecordsMax : olderRecordsMax;
+    return this.#options.levelView().state.levels.can.manyDhtRecords ? dhtRecordsMax : olderRecordsMax;
   }
 
   start(): void {
@@ -115,7 +115,7 @@ export class OwnDhtRecords {
     const max = this.recordsMax;
     if (!this.#records.has(name) && this.#records.size >= max) {
       const what = msg('messaging.moreRecords', { max });
-      const outdated = checkFeatureLevel(what, upcomingLevel, this.#options.levelView());
+      const outdated = checkFeatureLevel(what, levelOf.manyDhtRecords, this.#options.levelView());
       return fail('limit-reached', outdated?.message ?? msg('messaging.tooManyRecords', { max }), hint);
     }
     let total = Buffer.byteLength(name) + bytes;

@@ -1,5 +1,4 @@
 import type { LockName, NodeId, SessionId } from '../../../shared/domain/ids.ts';
-import { level32 } from '../../core/levels/feature-levels.ts';
 import type { LockDelay } from '../../core/locks/records.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { noTimeoutMs, type Replica } from '../replica/replica.ts';
@@ -61,7 +60,7 @@ export class LockDelayReleaser {
     const { locks, levels } = replica.state();
     if (sessionManager.held === null) return;
     this.#sessions.add(sessionManager.held);
-    if (levels.level < level32) return;
+    if (!levels.can.earlyLockRelease) return;
     // Delays of one lock that started at the same slot end together.
     for (const [key, lost] of Map.groupBy(locks.delays(), ({ name, delay }) => `${delay.since} ${name}`)) {
       const [first] = lost;

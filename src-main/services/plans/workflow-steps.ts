@@ -6,7 +6,6 @@ import type { StepDependency } from '../../../shared/domain/plan.ts';
 import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
 import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { level34, level32 } from '../../core/levels/feature-levels.ts';
 import { firstLocalJob } from '../../core/machine/limits.ts';
 import type { SourceJob, StoredPlan } from '../../formats/job-records.ts';
 import { parseJobSelector } from '../common/name-resolution.ts';
@@ -201,14 +200,14 @@ export class WorkflowSteps {
     const { tasks, levels } = this.#options.replica.state();
     const known = jobs.filter(({ job }) => {
       const found = job === null ? null : tasks.job(jobId(job));
-      return found !== null && (found.id < firstLocalJob || levels.level >= level34);
+      return found !== null && (found.id < firstLocalJob || levels.can.resilientJobs);
     });
     const after = known.map(({ job, end }) => `${job ?? ''}:${end}`);
     return {
       ...submission,
       workflow,
       ...(gather.length === 0 ? {} : { gather: gathered }),
-      after: after.length === 0 || assign === 'balanced' || levels.level < level32 ? undefined : after,
+      after: after.length === 0 || assign === 'balanced' || !levels.can.jobRequirements ? undefined : after,
     };
   }
 

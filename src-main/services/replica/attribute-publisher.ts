@@ -1,6 +1,6 @@
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import { type WakeOnLanInfo } from '../../../shared/domain/wake-on-lan.ts';
-import { level32, level34 } from '../../core/levels/feature-levels.ts';
+import { canAt } from '../../core/levels/feature-levels.ts';
 import { toCanonicalJson } from '../../core/state-machine/canonical-json.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { AttributeProbe } from '../../ports/attribute-probe.ts';
@@ -48,14 +48,14 @@ export class AttributePublisher {
   async publish(): Promise<void> {
     const { replica, sessionManager, survey, tags, wakeable, logger } = this.#options;
     const { level } = replica.state().levels;
-    if (this.#isPublishing || level < level32) return;
+    if (this.#isPublishing || !canAt(level).machineAttributes) return;
     this.#isPublishing = true;
     try {
       const { vram = [], ...surveyed } = await survey();
       const wake = wakeable();
       const facts = {
         ...surveyed,
-        ...(level >= level34 && vram.length > 0 && { vram }),
+        ...(canAt(level).gpus && vram.length > 0 && { vram }),
         tags: tags(),
         ...(wake === null ? {} : { wake }),
       };

@@ -6,6 +6,7 @@ import type { Role } from '../../../shared/domain/member.ts';
 import { isTransferFinished } from '../../../shared/domain/user-transfer.ts';
 import { isSameText, joined, sentences, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { canAt } from '../../core/levels/feature-levels.ts';
 import type { StoredTransfer } from '../../formats/job-records.ts';
 import type { RequestOf, ResponseOf } from '../../formats/request-type.ts';
 import { requests } from '../../formats/requests.ts';
@@ -21,7 +22,6 @@ import { expireSoon } from '../common/retention-periods.ts';
 import type { FileSelection } from '../files/inputs/file-selection.ts';
 import { referenceEntries } from '../files/inputs/source-files.ts';
 import { storeEntries, waitForEntriesToSettle } from '../files/manifests/store-entries.ts';
-import { supportsTrees } from '../files/transfer/blob-protocol.ts';
 import {
   measureSentFiles,
   readSentFileList,
@@ -190,7 +190,7 @@ export class TransferOutbox {
             settled.filter((entry) => entry.type === 'file'),
             hold,
           );
-      const isCopied = !supportsTrees(options.level) || (await takes(bytes));
+      const isCopied = !canAt(options.level).trees || (await takes(bytes));
       const inPlace = isCopied ? null : await referenceEntries(settled, store, { ...options, progress });
       const entries =
         inPlace?.entries ?? (await storeEntries(settled, store, { ...options, progress, onUnstableFile }));

@@ -11,7 +11,7 @@ import { FailureError, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { level32 } from '../../core/levels/feature-levels.ts';
+import { levelOf } from '../../core/levels/feature-levels.ts';
 import { checkFeatureLevel } from '../../core/node/level-gate.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { levelViewOf } from '../common/feature-level-view.ts';
@@ -46,8 +46,8 @@ export function applyAcceptLimitsChange(
     const tooEarly = peer === null ? null : checkFeatureLevel(what, level, levelViewOf(peer));
     if (tooEarly !== null) throw new FailureError(tooEarly);
   };
-  if (asks === true && !before.asks) checkLevel(msg('feature.askingOwner'), level32);
-  if (saved !== undefined && saved.length > 0) checkLevel(msg('feature.allowedSavedJobs'), level32);
+  if (asks === true && !before.asks) checkLevel(msg('feature.askingOwner'), levelOf.acceptLimits);
+  if (saved !== undefined && saved.length > 0) checkLevel(msg('feature.allowedSavedJobs'), levelOf.acceptLimits);
   const commands = saved ?? before.saved ?? [];
   const isRetained = ({ about, value }: OwnerConsent): boolean =>
     about === 'job' || answers === undefined || answers.some((kept) => kept.about === about && kept.value === value);

@@ -3,7 +3,7 @@ import { hasLimits, type AcceptLimits } from '../../../shared/domain/accept-limi
 import type { WallTime } from '../../../shared/domain/ids.ts';
 import { runsTasks, type Role } from '../../../shared/domain/member.ts';
 import type { WakeOnLanInfo, WakeOnLanInterface } from '../../../shared/domain/wake-on-lan.ts';
-import { level32, supportedLevel } from '../../core/levels/feature-levels.ts';
+import { supportedLevel, canAt } from '../../core/levels/feature-levels.ts';
 import type { Capacity } from '../../core/state-machine/command.ts';
 import type { MachineReport } from '../../formats/machine-report.ts';
 import type { DiskMonitor } from '../disk/disk-monitor.ts';
@@ -34,7 +34,7 @@ export function advertisedCapacity(
   { role, level, at }: CapacityContext,
 ): Capacity {
   const { slots, accepts, limits } = effectivePolicy(policy.current, at);
-  const isOpen = runsTasks(role) && sharing.rest === null && (level >= level32 || !limits.asks);
+  const isOpen = runsTasks(role) && sharing.rest === null && (canAt(level).acceptLimits || !limits.asks);
   return {
     // A full disk has no space for other members' files.
     slots: disk.state === 'ready' && slots > 0 ? slots + sharing.slotsHeld : 0,
@@ -83,4 +83,4 @@ export function advertisedWakeInfo(
 
 /** This machine enforces its limits even while the swarm's feature level cannot express them. */
 const advertisedLimits = (limits: AcceptLimits, level: number): Pick<Capacity, 'limits'> =>
-  level >= level32 && hasLimits(limits) ? { limits } : {};
+  canAt(level).acceptLimits && hasLimits(limits) ? { limits } : {};

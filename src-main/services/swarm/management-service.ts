@@ -9,7 +9,6 @@ import {
 } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { level35 } from '../../core/levels/feature-levels.ts';
 import type { RequestOf } from '../../formats/request-type.ts';
 import { withTextsOf } from '../../formats/texts.ts';
 import type { Clock } from '../../ports/clock.ts';
@@ -99,7 +98,7 @@ async function manage(
   if (id === self) throw failureError('bad-input', msg('swarm.isThisMachine', { name }));
   const response = await rpc.ask(requests.manage, id, request, signal).catch(fallbackOnFailure(null));
   if (response === null) {
-    const isOld = (replica.state().levels.versionOf(id)?.supports ?? level35) < level35;
+    const isOld = replica.state().levels.canOn(id)?.management === false;
     throw isOld
       ? failureError('unsupported-version', msg('swarm.tooOldToManage', { name }))
       : failureError('peer-unreachable', msg('swarm.didNotAnswer', { name }));

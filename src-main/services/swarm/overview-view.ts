@@ -33,7 +33,6 @@ import type { ActivityFeed } from './activity-feed.ts';
 import type { HintExchange } from './peer-hints.ts';
 import { outdatedNotice, versionsView } from './version-messages.ts';
 import { availableWorkers, unconfirmedAttempts } from '../jobs/views/machine-work.ts';
-import { level34 } from '../../core/levels/feature-levels.ts';
 
 const latestMax = 5;
 /** Elections take seconds; one that lasts this long is stuck. */
@@ -218,7 +217,7 @@ function swarmHealth(
     });
     return {
       state: 'no-quorum',
-      routine: peer.replica.state().levels.level >= level34 && pendingRecoveryText(peer) === '',
+      routine: peer.replica.state().levels.can.resilientJobs && pendingRecoveryText(peer) === '',
       message: phrase`${lost} ${missing} ${noMajorityMessage(peer.replica.state())}${pendingRecoveryText(peer)}`,
     };
   }

@@ -5,7 +5,6 @@ import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { revisionOf, type KvChange } from '../../core/kv/records.ts';
 import { prefixRange } from '../../core/kv/sorted-keys.ts';
-import { level34 } from '../../core/levels/feature-levels.ts';
 import type { Instant } from '../../core/machine/time.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import { TopicOrderBuffer, type TopicDelivery, type TopicPost } from '../../core/topics/topic-order-buffer.ts';
@@ -192,7 +191,7 @@ export class Topics {
     }
     if (this.#isStopped) throw failureError('cancelled', msg('messaging.postWhileStopping'));
     const bytes = checkBodySize(body) + ','.length;
-    const postsMax = replica.state().levels.level >= level34 ? postsPerMessageMax : 1;
+    const postsMax = replica.state().levels.can.batchedPosts ? postsPerMessageMax : 1;
     let batch = this.#batch;
     if (
       batch?.name !== name ||

@@ -46,8 +46,8 @@ export const leaseMutants: readonly Mutant[] = [
     name: 'extended-before-level',
     fault: 'renewals stay out of the log while older versions wait for their entries',
     file: 'src-main/core/node/lease-extender.ts',
-    original: 'level >= level36',
-    mutated: 'level >= level36 - 1',
+    original: 'levels.can.unloggedRenewals',
+    mutated: 'levels.can.packages',
     seedsMax: 100,
   },
 ];

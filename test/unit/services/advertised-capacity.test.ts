@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { noLimits } from '../../../shared/domain/accept-limits.ts';
 import { wallTime } from '../../../shared/domain/ids.ts';
-import { level32, level3 } from '../../../src-main/core/levels/feature-levels.ts';
 import type { Capacity } from '../../../src-main/core/state-machine/command.ts';
 import { acceptLimitsRequiredLevel } from '../../../src-main/core/state-machine/accept-limits-schema.ts';
 import { advertisedCapacity } from '../../../src-main/services/swarm/advertised-capacity.ts';
 import { PolicyFile } from '../../../src-main/services/swarm/owner-policy.ts';
+import { level3, level32 } from '../../released-levels.ts';
 
 const command = { name: 'thumbs', argv: ['convert', '{file}'], numbers: [], words: [], input: false };
 const limits = { ...noLimits, only: ['saved:thumbs'], saved: [command] };

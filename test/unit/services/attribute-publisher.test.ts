@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import { type WakeOnLanInfo } from '../../../shared/domain/wake-on-lan.ts';
-import { level32 } from '../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../src-main/core/state-machine/snapshot.ts';
 import { AttributePublisher } from '../../../src-main/services/replica/attribute-publisher.ts';
 import { SessionManager } from '../../../src-main/services/replica/session-manager.ts';
+import { level32 } from '../../released-levels.ts';
 import { LocalReplica, ManualClock, settled, silentLogger } from './fakes.ts';
 
 const ttlMs = 20_000;

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { contentHash, nodeId } from '../../../shared/domain/ids.ts';
 import type { JobManifest, JobSpec, StagedEntry } from '../../../shared/domain/task.ts';
-import { level32 } from '../../../src-main/core/levels/feature-levels.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
 import { inputSizeHint } from '../../../src-main/services/jobs/submit/store/input-size-hint.ts';
 import type { PlannedItem } from '../../../src-main/services/programs/planning.ts';
+import { level32 } from '../../released-levels.ts';
 import { plainJob } from './fakes.ts';
 
 const mebibyte = 1_024 ** 2;

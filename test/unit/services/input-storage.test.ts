@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { toFailure } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
-import { level34, level35 } from '../../../src-main/core/levels/feature-levels.ts';
 import type { LevelView } from '../../../src-main/core/node/level-gate.ts';
 import { chooseInputStorage } from '../../../src-main/services/jobs/submit/store/input-storage.ts';
 import type { SubmissionPlan } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
+import { level34, level35 } from '../../released-levels.ts';
 import { temporaryStore } from './temporary-store.ts';
 
 const gib = 1_024 ** 3;

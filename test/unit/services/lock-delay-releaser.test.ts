@@ -1,8 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { lockName, sessionId, type SessionId } from '../../../shared/domain/ids.ts';
-import { supportedLevel, level32 } from '../../../src-main/core/levels/feature-levels.ts';
+import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { LockDelayReleaser } from '../../../src-main/services/locks/lock-delay-releaser.ts';
 import type { SessionState } from '../../../src-main/services/replica/session-manager.ts';
+import { level32 } from '../../released-levels.ts';
 import { LocalReplica, settled } from './fakes.ts';
 
 const name = lockName('store');

@@ -7,11 +7,11 @@ import { nodeId } from '../../../shared/domain/ids.ts';
 import type { JobManifest } from '../../../shared/domain/task.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
-import { level32 } from '../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exchange.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
 import { filesOf, stagedFile } from '../../../src-main/formats/staged-entries.ts';
+import { level32 } from '../../released-levels.ts';
 import { pacing, emptyTable, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 

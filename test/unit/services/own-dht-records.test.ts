@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { fail, ok } from '../../../shared/domain/failure.ts';
-import { level37, upcomingLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import { records } from '../../../src-main/formats/records.ts';
 import { OwnDhtRecords } from '../../../src-main/services/dht/own-dht-records.ts';
 import { StoredRecord } from '../../../src-main/store/record.ts';
+import { canAt } from '../../../src-main/core/levels/feature-levels.ts';
+import { level37, level38 } from '../../released-levels.ts';
 import { ManualClock, silentLogger } from './fakes.ts';
 
 /** Opens a machine that has already stored `count` records with this value. */
@@ -23,7 +24,8 @@ async function machineWith(count: number, level: number, value = 'v') {
       clock,
       logger: silentLogger,
       mayPublish: () => true,
-      levelView: () => ({ state: { levels: { level, versionOf: () => undefined } }, members: new Set() }) as never,
+      levelView: () =>
+        ({ state: { levels: { level, can: canAt(level), versionOf: () => undefined } }, members: new Set() }) as never,
       async put(name) {
         network.sent.push(name);
         return network.refuses(name) ? fail('peer-unreachable', 'nobody stored it') : ok(null);
@@ -37,7 +39,7 @@ const refused = { failure: { code: 'limit-reached' } };
 it('publishes 1,000 records once all members can store them, and 16 before', async () => {
   const mixed = await machineWith(16, level37);
   await expect(mixed.own.put('more', 'v')).rejects.toMatchObject(refused);
-  const { own, open } = await machineWith(999, upcomingLevel);
+  const { own, open } = await machineWith(999, level38);
   await own.put('last', 'v');
   await expect(own.put('more', 'v')).rejects.toMatchObject(refused);
   await own.put('last', 'changed');
@@ -46,14 +48,14 @@ it('publishes 1,000 records once all members can store them, and 16 before', asy
 
 it('refuses a record past 256 KiB in all, and reads a full table back even if JSON must escape it', async () => {
   const large = '\u0001'.repeat(4_096);
-  const { own, open } = await machineWith(63, upcomingLevel, large);
+  const { own, open } = await machineWith(63, level38, large);
   await expect(own.put('more', large)).rejects.toMatchObject(refused);
   await own.put('r0', large);
   expect((await open()).list.size).toBe(63);
 });
 
 it('ends a renewal at the first failure, and a refused record does not hold up the others', async () => {
-  const { own, clock, network } = await machineWith(3, upcomingLevel);
+  const { own, clock, network } = await machineWith(3, level38);
   network.refuses = (name) => name === 'r1';
   own.start();
   for (const sent of [['r0', 'r1'], ['r2', 'r1'], ['r1']]) {
@@ -65,7 +67,7 @@ it('ends a renewal at the first failure, and a refused record does not hold up t
 });
 
 it('does not call a record failed that it will publish later', async () => {
-  const { own, network } = await machineWith(0, upcomingLevel);
+  const { own, network } = await machineWith(0, level38);
   network.refuses = () => true;
   await expect(own.put('menu', 'soup')).rejects.toMatchObject({ failure: { code: 'unknown-outcome' } });
   expect(own.list.has('menu')).toBe(true);

@@ -3,12 +3,12 @@ import { wallTime, type NodeId, type SwarmId } from '../../../shared/domain/ids.
 import { decodePosts, encodePost, parseSignedPosts, signPosts } from '../../../src-main/services/topics/post-codec.ts';
 import { Topics, type TopicsOptions } from '../../../src-main/services/topics/topics.ts';
 import type { Signer } from '../../../src-main/swarm/signature.ts';
+import { level34 } from '../../released-levels.ts';
 import { failingInEnglish } from '../failing-in-english.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { LocalReplica, ManualClock, silentLogger } from './fakes.ts';
 import { MemoryLog } from './memory-log.ts';
 import { StreamSwitch } from './paired-streams.ts';
-import { level34 } from '../../../src-main/core/levels/feature-levels.ts';
 import { waitFor } from '../../wait-for.ts';
 
 const swarm = 'garden' as SwarmId;

@@ -6,7 +6,7 @@ import { submissionSchema } from '../../../shared/contract/submission.ts';
 import { unwrapResult, type FailureCode } from '../../../shared/domain/failure.ts';
 import { swarmId } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
-import { level32, supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
+import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { ChangeNotifier } from '../../../src-main/services/common/live-view.ts';
 import { BrowserUploads } from '../../../src-main/services/files/inputs/browser-uploads.ts';
@@ -18,6 +18,7 @@ import { SubmissionRecords } from '../../../src-main/services/files/results/subm
 import { signJob } from '../../../src-main/services/jobs/log/job-signature.ts';
 import { createTasksService, type TasksDependencies } from '../../../src-main/services/jobs/tasks-service.ts';
 import { testPrograms } from '../../programs-registry.ts';
+import { level32 } from '../../released-levels.ts';
 import { failingInEnglish } from '../failing-in-english.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { jobsOver } from './fake-jobs.ts';

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
-import { level35, level36 } from '../../../src-main/core/levels/feature-levels.ts';
 import type { OutlookDependencies } from '../../../src-main/services/jobs/views/executable-probe.ts';
 import type { SubmissionPlan } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { onVerifyingMachines } from '../../../src-main/services/jobs/submit/plan/verification.ts';
+import { level35, level36 } from '../../released-levels.ts';
 import { spec } from '../core/state-machine/harness.ts';
 
 const [newer, older] = ['newer', 'older'] as [NodeId, NodeId];

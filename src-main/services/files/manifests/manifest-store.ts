@@ -3,7 +3,7 @@ import { fallbackOnFailure, unwrapResult, failureError } from '../../../../share
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import type { JobManifest } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { level32, level34 } from '../../../core/levels/feature-levels.ts';
+import { canAt } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import type { BlobExchange, BlobFetchOptions } from '../transfer/blob-exchange.ts';
@@ -38,10 +38,11 @@ export class ManifestStore {
 
   /** Stores the manifest and holds it. Throws a FailureError. */
   async write(manifest: JobManifest, { hold, level, owner }: WriteOptions): Promise<ContentHash> {
+    const can = canAt(level);
     // The hash of a private job's list is only in its manifest, like the hashes of its files.
-    const hasSeparateList = level >= (owner === null ? level32 : level34);
+    const hasSeparateList = owner === null ? can.separateFileLists : can.privateFileLists;
     const written = hasSeparateList
-      ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold, level >= level34)) }
+      ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold, can.compressedFileLists)) }
       : manifest;
     const bytes = encodeManifest(written, owner);
     // A private manifest must fit in one piece: a machine with only some pieces could not tell whose it is.

@@ -2,12 +2,12 @@ import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts
 import { hasSameSizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { canAt } from '../../../core/levels/feature-levels.ts';
 import { stagedFile } from '../../../formats/staged-entries.ts';
 import { isRecentlyModified, waitForWriters } from '../../../os/wait-for-writers.ts';
 import type { ContentStore, StagingOptions } from '../../../ports/content-store.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
 import { toSelectedFile, type SelectedEntry, type SelectedFile } from '../inputs/folder-walk.ts';
-import { supportsTrees } from '../transfer/blob-protocol.ts';
 import { toPlainFiles } from './symlink-fallback.ts';
 import { withPosixModes } from './windows-modes.ts';
 
@@ -60,7 +60,7 @@ async function stageEntries(
   store: ContentStore,
   { level, filesMax, ...options }: StoreEntriesOptions,
 ): Promise<readonly StagedEntry[]> {
-  if (!supportsTrees(level)) return storePlain(toPlainFiles(entries, filesMax), store, options);
+  if (!canAt(level).trees) return storePlain(toPlainFiles(entries, filesMax), store, options);
   const files = entries.filter((entry) => entry.type === 'file');
   const stored = unwrapResult(await store.stage(files, options));
   let next = 0;

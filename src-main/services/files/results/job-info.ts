@@ -5,7 +5,6 @@ import { submissionSchema, type JobTemplate } from '../../../../shared/contract/
 import { returnsFiles } from '../../../../shared/domain/created-files.ts';
 import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../shared/domain/ids.ts';
-import { level36 } from '../../../core/levels/feature-levels.ts';
 import { mayReadJob, type Job } from '../../../core/tasks/job.ts';
 import { sourcesPerRequestMax } from '../../../formats/job-requests.ts';
 import type { RequestType } from '../../../formats/request-type.ts';
@@ -123,9 +122,7 @@ export class JobInfo {
 
   #canAsk(node: NodeId): boolean {
     const { self, replica, isConnected } = this.#options;
-    return (
-      node !== self && (replica.state().levels.versionOf(node)?.supports ?? level36) >= level36 && isConnected(node)
-    );
+    return node !== self && replica.state().levels.canOn(node)?.jobInfo !== false && isConnected(node);
   }
 
   async #ask<Request, Response>(

@@ -23,7 +23,6 @@ import type { Replica } from '../../replica/replica.ts';
 import { taskItemAt } from '../manifests/long-list.ts';
 import type { ManifestStore } from '../manifests/manifest-store.ts';
 import type { BlobExchange } from '../transfer/blob-exchange.ts';
-import { supportsTrees } from '../transfer/blob-protocol.ts';
 import { DiskReservations } from '../transfer/disk-reservations.ts';
 import type { RateLimit } from '../transfer/rate-limit.ts';
 import type { TransferProgressTracker } from '../transfer/transfer-progress.ts';
@@ -115,8 +114,7 @@ export class ResultDownloader {
         this.#options.waits(key.job, '');
         if (await this.#storeInlineBlob(offer.enclosed, files))
           await exchange.send(requests.offerResults.response, { wanted: [] });
-        else if (supportsTrees(this.#options.replica.state().levels.level))
-          await this.#fetch(exchange, key, files, arrived);
+        else if (this.#options.replica.state().levels.can.trees) await this.#fetch(exchange, key, files, arrived);
         else await this.#receiveLegacy(exchange, files);
         return recordReceivedResults(
           this.#options,

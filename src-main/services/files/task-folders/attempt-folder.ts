@@ -6,7 +6,7 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import type { StagedEntry, ResultEntry } from '../../../../shared/domain/task.ts';
 import { type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { level32 } from '../../../core/levels/feature-levels.ts';
+import { canAt } from '../../../core/levels/feature-levels.ts';
 import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { records } from '../../../formats/records.ts';
 import { outputFilesMax, stdinStagingPath } from '../../../formats/staged-entries.ts';
@@ -83,7 +83,7 @@ export async function storeOutputs(
   patterns: readonly string[],
   { store, hold, level, inputs, complete, isConfined = false, startedAt, reports }: StoreOutputsOptions,
 ): Promise<Result<StoredOutputs>> {
-  const limit = level >= level32 ? outputFilesMax : legacyOutputFilesMax;
+  const limit = canAt(level).trees ? outputFilesMax : legacyOutputFilesMax;
   const closed: string[] = [];
   const statReader = withPermissionRepair(store.statReader, (path) => closed.push(path));
   // Input files do not count towards the limit.

@@ -2,6 +2,7 @@ import { addAbortListener } from 'node:events';
 import { FailureError, ok, makeFailure, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { canAt } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import { transferPriorities, type TransferPriority } from '../../../formats/transfer-priority.ts';
 import type { BulkConnection, BulkConnections } from '../../../ports/bulk-connections.ts';
@@ -13,7 +14,7 @@ import { malformed } from '../../common/exchange.ts';
 import { asLocalDiskFailure, isDiskFailure, readFailure, unwrapHomeWrite } from '../../common/file-failure.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
 import { BlobClientPool } from './blob-client-pool.ts';
-import { BlobClient, blobNotFoundError, supportsTrees, type BlobResponse } from './blob-protocol.ts';
+import { BlobClient, blobNotFoundError, type BlobResponse } from './blob-protocol.ts';
 import { BlobProviders, type BlobProvidersOptions } from './blob-providers.ts';
 import { BlobServer } from './blob-server.ts';
 import { LegacyBlobExchange } from './legacy-blob-exchange.ts';
@@ -200,7 +201,7 @@ export class BlobExchange {
   }
 
   async #exchange(source: NodeId, hashes: readonly ContentHash[], options: BlobFetchOptions): Promise<Failure | null> {
-    if (!supportsTrees(this.#options.level())) return this.#legacy.fetch(source, hashes, options.signal);
+    if (!canAt(this.#options.level()).trees) return this.#legacy.fetch(source, hashes, options.signal);
     try {
       const large = await this.#fetchOverPooled(source, hashes, options);
       for (const [hash, announced] of large) await this.#fetchLarge(source, hash, announced, options);

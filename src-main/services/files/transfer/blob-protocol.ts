@@ -1,6 +1,5 @@
 import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
-import { level32 } from '../../../core/levels/feature-levels.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import { decodeMessage, type MessageType, type ValueOfMessage } from '../../../formats/request-type.ts';
 import { messages } from '../../../formats/requests.ts';
@@ -101,9 +100,3 @@ export const blobNotFoundError = (hash: ContentHash): FailureError =>
 /** Returns the length in bytes of a blob's piece at `index`. */
 export const blobPieceLength = ({ bytes }: Pick<PiecedBlob, 'bytes'>, index: number): number =>
   Math.max(0, Math.min(pieceBytes, bytes - index * pieceBytes));
-
-/**
- * Whether every machine at this feature level supports symlinks, folders and packed files in the entries from
- * `storeEntries`.
- */
-export const supportsTrees = (level: number): boolean => level >= level32;

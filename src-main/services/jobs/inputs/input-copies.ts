@@ -5,7 +5,6 @@ import { finalTaskStates, type JobManifest } from '../../../../shared/domain/tas
 import { codeOf } from '../../../../shared/language/message-codes.ts';
 import { english, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { upcomingLevel } from '../../../core/levels/feature-levels.ts';
 import { reasonCharsMax, tasksPerLongJobMax } from '../../../core/machine/limits.ts';
 import { toCanonicalJson } from '../../../core/state-machine/canonical-json.ts';
 import type { SwarmStateView } from '../../../core/state-machine/state.ts';
@@ -224,7 +223,7 @@ class JobCopy {
   async #awaitSubmitter(): Promise<void> {
     const { rpc, replica, connected } = this.#options;
     const { id, submitter } = this.#job;
-    if (replica.state().levels.level < upcomingLevel || !connected().includes(submitter)) return;
+    if (!replica.state().levels.can.delayedCopies || !connected().includes(submitter)) return;
     await rpc
       .ask(requests.awaitCopying, submitter, { ask: 'await', job: id }, this.#stop.signal)
       .catch(fallbackOnFailure(null));

@@ -2,7 +2,6 @@ import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { slot, ownerOf, type NodeId, type Slot } from '../../../../shared/domain/ids.ts';
 import { LogCopy, type LogEntry, type LogUpdate } from '../../../core/job-log/log-copy.ts';
 import type { FollowerContact } from '../../../core/job-log/log-rules.ts';
-import { level34 } from '../../../core/levels/feature-levels.ts';
 import type { Instant } from '../../../core/machine/time.ts';
 import type { Request } from '../../../core/state-machine/command.ts';
 import { messages } from '../../../formats/requests.ts';
@@ -114,7 +113,7 @@ export class FollowerStreams {
   }
 
   isOutdated(node: NodeId): boolean {
-    return this.#options.copy().state.levels.level < level34 && (this.#unanswered.get(node) ?? 0) >= unansweredMax;
+    return !this.#options.copy().state.levels.can.resilientJobs && (this.#unanswered.get(node) ?? 0) >= unansweredMax;
   }
 
   contactWith(node: NodeId): FollowerContact {

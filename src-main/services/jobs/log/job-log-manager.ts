@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { leaseMs } from '../../../core/job-log/legacy-log-rules.ts';
-import { supportedLevel, level34 } from '../../../core/levels/feature-levels.ts';
+import { supportedLevel } from '../../../core/levels/feature-levels.ts';
 import type { Capacity, Command } from '../../../core/state-machine/command.ts';
 import { toCanonicalJson } from '../../../core/state-machine/canonical-json.ts';
 import type { RequestOf } from '../../../formats/request-type.ts';
@@ -170,7 +170,7 @@ export class JobLogManager {
     }
     if (toCanonicalJson(known.capacity) !== toCanonicalJson(capacity))
       return { type: 'capacity-changed', session, capacity };
-    const facts = levels.level < level34 ? null : consensus.state.inventory.attributesOf(self);
+    const facts = !levels.can.attributesInJobLogs ? null : consensus.state.inventory.attributesOf(self);
     if (facts === null || toCanonicalJson(facts) === toCanonicalJson(inventory.attributesOf(self) ?? {})) return null;
     return { type: 'machine-described', session, facts };
   }

@@ -2,7 +2,6 @@ import { fail, type Failure, type Result } from '../../../../shared/domain/failu
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { level34 } from '../../../core/levels/feature-levels.ts';
 import type { NodeEvent } from '../../../core/node/messages.ts';
 import type { Command, CommandResult } from '../../../core/state-machine/command.ts';
 import { isEssential, requiredLevelOf } from '../../../core/state-machine/command-table.ts';
@@ -65,7 +64,7 @@ export class JoinedReplica implements Replica {
     const failure = tooNew ?? (isEssential(command) ? null : refusal());
     if (failure !== null) return Promise.resolve({ ok: false, failure });
     // From feature level 34 on a deputy takes over within seconds, so it is worth waiting.
-    if (store.writer !== null || store.state.levels.level >= level34) return store.propose(command, options);
+    if (store.writer !== null || store.state.levels.can.resilientJobs) return store.propose(command, options);
     return Promise.resolve(fail('peer-unreachable', msg('status.submitterUnreachable'), msg('status.retryWhenBack')));
   }
 

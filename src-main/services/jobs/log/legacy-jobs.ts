@@ -4,7 +4,6 @@
  */
 import type { Result } from '../../../../shared/domain/failure.ts';
 import type { AttemptOutcome, JobSpec } from '../../../../shared/domain/task.ts';
-import { level34 } from '../../../core/levels/feature-levels.ts';
 import type { Command, CommandResult, CommandOf } from '../../../core/state-machine/command.ts';
 import { taskRulesOf } from '../../../core/state-machine/legacy-task-rules.ts';
 import type { SwarmStateView } from '../../../core/state-machine/state.ts';
@@ -13,7 +12,7 @@ import type { AttemptWork } from '../../common/attempt-work.ts';
 import type { JobLogManager } from './job-log-manager.ts';
 import type { JobStore } from './job-store.ts';
 
-export const isLegacyLog = ({ levels }: Pick<SwarmStateView, 'levels'>): boolean => levels.level < level34;
+export const isLegacyLog = ({ levels }: Pick<SwarmStateView, 'levels'>): boolean => !levels.can.resilientJobs;
 
 /** The outcome as such a log can hold it; null if the end of the attempt's session already says so. */
 export function legacyOutcome(outcome: AttemptOutcome): AttemptOutcome | null {

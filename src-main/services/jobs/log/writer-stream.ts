@@ -1,6 +1,6 @@
 import { slot, type NodeId } from '../../../../shared/domain/ids.ts';
 import type { LogCopy, LogUpdate } from '../../../core/job-log/log-copy.ts';
-import { level34 } from '../../../core/levels/feature-levels.ts';
+import { canAt } from '../../../core/levels/feature-levels.ts';
 import type { Request } from '../../../core/state-machine/command.ts';
 import { requests, messages } from '../../../formats/requests.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -45,7 +45,7 @@ export class WriterStream {
   async handshake(copy: LogCopy, epoch: string, offers: boolean): Promise<void> {
     const isSame = epoch === this.hello.epoch;
     const branch = offers && !isSame ? { edition: epoch, slot: copy.slot } : null;
-    const digests = this.hello.level >= level34 ? [...jobDigests(copy)] : [];
+    const digests = canAt(this.hello.level).resilientJobs ? [...jobDigests(copy)] : [];
     await this.#stream.send(requests.followLog.response, { known: isSame ? copy.slot : slot(0), branch, digests });
     const answer = branch && (await this.#stream.read(messages.logWanted));
     const except = new Set(answer?.except);

@@ -3,7 +3,6 @@ import { executableRequirements } from '../../../../shared/domain/job-requiremen
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import { level32 } from '../../../core/levels/feature-levels.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import { describeExecutableAvailability } from '../../../core/tasks/missing-executable.ts';
 import { hasCapacityFor, whyIneligible, type Worker } from '../../../core/tasks/placement.ts';
@@ -46,7 +45,7 @@ export async function probePlacementOutlook(
   const job = { spec, submitter: peer.self, rejectedBy: new Map<NodeId, string>(), lacking, where };
   if (spec.environment !== undefined) return job;
   for (const [node, { length }] of missing) if (length > 0) lacking.add(node);
-  const isKnown = peer.replica.state().levels.level >= level32 && spec.env['PATH'] === undefined;
+  const isKnown = peer.replica.state().levels.can.executableQueries && spec.env['PATH'] === undefined;
   const [program = ''] = spec.argv;
   const own =
     first !== undefined && spec.setup === undefined && namesInstalledExecutable(spec.argv, first)

@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { sessionId, type NodeId } from '../../../../shared/domain/ids.ts';
-import { supportedLevel, level35, level32, level3 } from '../../../../src-main/core/levels/feature-levels.ts';
+import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { lanTiming } from '../../../../src-main/core/machine/timing.ts';
 import { unbatchedRenewalInterval } from '../../../../src-main/core/node/batched-renewals.ts';
 import type { NodeMessage } from '../../../../src-main/core/node/messages.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
+import { level3, level32, level35 } from '../../../released-levels.ts';
 import { Cluster, put } from './cluster.ts';
 
 const learners = 9;

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { sessionId, type NodeId } from '../../../../shared/domain/ids.ts';
-import { level35, supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { clientsMax } from '../../../../src-main/core/machine/limits.ts';
 import { instant } from '../../../../src-main/core/machine/time.ts';
 import { lanTiming } from '../../../../src-main/core/machine/timing.ts';
 import { CoordinatorMonitor } from '../../../../src-main/core/node/coordinator-monitor.ts';
 import type { Command } from '../../../../src-main/core/state-machine/command.ts';
+import { level35 } from '../../../released-levels.ts';
 import { Cluster, put } from './cluster.ts';
 
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;

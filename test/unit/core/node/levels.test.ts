@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { contentHash, nodeId, queueName, sessionId, type NodeId } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
 import { instant } from '../../../../src-main/core/machine/time.ts';
-import { supportedLevel, level32, firstJobLogLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../../src-main/core/machine/limits.ts';
 import { foundingSnapshot } from '../../../../src-main/core/node/founding-snapshot.ts';
 import { createNode } from '../../../../src-main/core/node/node.ts';
@@ -12,6 +12,7 @@ import { added, flag, requiredLevelIn } from '../../../../src-main/core/state-ma
 import type { NewMessage } from '../../../../src-main/core/queues/commands.ts';
 import { takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
+import { firstJobLogLevel, level32 } from '../../../released-levels.ts';
 import { capacity, Log, spec } from '../state-machine/harness.ts';
 import { admins, Cluster } from './cluster.ts';
 

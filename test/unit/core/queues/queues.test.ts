@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { contentHash, queueName, type FencingToken, type SessionId } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { level34 } from '../../../../src-main/core/levels/feature-levels.ts';
 import type { ApplyResult } from '../../../../src-main/core/state-machine/apply-result.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import {
@@ -12,6 +11,7 @@ import {
 } from '../../../../src-main/core/machine/limits.ts';
 import type { MessageOutcome, NewMessage } from '../../../../src-main/core/queues/commands.ts';
 import type { QueueDelivery } from '../../../../src-main/core/queues/records.ts';
+import { level34 } from '../../../released-levels.ts';
 import fc from '../../../seeded-check.ts';
 import { capacity, Log, machine, run } from '../state-machine/harness.ts';
 

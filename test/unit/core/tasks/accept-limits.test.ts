@@ -8,12 +8,12 @@ import {
 import { isCommandLauncher } from '../../../../shared/domain/command-launchers.ts';
 import { contentHash } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { machineAttributeFields } from '../../../../src-main/core/state-machine/inventory-schema.ts';
 import { requiredLevelIn } from '../../../../src-main/core/state-machine/schema.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
+import { level32 } from '../../../released-levels.ts';
 import { capacity, Log, machine, run } from '../state-machine/harness.ts';
 
 /** Returns a log in which ben runs other members' tasks within `limits`. Ada has no slots. */

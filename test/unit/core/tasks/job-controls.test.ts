@@ -2,11 +2,11 @@ import { beforeEach, expect, it } from 'vitest';
 import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { level35, level36 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import type { JobOverrides } from '../../../../src-main/core/tasks/commands.ts';
+import { level35, level36 } from '../../../released-levels.ts';
 import { Log, run } from '../state-machine/harness.ts';
 
 let log: Log;

@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import { jobId, wallTime } from '../../../../shared/domain/ids.ts';
 import type { JobFiles } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import { placeTasks } from '../../../../src-main/core/tasks/placement.ts';
+import { level32 } from '../../../released-levels.ts';
 import { Log, machine, run } from '../state-machine/harness.ts';
 
 const gibibyte = 1_024 ** 3;

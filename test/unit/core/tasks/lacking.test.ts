@@ -2,10 +2,10 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { contentHash, jobId } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome, JobSpec } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { firstJobLogLevel, level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
+import { firstJobLogLevel, level32 } from '../../../released-levels.ts';
 import { Log, machine, run, spec } from '../state-machine/harness.ts';
 
 const noProgram: AttemptOutcome = { type: 'broken', reason: 'there is no program', retryable: true, exitCode: 127 };

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { jobId, lockName, nodeId, wallTime } from '../../../../shared/domain/ids.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { firstJobLogLevel, level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob, explainTask } from '../../../../src-main/core/tasks/explain-placement.ts';
 import { PrefetchDepth } from '../../../../src-main/core/tasks/prefetch-depth.ts';
 import { placeTasks } from '../../../../src-main/core/tasks/placement.ts';
+import { firstJobLogLevel, level32 } from '../../../released-levels.ts';
 import { capacity, Log, machine, run } from '../state-machine/harness.ts';
 
 function swarm(slots: Readonly<Record<string, number>>): Log {

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { firstJobLogLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
 import { placeTasks } from '../../../../src-main/core/tasks/placement.ts';
+import { firstJobLogLevel } from '../../../released-levels.ts';
 import { Log, run } from '../state-machine/harness.ts';
 
 const gibibyte = 1_024 ** 3;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { jobId, lockName } from '../../../../shared/domain/ids.ts';
 import type { AttemptOutcome } from '../../../../shared/domain/task.ts';
-import { level35, level36 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { jobsMax, tasksPerLongJobMax } from '../../../../src-main/core/machine/limits.ts';
 import type { AttemptKey } from '../../../../src-main/core/tasks/commands.ts';
 import { brokenAttemptsMax, lostAttemptsMax } from '../../../../src-main/core/tasks/retry-policy.ts';
+import { level35, level36 } from '../../../released-levels.ts';
 import { Log, machine, run, token } from '../state-machine/harness.ts';
 
 const exit = (exitCode: number): AttemptOutcome => ({ type: 'exited', exitCode });

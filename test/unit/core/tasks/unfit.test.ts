@@ -3,10 +3,10 @@ import { unwrapResult } from '../../../../shared/domain/failure.ts';
 import { jobId } from '../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
 import { english } from '../../../../shared/language/message.ts';
-import { level32 } from '../../../../src-main/core/levels/feature-levels.ts';
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import { explainJob } from '../../../../src-main/core/tasks/explain-placement.ts';
+import { level32 } from '../../../released-levels.ts';
 import { Log } from '../state-machine/harness.ts';
 
 let log: Log;

@@ -1,11 +1,12 @@
 import { Readable } from 'node:stream';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { supportedLevel, upcomingLevel } from '../../../../src-main/core/levels/feature-levels.ts';
+import { supportedLevel } from '../../../../src-main/core/levels/feature-levels.ts';
 import { requests } from '../../../../src-main/formats/requests.ts';
 import { ManifestStore } from '../../../../src-main/services/files/manifests/manifest-store.ts';
 import { CopyDelays } from '../../../../src-main/services/jobs/inputs/copy-delays.ts';
 import { batchBytes, planInputBatches } from '../../../../src-main/services/jobs/inputs/input-batches.ts';
 import { InputCopies } from '../../../../src-main/services/jobs/inputs/input-copies.ts';
+import { level38 } from '../../../released-levels.ts';
 import { jobsOver } from '../fake-jobs.ts';
 import { nothingRetained } from '../fakes.ts';
 import { CopySwarm } from './copy-swarm.ts';
@@ -187,7 +188,7 @@ describe('while someone waits for the job', () => {
     await swarm.eventually((await holder('cy')).logged, 100).toEqual(complete);
   });
 
-  it.each([{ bytes: 1_000 }, { level: upcomingLevel - 1 }])('the copy is not delayed with %o', async (options) => {
+  it.each([{ bytes: 1_000 }, { level: level38 - 1 }])('the copy is not delayed with %o', async (options) => {
     const { swarm, bo } = await awaited(options);
     await swarm.eventually(bo.logged, 10).toEqual(complete);
   });

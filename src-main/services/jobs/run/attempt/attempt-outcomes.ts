@@ -3,7 +3,7 @@ import { makeFailure, type Failure } from '../../../../../shared/domain/failure.
 import { type AttemptOutcome, type JobSpec, type TaskItem } from '../../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level32, firstJobLogLevel } from '../../../../core/levels/feature-levels.ts';
+import { canAt } from '../../../../core/levels/feature-levels.ts';
 import type { ProcessExit } from '../../../../ports/process-runner.ts';
 import type { AttemptWork } from '../../../common/attempt-work.ts';
 import { missingExecutableHint, namesInstalledExecutable } from './executable-name.ts';
@@ -12,7 +12,7 @@ import type { AttemptContext, AttemptEnd } from './attempt-context.ts';
 
 export function outcomeOf(exit: ProcessExit, spec: JobSpec, signal: AbortSignal, level: number): AttemptOutcome {
   const { peakBytes = 0 } = exit;
-  const peak = peakBytes === 0 || level < level32 ? {} : { peakBytes };
+  const peak = peakBytes === 0 || !canAt(level).memoryPeaks ? {} : { peakBytes };
   switch (exit.type) {
     case 'exited':
       return { type: 'exited', exitCode: spec.isSearch === true && exit.exitCode === 1 ? 0 : exit.exitCode, ...peak };
@@ -60,7 +60,7 @@ export function notStarted(
   const exitCode = code === 'not-found' ? 127 : code === 'not-authorised' || code === 'bad-input' ? 126 : undefined;
   if (exitCode === undefined) return broken(message, true);
   const isElsewhere =
-    code !== 'bad-input' && namesInstalledExecutable(spec.argv, item) && context.level() >= firstJobLogLevel;
+    code !== 'bad-input' && namesInstalledExecutable(spec.argv, item) && canAt(context.level()).missingExecutables;
   const { outcome } = broken(
     phrase`${message}${exitCode === 127 ? missingExecutableHint(spec.argv) : ''}`,
     isElsewhere,

@@ -5,7 +5,7 @@ import { assert } from '../../../../../shared/assert.ts';
 import { fallbackOnFailure, unwrapResult } from '../../../../../shared/domain/failure.ts';
 import { formatStamp } from '../../../../../shared/domain/file-stamp.ts';
 import type { StagedEntry } from '../../../../../shared/domain/task.ts';
-import { level34 } from '../../../../core/levels/feature-levels.ts';
+import { levelOf } from '../../../../core/levels/feature-levels.ts';
 import { outputFilesMax } from '../../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../../os/fs-path.ts';
 import { openForWriting } from '../../../../os/wait-for-writers.ts';
@@ -77,7 +77,7 @@ export async function snapshotState(
   },
 ): Promise<StateSnapshot | null> {
   const { store, clock, scratch } = options;
-  const storing = { hold, signal, level: level34, filesMax: outputFilesMax };
+  const storing = { hold, signal, level: levelOf.checkpoints, filesMax: outputFilesMax };
   const before = await scanState(options);
   const wasOpen = await openFilesAmong(before);
   const closed = before.filter((entry) => entry.type !== 'file' || !wasOpen.has(entry.absolute));

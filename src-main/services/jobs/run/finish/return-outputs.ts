@@ -1,7 +1,7 @@
 import { isDeferred, returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { FailureError, ok, type Failure } from '../../../../../shared/domain/failure.ts';
 import type { StagedEntry, TaskItem, JobManifest } from '../../../../../shared/domain/task.ts';
-import { upcomingLevel } from '../../../../core/levels/feature-levels.ts';
+import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
 import { summarizeEntries, totalFileBytes, presentEntries } from '../../../../formats/staged-entries.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
@@ -142,7 +142,7 @@ const storeResults = (
     level: level(),
     inputs,
     startedAt,
-    ...(complete && level() >= upcomingLevel && { reports }),
+    ...(complete && canAt(level()).changeReports && { reports }),
   };
   const patterns = elementsOf(item).flatMap((element) =>
     spec.outputs.map((pattern) => expandPattern(pattern, element)),

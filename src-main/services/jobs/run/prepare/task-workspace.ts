@@ -7,7 +7,7 @@ import { hasSameStat } from '../../../../../shared/domain/file-stamp.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { JobSpec, StagedEntry, StagedFile, WorkspaceDetails } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level34, level35, level36, upcomingLevel } from '../../../../core/levels/feature-levels.ts';
+import { canAt, levelOf } from '../../../../core/levels/feature-levels.ts';
 import { filesOf, outputFilesMax } from '../../../../formats/staged-entries.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
 import type { FileStat } from '../../../../ports/file-stats.ts';
@@ -231,7 +231,7 @@ export class TaskWorkspace {
     );
     this.#isMoved = movedAmong(deleted, this.#mirrored);
     const gone = deleted.filter((path) => !isInGitFolder(path));
-    const reportsDifference = level() >= upcomingLevel;
+    const reportsDifference = canAt(level()).changeReports;
     const remarks = [
       ...(gone.length === 0 || reportsDifference
         ? []
@@ -262,7 +262,7 @@ export class TaskWorkspace {
             found,
           )
         : found;
-    const stored = await storeEntries(entries, store, { hold, level: level34, filesMax: outputFilesMax });
+    const stored = await storeEntries(entries, store, { hold, level: levelOf.workspaces, filesMax: outputFilesMax });
     const marked = stored.map((entry) =>
       entry.type === 'file' ? { ...entry, leftover: this.#leftoverKind(selected.get(entry.path)) } : entry,
     );
@@ -289,7 +289,8 @@ export class TaskWorkspace {
 
   /** A file that has grown in place may have been appended to, and then lacks what the user has changed since. */
   #leftoverKind(file: SelectedEntry | undefined): StagedFile['leftover'] {
-    if (file?.type !== 'file' || this.#context.level() < level35 || this.#mirrored.has(file.path)) return undefined;
+    if (file?.type !== 'file' || !canAt(this.#context.level()).leftoverFiles || this.#mirrored.has(file.path))
+      return undefined;
     if (file.changedMs < this.#startedAt && !this.#isMoved(file)) return 'untouched';
     const before = this.#leftovers.get(file.path);
     return before?.type === 'file' && before.inode === file.inode && before.bytes < file.bytes ? 'extended' : undefined;
@@ -346,7 +347,7 @@ export class TaskWorkspace {
     if (exitCode === 0) return;
     const { outcome } = broken(msg('run.setupFailed', { exitCode, task: `${key.job}.${key.index}` }), false);
     const error = new SetupError({
-      outcome: context.level() < level36 ? outcome : { ...outcome, inSetup: true },
+      outcome: !canAt(context.level()).setupFailures ? outcome : { ...outcome, inSetup: true },
       outputs: null,
     });
     failedSetups.set(spec, { error, round, tasks: new Set([key.index]) });

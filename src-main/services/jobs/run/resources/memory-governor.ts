@@ -4,7 +4,6 @@ import type { MachineMemory } from '../../../../../shared/domain/machine-memory.
 import type { AttemptOutcome } from '../../../../../shared/domain/task.ts';
 import { english } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level36 } from '../../../../core/levels/feature-levels.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import type { Job } from '../../../../core/tasks/job.ts';
 import { JobFit, type TaskClaim } from '../../../../core/tasks/memory/job-fit.ts';
@@ -374,7 +373,7 @@ export class MemoryGovernor {
 
   /** Older schedulers know nothing of memory, and would only assign the task here again. */
   #isUnderstood({ key }: AttemptWork): boolean {
-    return (this.#options.stores.of(key.job)?.state.levels.level ?? 0) >= level36;
+    return this.#options.stores.of(key.job)?.state.levels.can.memoryEstimates === true;
   }
 
   #isPlaceFor({ work }: Claim, neededBytes: number): boolean {

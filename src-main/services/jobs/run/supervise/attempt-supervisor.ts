@@ -14,7 +14,6 @@ import { noTimeoutMs } from '../../../replica/replica.ts';
 import { isLegacyLog, legacyOutcome } from '../../log/legacy-jobs.ts';
 import type { JobStore, JobStores, StoreEvent } from '../../log/job-store.ts';
 import { AttemptReporter } from './attempt-reporter.ts';
-import { level35 } from '../../../../core/levels/feature-levels.ts';
 import { PlannedMove } from '../attempt/planned-move.ts';
 import type { AttemptEnd } from '../attempt/attempt-context.ts';
 
@@ -200,7 +199,7 @@ export class AttemptSupervisor {
     this.#running.delete(attemptId(key));
     this.#keptRunning.delete(running);
     const ranMs =
-      since.running === undefined || store.state.levels.level < level35
+      since.running === undefined || !store.state.levels.can.runTimes
         ? undefined
         : Math.max(0, Math.round((since.uploading ?? clock.now()) - since.running));
     this.#report(store, key, { ...end, outcome: refineOutcome(end.outcome, running) }, ranMs);

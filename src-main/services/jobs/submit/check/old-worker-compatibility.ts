@@ -1,7 +1,7 @@
 import { FailureError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level34 } from '../../../../core/levels/feature-levels.ts';
+import { levelOf } from '../../../../core/levels/feature-levels.ts';
 import { checkFeatureLevel, type LevelView } from '../../../../core/node/level-gate.ts';
 import { expandUnquoted, labelOf, type PlaceholderValues } from '../../../common/placeholders.ts';
 import { taskItemAt } from '../../../files/manifests/long-list.ts';
@@ -17,9 +17,9 @@ type Plan = Pick<SubmissionPlan, 'items' | 'long'> & {
  * `unsupported-version` for a job that they would run differently. All other jobs run everywhere.
  */
 export function checkOlderWorkers(plan: Plan, view: LevelView): void {
-  if (view.state.levels.level >= level34) return;
+  if (view.state.levels.can.quotedPlaceholders) return;
   const what = misreadPart(plan);
-  const failure = what === null ? null : checkFeatureLevel(what, level34, view);
+  const failure = what === null ? null : checkFeatureLevel(what, levelOf.quotedPlaceholders, view);
   if (failure !== null) throw new FailureError(failure);
 }
 

@@ -4,7 +4,6 @@ import { formatPackageNames, platformOf, type Platform } from '../../../../../sh
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { programUsesMax, type ProgramUse } from '../../../../../shared/domain/program-use.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
-import { level35 } from '../../../../core/levels/feature-levels.ts';
 import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts';
 import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
 import type { EnvironmentParts } from '../../../environments/environment-parts.ts';
@@ -64,7 +63,7 @@ export async function surveyPrograms(
   const paths = files.map(({ path }) => path);
   const parsed = named.slice(0, programUsesMax).map(programs.parseUse);
   const uses = await Promise.all(parsed.map((use) => programs.completeUse(use, files)));
-  const isSupported = peer.replica.state().levels.level >= level35;
+  const isSupported = peer.replica.state().levels.can.packages;
   const forSplit = split === undefined || !isSupported ? [] : await splitTools(peer, paths, split);
   if (plan.packages !== undefined)
     return { missing: new Map(), uses, forSplit, forTasks: requestedPackages(peer, spec, plan.packages) };

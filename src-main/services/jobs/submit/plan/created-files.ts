@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level34 } from '../../../../core/levels/feature-levels.ts';
+import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { downloadsFolder } from '../../../files/paths/downloads-folder.ts';
 import { checkResultsFolder } from '../../../files/results/results-folder-errors.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
@@ -15,7 +15,7 @@ export async function withCreatedFiles(
 ): Promise<SubmissionPlan> {
   if (noOutput === true && outputs.length > 0) throw usageError(msg('submit.outputConflict'), msg('submit.omitOne'));
   if (createdFiles !== true || noOutput === true || outputs.length > 0) return plan;
-  if (level < level34) {
+  if (!canAt(level).createdFiles) {
     const remark = msg('submit.createdFilesNeedUpdate');
     return { ...plan, remarks: [...plan.remarks, remark] };
   }

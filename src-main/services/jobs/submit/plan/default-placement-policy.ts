@@ -1,7 +1,7 @@
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { FailureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level32 } from '../../../../core/levels/feature-levels.ts';
+import { levelOf } from '../../../../core/levels/feature-levels.ts';
 import { checkFeatureLevel } from '../../../../core/node/level-gate.ts';
 import type { MembershipSet } from '../../../../swarm/membership-set.ts';
 import { levelViewOf } from '../../../common/feature-level-view.ts';
@@ -15,7 +15,7 @@ export function withDefaultPolicy(
   peer: { readonly membership: MembershipSet; readonly replica: Replica },
   submission: CheckedSubmission,
 ): CheckedSubmission & Required<Pick<CheckedSubmission, 'policy'>> {
-  const tooEarly = checkFeatureLevel(msg('feature.fastestPolicy'), level32, levelViewOf(peer));
+  const tooEarly = checkFeatureLevel(msg('feature.fastestPolicy'), levelOf.placementPolicies, levelViewOf(peer));
   if (submission.policy === 'fastest' && tooEarly !== null) throw new FailureError(tooEarly);
   return { ...submission, policy: submission.policy ?? (tooEarly === null ? 'fastest' : 'least-loaded') };
 }

@@ -1,5 +1,5 @@
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level35 } from '../../../../core/levels/feature-levels.ts';
+import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { programName } from '../../../common/shell-scripts.ts';
 import { tokenizeCommand } from '../guess/command-tokenizer.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
@@ -33,6 +33,6 @@ export function forPieces(plan: SubmissionPlan, level: number): SubmissionPlan {
   // In a longer script, exit code 1 may come from another program.
   const isAmbiguous =
     commands.length > 2 && plan.spec.argv.some((word) => /&&|\b(set|exit|pipefail)\b|^-c?ec?$/.test(word));
-  if (isAmbiguous || level < level35) return { ...plan, remarks: [...remarks, msg('split.noMatchFails')] };
+  if (isAmbiguous || !canAt(level).searchPieces) return { ...plan, remarks: [...remarks, msg('split.noMatchFails')] };
   return { ...plan, remarks, spec: { ...plan.spec, isSearch: true } };
 }

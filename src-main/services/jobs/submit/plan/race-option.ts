@@ -1,5 +1,5 @@
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level35 } from '../../../../core/levels/feature-levels.ts';
+import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
@@ -7,7 +7,7 @@ import type { SubmissionPlan } from './submission-plan.ts';
 export function withRaceIfPossible(plan: SubmissionPlan, level: number): SubmissionPlan {
   const { race, ...spec } = plan.spec;
   const option = traitsOf(plan.spec).whyNoRace;
-  if (race !== true || (option === null && level >= level35)) return plan;
+  if (race !== true || (option === null && canAt(level).races)) return plan;
   const remark = option === null ? msg('placement.raceNeedsUpdate') : msg('placement.raceOff', { option });
   return { ...plan, spec, remarks: [...plan.remarks, remark] };
 }

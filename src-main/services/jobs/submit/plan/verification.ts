@@ -2,7 +2,7 @@ import { usageError } from '../../../../../shared/domain/failure.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level32, level36 } from '../../../../core/levels/feature-levels.ts';
+import { canAt, levelOf } from '../../../../core/levels/feature-levels.ts';
 import { membersBelow } from '../../../../core/node/level-gate.ts';
 import { isJobAllowedOn } from '../../../../core/tasks/job.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
@@ -46,13 +46,16 @@ export async function onVerifyingMachines(
   missing: ReadonlyMap<NodeId, string[]>,
 ): Promise<SubmissionPlan> {
   const { level } = peer.replica.state().levels;
-  const older = membersBelow(level36, levelViewOf(peer)).filter(
+  const older = membersBelow(levelOf.verification, levelViewOf(peer)).filter(
     (node) => node !== peer.self && isJobAllowedOn(plan.spec, node),
   );
-  if (level >= level36 || older.length === 0) return plan;
+  if (canAt(level).verification || older.length === 0) return plan;
   const spec = { ...plan.spec, notOn: [...(plan.spec.notOn ?? []), ...older].sort() };
   const outlook = await probePlacementOutlook(peer, spec, plan.items[0] && valuesOfItem(plan.items[0]), { missing });
-  if (level < level32 || !peer.jobs.view.workers().some((worker) => whyIneligible(outlook, worker) === null))
+  if (
+    !canAt(level).jobRequirements ||
+    !peer.jobs.view.workers().some((worker) => whyIneligible(outlook, worker) === null)
+  )
     return { ...plan, remarks: [...plan.remarks, msg('verify.olderMachines')] };
   const names = formatNameList(older.map((node) => nodeRef(peer.membership, node).name));
   return { ...plan, spec, remarks: [...plan.remarks, msg('verify.olderLeftOut', { names })] };

@@ -6,7 +6,7 @@ import { formatNameList } from '../../../../../shared/domain/format-name-list.ts
 import { hasAlternatives } from '../../../../../shared/domain/job-requirements.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level32, level34, level35, level36, upcomingLevel } from '../../../../core/levels/feature-levels.ts';
+import { canAt, levelOf } from '../../../../core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import { checkFeatureLevel } from '../../../../core/node/level-gate.ts';
 import { levelViewOf } from '../../../common/feature-level-view.ts';
@@ -100,7 +100,7 @@ async function resolveSubmission(peer: SubmissionPlanDependencies, asked: Checke
   const submission = withDefaultPolicy(peer, expandOnAll(peer, { ...local, argv }));
   const packages = await readPackageRequest(submission.with ?? [], asked.cwd);
   if (packages !== null || submission.download === true)
-    requireLevel(peer, packages !== null ? '--with' : msg('feature.downloadingPrograms'), level35);
+    requireLevel(peer, packages !== null ? '--with' : msg('feature.downloadingPrograms'), levelOf.packages);
   return { submission, upstream, gathered, packages };
 }
 
@@ -191,19 +191,20 @@ const finishPlan = (
   );
 
 function checkFeatureLevels(peer: SubmissionPlanDependencies, { submission }: Resolved, plan: SubmissionPlan): void {
-  if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', level34);
-  if (plan.apply) requireLevel(peer, '--apply', upcomingLevel);
-  if (plan.long !== undefined) requireLevel(peer, msg('feature.longJob', { max: tasksPerJobMax }), level32);
-  if (hasAlternatives(plan.spec.needs ?? [])) requireLevel(peer, msg('feature.alternatives'), level32);
+  if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', levelOf.batches);
+  if (plan.apply) requireLevel(peer, '--apply', levelOf.changeReports);
+  if (plan.long !== undefined) requireLevel(peer, msg('feature.longJob', { max: tasksPerJobMax }), levelOf.longJobs);
+  if (hasAlternatives(plan.spec.needs ?? []))
+    requireLevel(peer, msg('feature.alternatives'), levelOf.requirementAlternatives);
   if (plan.items.some((item) => item.named !== undefined))
     requireLevel(
       peer,
       submission.each.type === 'rows'
         ? msg('feature.rows')
         : msg('feature.namedPlaceholders', { examples: '{dir}, {noext}' }),
-      level32,
+      levelOf.namedPlaceholders,
     );
-  if (plan.spec.needs?.some((need) => /\bvram>/i.test(need)) === true) requireLevel(peer, 'vram', level34);
+  if (plan.spec.needs?.some((need) => /\bvram>/i.test(need)) === true) requireLevel(peer, 'vram', levelOf.gpus);
   checkOlderWorkers(plan, levelViewOf(peer));
 }
 
@@ -219,7 +220,10 @@ function withPlacementHints(
     ...(submission.repeatable === true && { repeatable: true }),
     ...(assumedBytes > 0 && { assumedBytes }),
   };
-  return withRaceIfPossible(level < level36 ? plan : { ...plan, spec: { ...plan.spec, ...hints } }, level);
+  return withRaceIfPossible(
+    !canAt(level).memoryEstimates ? plan : { ...plan, spec: { ...plan.spec, ...hints } },
+    level,
+  );
 }
 
 /** The file of `--stdout` is the last output, `--apply` needs the files back, and `each-result` runs over files. */

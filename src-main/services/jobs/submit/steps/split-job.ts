@@ -1,5 +1,4 @@
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level37 } from '../../../../core/levels/feature-levels.ts';
 import { relativeSpeeds } from '../../../../core/tasks/cost-model.ts';
 import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
@@ -51,7 +50,7 @@ async function cutFiles(
   const machines = view.workers
     .filter((worker) => whyIneligible(found, worker) === null)
     .map(({ node, slots }) => ({ node, slots, speed: speeds.get(node) ?? 1 }));
-  const isSupported = peer.replica.state().levels.level >= level37;
+  const isSupported = peer.replica.state().levels.can.plannedPieces;
   return withPieces(
     peer,
     { ...plan, isPerTask: needsFolderPerTask(plan) },

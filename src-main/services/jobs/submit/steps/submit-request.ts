@@ -2,7 +2,6 @@ import type { CheckedSubmission } from '../../../../../shared/contract/submissio
 import type { ReusedTasks } from '../../../../../shared/contract/workflow.ts';
 import { FailureError, storedFailure } from '../../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId, NodeId } from '../../../../../shared/domain/ids.ts';
-import { level32 } from '../../../../core/levels/feature-levels.ts';
 import { commandTable } from '../../../../core/state-machine/command-table.ts';
 import { checkPermission } from '../../../../core/state-machine/permissions.ts';
 import type { BlobPin } from '../../../../ports/content-store.ts';
@@ -68,7 +67,7 @@ export async function openRequest(
   const { stdin, ticket: _ticket, mayReadInPlace: _mayReadInPlace, solveAgain: _solveAgain, ...stored } = asked;
   requireSubmitter(peer);
   if (options.destination === undefined) await requireResultsDisk(peer.ledger, stored);
-  const hasInput = stdin !== undefined && peer.replica.state().levels.level >= level32;
+  const hasInput = stdin !== undefined && peer.replica.state().levels.can.standardInput;
   return { ...options, asked, stored, submission: hasInput ? { ...stored, stdin } : stored, hold };
 }
 

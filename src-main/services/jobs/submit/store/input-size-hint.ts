@@ -1,6 +1,5 @@
 import { jobId, type ContentHash, type NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
-import { level32, level35 } from '../../../../core/levels/feature-levels.ts';
 import { digestOf } from '../../../../core/machine/digest.ts';
 import { summarizeSizes } from '../../../../core/tasks/task-sizes.ts';
 import { filesOf, totalFileBytes } from '../../../../formats/staged-entries.ts';
@@ -27,7 +26,7 @@ export async function inputSizeHint(
   gathered: readonly string[] = [],
 ): Promise<Pick<JobSpec, 'files'>> {
   const state = replica.state();
-  if (state.levels.level < level32) return {};
+  if (!state.levels.can.fileSizes) return {};
   const manifest = await manifests.read(hash);
   if (manifest === null) return {};
   const { shared, sharedIn } = manifest;
@@ -35,7 +34,7 @@ export async function inputSizeHint(
   const { ownBytes, sizes } = summarizeSizes(items.map(bytesOfItem));
   if (sharedBytes + ownBytes * items.length < hintBytesMin) return {};
   if (spec.private === true) return { files: { id: digestOf(hash), sharedBytes, ownBytes } };
-  const listed = sizes !== undefined && state.levels.level >= level35 ? { sizes } : {};
+  const listed = sizes !== undefined && state.levels.can.taskSizes ? { sizes } : {};
   const id = digestOf(sharedIn ?? filesOf(shared).map((file) => [file.hash, file.at]));
   // A plan may gather from a job that has left the log.
   const from = gathered.map((selector) =>

@@ -2,7 +2,7 @@ import type { CheckedSubmission } from '../../../../../shared/contract/submissio
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { FailureError, failureError } from '../../../../../shared/domain/failure.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
-import { level35 } from '../../../../core/levels/feature-levels.ts';
+import { levelOf } from '../../../../core/levels/feature-levels.ts';
 import { checkFeatureLevel, type LevelView } from '../../../../core/node/level-gate.ts';
 import { stdinStagingPath } from '../../../../formats/staged-entries.ts';
 import type { BlobPin, ContentStore } from '../../../../ports/content-store.ts';
@@ -33,7 +33,7 @@ export async function chooseInputStorage(
   { noCopy = false, mayReadInPlace = false, split, stdin }: CheckedSubmission,
   { hold, levels }: { readonly hold: BlobPin; readonly levels: LevelView },
 ): Promise<InputStorage> {
-  const unsupported = checkFeatureLevel(msg('feature.inputsInPlace'), level35, levels);
+  const unsupported = checkFeatureLevel(msg('feature.inputsInPlace'), levelOf.inputsInPlace, levels);
   const hasWorkspace = plan.workspace !== undefined;
   if (noCopy && unsupported !== null) throw new FailureError(unsupported);
   if (noCopy) refuseTogether('--no-copy', { project: plan.spec.workdir !== undefined });

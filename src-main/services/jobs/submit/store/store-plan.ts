@@ -9,6 +9,7 @@ import type {
   StagedFolder,
   TaskItem,
 } from '../../../../../shared/domain/task.ts';
+import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
 import type { SubmissionRecord } from '../../../../formats/job-records.ts';
@@ -26,7 +27,6 @@ import {
   type StoreEntriesOptions,
 } from '../../../files/manifests/store-entries.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
-import { supportsTrees } from '../../../files/transfer/blob-protocol.ts';
 import { parentsOf } from '../../../files/workspaces/scan-tree.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
@@ -211,7 +211,7 @@ function lackingFolders(
       // A command that renames `Scans` to `scans` must not find both.
       folded ??= new Set([...present].map(foldName));
       return (
-        supportsTrees(level) && !folded.has(foldName(path)) && !links.some((link) => path.startsWith(`${link.path}/`))
+        canAt(level).trees && !folded.has(foldName(path)) && !links.some((link) => path.startsWith(`${link.path}/`))
       );
     });
 }

@@ -4,7 +4,7 @@ import type { CheckedSubmission } from '../../../../../shared/contract/submissio
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
 import type { ContentHash } from '../../../../../shared/domain/ids.ts';
-import { level32 } from '../../../../core/levels/feature-levels.ts';
+import { canAt } from '../../../../core/levels/feature-levels.ts';
 import { isLongJob } from '../../../../core/tasks/long-jobs.ts';
 import type { JobUploads } from '../../../files/inputs/job-uploads.ts';
 import { existingPartOf } from '../../../files/paths/existence.ts';
@@ -69,7 +69,7 @@ export async function storeSubmission(
       mount,
       ...(plan.spec.workdir !== undefined && plan.projectList === undefined && { isProject: true }),
       listsResults: isLongJob(plan),
-      listsFew: plan.taskCount >= manyTasks && level >= level32,
+      listsFew: plan.taskCount >= manyTasks && canAt(level).resultLists,
     }),
     recordDisks(peer.ledger, asked),
     peer.submissions.writeRequest(manifest, { ...asked, reused: plan.reused }),

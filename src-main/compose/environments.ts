@@ -13,14 +13,13 @@ import type { BlobExchange } from '../services/files/transfer/blob-exchange.ts';
 import { policyRejectionReason } from '../services/jobs/run/admit/admission.ts';
 import { ProgramQueries } from '../services/programs/program-queries.ts';
 import { effectivePolicy } from '../services/swarm/owner-policy.ts';
-import type { MachineContext } from './consensus.ts';
+import type { MachineContext } from './machine.ts';
 import type { StackWithJobs } from './job-logs.ts';
 import { guardedInventory } from './programs.ts';
 
 export function createEnvironmentParts(
-  { options, store, logger, disk, policy, confinement, workspaces, changes, programs, inventory }: MachineContext,
-  { self, rpc, network, membership }: StackWithJobs,
-  home: string,
+  { options, store, logger, disk, policy, sandboxPolicy, workspaces, changes, programs, inventory }: MachineContext,
+  { self, rpc, membership, home: { root: home }, connected }: StackWithJobs,
   exchange: BlobExchange,
 ): EnvironmentParts {
   const cache = new PackageCache(home, store, logger);
@@ -50,18 +49,18 @@ export function createEnvironmentParts(
   return {
     rpc,
     programs,
-    executables: new ProgramQueries({
+    programQueries: new ProgramQueries({
       ...{ self, rpc, programs, accepts },
-      inventory: guardedInventory({ inventory, confinement }),
-      connected: () => network.transport.connected(),
+      inventory: guardedInventory({ inventory, sandboxPolicy }),
+      connected,
       mayStart: (program, id) =>
         effectivePolicy(policy.current, clock.wall()).slots > 0 && mayProbeVersion(policy.current.limits, id, program),
     }),
     environments: new Environments({ ...common, downloader, workspaces, glibc: glibcVersion }),
     packages: new PackageExchange({
       ...{ ...common, home, downloader, exchange, logger },
-      connected: () => network.transport.connected(),
-      trusts: (id) => accepts(id) && !restrictsCommands(policy.current.limits) && !confinement.isOn,
+      connected,
+      trusts: (id) => accepts(id) && !restrictsCommands(policy.current.limits) && !sandboxPolicy.isOn,
       changed: () => changes.changed(),
     }),
   };

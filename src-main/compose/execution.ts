@@ -1,86 +1,61 @@
+import { gpuVariablesOf } from '../../shared/domain/gpu-variables.ts';
+import { findGpus, readGpuUsage } from '../adapters/process/gpus.ts';
+import { graphicsCards } from '../adapters/process/graphics-cards.ts';
+import { runTool } from '../adapters/process/local-tool.ts';
+import { localSockets } from '../adapters/system/local-sockets.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
-import type { MemoryReports } from '../services/jobs/assign/memory-reports.ts';
-import type { SchedulingView } from '../services/jobs/assign/scheduling-view.ts';
-import type { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
-import type { JobStores } from '../services/jobs/log/job-store.ts';
-import type { GpuAllocator } from '../services/jobs/run/resources/gpu-allocator.ts';
-import type { TaskServices } from '../services/jobs/run/resources/task-services.ts';
-import type { LocalFaultBreaker } from '../services/jobs/run/supervise/fault-breaker.ts';
+import { watchConnections } from '../services/common/watch-connections.ts';
+import { AttachedTasks } from '../services/jobs/attach/attached-tasks.ts';
+import { GpuAllocator } from '../services/jobs/run/resources/gpu-allocator.ts';
+import { TaskServices } from '../services/jobs/run/resources/task-services.ts';
 import { TaskExecutor } from '../services/jobs/run/task-executor.ts';
 import { withLoadRecording } from '../services/load/load-recording-runner.ts';
-import type { LockDelayReleaser } from '../services/locks/lock-delay-releaser.ts';
-import type { SessionManager } from '../services/replica/session-manager.ts';
+import type { ExecutionParts, LockParts, RunningPeer } from '../services/running-peer.ts';
 import { effectivePolicy } from '../services/swarm/owner-policy.ts';
-import type { MachineContext } from './consensus.ts';
-import type { FileParts } from './file-transfer.ts';
+import type { AllFileParts } from './file-transfer.ts';
 import type { StackWithJobs } from './job-logs.ts';
+import type { MachineContext } from './machine.ts';
 import { guardedInventory } from './programs.ts';
+import type { AllSchedulingParts } from './scheduling.ts';
 
-export function createExecutor(
-  {
-    policy,
-    sharing,
-    runner,
-    confinement,
-    logger,
-    store,
-    load,
-    stayAwake,
-    workspaces,
-    disk,
-    programs,
-    inventory,
-  }: MachineContext,
-  { self, replica, network, membership }: StackWithJobs,
-  parts: Pick<
-    FileParts,
-    | 'exchange'
-    | 'manifests'
-    | 'parts'
-    | 'transfers'
-    | 'progress'
-    | 'taskActivities'
-    | 'uploader'
-    | 'tailSender'
-    | 'inputs'
-    | 'held'
-    | 'environmentParts'
-  > & {
-    readonly attached: AttachedTasks;
-    readonly memoryReports: MemoryReports;
-    readonly gpus: GpuAllocator;
-    readonly services: TaskServices;
-    readonly sessionManager: SessionManager;
-    readonly lostLocks: LockDelayReleaser;
-    readonly faults: LocalFaultBreaker;
-    readonly stores: JobStores;
-    readonly view: SchedulingView;
-    readonly attemptsHome: string;
-  },
-): TaskExecutor {
-  return new TaskExecutor({
+export interface AllExecutionParts extends ExecutionParts {
+  readonly gpus: GpuAllocator;
+  readonly graphics: ReturnType<typeof graphicsCards>;
+}
+
+export function createExecutionParts(
+  machine: MachineContext,
+  { self, home, replica, network, membership, connected, roleOf }: StackWithJobs,
+  parts: AllSchedulingParts & LockParts & AllFileParts,
+  peer: () => RunningPeer,
+): AllExecutionParts {
+  const { policy, sharing, runner, sandboxPolicy, logger, load, stayAwake, workspaces, disk } = machine;
+  const graphics = graphicsCards();
+  const gpus = new GpuAllocator(
+    graphics.then(({ length }) => findGpus(length > 0)),
+    gpuVariablesOf(process.env),
+    readGpuUsage,
+  );
+  const bulk = watchConnections(network.bulk, () => parts.link.recordTerminalUse());
+  const attachedTasks = new AttachedTasks(bulk, localSockets, systemClock);
+  const executor = new TaskExecutor({
     ...parts,
-    disk,
+    ...{ self, replica, disk, workspaces, sandboxPolicy, attachedTasks, gpus, roleOf, connected, logger },
+    ...guardedInventory(machine),
+    stores: parts.jobs.stores,
+    view: parts.jobs.view,
+    attemptsHome: home.attempts,
+    services: new TaskServices(localSockets, (...wanted) => peer().serviceRegistrar.register(...wanted), logger),
     takes: (bytes) => disk.canAccept(bytes),
-    workspaces,
-    environments: parts.environmentParts.environments,
-    self,
     swarm: membership.swarm,
-    replica,
-    store,
     runner: stayAwake.watchRunner(withLoadRecording(runner, load)),
     meter: runner,
-    confinement,
-    programs,
-    ...guardedInventory({ inventory, confinement }),
     prepareRunner: () => runner.prepare(),
     clock: systemClock,
-    logger,
     killGraceMs: parts.sessionManager.graceMs,
     policy: () => effectivePolicy(policy.current, systemClock.wall()),
     rest: () => sharing.rest,
     checkAvailability: () => sharing.refresh(),
-    roleOf: (id) => membership.member(id)?.role ?? null,
-    connected: () => network.transport.connected(),
   });
+  return { executor, attachedTasks, bulk, runTool, gpus, graphics };
 }

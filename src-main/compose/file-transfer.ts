@@ -2,99 +2,76 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobId, NodeId } from '../../shared/domain/ids.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { readOutput, readTail } from '../adapters/disk/output-reader.ts';
+import { runTool } from '../adapters/process/local-tool.ts';
 import { loadMeter } from '../adapters/system/load-meter.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
-import { records } from '../formats/records.ts';
-import { ManifestParts } from '../services/files/manifests/manifest-parts.ts';
-import { TrafficCounter } from '../services/files/transfer/traffic-counter.ts';
-import { jobsWithPendingResults } from '../services/jobs/views/pending-results.ts';
-import type { InputFilesDependencies } from '../services/files/results/input-files.ts';
-import { JobInfo } from '../services/files/results/job-info.ts';
-import { ResultDownloader } from '../services/files/results/result-downloader.ts';
-import { TailStore } from '../services/files/results/tail-store.ts';
-import { classifyRetainedBlobs, findRetentionReasons } from '../services/disk/retained-blobs.ts';
-import { LinkScheduler } from '../services/files/transfer/link-scheduler.ts';
-import { TaskActivities } from '../services/jobs/output/task-activities.ts';
-import { LinkRates } from '../services/load/link-rates.ts';
-import { BlobExchange } from '../services/files/transfer/blob-exchange.ts';
-import { ResultUploader } from '../services/files/results/result-uploader.ts';
-import { TailSender } from '../services/files/results/tail-sender.ts';
-import { RateLimit, rateLimitedConnections } from '../services/files/transfer/rate-limit.ts';
-import { ResultForwarder } from '../services/files/copies/result-forwarder.ts';
-import { ResultDelivery } from '../services/files/results/result-delivery.ts';
-import { Replicator } from '../services/files/copies/replicator.ts';
-import { ManifestStore } from '../services/files/manifests/manifest-store.ts';
-import { CopyDelays } from '../services/jobs/inputs/copy-delays.ts';
-import { InputCopies } from '../services/jobs/inputs/input-copies.ts';
-import type { JobManager } from '../services/jobs/assign/job-manager.ts';
-import { reportBroadcast } from '../services/common/report-broadcast.ts';
-import { TaskProgress } from '../services/jobs/output/task-progress.ts';
-import { AbsentInputs } from '../services/jobs/inputs/absent-inputs.ts';
-import { InputReader } from '../services/jobs/submit/store/input-reader.ts';
-import { EtaEstimator } from '../services/jobs/views/eta-estimator.ts';
-import { TransferProgressTracker } from '../services/files/transfer/transfer-progress.ts';
-import { nodeRef } from '../services/common/name-resolution.ts';
-import { StdinStreams } from '../services/jobs/inputs/stdin-streams.ts';
-import { OutputReader } from '../services/jobs/output/output-reader.ts';
-import { RemoteResults } from '../services/files/results/remote-results.ts';
-import { SubmissionRecords } from '../services/files/results/submission-records.ts';
-import type { SwarmHome } from '../services/common/home-paths.ts';
-import { StoredRecord } from '../store/record.ts';
-import type { MachineContext } from './consensus.ts';
-import type { StackWithJobs } from './job-logs.ts';
 import { whyIneligible } from '../core/tasks/placement.ts';
-import { TaskFiles } from '../services/files/copies/task-files.ts';
-import { runTool } from '../adapters/process/local-tool.ts';
+import { records } from '../formats/records.ts';
+import { reportBroadcast } from '../services/common/report-broadcast.ts';
+import { classifyRetainedBlobs, findRetentionReasons } from '../services/disk/retained-blobs.ts';
 import type { EnvironmentParts } from '../services/environments/environment-parts.ts';
 import { withDownloadedTools } from '../services/environments/own-tools.ts';
-import { baseEnvironment } from '../services/jobs/run/attempt/task-environment.ts';
-import { createEnvironmentParts } from './environments.ts';
+import { Replicator } from '../services/files/copies/replicator.ts';
+import { ResultForwarder } from '../services/files/copies/result-forwarder.ts';
+import { TaskFiles } from '../services/files/copies/task-files.ts';
+import { openLedger } from '../services/files/ledger/ledger.ts';
+import { ManifestParts } from '../services/files/manifests/manifest-parts.ts';
+import { ManifestStore } from '../services/files/manifests/manifest-store.ts';
 import { Pieces } from '../services/files/pieces/pieces.ts';
-import { openLedger, type Ledger } from '../services/files/ledger/ledger.ts';
+import { JobInfo } from '../services/files/results/job-info.ts';
+import { RemoteResults } from '../services/files/results/remote-results.ts';
+import { ResultDelivery } from '../services/files/results/result-delivery.ts';
+import { ResultDownloader } from '../services/files/results/result-downloader.ts';
+import { ResultUploader } from '../services/files/results/result-uploader.ts';
+import { SubmissionRecords } from '../services/files/results/submission-records.ts';
+import { TailSender } from '../services/files/results/tail-sender.ts';
+import { TailStore } from '../services/files/results/tail-store.ts';
+import { removeStaleWorkFolders } from '../services/files/task-folders/attempt-folder-retention.ts';
+import { BlobExchange } from '../services/files/transfer/blob-exchange.ts';
+import { LinkScheduler } from '../services/files/transfer/link-scheduler.ts';
+import { RateLimit, rateLimitedConnections } from '../services/files/transfer/rate-limit.ts';
+import { TrafficCounter } from '../services/files/transfer/traffic-counter.ts';
+import { TransferProgressTracker } from '../services/files/transfer/transfer-progress.ts';
+import type { JobManager } from '../services/jobs/assign/job-manager.ts';
+import { AbsentInputs } from '../services/jobs/inputs/absent-inputs.ts';
+import { CopyDelays } from '../services/jobs/inputs/copy-delays.ts';
+import { InputCopies } from '../services/jobs/inputs/input-copies.ts';
+import { StdinStreams } from '../services/jobs/inputs/stdin-streams.ts';
+import { OutputReader } from '../services/jobs/output/output-reader.ts';
+import { TaskActivities } from '../services/jobs/output/task-activities.ts';
+import { TaskProgress } from '../services/jobs/output/task-progress.ts';
+import { baseEnvironment } from '../services/jobs/run/attempt/task-environment.ts';
 import { JobRecorder } from '../services/jobs/submit/record/job-recorder.ts';
+import { InputReader } from '../services/jobs/submit/store/input-reader.ts';
+import { EtaEstimator } from '../services/jobs/views/eta-estimator.ts';
+import { jobsWithPendingResults } from '../services/jobs/views/pending-results.ts';
+import { readTaskStatus } from '../services/jobs/views/status-facts.ts';
+import { LinkRates } from '../services/load/link-rates.ts';
+import type { FileParts, RunningPeer } from '../services/running-peer.ts';
+import { StoredRecord } from '../store/record.ts';
+import { createEnvironmentParts } from './environments.ts';
+import type { StackWithJobs } from './job-logs.ts';
+import type { MachineContext } from './machine.ts';
 
-/** The components that move files between machines and into folders. */
-export interface FileParts {
-  readonly environmentParts: EnvironmentParts;
-  readonly exchange: BlobExchange;
+/** With the components that only other areas use. */
+export interface AllFileParts extends FileParts, EnvironmentParts {
   readonly link: LinkScheduler;
-  readonly linkRates: LinkRates;
-  readonly transfers: TransferProgressTracker;
-  readonly progress: TaskProgress;
-  readonly taskActivities: TaskActivities;
-  readonly timesLeft: EtaEstimator;
+  readonly traffic: TrafficCounter;
+  readonly parts: ManifestParts;
+  readonly inputCopies: InputCopies;
   readonly uploader: ResultUploader;
   readonly tailSender: TailSender;
-  readonly keptResults: ResultForwarder;
-  readonly pieces: Pieces;
-  readonly held: TaskFiles;
-  readonly inputCopies: InputCopies;
-  readonly copyDelays: CopyDelays;
-  readonly submissions: SubmissionRecords;
-  readonly replicator: Replicator;
-  readonly sharedResults: RemoteResults;
-  readonly jobInfo: JobInfo;
-  readonly manifests: ManifestStore;
-  readonly parts: ManifestParts;
-  readonly inputReader: InputReader;
-  readonly absentInputs: AbsentInputs;
-  readonly delivery: ResultDelivery;
-  readonly ledger: Ledger;
-  readonly traffic: TrafficCounter;
-  readonly recorder: JobRecorder;
-  readonly logs: OutputReader;
-  readonly inputs: StdinStreams;
 }
 
-export function createFileParts(
+export async function openFileParts(
   machine: MachineContext,
   stack: StackWithJobs,
-  home: SwarmHome,
   jobs: JobManager,
-  { folderCreated, statusOf }: { readonly folderCreated: () => void } & Pick<InputFilesDependencies, 'statusOf'>,
-): FileParts {
-  const { identity, changes, disk, logger, store, runner, policy, stayAwake, keptLimitBytes, copies } = machine;
-  const { self, network, rpc, replica, membership } = stack;
+  peer: () => RunningPeer,
+  folderCreated: () => void,
+): Promise<AllFileParts> {
+  const { identity, changes, disk, logger, store, runner, policy, stayAwake, blobQuota, copies } = machine;
+  const { self, home, network, rpc, replica, membership, connected, nameOf } = stack;
   const { bulk, broadcast } = network;
   const outputFiles = { read: readOutput, tail: readTail };
   const submissions = new SubmissionRecords(home.submissions);
@@ -126,7 +103,7 @@ export function createFileParts(
     isMember: (id: NodeId) => membership.isMember(id),
     changed: () => changes.changed(),
   };
-  const transfers = new TransferProgressTracker({ ...reporting, self });
+  const transferProgress = new TransferProgressTracker({ ...reporting, self });
   const progress = new TaskProgress({ ...reporting, outputFiles, programs: machine.programs });
   const tails = new TailStore(home.tails, logger);
   const isRemoved = (id: NodeId): boolean => membership.formerMember(id) !== undefined;
@@ -135,7 +112,7 @@ export function createFileParts(
     return job !== null && !jobs.view.isSubmitterPresent(job);
   };
   const takes = (bytes: number): Promise<boolean> => disk.canAccept(bytes);
-  const environmentParts = createEnvironmentParts(machine, stack, home.root, exchange);
+  const environmentParts = createEnvironmentParts(machine, stack, exchange);
   const tools = withDownloadedTools({ ...environmentParts, self, runTool, runner, env: baseEnvironment });
   const pieces = new Pieces({ home: home.pieces, store, runTool: tools, formats: machine.programs.formats });
   const absentInputs = new AbsentInputs(common);
@@ -163,7 +140,7 @@ export function createFileParts(
     isRemoved,
     takes,
     reportNoSpace: () => disk.reportNoSpace(),
-    areOnTheWay: (job) => keptResults.areOnTheWay(job),
+    areOnTheWay: (job) => resultForwarder.areOnTheWay(job),
     keptBesides: async (attempt) =>
       classifyRetainedBlobs(await findRetentionReasons({ ...common, tasks: () => replica.state().tasks }, attempt)),
     changed: () => {
@@ -181,7 +158,7 @@ export function createFileParts(
     ...common,
     limit: limits.in,
     exchange,
-    transfers,
+    transferProgress,
     tails,
     takes,
     waits: (job, reason) => delivery.waits(job, reason),
@@ -190,12 +167,12 @@ export function createFileParts(
   const uploader: ResultUploader = new ResultUploader({
     ...common,
     limit: limits.out,
-    meanwhile: { isAway: (job) => jobs.keepsResults(job), keep: (...results) => keptResults.keep(...results) },
-    defer: (...results) => keptResults.defer(...results),
+    meanwhile: { isAway: (job) => jobs.keepsResults(job), keep: (...results) => resultForwarder.keep(...results) },
+    defer: (...results) => resultForwarder.defer(...results),
   });
   const copying = {
     ...{ ...common, exchange, isRemoved },
-    connected: () => network.transport.connected(),
+    connected,
     isHome: (job: JobId) => jobs.stores.of(job) !== null && !isAway(job),
   };
   const replicator = new Replicator({
@@ -205,9 +182,9 @@ export function createFileParts(
     workersFor: (job) =>
       jobs.view.workers().flatMap((worker) => (whyIneligible(job, worker) === null ? worker.node : [])),
   });
-  const keptResults: ResultForwarder = new ResultForwarder({
+  const resultForwarder: ResultForwarder = new ResultForwarder({
     ...{ ...copying, replicator },
-    deferredBytesMax: keptLimitBytes,
+    deferredBytesMax: () => blobQuota.limitBytes,
     changed: () => jobs.logs.announce(),
     offer: (...offer) => uploader.offer(...offer),
   });
@@ -215,36 +192,42 @@ export function createFileParts(
     ...{ ...copying, replicator, parts, stores: jobs.stores, view: jobs.view },
     measureLoad: (forMs) => sleep(forMs).then(loadMeter()),
   });
-  const timesLeft = new EtaEstimator({ tasks: () => replica.state().tasks, progress, clock: systemClock });
-  return {
-    held: new TaskFiles({ ...copying, replicator }),
-    environmentParts,
+  const etaEstimator = new EtaEstimator({ tasks: () => replica.state().tasks, progress, clock: systemClock });
+  const files = {
+    ...{ store, disk },
+    taskFiles: new TaskFiles({ ...copying, replicator }),
+    ...environmentParts,
     pieces,
-    keptResults,
+    resultForwarder,
     inputCopies,
-    copyDelays: new CopyDelays({ ...common, endOf: (job) => timesLeft.endOf(job), changed: () => changes.changed() }),
+    copyDelays: new CopyDelays({
+      ...common,
+      endOf: (job) => etaEstimator.endOf(job),
+      changed: () => changes.changed(),
+    }),
     exchange,
-    transfers,
+    transferProgress,
     progress,
     taskActivities,
     link,
     linkRates,
-    timesLeft,
+    etaEstimator,
     uploader,
     tailSender: new TailSender({ ...common, isAway }),
     submissions,
     replicator,
     jobInfo: new JobInfo({
       ...common,
-      ...{ submissions, delivery, membership, progress, exchange, statusOf },
+      ...{ submissions, delivery, membership, progress, exchange },
+      statusOf: (job, task) => readTaskStatus(peer(), job, task),
       isConnected: (node) => jobs.view.isConnected(node),
       changed: () => changes.changed(),
     }),
-    sharedResults: new RemoteResults({
+    remoteResults: new RemoteResults({
       ...common,
       submissions,
       delivery,
-      nameOf: (id) => nodeRef(membership, id).name,
+      nameOf,
     }),
     manifests,
     parts,
@@ -254,7 +237,11 @@ export function createFileParts(
     ledger,
     traffic,
     recorder,
-    logs: new OutputReader({ ...common, runner, attemptsHome: home.attempts, tails }),
-    inputs: new StdinStreams({ ...common, tailsHome: home.tails }),
+    outputReader: new OutputReader({ ...common, runner, attemptsHome: home.attempts, tails }),
+    stdinStreams: new StdinStreams({ ...common, tailsHome: home.tails }),
   };
+  await removeStaleWorkFolders(home.attempts, logger);
+  await Promise.all([linkRates.load(), taskActivities.load()]);
+  await files.packages.load();
+  return files;
 }

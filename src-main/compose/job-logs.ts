@@ -1,23 +1,22 @@
 import { join } from 'node:path';
 import type { Failure } from '../../shared/domain/failure.ts';
-import { nodeId, sessionId, type NodeId } from '../../shared/domain/ids.ts';
+import { nodeId, sessionId } from '../../shared/domain/ids.ts';
 import { openJournal } from '../adapters/disk/segment-journal.ts';
 import { createOnlineCheck } from '../adapters/system/has-network.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
-import type { ConsensusStack, MachineContext } from './consensus.ts';
 import { quorumOf } from '../core/paxos/voters.ts';
 import type { SchedulerCommand } from '../core/tasks/commands.ts';
-import { nodeRef } from '../services/common/name-resolution.ts';
+import { listOwn, moveTree, removeTree } from '../os/own-folders.ts';
+import { levelViewOf } from '../services/common/feature-level-view.ts';
 import { JobManager, type JobManagerOptions } from '../services/jobs/assign/job-manager.ts';
 import { addConsensusStore } from '../services/jobs/log/consensus-store.ts';
+import type { JobLogFolder } from '../services/jobs/log/job-log-storage.ts';
 import { JobStores } from '../services/jobs/log/job-store.ts';
 import { JoinedReplica } from '../services/jobs/log/joined-replica.ts';
-import type { JobLogFolder } from '../services/jobs/log/job-log-storage.ts';
 import type { Replica } from '../services/replica/replica.ts';
 import type { SessionManager } from '../services/replica/session-manager.ts';
-import type { SwarmHome } from '../services/common/home-paths.ts';
-import { levelViewOf } from '../services/common/feature-level-view.ts';
-import { listOwn, moveTree, removeTree } from '../os/own-folders.ts';
+import type { ConsensusStack } from './consensus.ts';
+import type { MachineContext } from './machine.ts';
 
 /** A `ConsensusStack` whose replica also includes the jobs of all job logs. */
 export interface StackWithJobs extends Omit<ConsensusStack, 'replica'> {
@@ -28,14 +27,13 @@ interface JobsParts extends Pick<
   JobManagerOptions,
   'capacity' | 'isDelivering' | 'loadOf' | 'measured' | 'sessionTtlMs'
 > {
-  readonly home: SwarmHome;
   readonly sessionManager: SessionManager;
 }
 
 export function createJobs(
   { disk, logger, name, cable, options }: MachineContext,
-  { self, record, network, rpc, replica: log, membership, driver }: ConsensusStack,
-  { home, sessionManager, ...parts }: JobsParts,
+  { self, record, connected, rpc, replica: log, membership, driver, home, roleOf, nameOf }: ConsensusStack,
+  { sessionManager, ...parts }: JobsParts,
 ): { readonly jobs: JobManager; readonly replica: Replica } {
   const folderAt = (path: string): JobLogFolder => ({
     open: () => openJournal(path, { freeSpace: () => disk.freeSpace() }),
@@ -45,7 +43,6 @@ export function createJobs(
     },
   });
   const stores = new JobStores(logger);
-  const connected = (): readonly NodeId[] => network.transport.connected();
   const refusal = (): Failure | null => disk.refusal();
   const assign = (command: SchedulerCommand): void => driver.input({ type: 'assign', command });
   const isOnLoopback = /^(127\.|::1$|localhost$)/.test(options.listenHost ?? '');
@@ -68,8 +65,8 @@ export function createJobs(
     rpc,
     clock: systemClock,
     random: Math.random,
-    roleOf: (id) => membership.member(id)?.role ?? null,
-    nameOf: (id) => nodeRef(membership, id).name,
+    roleOf,
+    nameOf,
     isRemoved: (id) => membership.formerMember(id) !== undefined,
     isOnlyMember: () => membership.members().length === 1,
     isOnline: () => !cable.isOut && (isOnLoopback || isOnline()),

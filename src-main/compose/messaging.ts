@@ -1,29 +1,56 @@
-import type { NodeId } from '../../shared/domain/ids.ts';
 import { openJournal } from '../adapters/disk/segment-journal.ts';
 import { localSockets } from '../adapters/system/local-sockets.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { lineLogs } from '../formats/records.ts';
-import { LineLog } from '../store/line-log.ts';
-import type { MachineContext } from './consensus.ts';
-import type { StackWithJobs } from './job-logs.ts';
 import { ServiceConnector } from '../services/calls/service-connector.ts';
 import { ServiceRegistrar } from '../services/calls/service-registrar.ts';
 import { ServiceRouter } from '../services/calls/service-router.ts';
-import { nodeRef } from '../services/common/name-resolution.ts';
+import { levelViewOf } from '../services/common/feature-level-view.ts';
+import { OwnDhtRecords } from '../services/dht/own-dht-records.ts';
 import { IncomingMail } from '../services/mail/incoming-mail.ts';
 import { MailStore } from '../services/mail/mail-store.ts';
 import type { Mail } from '../services/mail/mail.ts';
 import { OutgoingMail } from '../services/mail/outgoing-mail.ts';
-import { Topics } from '../services/topics/topics.ts';
 import type { SessionManager } from '../services/replica/session-manager.ts';
+import type { FileParts, MachineParts, MessagingParts, SchedulingParts } from '../services/running-peer.ts';
 import type { HintExchange } from '../services/swarm/peer-hints.ts';
-import type { SwarmHome } from '../services/common/home-paths.ts';
+import { Topics } from '../services/topics/topics.ts';
+import { LineLog } from '../store/line-log.ts';
+import type { StackWithJobs } from './job-logs.ts';
+import type { MachineContext } from './machine.ts';
+import { createMessageParts } from './queues.ts';
+import { createSendingParts } from './sending.ts';
+
+export interface AllMessagingParts extends MessagingParts {
+  readonly connector: ServiceConnector;
+}
+
+export async function openMessagingParts(
+  machine: MachineContext,
+  stack: StackWithJobs,
+  parts: SchedulingParts & FileParts & MachineParts,
+): Promise<AllMessagingParts> {
+  return {
+    ...createCallParts(machine, stack, parts.sessionManager, parts.hints),
+    sending: await createSendingParts(machine, stack, parts),
+    mail: await createMailParts(machine, stack),
+    ...createMessageParts(machine, stack, parts),
+    topics: await createTopics(machine, stack),
+    dhtRecords: await OwnDhtRecords.open({
+      home: stack.home.root,
+      clock: systemClock,
+      logger: machine.logger,
+      put: (name, value, sequence) => stack.network.dht.put(name, value, sequence),
+      mayPublish: () => (stack.roleOf(stack.self) ?? 'observer') !== 'observer',
+      levelView: () => levelViewOf(stack),
+    }),
+  };
+}
 
 /** Builds the mailboxes: messages addressed to the clients of one machine. */
-export async function createMailParts(
+async function createMailParts(
   { changes, disk, logger }: MachineContext,
-  { self, network, membership, rpc }: StackWithJobs,
-  home: SwarmHome,
+  { self, network, rpc, home, roleOf, nameOf }: StackWithJobs,
 ): Promise<Mail> {
   const store = new MailStore({
     open: () => openJournal(home.mail, { freeSpace: () => disk.freeSpace() }),
@@ -38,14 +65,14 @@ export async function createMailParts(
     ...{ self, store, logger },
     rpc,
     clock: systemClock,
-    roleOf: (id: NodeId) => membership.member(id)?.role ?? null,
+    roleOf,
     diskRefusal: () => disk.refusal(),
   };
   const incoming = new IncomingMail(common);
   const outgoing = new OutgoingMail({
     ...common,
     incoming,
-    nameOf: (id) => nodeRef(membership, id).name,
+    nameOf,
     isConnected: (id) => network.transport.connected().includes(id),
     changed: () => changes.changed(),
   });
@@ -53,10 +80,9 @@ export async function createMailParts(
 }
 
 /** Builds publish/subscribe topics. */
-export async function createTopics(
+async function createTopics(
   { changes, logger, identity }: MachineContext,
-  { self, record, network, replica, membership, rpc }: StackWithJobs,
-  home: SwarmHome,
+  { self, record, network, replica, membership, rpc, home, connected, roleOf }: StackWithJobs,
 ): Promise<Topics> {
   const topics = new Topics({
     log: new LineLog(lineLogs.ownPosts, home.root, ''),
@@ -68,8 +94,8 @@ export async function createTopics(
     replica,
     clock: systemClock,
     logger,
-    connected: () => network.transport.connected(),
-    roleOf: (id) => membership.member(id)?.role ?? null,
+    connected,
+    roleOf,
     changed: () => changes.changed(),
   });
   await topics.restore();
@@ -77,12 +103,12 @@ export async function createTopics(
 }
 
 /** Builds the components for service calls and port forwarding. */
-export function createCallParts(
+function createCallParts(
   { changes }: MachineContext,
-  { self, replica, membership, network, rpc }: StackWithJobs,
+  { self, replica, network, rpc, nameOf }: StackWithJobs,
   sessionManager: SessionManager,
   hints: HintExchange,
-): { readonly offers: ServiceRegistrar; readonly connector: ServiceConnector; readonly serviceRouter: ServiceRouter } {
+): Pick<AllMessagingParts, 'serviceRegistrar' | 'connector' | 'serviceRouter'> {
   const common = {
     self,
     replica,
@@ -92,10 +118,10 @@ export function createCallParts(
     rpc,
     bulk: network.bulk,
   };
-  const offers = new ServiceRegistrar(common);
+  const serviceRegistrar = new ServiceRegistrar(common);
   const connector = new ServiceConnector({
-    ...{ ...common, offers },
-    nameOf: (id) => nodeRef(membership, id).name,
+    ...{ ...common, serviceRegistrar },
+    nameOf,
   });
   const serviceRouter = new ServiceRouter({
     ...common,
@@ -103,5 +129,5 @@ export function createCallParts(
     roundTripMs: (node) => (node === self ? 0 : hints.roundTripMs(node)),
     changed: () => changes.changed(),
   });
-  return { offers, connector, serviceRouter };
+  return { serviceRegistrar, connector, serviceRouter };
 }

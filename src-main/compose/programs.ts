@@ -7,7 +7,7 @@ import { builtInPrograms } from '../services/programs/built-in-programs.ts';
 import { ProgramInventory } from '../services/programs/program-inventory.ts';
 import { ProgramRegistry } from '../services/programs/program-registry.ts';
 import type { Program } from '../services/programs/program.ts';
-import type { MachineContext } from './consensus.ts';
+import type { MachineContext } from './machine.ts';
 
 export const createProgramRegistry = (more: readonly Program[] = []): ProgramRegistry =>
   new ProgramRegistry([...builtInPrograms(runTool, systemClock), ...more]);
@@ -22,10 +22,13 @@ export function createProgramInventory(programs: ProgramRegistry, home: string, 
 }
 
 /** The inventory as jobs may use it. */
-export const guardedInventory = ({ inventory, confinement }: Pick<MachineContext, 'inventory' | 'confinement'>) => ({
+export const guardedInventory = ({
+  inventory,
+  sandboxPolicy,
+}: Pick<MachineContext, 'inventory' | 'sandboxPolicy'>) => ({
   hasProgram: inventory.hasProgram,
   programPath: inventory.programPath,
   storedOutput: inventory.storedOutput,
   missing: inventory.missing.bind(inventory),
-  versionOf: confinement.guardVersionProbe(inventory.versionOf),
+  versionOf: sandboxPolicy.guardVersionProbe(inventory.versionOf),
 });

@@ -1,23 +1,19 @@
-import type { NodeId } from '../../shared/domain/ids.ts';
 import { readDiskSpace } from '../adapters/disk/space-reserve.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { classifyRetainedBlobs, findRetentionReasons } from '../services/disk/retained-blobs.ts';
+import { runsWindows } from '../services/files/manifests/windows-modes.ts';
+import type { FileParts } from '../services/running-peer.ts';
+import type { Sending } from '../services/sending/sending.ts';
 import { TransferInbox } from '../services/sending/transfer-inbox.ts';
 import { TransferOutbox } from '../services/sending/transfer-outbox.ts';
 import { TransferStore } from '../services/sending/transfer-store.ts';
-import type { Sending } from '../services/sending/sending.ts';
-import { nodeRef } from '../services/common/name-resolution.ts';
-import type { SwarmHome } from '../services/common/home-paths.ts';
-import type { MachineContext } from './consensus.ts';
 import type { StackWithJobs } from './job-logs.ts';
-import type { FileParts } from './file-transfer.ts';
-import { runsWindows } from '../services/files/manifests/windows-modes.ts';
+import type { MachineContext } from './machine.ts';
 
 export async function createSendingParts(
   { changes, disk, logger, store }: MachineContext,
-  { self, network, rpc, replica, membership }: StackWithJobs,
+  { self, network, rpc, replica, home, roleOf, nameOf }: StackWithJobs,
   { exchange, submissions }: FileParts,
-  home: SwarmHome,
 ): Promise<Sending> {
   const transfers = await TransferStore.open({
     home: home.sending,
@@ -29,8 +25,8 @@ export async function createSendingParts(
     ...{ self, transfers, store, exchange, logger },
     rpc,
     clock: systemClock,
-    roleOf: (id: NodeId) => membership.member(id)?.role ?? null,
-    nameOf: (id: NodeId) => nodeRef(membership, id).name,
+    roleOf,
+    nameOf,
   };
   const tasks = () => replica.state().tasks;
   return {

@@ -33,7 +33,6 @@ import type { SubmissionRecords } from './files/results/submission-records.ts';
 import type { BlobExchange } from './files/transfer/blob-exchange.ts';
 import type { TransferProgressTracker } from './files/transfer/transfer-progress.ts';
 import type { AttachedTasks } from './jobs/attach/attached-tasks.ts';
-import type { ProgramQueries } from './programs/program-queries.ts';
 import type { JobHooks } from './jobs/hooks/job-hooks.ts';
 import type { JobManager } from './jobs/assign/job-manager.ts';
 import type { OutputReader } from './jobs/output/output-reader.ts';
@@ -47,6 +46,7 @@ import type { JobRecorder } from './jobs/submit/record/job-recorder.ts';
 import type { AbsentInputs } from './jobs/inputs/absent-inputs.ts';
 import type { InputReader } from './jobs/submit/store/input-reader.ts';
 import type { EtaEstimator } from './jobs/views/eta-estimator.ts';
+import type { LinkRates } from './load/link-rates.ts';
 import type { LoadQueries } from './load/load-queries.ts';
 import type { ExclusiveLocks } from './locks/exclusive-locks.ts';
 import type { LockDelayReleaser } from './locks/lock-delay-releaser.ts';
@@ -63,8 +63,25 @@ import type { HintExchange } from './swarm/peer-hints.ts';
 import type { Waker } from './swarm/waker.ts';
 import type { Topics } from './topics/topics.ts';
 
-/** All components that exist while this machine is a member of a swarm. */
-export interface RunningPeer extends EnvironmentParts {
+/** All components that exist while this machine is a member of a swarm. `compose/peer.ts` builds them area by area. */
+export interface RunningPeer
+  extends
+    ConsensusParts,
+    SchedulingParts,
+    LockParts,
+    FileParts,
+    ExecutionParts,
+    MachineParts,
+    ResilienceParts,
+    MessagingParts,
+    AutomationParts,
+    Omit<EnvironmentParts, 'rpc'> {
+  /** Stops running tasks, closes the session, then stops all other components. */
+  stop(): Promise<void>;
+}
+
+/** The membership, the network and the replicated log. */
+export interface ConsensusParts {
   readonly self: NodeId;
   readonly signer: Signer;
   readonly membership: MembershipSet;
@@ -72,76 +89,102 @@ export interface RunningPeer extends EnvironmentParts {
   readonly rpc: PeerRpc;
   /** The replica of the consensus log. Its state also includes the jobs of all job logs. */
   readonly replica: Replica;
-  readonly jobs: JobManager;
-  readonly disk: Pick<DiskMonitor, 'waitReason'>;
-  readonly faults: LocalFaultBreaker;
-  readonly keptResults: ResultForwarder;
-  readonly replicator: Replicator;
-  readonly copyDelays: CopyDelays;
-  readonly runTool: RunTool;
-  readonly attached: AttachedTasks;
-  readonly bulk: BulkConnections;
-  readonly pieces: Pieces;
-  readonly inputReader: InputReader;
-  readonly absentInputs: AbsentInputs;
-  readonly hooks: JobHooks;
-  readonly held: TaskFiles;
-  readonly sessionManager: SessionManager;
-  readonly description: AttributePublisher;
-  readonly ownLocks: ExclusiveLocks;
-  readonly lostLocks: LockDelayReleaser;
-  readonly executor: TaskExecutor;
-  readonly delivery: ResultDelivery;
-  readonly ledger: Ledger;
-  readonly recorder: JobRecorder;
-  readonly logs: OutputReader;
-  readonly inputs: StdinStreams;
-  readonly executables: ProgramQueries;
-  readonly reach: ReachabilityProbe;
-  readonly store: ContentStore;
-  readonly exchange: BlobExchange;
-  readonly transfers: TransferProgressTracker;
-  readonly progress: TaskProgress;
-  readonly taskActivities: TaskActivities;
-  readonly timesLeft: EtaEstimator;
-  readonly isOnWifi: () => boolean;
-  readonly submissions: SubmissionRecords;
-  readonly sharedResults: RemoteResults;
-  readonly jobInfo: JobInfo;
-  readonly manifests: ManifestStore;
-  readonly hints: HintExchange;
   readonly activity: ActivityFeed;
-  /** Queries machines' load history. */
-  readonly loads: LoadQueries;
-  readonly queryLinks: () => Promise<MachineLinks[]>;
-  /** Fault-injection drills that simulate the loss of a machine. */
-  readonly outages: Drills;
-  /** Wakes sleeping machines. */
-  readonly waker: Waker;
-  readonly offers: ServiceRegistrar;
-  readonly serviceRouter: ServiceRouter;
-  readonly sending: Sending;
-  /** Files uploaded by a browser UI, which cannot supply paths; `jobUploads` holds those used as job inputs. */
-  readonly uploads: BrowserUploads;
-  readonly jobUploads: JobUploads;
-  readonly mail: Mail;
-  readonly largeBodies: LargeMessageBodies;
-  readonly resultMessages: ResultQueuePublisher;
-  readonly topics: Topics;
-  /** This machine's schedules and workflows. */
-  readonly plans: PlanScheduler;
-  /** This machine's own DHT records. */
-  readonly table: OwnDhtRecords;
   /**
    * Announces that this machine is about to leave, so that its voter seat moves to another. Null announces that it
    * stays or is back.
    */
   announceDeparture(departure: Departure | null): void;
-  readonly coordination: CoordinationHistory;
+  readonly coordinationHistory: CoordinationHistory;
   readonly diskTiming: DiskTiming;
   journalBytes(): number;
+}
+
+/** What this machine offers to run, and the jobs that it knows. */
+export interface SchedulingParts {
+  readonly sessionManager: SessionManager;
+  readonly faultBreaker: LocalFaultBreaker;
+  readonly jobs: JobManager;
+}
+
+/** The locks that this machine holds, or has lost. */
+export interface LockParts {
+  readonly exclusiveLocks: ExclusiveLocks;
+  readonly lockDelayReleaser: LockDelayReleaser;
+}
+
+/** A job's inputs, progress, output and results. */
+export interface FileParts {
+  readonly store: ContentStore;
+  readonly disk: Pick<DiskMonitor, 'waitReason'>;
+  readonly exchange: BlobExchange;
+  readonly linkRates: LinkRates;
+  readonly transferProgress: TransferProgressTracker;
+  readonly manifests: ManifestStore;
+  readonly pieces: Pieces;
+  readonly inputReader: InputReader;
+  readonly absentInputs: AbsentInputs;
+  readonly stdinStreams: StdinStreams;
+  readonly replicator: Replicator;
+  readonly copyDelays: CopyDelays;
+  readonly taskFiles: TaskFiles;
+  readonly progress: TaskProgress;
+  readonly taskActivities: TaskActivities;
+  readonly etaEstimator: EtaEstimator;
+  readonly outputReader: OutputReader;
+  readonly submissions: SubmissionRecords;
+  readonly delivery: ResultDelivery;
+  readonly resultForwarder: ResultForwarder;
+  readonly remoteResults: RemoteResults;
+  readonly ledger: Ledger;
+  readonly recorder: JobRecorder;
+  readonly jobInfo: JobInfo;
+}
+
+/** The tasks that run on this machine. */
+export interface ExecutionParts {
+  readonly executor: TaskExecutor;
+  readonly attachedTasks: AttachedTasks;
+  readonly bulk: BulkConnections;
+  readonly runTool: RunTool;
+}
+
+/** What the machines know about each other. */
+export interface MachineParts {
+  readonly attributePublisher: AttributePublisher;
+  readonly hints: HintExchange;
+  readonly loadQueries: LoadQueries;
+  readonly reachabilityProbe: ReachabilityProbe;
+  readonly queryLinks: () => Promise<MachineLinks[]>;
+  readonly isOnWifi: () => boolean;
+  readonly waker: Waker;
+}
+
+/** Practising for the loss of machines, and recovering from it. */
+export interface ResilienceParts {
+  readonly drills: Drills;
   /** Forces a new quorum when a majority of the voters is permanently lost. */
   readonly recovery: QuorumRecovery;
-  /** Stops running tasks, closes the session, then stops all other components. */
-  stop(): Promise<void>;
+}
+
+/** Calls, mail, files for people, queues, topics and the DHT. */
+export interface MessagingParts {
+  readonly serviceRegistrar: ServiceRegistrar;
+  readonly serviceRouter: ServiceRouter;
+  readonly mail: Mail;
+  readonly sending: Sending;
+  readonly largeBodies: LargeMessageBodies;
+  readonly resultQueuePublisher: ResultQueuePublisher;
+  readonly topics: Topics;
+  readonly dhtRecords: OwnDhtRecords;
+}
+
+/** Jobs that no command line waits for, and what follows a job. */
+export interface AutomationParts {
+  /** This machine's schedules and workflows. */
+  readonly plans: PlanScheduler;
+  readonly hooks: JobHooks;
+  /** Files uploaded by a browser UI, which cannot supply paths; `jobUploads` holds those used as job inputs. */
+  readonly browserUploads: BrowserUploads;
+  readonly jobUploads: JobUploads;
 }

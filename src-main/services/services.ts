@@ -66,7 +66,7 @@ export interface ServicesOptions {
   readonly changes: ChangeNotifier;
   readonly recentFolders: RecentFolders;
   readonly kept: BlobQuota;
-  readonly confinement: SandboxPolicy;
+  readonly sandboxPolicy: SandboxPolicy;
   readonly facts: () => LocalNodeInfo;
   readonly guard: ProcessGuard;
   readonly deliveries: MessageDeliveries;
@@ -99,7 +99,7 @@ export function createServices(options: ServicesOptions): SkeinServices {
     files: createFilesService(options.recentFolders, holder),
     results: createResultsService(holder, options.clock, options.fileManager),
     disk: createDiskService(options.kept, changes),
-    sandbox: createSandboxService(options.confinement),
+    sandbox: createSandboxService(options.sandboxPolicy),
     kv,
     queues: createQueuesService(holder, changes, options.deliveries),
     topics: createTopicsService(holder, changes),

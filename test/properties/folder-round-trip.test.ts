@@ -81,7 +81,7 @@ beforeAll(async () => {
   new ResultDownloader({
     ...here,
     tails: new TailStore(join(root, 'tails'), silentLogger),
-    transfers: quietTransfers(systemClock),
+    transferProgress: quietTransfers(systemClock),
     ...unlimitedDiskSpace,
   });
   delivery = new ResultDelivery({

@@ -19,7 +19,7 @@ export interface ServiceConnectorOptions {
   /** Used for forwarded connections, which may carry any amount of data. */
   readonly bulk: BulkConnections;
   readonly sockets: LocalSockets;
-  readonly offers: Pick<ServiceRegistrar, 'find' | 'suspect'>;
+  readonly serviceRegistrar: Pick<ServiceRegistrar, 'find' | 'suspect'>;
   readonly nameOf: (node: NodeId) => string;
 }
 
@@ -80,15 +80,15 @@ export class ServiceConnector {
 
   /** Connects to a local instance, after checking that the caller may use it. */
   async #connectLocal(instance: string, caller: NodeId, isBulk = false): Promise<LocalSocket> {
-    const { self, offers, sockets } = this.#options;
-    const registration = offers.find(instance);
+    const { self, serviceRegistrar, sockets } = this.#options;
+    const registration = serviceRegistrar.find(instance);
     if (registration === null) throw failureError('not-found', msg('messaging.serviceWithdrawn'));
     if (caller !== self && registration.callers?.includes(caller) === false)
       throw failureError('refused-by-owner', msg('messaging.callerNotAllowed'));
     try {
       return await sockets.connect(registration.target, openWithinMs, isBulk);
     } catch (error) {
-      offers.suspect(instance);
+      serviceRegistrar.suspect(instance);
       throw error;
     }
   }

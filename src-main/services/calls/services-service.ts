@@ -26,7 +26,7 @@ export interface ServicesDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly hints: PeerHints;
-  readonly offers: ServiceRegistrar;
+  readonly serviceRegistrar: ServiceRegistrar;
   readonly serviceRouter: ServiceRouter;
 }
 
@@ -51,15 +51,15 @@ export function createServicesService(
       const { membership } = requireNonObserver(holder, msg('messaging.offerServices'));
       const allowed = callers?.map((text) => unwrapResult(resolveMember(membership, text))) ?? null;
       const registration = { ...settings, service: name, checkPath: checkPath ?? null, callers: allowed };
-      return fromEachPeer(holder, signal, async function* ({ offers }, until) {
-        if (!('echo' in target)) return yield* offers.register({ ...registration, target }, until);
+      return fromEachPeer(holder, signal, async function* ({ serviceRegistrar }, until) {
+        if (!('echo' in target)) return yield* serviceRegistrar.register({ ...registration, target }, until);
         const server = createServer((request, response) =>
           request.pipe(response.setHeader('content-type', 'text/plain;charset=UTF-8')),
         );
         try {
           await once(server.listen(0, '127.0.0.1'), 'listening');
           const { port } = server.address() as AddressInfo;
-          yield* offers.register({ ...registration, target: { port, host: '127.0.0.1' } }, until);
+          yield* serviceRegistrar.register({ ...registration, target: { port, host: '127.0.0.1' } }, until);
         } finally {
           server.close();
         }

@@ -36,10 +36,10 @@ export function createConsensusService(
 }
 
 function logTail(peer: ConsensusViewDependencies, limit: number): LogTail {
-  const entries = peer.coordination.entries(limit);
+  const entries = peer.coordinationHistory.entries(limit);
   return {
     entries: entries.map((entry) => entryView(peer, entry)),
-    firstSlot: peer.coordination.entries(Number.MAX_SAFE_INTEGER).at(-1)?.slot ?? 0,
+    firstSlot: peer.coordinationHistory.entries(Number.MAX_SAFE_INTEGER).at(-1)?.slot ?? 0,
   };
 }
 

@@ -22,7 +22,7 @@ export interface ConsensusViewDependencies {
   readonly network: Pick<PeerNetwork, 'peers'>;
   readonly replica: Replica;
   readonly hints: PeerHints;
-  readonly coordination: CoordinationHistory;
+  readonly coordinationHistory: CoordinationHistory;
   readonly diskTiming: DiskTiming;
   journalBytes(): number;
   readonly recovery: QuorumRecovery;
@@ -31,7 +31,7 @@ export interface ConsensusViewDependencies {
 /** Ballot, configuration, replicas and history as this machine knows them. */
 export function consensusView(peer: ConsensusViewDependencies): Unrendered<ConsensusView> {
   const { role, coordinator, config, committed, applied, ...known } = peer.replica.status();
-  const ballot = known.ballot ?? peer.coordination.lastBallot;
+  const ballot = known.ballot ?? peer.coordinationHistory.lastBallot;
   const since = peer.hints.coordinatorSince();
   const connected = connectedNodes(peer);
   const ref = (node: NodeId): ReturnType<typeof nodeRef> => nodeRef(peer.membership, node);
@@ -50,7 +50,7 @@ export function consensusView(peer: ConsensusViewDependencies): Unrendered<Conse
     log: {
       committed,
       applied,
-      snapshot: peer.coordination.snapshot,
+      snapshot: peer.coordinationHistory.snapshot,
       journalBytes: peer.journalBytes(),
       singleCopies: singleCopiesOf(peer, config),
       comparedSlot: known.comparedSlot,
@@ -59,7 +59,7 @@ export function consensusView(peer: ConsensusViewDependencies): Unrendered<Conse
     sync: peer.diskTiming.percentiles(),
     waits: coordinator === null ? describeBlockedWork(peer, config, connected) : [],
     recoveries: recoveriesView(peer),
-    history: peer.coordination.events().map((event) => ({
+    history: peer.coordinationHistory.events().map((event) => ({
       ...event,
       node: event.node === null ? null : ref(event.node),
     })),
@@ -67,7 +67,7 @@ export function consensusView(peer: ConsensusViewDependencies): Unrendered<Conse
 }
 
 function divergencesOf(peer: ConsensusViewDependencies, committed: Slot): Unrendered<ConsensusView>['divergences'] {
-  return peer.coordination
+  return peer.coordinationHistory
     .divergences()
     .filter((divergence) => isRecentDivergence(divergence, committed))
     .map((divergence) => ({

@@ -16,7 +16,7 @@ export interface TableDependencies {
   readonly network: PeerNetwork;
   readonly store: ContentStore;
   readonly exchange: BlobExchange;
-  readonly table: OwnDhtRecords;
+  readonly dhtRecords: OwnDhtRecords;
 }
 
 /** The `table` API: the DHT, for users and scripts. */
@@ -26,11 +26,11 @@ export function createDhtService(holder: PeerHolder<TableDependencies>): SkeinSe
       const peer = requirePeer(holder);
       const owner = nodeRef(peer.membership, peer.self);
       return {
-        records: [...peer.table.list].map(([name, record]) => ({ name, owner, ...record })),
-        recordsMax: peer.table.recordsMax,
+        records: [...peer.dhtRecords.list].map(([name, record]) => ({ name, owner, ...record })),
+        recordsMax: peer.dhtRecords.recordsMax,
       };
     },
-    put: async ({ name, value }) => ({ at: (await requirePeer(holder).table.put(name, value)).at }),
+    put: async ({ name, value }) => ({ at: (await requirePeer(holder).dhtRecords.put(name, value)).at }),
     get: async ({ name, of }) => {
       const peer = requirePeer(holder);
       const owners =
@@ -74,18 +74,18 @@ export function createDhtService(holder: PeerHolder<TableDependencies>): SkeinSe
       const machines = [...here, ...(await exchange.holders.find(content))];
       return { machines: machines.map(({ node, roundTripMs }) => ({ ...nodeRef(membership, node), roundTripMs })) };
     },
-    remove: async ({ name }) => requirePeer(holder).table.remove(name),
+    remove: async ({ name }) => requirePeer(holder).dhtRecords.remove(name),
   };
 }
 
 async function fetchRecord(
-  { network, membership, self, table }: TableDependencies,
+  { network, membership, self, dhtRecords }: TableDependencies,
   id: NodeId,
   name: string,
 ): Promise<Result<readonly DhtRecordView[]>> {
   const owner = nodeRef(membership, id);
   if (id === self) {
-    const own = table.list.get(name);
+    const own = dhtRecords.list.get(name);
     return ok(own === undefined ? [] : [{ name, owner, ...own }]);
   }
   const found = await network.tableRecord(id, name);

@@ -12,7 +12,7 @@ import type { ReachabilityProbe } from './reachability-probe.ts';
 export interface DoctorDependencies {
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;
-  readonly reach: ReachabilityProbe;
+  readonly reachabilityProbe: ReachabilityProbe;
 }
 
 export interface DoctorOptions<Peer> {
@@ -36,7 +36,7 @@ export function createDoctor<Peer extends DoctorDependencies>({
   return {
     diagnose: async () => {
       const peer = holder.current;
-      const [multicast, reached] = await Promise.all([probe.multicast(), peer?.reach.ask() ?? []]);
+      const [multicast, reached] = await Promise.all([probe.multicast(), peer?.reachabilityProbe.ask() ?? []]);
       const observations: DoctorObservations = {
         links: probe.links(),
         multicast,

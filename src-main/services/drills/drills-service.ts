@@ -12,7 +12,7 @@ type Frame = ReturnType<SkeinServices['outages']['watch']> extends AsyncIterable
 
 export interface OutagesDependencies extends OutageEffectsDependencies {
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
-  readonly outages: Drills;
+  readonly drills: Drills;
 }
 
 export function createDrillsService(
@@ -22,7 +22,7 @@ export function createDrillsService(
   const currentFrame = (): Frame => ({
     sequence: changes.sequence,
     provenance: provenanceOf(holder.current),
-    view: holder.current?.outages.view() ?? { outages: [], own: null },
+    view: holder.current?.drills.view() ?? { outages: [], own: null },
   });
   return {
     // Every window subscribes and drills are rare, so other changes in the swarm should cause no frame.
@@ -34,9 +34,9 @@ export function createDrillsService(
       return { stops, effects: [...effects] };
     },
     begin: async ({ machine, forMs }) => {
-      const { membership, outages } = requirePeer(holder);
-      return { id: await outages.begin(unwrapResult(resolveMember(membership, machine)), forMs) };
+      const { membership, drills } = requirePeer(holder);
+      return { id: await drills.begin(unwrapResult(resolveMember(membership, machine)), forMs) };
     },
-    end: async () => ({ wasOut: requirePeer(holder).outages.end() }),
+    end: async () => ({ wasOut: requirePeer(holder).drills.end() }),
   };
 }

@@ -9,6 +9,6 @@ export interface EnvironmentParts {
   readonly programs: ProgramRegistry;
   readonly packages: PackageExchange;
   readonly environments: Environments;
-  readonly executables: ProgramQueries;
+  readonly programQueries: ProgramQueries;
   readonly rpc: Pick<PeerRpc, 'askAll'>;
 }

@@ -35,8 +35,8 @@ interface LocatedResults {
 }
 
 export interface ResultsDependencies extends Omit<InputFilesDependencies, 'statusOf'> {
-  readonly keptResults: ResultForwarder;
-  readonly sharedResults: RemoteResults;
+  readonly resultForwarder: ResultForwarder;
+  readonly remoteResults: RemoteResults;
   readonly jobInfo: JobInfo;
 }
 
@@ -116,7 +116,7 @@ async function locateResults(peer: ResultsDependencies, selector: string): Promi
   const job = state.tasks.job(parseJobSelector(state, peer.self, selector).job);
   if (job === null) throw failureError('not-found', msg('results.jobForgotten', { selector }));
   requireReadable(job, peer);
-  if (job.submitter !== peer.self) return { job, folder: null, reader: peer.sharedResults.readerOf(job) };
+  if (job.submitter !== peer.self) return { job, folder: null, reader: peer.remoteResults.readerOf(job) };
   const results = await JobResults.of(peer, job);
   if (results !== null)
     return { job, folder: results.folder, reader: createLocalResultsReader(results, { changed: true }) };

@@ -17,7 +17,7 @@ const listedSetsMax = 5;
 
 export interface HandoverParts extends HandoverDependencies {
   readonly replicator: Replicator;
-  readonly keptResults: ResultForwarder;
+  readonly resultForwarder: ResultForwarder;
 }
 
 /**
@@ -41,7 +41,7 @@ export async function handOverForGood(
 ): Promise<void> {
   peer.replicator.isLeaving = true;
   try {
-    await peer.keptResults.stopDeferring(() => true);
+    await peer.resultForwarder.stopDeferring(() => true);
     const lost = describeOnlyCopies(peer, await passOn(peer, clock, signal));
     if (signal.aborted) throw failureError('cancelled', msg('files.fetchCancelled'));
     if (lost.length > 0 && !force)
@@ -53,7 +53,7 @@ export async function handOverForGood(
 }
 
 async function passOn(peer: HandoverParts, clock: Clock, signal: AbortSignal): Promise<readonly Copy[]> {
-  const { replicator, keptResults } = peer;
+  const { replicator, resultForwarder } = peer;
   let hurriedAt = -Infinity;
   const hurryWhile = async (isPending: () => boolean): Promise<void> => {
     do {
@@ -63,7 +63,7 @@ async function passOn(peer: HandoverParts, clock: Clock, signal: AbortSignal): P
       peer.copyDelays.endAll();
     } while (isPending() && (await pause(clock, pollMs, signal)));
   };
-  const passSets = () => keptResults.flush().then(() => replicator.handOver(signal));
+  const passSets = () => resultForwarder.flush().then(() => replicator.handOver(signal));
   const inputs = hurryWhile(() => dependentJobs(peer).some(({ state }) => state === 'copying'));
   await Promise.all([inputs, passSets()]);
   // Running tasks may have left more in the meantime.

@@ -70,8 +70,8 @@ const timelineAttemptsMax = 10_000;
 
 export interface TasksDependencies
   extends SubmitDependencies, JobViewDependencies, ExplainDependencies, UnaskedFilesDependencies {
-  readonly inputs: StdinStreams;
-  readonly held: TaskFiles;
+  readonly stdinStreams: StdinStreams;
+  readonly taskFiles: TaskFiles;
   readonly plans: { recordUpToDate(outcome: AllUpToDateError): void };
 }
 
@@ -176,7 +176,7 @@ export function createTasksService(
     findProject: async ({ cwd }) => ({ root: await findProjectRoot(cwd) }),
     inputWanted: ({ job }, call) => stdinRequests(requirePeer(holder), jobId(job), call.signal),
     feed: async ({ job, offset, base64, ended }) => {
-      await requirePeer(holder).inputs.feed(jobId(job), { offset, bytes: Buffer.from(base64, 'base64'), ended });
+      await requirePeer(holder).stdinStreams.feed(jobId(job), { offset, bytes: Buffer.from(base64, 'base64'), ended });
       return {};
     },
     reading: async ({ ticket }) => ({ transfer: readings.of(ticket) }),
@@ -284,7 +284,7 @@ export function createTasksService(
       const peer = requirePeer(holder);
       const selection = parseJobSelector(peer.replica.state(), peer.self, input.selector);
       const attempt = findAttempt(peer, selection, input.attempt);
-      if (attempt !== null) return readInterleavedOutput(peer.logs, attempt, input, call.signal);
+      if (attempt !== null) return readInterleavedOutput(peer.outputReader, attempt, input, call.signal);
       const { job, index } = selection;
       const state = peer.replica.state().tasks.task(job, index ?? 0)?.state;
       const ended = state !== undefined && finalTaskStates.has(state);
@@ -346,7 +346,7 @@ async function* stdinRequests(
   job: JobId,
   signal: AbortSignal,
 ): AsyncGenerator<{ offset: number }> {
-  for await (const offset of peer.inputs.wanted(job, signal)) yield { offset };
+  for await (const offset of peer.stdinStreams.wanted(job, signal)) yield { offset };
 }
 
 /** Prepares a local job for a retry. Throws `not-found` if its files were evicted since it ended. */
@@ -455,7 +455,7 @@ async function readLog(
 ): Promise<Awaited<ReturnType<ReadLog>>> {
   const selection = parseJobSelector(peer.replica.state(), peer.self, input.selector);
   const attempt = findAttempt(peer, selection, input.attempt);
-  if (attempt !== null) return peer.logs.read(attempt.key, attempt.node, input, signal);
+  if (attempt !== null) return peer.outputReader.read(attempt.key, attempt.node, input, signal);
   const task = peer.replica.state().tasks.task(selection.job, selection.index ?? 0);
   return {
     offset: input.offset,

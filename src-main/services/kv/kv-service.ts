@@ -36,7 +36,7 @@ export interface KvDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly sessionManager: Pick<SessionManager, 'held' | 'waitUntilHeld'>;
-  readonly ownLocks: ExclusiveLocks;
+  readonly exclusiveLocks: ExclusiveLocks;
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
 }
 
@@ -142,7 +142,7 @@ function localProvenance(peer: KvDependencies): Provenance {
 async function transact(peer: KvDependencies, signal: AbortSignal, input: TransactInput): Promise<Outcome> {
   if ([...input.thenOperations, ...input.elseOperations].some((each) => each.type === 'put' && each.withSession))
     await peer.sessionManager.waitUntilHeld(signal);
-  await peer.ownLocks.caughtUp(signal);
+  await peer.exclusiveLocks.caughtUp(signal);
   for (const compare of input.compares) if (compare.type === 'lock') await waitForLockInLog(peer, compare);
   const outcome = unwrapResult(
     await peer.replica.propose(

@@ -49,8 +49,8 @@ const callerStopTimeoutMs = 10_000;
 
 export interface LocksDependencies extends LocksViewDependencies {
   readonly sessionManager: SessionManager;
-  readonly ownLocks: ExclusiveLocks;
-  readonly lostLocks: LockDelayReleaser;
+  readonly exclusiveLocks: ExclusiveLocks;
+  readonly lockDelayReleaser: LockDelayReleaser;
   readonly hints: Pick<PeerHints, 'leaseLeftMs' | 'absenceOf' | 'coordinatorSilentMs'>;
 }
 
@@ -102,7 +102,7 @@ export function createLocksService(
       const peer = requirePeer(holder);
       const claim = holds.get(`${token} ${name}`);
       if (claim === undefined) throw new FailureError(notHeldHere(name, token));
-      await peer.ownLocks.caughtUp(signal);
+      await peer.exclusiveLocks.caughtUp(signal);
       unwrapResult(
         await peer.replica.propose({
           type: 'lock-downgraded',
@@ -165,7 +165,7 @@ async function* hold(
   const queued = Promise.withResolvers<number>();
   const isAlone = input.mode === 'exclusive' && input.also.length === 0;
   const granting = isAlone
-    ? peer.ownLocks.acquire({ ...request, delayMs: input.delayMs }, giveUp, queued.resolve)
+    ? peer.exclusiveLocks.acquire({ ...request, delayMs: input.delayMs }, giveUp, queued.resolve)
     : acrossSessions(peer, request, giveUp, (again) => acquireLock(peer.replica, again, giveUp, queued.resolve));
   const ended = Promise.withResolvers<void>();
   let held: HeldLock | null = null;
@@ -183,7 +183,7 @@ async function* hold(
       return;
     }
     peer.sessionManager.trackWork(ended.promise);
-    endUse = peer.lostLocks.use(requestedLockNames(request), session);
+    endUse = peer.lockDelayReleaser.use(requestedLockNames(request), session);
     const mark = guarded.open(name, held.token);
     holds.set(`${held.token} ${name}`, held.claim);
     const leaseMs = peer.replica.state().sessions.get(session)?.ttlMs ?? 0;

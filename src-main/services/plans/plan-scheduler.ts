@@ -300,7 +300,8 @@ export class PlanScheduler {
         this.#options.logger.warn('could not record the jobs that a plan follows', { plan: id, reason: String(error) }),
       );
     const done = this.#steps.releasable(plan);
-    if (done.length > 0) void this.#update(id, {}, { handOn: undefined }).then(() => this.#options.held.release(done));
+    if (done.length > 0)
+      void this.#update(id, {}, { handOn: undefined }).then(() => this.#options.taskFiles.release(done));
     const known = runs.map((run) => this.#currentRun(plan, run));
     const isOver = state === 'over' || this.#steps.readiness(plan)?.type === 'missed';
     // A step that succeeded is listed only briefly, since its job can be looked up instead.

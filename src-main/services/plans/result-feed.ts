@@ -17,7 +17,7 @@ const pauseGrowth = 1.05;
 
 export interface HandedResultsOptions {
   readonly replica: Replica;
-  readonly held: Pick<TaskFiles, 'readList'>;
+  readonly taskFiles: Pick<TaskFiles, 'readList'>;
   readonly signal: AbortSignal;
 }
 
@@ -41,7 +41,7 @@ export const succeededTasksOf = (
 
 /** The files that tasks left on their workers, in natural order. Throws `bad-input` if two have the same name. */
 export async function handedResults(
-  { held, signal }: HandedResultsOptions,
+  { taskFiles, signal }: HandedResultsOptions,
   tasks: readonly Task[],
   isTaken = (_path: string) => false,
 ): Promise<StagedFile[]> {
@@ -50,7 +50,7 @@ export async function handedResults(
     const entries =
       outputs === null
         ? []
-        : await held.readList(outputs.manifest, signal).catch(() => {
+        : await taskFiles.readList(outputs.manifest, signal).catch(() => {
             throw failureError('peer-unreachable', msg('schedule.resultsUnreachable', { job }));
           });
     for (const file of filesOf(entries)) {

@@ -39,7 +39,7 @@ export interface RunSubmitting extends SourceRecording {
   readonly isDelivering: (job: JobId) => boolean;
   /** Fetches a job's large results that were left on the workers. Throws a FailureError if a worker cannot send them. */
   readonly fetchResults: (job: JobId, signal: AbortSignal) => Promise<unknown>;
-  readonly held: Pick<TaskFiles, 'readList' | 'release'>;
+  readonly taskFiles: Pick<TaskFiles, 'readList' | 'release'>;
   readonly peer: () => WatchPeer;
 }
 

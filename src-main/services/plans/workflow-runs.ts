@@ -18,7 +18,7 @@ interface WorkflowRunsOptions {
   readonly replica: Replica;
   readonly clock: Clock;
   readonly isDelivering: (job: JobId) => boolean;
-  readonly held: Pick<TaskFiles, 'release'>;
+  readonly taskFiles: Pick<TaskFiles, 'release'>;
 }
 
 /** The runs of scheduled workflows. Each is an ordinary workflow, whose steps name the run. */
@@ -85,7 +85,7 @@ export class WorkflowRuns {
 
   /** They would pile up, and make the steps' names ambiguous. */
   async #removeEndedSteps(id: number): Promise<void> {
-    const { store, held } = this.#options;
+    const { store, taskFiles } = this.#options;
     const plan = store.get(id);
     const runs = plan?.shown.runs.map((run) => this.current(plan, run)) ?? [];
     await store.change(id, { shown: { runs } });
@@ -94,7 +94,7 @@ export class WorkflowRuns {
     // All at once: a step that waits for a failure would take a removed one for that.
     await Promise.all(ended.map(({ shown }) => store.remove(shown.id)));
     const handed = ended.filter(({ handOn }) => handOn !== undefined).flatMap(jobsOf);
-    if (handed.length > 0) void held.release(handed);
+    if (handed.length > 0) void taskFiles.release(handed);
   }
 }
 

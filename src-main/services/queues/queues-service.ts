@@ -30,7 +30,7 @@ export interface QueuesDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly sessionManager: SessionManager;
-  readonly ownLocks: ExclusiveLocks;
+  readonly exclusiveLocks: ExclusiveLocks;
   readonly store: ContentStore;
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
   readonly largeBodies: LargeMessageBodies;

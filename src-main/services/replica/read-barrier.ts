@@ -7,9 +7,9 @@ import type { Replica } from './replica.ts';
  * linearizable. Throws `no-coordinator` or `timed-out` if no quorum answers in time.
  */
 export async function readBarrier(
-  peer: { readonly replica: Replica; readonly ownLocks: { caughtUp(signal: AbortSignal): Promise<void> } },
+  peer: { readonly replica: Replica; readonly exclusiveLocks: { caughtUp(signal: AbortSignal): Promise<void> } },
   signal: AbortSignal,
 ): Promise<Slot> {
-  await peer.ownLocks.caughtUp(signal);
+  await peer.exclusiveLocks.caughtUp(signal);
   return unwrapResult(await peer.replica.readIndex(signal));
 }

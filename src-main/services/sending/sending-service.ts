@@ -25,7 +25,7 @@ export interface SendingDependencies {
   readonly membership: MembershipSet;
   readonly store: ContentStore;
   readonly sending: Sending;
-  readonly uploads: BrowserUploads;
+  readonly browserUploads: BrowserUploads;
 }
 
 /** The `sending` API: files and texts that users send each other. */
@@ -109,13 +109,18 @@ function requireTransfer(parcel: StoredTransfer | null, id: number): StoredTrans
 }
 
 /** Selects the files to send. Throws a FailureError that names what is missing. */
-async function resolvePayload({ store, uploads }: SendingDependencies, content: Content): Promise<TransferPayload> {
+async function resolvePayload(
+  { store, browserUploads }: SendingDependencies,
+  content: Content,
+): Promise<TransferPayload> {
   if (content.type === 'text') return content;
   const options = { statReader: store.statReader, foldersWhole: true, filesMax: sentFilesMax, byName: true };
   if (content.type === 'upload') {
-    const cwd = uploads.folderOf(content.upload);
-    const selection = unwrapResult(await selectFiles(await uploads.namesIn(content.upload), { ...options, cwd }));
-    return { type: 'files', selection, spare: () => uploads.remove(content.upload) };
+    const cwd = browserUploads.folderOf(content.upload);
+    const selection = unwrapResult(
+      await selectFiles(await browserUploads.namesIn(content.upload), { ...options, cwd }),
+    );
+    return { type: 'files', selection, spare: () => browserUploads.remove(content.upload) };
   }
   const { paths, name } = content;
   if (!isAbsolute(content.cwd)) throw failureError('bad-input', msg('transfer.notAbsolute', { cwd: content.cwd }));

@@ -69,13 +69,13 @@ type Health = Pick<Unrendered<Overview>, 'state' | 'message' | 'localProblem' | 
 
 export interface OverviewDependencies extends JobViewDependencies {
   readonly network: PeerNetwork;
-  readonly faults: LocalFaultBreaker;
+  readonly faultBreaker: LocalFaultBreaker;
   readonly executor: TaskExecutor;
   readonly hints: HintExchange;
   readonly activity: ActivityFeed;
   readonly sending: Sending;
   readonly packages: Pick<PackageExchange, 'downloads'>;
-  readonly coordination: CoordinationHistory;
+  readonly coordinationHistory: CoordinationHistory;
   readonly recovery: QuorumRecovery;
 }
 
@@ -274,7 +274,9 @@ function pendingRecoveryText(peer: OverviewDependencies): Text {
 /** Describes an unresolved divergence: two replicas differ, and a person must decide which is right. Normally null. */
 function disputeText(peer: OverviewDependencies): Text | null {
   const { committed } = peer.replica.status();
-  const disputed = peer.coordination.divergences().find((one) => !one.settled && isRecentDivergence(one, committed));
+  const disputed = peer.coordinationHistory
+    .divergences()
+    .find((one) => !one.settled && isRecentDivergence(one, committed));
   if (disputed === undefined) return null;
   const text = divergenceText(disputed, (node) => nodeRef(peer.membership, node).name);
   return phrase`${text}: ${divergenceReason(disputed)}.`;

@@ -36,8 +36,8 @@ type PeersFrame = Awaited<ReturnType<SkeinServices['peers']['list']>>;
 
 export interface PeersDependencies extends PeersViewDependencies {
   readonly programs: ProgramRegistry;
-  readonly executables: ProgramQueries;
-  readonly loads: LoadQueries;
+  readonly programQueries: ProgramQueries;
+  readonly loadQueries: LoadQueries;
   readonly queryLinks: () => Promise<MachineLinks[]>;
 }
 
@@ -67,11 +67,11 @@ export function createPeersService(
       return nodeRef(peer.membership, unwrapResult(await peer.network.connect(address)));
     },
     loads: async ({ machines, minutes, step }) => {
-      const { membership, loads } = requirePeer(holder);
+      const { membership, loadQueries } = requirePeer(holder);
       const nodes =
         machines?.map((machine) => unwrapResult(resolveMember(membership, machine))) ??
         membership.members().map(({ id }) => id);
-      const answers = await loads.ask(nodes, { minutes, step });
+      const answers = await loadQueries.ask(nodes, { minutes, step });
       return {
         machines: answers.map((answer, at) => ({ ...nodeRef(membership, nodes[at] ?? holder.self), ...answer })),
       };
@@ -83,7 +83,7 @@ export function createPeersService(
       const node = unwrapResult(resolveMember(peer.membership, id));
       const answers = programs.map(async (program) => ({
         program,
-        ...((await peer.executables.askVersions(program, [node])).get(node) ?? { has: null, version: null }),
+        ...((await peer.programQueries.askVersions(program, [node])).get(node) ?? { has: null, version: null }),
       }));
       return { programs: await Promise.all(answers) };
     },
@@ -110,7 +110,7 @@ export function createPeersService(
 
 export interface PolicyDependencies extends QuestionDependencies {
   readonly sessionManager: SessionManager;
-  readonly description: AttributePublisher;
+  readonly attributePublisher: AttributePublisher;
   readonly executor: TaskExecutor;
   readonly hints: HintExchange;
   readonly activity: ActivityFeed;
@@ -155,7 +155,7 @@ export function createPolicyService(options: PolicyServiceOptions): SkeinService
     await sharing.refresh();
     // `ManagedMachine` reports an admin's change, under the admin's name.
     announce(isRemote ? null : what);
-    void holder.current?.description.publish();
+    void holder.current?.attributePublisher.publish();
     return policyView();
   };
   // The policy is already enforced here; announcing it only saves the others useless assignments.

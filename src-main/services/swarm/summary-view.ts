@@ -12,7 +12,7 @@ import { reportedPercents } from '../jobs/views/status-facts.ts';
 const frameMs = 1_000;
 
 interface SummaryOptions extends Pick<SkeinServices, 'swarm' | 'peers' | 'sending' | 'locks' | 'plans'> {
-  readonly holder: PeerHolder<JobViewDependencies & { readonly outages: { view(): Pick<DrillsView, 'own'> } }>;
+  readonly holder: PeerHolder<JobViewDependencies & { readonly drills: { view(): Pick<DrillsView, 'own'> } }>;
   readonly changes: ChangeNotifier;
   readonly clock: Clock;
   readonly wasAwaited: (job: number) => boolean;
@@ -52,6 +52,6 @@ async function buildSummary(options: SummaryOptions, call: Call): Promise<Unrend
     transfers: sending.view.parcels,
     locks: locks.view.locks,
     plans: plans.view.plans,
-    drill: peer.outages.view().own,
+    drill: peer.drills.view().own,
   });
 }

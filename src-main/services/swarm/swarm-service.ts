@@ -34,7 +34,7 @@ export interface InviteParameters {
 }
 
 export interface SwarmDependencies extends OverviewDependencies, HandoverParts {
-  readonly reach: ReachabilityProbe;
+  readonly reachabilityProbe: ReachabilityProbe;
 }
 
 /** The operations by which a machine enters and leaves a swarm. Each ends with either a running peer or none. */

@@ -11,7 +11,7 @@ const latencyMs = 2;
 
 interface Endpoint {
   readonly link: LinkScheduler;
-  readonly transfers: TransferProgressTracker;
+  readonly transferProgress: TransferProgressTracker;
   /** When the machine's link has carried all that is queued on it, in each direction. */
   readonly freeAt: { out: number; in: number };
 }
@@ -42,9 +42,9 @@ export class SimLinks {
   }
 
   measuredBy(self: NodeId): Omit<Measurements, 'speedOf' | 'memoryOf'> {
-    const { transfers } = this.endpoint(self);
+    const { transferProgress } = this.endpoint(self);
     return {
-      transferTo: (receiver, task) => transfers.transferTo(receiver, task),
+      transferTo: (receiver, task) => transferProgress.transferTo(receiver, task),
       rateOf: (from, to) => {
         const rates = this.#rates.get(from);
         const bytesPerMs = rates && (to === undefined ? Math.max(...rates.values()) : rates.get(to));
@@ -64,7 +64,7 @@ export class SimLinks {
     if (bytes === 0 || from === to || signal?.aborted === true) return;
     const [sender, receiver, clock] = [this.endpoint(from), this.endpoint(to), this.#clock];
     const flow = sender.link.open(to);
-    const progress = task && receiver.transfers.track(task, bytes);
+    const progress = task && receiver.transferProgress.track(task, bytes);
     const ended = Promise.withResolvers<void>();
     signal?.addEventListener('abort', () => ended.resolve());
     let left = bytes;
@@ -114,7 +114,7 @@ export class SimLinks {
       link: new LinkScheduler(clock, (to, rate) =>
         this.#rates.set(self, (this.#rates.get(self) ?? new Map()).set(to, rate)),
       ),
-      transfers: new TransferProgressTracker({
+      transferProgress: new TransferProgressTracker({
         self,
         clock,
         isMember: () => true,

@@ -24,7 +24,7 @@ async function start(): Promise<LocalReplica> {
     self: replica.self,
     replica: Object.assign(replica, { readIndex: async () => ok(replica.status().applied) }),
     sessionManager,
-    ownLocks: new ExclusiveLocks({ replica, sessionManager, clock }),
+    exclusiveLocks: new ExclusiveLocks({ replica, sessionManager, clock }),
     membership: new FakeMembership([]),
     hints: { coordinatorSilentMs: () => clock.now() },
   };

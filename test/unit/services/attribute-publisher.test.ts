@@ -24,7 +24,7 @@ it('a machine publishes its attributes once all support that and again on signif
   let diskBytes = 1_000;
   let tags: readonly string[] = [];
   let wake: WakeOnLanInfo | null = null;
-  const description = new AttributePublisher({
+  const attributePublisher = new AttributePublisher({
     ...{ replica, sessionManager, logger: silentLogger, tags: () => tags, wakeable: () => wake },
     survey: async () => ({ ...facts, diskBytes }),
   });
@@ -44,14 +44,14 @@ it('a machine publishes its attributes once all support that and again on signif
   diskBytes = 500;
   await clock.advance(ttlMs);
   tags = ['studio'];
-  await description.publish();
+  await attributePublisher.publish();
   expect(told().slice(1)).toEqual([
     { ...facts, diskBytes, tags: [] },
     { ...facts, diskBytes, tags },
   ]);
 
   wake = { cards: [{ address: '3c:97:0e:11:22:33', network: '192.168.1.23/24' }], slots: 1, members: [], hours: '' };
-  await description.publish();
+  await attributePublisher.publish();
   expect(told()[3]).toEqual({ ...facts, diskBytes, tags, wake });
 
   await sessionManager.stop();

@@ -27,7 +27,7 @@ describe('the job list cached by a window', () => {
   // The parts of a peer that the job view needs.
   const peer = {
     ...{ replica, jobs: jobsOver(replica), membership: { member: () => ({ name: 'me' }), members: () => [] } },
-    ...{ transfers: unknown, timesLeft: unknown, progress: unknown },
+    ...{ transferProgress: unknown, etaEstimator: unknown, progress: unknown },
     jobInfo: { sourceOf: () => undefined },
     delivery: { ...unknown, reasonOf: () => null },
     absentInputs: { reasonOf: () => null },

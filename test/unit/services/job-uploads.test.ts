@@ -13,7 +13,7 @@ const dayMs = 24 * 3_600_000;
 let root: string;
 let clock: ManualClock;
 let planned: string[];
-let uploads: BrowserUploads;
+let browserUploads: BrowserUploads;
 let kept: JobUploads;
 
 beforeEach(async () => {
@@ -23,8 +23,14 @@ beforeEach(async () => {
   clock = new ManualClock();
   clock.moveWall(Date.now() - clock.wall());
   planned = [];
-  uploads = new BrowserUploads(join(root, 'coming'), clock);
-  kept = new JobUploads({ home: join(root, 'kept'), uploads, planned: () => planned, clock, logger: silentLogger });
+  browserUploads = new BrowserUploads(join(root, 'coming'), clock);
+  kept = new JobUploads({
+    home: join(root, 'kept'),
+    browserUploads,
+    planned: () => planned,
+    clock,
+    logger: silentLogger,
+  });
   await uploadFile('trip/a.txt');
 });
 afterEach(async () => {
@@ -33,7 +39,7 @@ afterEach(async () => {
 });
 
 const uploadFile = (path: string): Promise<void> =>
-  uploads.write({ upload, path, offset: 0, modifiedMs: 1_000 }, Readable.from([Buffer.from('one')]));
+  browserUploads.write({ upload, path, offset: 0, modifiedMs: 1_000 }, Readable.from([Buffer.from('one')]));
 const settled = async (change: Partial<Submission> & { readonly cwd: string }): Promise<string | undefined> =>
   (await kept.resolveSubmission(submissionSchema.parse({ argv: ['true'], ...change }))).outputFolder;
 const storedUploads = (): Promise<readonly string[]> => readdir(join(root, 'kept'));
@@ -85,6 +91,6 @@ it('a discarded upload is deleted at once, complete or not, unless a plan uses i
 it('a chunk that arrives after its upload was discarded leaves no folder behind', async () => {
   await kept.forget(upload);
   const late = { upload, path: 'trip/a.txt', offset: 3, modifiedMs: 1_000 };
-  await expect(uploads.write(late, Readable.from([Buffer.from('two')]))).rejects.toThrow();
+  await expect(browserUploads.write(late, Readable.from([Buffer.from('two')]))).rejects.toThrow();
   expect(await readdir(join(root, 'coming'))).toEqual([]);
 });

@@ -45,12 +45,26 @@ describe('a lock held through an API call', () => {
     sessionManager.start();
     await settled();
     // The parts of a peer that locks need.
-    const ownLocks = new ExclusiveLocks({ replica, sessionManager, clock });
+    const exclusiveLocks = new ExclusiveLocks({ replica, sessionManager, clock });
     const membership = new FakeMembership([{ id: replica.self, name: 'self' }]);
-    const lostLocks = new LockDelayReleaser({ self: replica.self, replica, sessionManager, earlierTasksEnded: true });
+    const lockDelayReleaser = new LockDelayReleaser({
+      self: replica.self,
+      replica,
+      sessionManager,
+      earlierTasksEnded: true,
+    });
     const network = { peers: () => [] };
     const hints = { leaseLeftMs: () => null, absenceOf: () => null, coordinatorSilentMs: () => 0 };
-    const peer = { self: replica.self, replica, sessionManager, ownLocks, lostLocks, membership, network, hints };
+    const peer = {
+      self: replica.self,
+      replica,
+      sessionManager,
+      exclusiveLocks,
+      lockDelayReleaser,
+      membership,
+      network,
+      hints,
+    };
     ending.afterMs = 1_000;
     const end = (): Promise<void> => new Promise((resolve) => void clock.setTimer(ending.afterMs, resolve));
     const guard = { newMark: () => 'mark', watch: () => undefined, forget: () => undefined, end };

@@ -37,7 +37,7 @@ const stateOf = vi.fn((): { remarks: string[] } | null => null);
 /** Creates and starts the scheduler, as a node does at start-up. */
 async function start(): Promise<void> {
   plans = new PlanScheduler({
-    held: {
+    taskFiles: {
       readList: () => expect.unreachable('no step hands on results'),
       release: () => expect.unreachable('nothing is held'),
     },

@@ -84,10 +84,10 @@ describe('the folder for downloads', () => {
 it('keeps each browser upload in its own folder for an hour', async () => {
   const clock = new ManualClock();
   clock.moveWall(Date.now() - clock.wall());
-  const uploads = new BrowserUploads(join(root, 'uploads'), clock);
+  const browserUploads = new BrowserUploads(join(root, 'uploads'), clock);
   const [one, other] = ['0'.repeat(36), '1'.repeat(36)];
   const write = (upload: string, path: string, offset: number, text: string): Promise<void> =>
-    uploads.write({ upload, path, offset, modifiedMs: 1_000 }, Readable.from([Buffer.from(text)]));
+    browserUploads.write({ upload, path, offset, modifiedMs: 1_000 }, Readable.from([Buffer.from(text)]));
   await write(one, 'trip/a', 0, 'first');
   await write(one, 'trip/a', 5, ' last');
   expect(await readFile(join(root, 'uploads', one, 'trip', 'a'), 'utf8')).toBe('first last');

@@ -16,7 +16,7 @@ const connectorOf = (
 ): ServiceConnector =>
   new ServiceConnector({
     ...{ self, rpc: network.rpcOf(self), bulk: network.bulkConnectionsOf(self), sockets: localSockets },
-    offers: { find: () => null, suspect: () => undefined },
+    serviceRegistrar: { find: () => null, suspect: () => undefined },
     nameOf: () => 'desk',
     ...more,
   });
@@ -45,7 +45,7 @@ it('only machines that may call a service get a connection to its server', async
   } as const;
   const target = { port: program.port };
   connectorOf(ben, network, {
-    offers: {
+    serviceRegistrar: {
       find: (id) => ({ ...offer, target, callers: id === 'for cleo' ? [cleo, guest] : null }),
       suspect: () => undefined,
     },

@@ -139,7 +139,7 @@ describe('files between submitter and worker', () => {
       tails: keptTails(),
       replica,
       exchange: exchangeOf(replica.self, own),
-      transfers: quietTransfers(systemClock),
+      transferProgress: quietTransfers(systemClock),
       store: own,
       records,
       rpc: network.rpcOf(replica.self),
@@ -448,9 +448,9 @@ describe('files between submitter and worker', () => {
     await writeFile(folder.stdout, `${'x'.repeat(100_000)}the end ü`, { flush: true });
     await writeFile(folder.stderr, '');
     logsOf(worker, tails);
-    const logs = logsOf(replica.self, tails);
+    const outputReader = logsOf(replica.self, tails);
     const ask = { stream: 'stdout', offset: 99_999, bytesMax: 10, waitMs: 0, hold: false, encoding: 'text' } as const;
-    expect(await logs.read(work.key, worker, ask, never)).toMatchObject({
+    expect(await outputReader.read(work.key, worker, ask, never)).toMatchObject({
       text: 'xthe end ',
       nextOffset: 100_008,
       source: 'worker',
@@ -460,7 +460,7 @@ describe('files between submitter and worker', () => {
     new TailSender({ ...around, self: worker, isAway: () => false }).send(work, folder, false);
     while ((await tails.get(work.key)) === null) await settled();
     network.cut.add(worker);
-    const tail = await logs.read(work.key, worker, { ...ask, offset: 0, bytesMax: 100_000 }, never);
+    const tail = await outputReader.read(work.key, worker, { ...ask, offset: 0, bytesMax: 100_000 }, never);
     expect(tail).toMatchObject({
       source: 'tail',
       totalBytes: 100_010,
@@ -472,9 +472,11 @@ describe('files between submitter and worker', () => {
     network.cut.delete(worker);
     replica.apply({ type: 'tasks-cancelled', job: work.key.job, indices: null, by: 'me', reason: '' });
     await pruneAttemptFolders(join(root, 'attempts'), () => false, Infinity);
-    expect(await logs.read(work.key, worker, ask, never)).toMatchObject({ source: 'tail', text: 'xthe end ' });
+    expect(await outputReader.read(work.key, worker, ask, never)).toMatchObject({ source: 'tail', text: 'xthe end ' });
     await tails.forget(work.key.job);
-    expect(await logs.read(work.key, worker, { ...ask, offset: 0 }, never)).toMatchObject({ droppedBytes: 100_010 });
+    expect(await outputReader.read(work.key, worker, { ...ask, offset: 0 }, never)).toMatchObject({
+      droppedBytes: 100_010,
+    });
   });
 
   it('deliver binary output unchanged, and wake a waiting reader when the attempt ends', async () => {
@@ -491,8 +493,8 @@ describe('files between submitter and worker', () => {
       hold: false,
       encoding: 'base64',
     } as const;
-    for (const logs of [there, here]) {
-      const chunk = await logs.read(work.key, worker, ask, never);
+    for (const outputReader of [there, here]) {
+      const chunk = await outputReader.read(work.key, worker, ask, never);
       expect(Buffer.from(chunk.base64 ?? '', 'base64').equals(all.subarray(1))).toBe(true);
       expect(chunk).toMatchObject({ text: '', nextOffset: 200_000, totalBytes: 200_000 });
     }

@@ -78,8 +78,8 @@ function createScene() {
       view: { isConnected: () => facts.isConnected, workers: () => [], connected: () => new Set([node]) },
     },
     delivery: { reasonOf: none, stateOf: none, awaited: () => [] },
-    ...{ jobInfo: { sourceOf: () => facts }, timesLeft: { format: () => '' } },
-    ...{ transfers: { progressOf: none }, progress: { of: none } },
+    ...{ jobInfo: { sourceOf: () => facts }, etaEstimator: { format: () => '' } },
+    ...{ transferProgress: { progressOf: none }, progress: { of: none } },
   } as unknown as StatusSources;
   return {
     ...{ log, clock, keys, facts, worker, submitter },

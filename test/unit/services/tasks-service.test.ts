@@ -57,9 +57,9 @@ describe('a submission', () => {
     const membership = { swarm, member: () => ({ name: 'me', role: 'admin' }), members: () => [{ id: 'old' }] };
     const clock = new ManualClock();
     const manifests = new ManifestStore(store);
-    const uploads = new BrowserUploads(join(root, 'coming'), clock);
+    const browserUploads = new BrowserUploads(join(root, 'coming'), clock);
     const jobUploads = new JobUploads({
-      ...{ home: join(root, 'uploads'), uploads, clock, logger: silentLogger },
+      ...{ home: join(root, 'uploads'), browserUploads, clock, logger: silentLogger },
       planned: () => [],
     });
     // The parts of a peer that submitting needs.
@@ -70,7 +70,7 @@ describe('a submission', () => {
       submissions,
       jobUploads,
       programs: testPrograms,
-      executables: { ask: async () => new Map() },
+      programQueries: { ask: async () => new Map() },
     };
     const peer = {
       ledger: openLedger({ home: root, store, logger: silentLogger }),

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
+import { canAt } from '../../../src-main/core/levels/feature-levels.ts';
 import type { OutlookDependencies } from '../../../src-main/services/jobs/views/executable-probe.ts';
 import type { SubmissionPlan } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
 import { onVerifyingMachines } from '../../../src-main/services/jobs/submit/plan/verification.ts';
@@ -11,7 +12,7 @@ const [newer, older] = ['newer', 'older'] as [NodeId, NodeId];
 const versionOf = (node: NodeId) => ({ supports: node === older ? level35 : level36 });
 const peer = {
   self: newer,
-  replica: { state: () => ({ levels: { level: level35, versionOf } }) },
+  replica: { state: () => ({ levels: { level: level35, can: canAt(level35), versionOf } }) },
   membership: { members: () => [{ id: newer }, { id: older }], member: (name: string) => ({ name }) },
   jobs: { view: { workers: () => [newer, older].map((node) => ({ node, slots: 1, accepts: 'everyone' })) } },
 } as unknown as OutlookDependencies;

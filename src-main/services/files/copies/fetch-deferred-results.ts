@@ -9,7 +9,7 @@ import type { ResultForwarder } from './result-forwarder.ts';
 
 export interface FetchResultsDependencies {
   readonly membership: MembershipSet;
-  readonly keptResults: ResultForwarder;
+  readonly resultForwarder: ResultForwarder;
   readonly delivery: ResultDelivery;
 }
 
@@ -19,14 +19,14 @@ export interface FetchResultsDependencies {
  * after asking all the others.
  */
 export async function fetchDeferredResults(
-  { delivery, keptResults, membership }: FetchResultsDependencies,
+  { delivery, resultForwarder, membership }: FetchResultsDependencies,
   job: JobId,
   signal: AbortSignal,
 ): Promise<number> {
   const workers = delivery.stateOf(job)?.deferred?.workers ?? [];
   const answers = await Promise.all(
     workers.map(async (worker) => {
-      const hasThem = await keptResults.request(worker, job, signal).catch(() => null);
+      const hasThem = await resultForwarder.request(worker, job, signal).catch(() => null);
       return { worker, hasThem, tasks: hasThem === true ? delivery.expect(job, worker) : 0 };
     }),
   );

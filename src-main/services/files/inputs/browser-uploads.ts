@@ -82,6 +82,6 @@ export class BrowserUploads {
 }
 
 export const createTakeUpload =
-  (holder: PeerHolder<{ readonly uploads: BrowserUploads }>): UploadHandler =>
+  (holder: PeerHolder<{ readonly browserUploads: BrowserUploads }>): UploadHandler =>
   (part, bytes) =>
-    requirePeer(holder).uploads.write(part, bytes);
+    requirePeer(holder).browserUploads.write(part, bytes);

@@ -19,7 +19,7 @@ const nameChars = 8;
 
 export interface JobUploadsOptions {
   readonly home: string;
-  readonly uploads: BrowserUploads;
+  readonly browserUploads: BrowserUploads;
   /** The working folders of planned jobs. */
   readonly planned: () => readonly string[];
   readonly clock: Clock;
@@ -49,15 +49,15 @@ export class JobUploads {
 
   /** Turns a browser upload into a working folder for jobs, or adds it to that of `addTo`. Throws a FailureError. */
   async keep(upload: string, addTo?: string): Promise<{ readonly folder: string; readonly results: string }> {
-    const { home, uploads, clock } = this.#options;
+    const { home, browserUploads, clock } = this.#options;
     const folder = this.#folderOf(addTo ?? upload);
-    const names = await uploads.namesIn(upload);
+    const names = await browserUploads.namesIn(upload);
     try {
       await mkdir(home, { recursive: true, mode: 0o700 });
-      if (addTo === undefined) await moveTree(uploads.folderOf(upload), folder);
+      if (addTo === undefined) await moveTree(browserUploads.folderOf(upload), folder);
       else {
-        for (const name of names) await moveTree(join(uploads.folderOf(upload), name), join(folder, name));
-        await uploads.remove(upload);
+        for (const name of names) await moveTree(join(browserUploads.folderOf(upload), name), join(folder, name));
+        await browserUploads.remove(upload);
       }
       await utimes(folder, clock.wall() / 1_000, clock.wall() / 1_000);
     } catch (error) {
@@ -68,7 +68,7 @@ export class JobUploads {
 
   /** Deletes an upload, complete or not, that no job will use after all. */
   async forget(upload: string): Promise<void> {
-    await this.#options.uploads.remove(upload);
+    await this.#options.browserUploads.remove(upload);
     const folder = this.#folderOf(upload);
     if (!this.#isPlanned(folder)) await removeTree(folder);
   }

@@ -47,7 +47,7 @@ export interface ResultDownloaderOptions {
   readonly replica: Replica;
   readonly store: ContentStore;
   readonly exchange: BlobExchange;
-  readonly transfers: TransferProgressTracker;
+  readonly transferProgress: TransferProgressTracker;
   readonly records: SubmissionRecords;
   readonly manifests: ManifestStore;
   readonly rpc: PeerRpc;
@@ -191,10 +191,10 @@ export class ResultDownloader {
     files: readonly ResultEntry[],
     onProgress: (bytes: number) => void,
   ): Promise<void> {
-    const { exchange: blobs, clock, transfers } = this.#options;
+    const { exchange: blobs, clock, transferProgress } = this.#options;
     await exchange.send(requests.offerResults.response, { wanted: [] });
     const hashes = filesOf(files).map((file) => file.hash);
-    const transfer = transfers.track(key, totalFileBytes(files));
+    const transfer = transferProgress.track(key, totalFileBytes(files));
     const arrived = (bytes: number): void => {
       transfer.arrived(bytes);
       onProgress(bytes);

@@ -25,7 +25,7 @@ export interface AttachDependencies {
   readonly self: NodeId;
   readonly replica: Pick<Replica, 'state'>;
   readonly bulk: BulkConnections;
-  readonly attached: AttachedTasks;
+  readonly attachedTasks: AttachedTasks;
 }
 
 interface Target {
@@ -74,8 +74,8 @@ export const createAttachToTask =
 
 type FarEnd = BulkConnection | LocalSocket | 'done' | null;
 
-async function connect({ self, attached, bulk }: AttachDependencies, { node, request }: Target): Promise<FarEnd> {
-  if (node === self) return attached.open(request, self);
+async function connect({ self, attachedTasks, bulk }: AttachDependencies, { node, request }: Target): Promise<FarEnd> {
+  if (node === self) return attachedTasks.open(request, self);
   const connection = await bulk.open(node, attachService, AbortSignal.timeout(openMs)).catch(() => null);
   if (connection === null) return null;
   const reply = new Uint8Array(1);

@@ -13,7 +13,7 @@ import type { OutputReader } from './output-reader.ts';
 const bytesMax = 1_048_576;
 
 export interface BulkOutputDependencies extends AttemptDependencies {
-  readonly logs: OutputReader;
+  readonly outputReader: OutputReader;
 }
 
 /**
@@ -32,7 +32,7 @@ export const createBulkOutput = (holder: PeerHolder<BulkOutputDependencies>): Bu
     const { stream, hold } = position;
     for (let offset = position.offset; ;) {
       const request = { stream, hold, offset, bytesMax, waitMs: 0 };
-      const piece = await peer.logs.readPiece(attempt.key, attempt.node, request, signal);
+      const piece = await peer.outputReader.readPiece(attempt.key, attempt.node, request, signal);
       if (piece.offset !== offset || piece.bytes.length === 0) return;
       offset += piece.bytes.length;
       yield piece.bytes;

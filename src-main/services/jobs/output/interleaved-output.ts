@@ -35,20 +35,22 @@ const emptyPiece: OutputRange = { offset: 0, bytes: new Uint8Array(0), totalByte
 
 /** Reads an attempt's stdout and stderr (or only one), interleaved in the order in which they were written. */
 export async function readInterleavedOutput(
-  logs: OutputReader,
+  outputReader: OutputReader,
   { key, node }: AttemptLocation,
   { only, from, bytesMax, waitMs }: ReadRequest,
   signal: AbortSignal,
 ): Promise<Output> {
   const find = (stream: Stream, wait: Pick<PieceRequest, 'waitMs' | 'otherOffset'>): ReturnType<OutputReader['find']> =>
-    logs.find(key, node, { stream, offset: from[stream], bytesMax, hold: false, ...wait }, signal);
+    outputReader.find(key, node, { stream, offset: from[stream], bytesMax, hold: false, ...wait }, signal);
   const first = only ?? 'stdout';
   const { piece, source } = await find(first, { waitMs, otherOffset: only === undefined ? from.stderr : undefined });
   const other = only === undefined ? (await find('stderr', { waitMs: 0 })).piece : emptyPiece;
   const pieces = first === 'stdout' ? { stdout: piece, stderr: other } : { stdout: other, stderr: piece };
   // The order file is read last, so that it covers every byte read above.
   const isMixed = piece.totalBytes > 0 && other.totalBytes > 0;
-  const order = isMixed ? await readWriteOrder(logs, { key, node }, from.order, signal) : { runs: [], isWhole: true };
+  const order = isMixed
+    ? await readWriteOrder(outputReader, { key, node }, from.order, signal)
+    : { runs: [], isWhole: true };
   return { ...interleaveOutput(pieces, order, from), source };
 }
 
@@ -103,14 +105,14 @@ export function interleaveOutput(
 
 /** Reads the attempt's order file. Empty if the worker is gone or runs an earlier version. */
 async function readWriteOrder(
-  logs: OutputReader,
+  outputReader: OutputReader,
   { key, node }: AttemptLocation,
   from: number,
   signal: AbortSignal,
 ): Promise<WriteOrder> {
   const request = { stream: 'order', offset: from, bytesMax: orderBytesMax, waitMs: 0, hold: false } as const;
   try {
-    const { offset, bytes, totalBytes } = await logs.readPiece(key, node, request, signal);
+    const { offset, bytes, totalBytes } = await outputReader.readPiece(key, node, request, signal);
     const isWhole = offset + bytes.length >= totalBytes;
     const text = Buffer.from(bytes).toString('latin1');
     return { isWhole, runs: parseRuns(text, offset) };

@@ -15,7 +15,7 @@ export interface LastErrorsDependencies {
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
-  readonly logs: OutputReader;
+  readonly outputReader: OutputReader;
   readonly programs: ProgramRegistry;
 }
 
@@ -32,7 +32,7 @@ export async function lastErrors(
       gate.run(async () => {
         const attempt = findAttempt(peer, { job, index: task }, undefined);
         if (attempt === null) return { task, text: '' };
-        const end = await peer.logs.stderrTail(attempt.key, attempt.node, signal).catch((error: unknown) => {
+        const end = await peer.outputReader.stderrTail(attempt.key, attempt.node, signal).catch((error: unknown) => {
           if (error instanceof FailureError) return '';
           throw error;
         });

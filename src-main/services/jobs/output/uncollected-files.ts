@@ -15,7 +15,7 @@ const patternsMax = 10;
 export interface UnaskedFilesDependencies {
   readonly self: NodeId;
   readonly replica: Replica;
-  readonly logs: OutputReader;
+  readonly outputReader: OutputReader;
   readonly manifests: ManifestStore;
 }
 
@@ -37,7 +37,11 @@ export async function findUncollectedFiles(
   });
   const left = await Promise.all(
     tasks.map(async ({ index, attempts }) => {
-      const paths = await peer.logs.uncollectedFiles({ job: job.id, index, attempt: decidingNumber({ attempts }) });
+      const paths = await peer.outputReader.uncollectedFiles({
+        job: job.id,
+        index,
+        attempt: decidingNumber({ attempts }),
+      });
       return paths.map((path) => ({
         path,
         pattern: suggestOutputPattern(path, subjectOf(manifest === null ? undefined : taskItemAt(manifest, index))),

@@ -57,8 +57,8 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
   readonly attemptsHome: string;
   readonly stores: JobStores;
   readonly view: SchedulingView;
-  readonly faults: LocalFaultBreaker;
-  readonly lostLocks: LockDelayReleaser;
+  readonly faultBreaker: LocalFaultBreaker;
+  readonly lockDelayReleaser: LockDelayReleaser;
   /** Whether the disk has space for `bytes`. */
   readonly takes: (bytes: number) => Promise<boolean>;
   readonly disk: HomeDisk;
@@ -70,15 +70,15 @@ export interface TaskExecutorOptions extends AdmissionOptions, InputFetcherOptio
   readonly storedOutput: Launcher['storedOutput'];
   /** Lets the runner get ready while an attempt's inputs arrive. */
   readonly prepareRunner: () => void;
-  readonly held: Pick<TaskFiles, 'put' | 'latestCheckpoint'>;
+  readonly taskFiles: Pick<TaskFiles, 'put' | 'latestCheckpoint'>;
   readonly workspaces: Workspaces;
   readonly environments: Pick<Environments, 'preinstall' | 'use' | 'stop'>;
-  readonly attached: AttachedTasks;
+  readonly attachedTasks: AttachedTasks;
   readonly gpus: GpuAllocator;
   readonly services: TaskServices;
   readonly uploader: ResultUploader;
   readonly tailSender: Pick<TailSender, 'send' | 'flush'>;
-  readonly inputs: Pick<StdinStreams, 'of'>;
+  readonly stdinStreams: Pick<StdinStreams, 'of'>;
   readonly logger: Logger;
   /** How long a process gets to exit after it is asked to, before it is killed. */
   readonly killGraceMs: number;
@@ -172,7 +172,7 @@ export class TaskExecutor {
   async stop(): Promise<void> {
     await this.#supervisor.stop();
     this.#options.tailSender.flush();
-    this.#options.faults.stop();
+    this.#options.faultBreaker.stop();
     this.#memory.stop();
     this.#suspender.stop();
     this.#unstarted.stop();
@@ -183,11 +183,11 @@ export class TaskExecutor {
 
   async #run(attempt: SupervisedAttempt): Promise<AttemptEnd> {
     const { work, stop, isLegacy } = attempt;
-    const { logger, faults, disk } = this.#options;
+    const { logger, faultBreaker, disk } = this.#options;
     const endWith = (outcome: AttemptOutcome): AttemptEnd => ({ outcome, outputs: null });
     const fault = async (reason: Text): Promise<void> => {
       logger.error('unexpected error while running a task', { attempt: attemptFolderName(work.key), reason });
-      faults.record(reason);
+      faultBreaker.record(reason);
       await disk.reportNoSpace();
     };
     const refusal = this.#admission.refuseOnArrival(work);
@@ -197,7 +197,7 @@ export class TaskExecutor {
       const memory = this.#memory.forAttempt(attempt);
       const end = await runAttempt(work, this.#phaseContexts(attempt, memory), stop.signal);
       const { outcome, failure } = end;
-      if (outcome.type === 'exited') faults.clear();
+      if (outcome.type === 'exited') faultBreaker.clear();
       if (outcome.type === 'exited' && outcome.exitCode === 0)
         this.#succeeded.set(work.spec, (this.#succeeded.get(work.spec) ?? 0) + 1);
       if (failure !== undefined && isDiskFailure(failure)) await fault(failure.message);
@@ -258,7 +258,7 @@ export class TaskExecutor {
       setActivity: (activity) => taskActivities.set(work.key, activity),
     };
     // The owner may change this at any time, and all phases must agree on it.
-    const isConfined = this.#options.confinement.isOn && work.submitter !== self;
+    const isConfined = this.#options.sandboxPolicy.isOn && work.submitter !== self;
     return {
       prepare: this.#prepareContext(common, attempt, memory, isConfined),
       resources: this.#resourceContext(common, attempt, memory),
@@ -323,7 +323,7 @@ export class TaskExecutor {
   }
 
   #resourceContext(common: AttemptContext, attempt: SupervisedAttempt, memory: AttemptMemory): ResourceContext {
-    const { replica, gpus, services, disk, lostLocks } = this.#options;
+    const { replica, gpus, services, disk, lockDelayReleaser } = this.#options;
     return {
       ...common,
       attempt,
@@ -332,7 +332,7 @@ export class TaskExecutor {
       gpus,
       services,
       disk,
-      lostLocks,
+      lockDelayReleaser,
       capacity: this.#capacity,
       unstarted: this.#unstarted,
       diskSpace: this.#diskSpace,
@@ -341,18 +341,18 @@ export class TaskExecutor {
   }
 
   #executeContext(common: AttemptContext, { work: { key, spec }, isLeased }: SupervisedAttempt): ExecuteContext {
-    const { self, replica, programs, inputs: stdin, attached, held } = this.#options;
+    const { self, replica, programs, stdinStreams: stdin, attachedTasks, taskFiles } = this.#options;
     const timeLimit = () => timeLimitOf({ id: key.job, spec }, self, (job) => replica.state().tasks.expected(job));
-    return { ...common, admission: this.#admission, programs, isLeased, timeLimit, stdin, attached, held };
+    return { ...common, admission: this.#admission, programs, isLeased, timeLimit, stdin, attachedTasks, taskFiles };
   }
 
   #finishContext(common: AttemptContext, work: AttemptWork, isConfined: boolean): FinishContext {
-    const { replica, disk, uploader, held } = this.#options;
+    const { replica, disk, uploader, taskFiles } = this.#options;
     return {
       ...common,
       disk,
       uploader,
-      held,
+      taskFiles,
       isConfined,
       diskSpace: this.#diskSpace,
       succeeded: () =>

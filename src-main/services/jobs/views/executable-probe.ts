@@ -25,7 +25,7 @@ export interface OutlookDependencies {
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly jobs: JobManager;
-  readonly executables: ProgramQueries;
+  readonly programQueries: ProgramQueries;
 }
 
 /**
@@ -56,12 +56,12 @@ export async function probePlacementOutlook(
   if (
     isUrgent &&
     lacking.size === 0 &&
-    (await probeRequiredExecutables(peer.executables, needed, [peer.self])).get(peer.self) === true
+    (await probeRequiredExecutables(peer.programQueries, needed, [peer.self])).get(peer.self) === true
   )
     return job;
   const able = workersOf(peer).filter((worker) => whyIneligible(job, worker) === null);
   const answers = await probeRequiredExecutables(
-    peer.executables,
+    peer.programQueries,
     needed,
     able.map(({ node }) => node),
   );
@@ -76,7 +76,7 @@ export async function missingExecutables(
 ): Promise<ReadonlyMap<NodeId, string[]>> {
   const required = requiredExecutables(spec);
   const answers = await Promise.all(
-    required.map((text) => probeRequiredExecutables(peer.executables, executableRequirements([text]), [...lacking])),
+    required.map((text) => probeRequiredExecutables(peer.programQueries, executableRequirements([text]), [...lacking])),
   );
   const missingOn = (node: NodeId): string[] => required.filter((_, at) => answers[at]?.get(node) !== true);
   return new Map([...lacking].map((node) => [node, missingOn(node)]));

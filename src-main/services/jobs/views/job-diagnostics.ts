@@ -7,16 +7,22 @@ import type { JobManager } from '../assign/job-manager.ts';
 import type { LocalFaultBreaker } from '../run/supervise/fault-breaker.ts';
 
 /** Describes this machine's problem as a worker or submitter in one sentence; empty if there is none. */
-export function faultNotice({ faults, jobs }: { readonly jobs: JobManager; readonly faults: LocalFaultBreaker }): Text {
-  if (faults.message !== null) return msg('status.localFault', { message: faults.message });
+export function faultNotice({
+  faultBreaker,
+  jobs,
+}: {
+  readonly jobs: JobManager;
+  readonly faultBreaker: LocalFaultBreaker;
+}): Text {
+  if (faultBreaker.message !== null) return msg('status.localFault', { message: faultBreaker.message });
   const failure = jobs.logs.all.find((log) => log.failure !== null)?.failure;
   return failure ? msg('status.cannotStoreJobs', { message: failure.message }) : '';
 }
 
 export interface JobFindingsDependencies {
   readonly jobs: JobManager;
-  readonly faults: LocalFaultBreaker;
-  readonly keptResults: ResultForwarder;
+  readonly faultBreaker: LocalFaultBreaker;
+  readonly resultForwarder: ResultForwarder;
 }
 
 /** The part of `skein doctor` that is about jobs. */
@@ -28,9 +34,9 @@ export function* jobFindings(peer: JobFindingsDependencies): Generator<Unrendere
       state: 'bad',
       text: fault,
       next: msg('status.checkHomeFolder'),
-      quoted: peer.faults.message ?? undefined,
+      quoted: peer.faultBreaker.message ?? undefined,
     };
-  const { tasks, bytes, lastError } = peer.keptResults.waiting;
+  const { tasks, bytes, lastError } = peer.resultForwarder.waiting;
   if (tasks > 0)
     yield {
       about: 'swarm',

@@ -17,7 +17,7 @@ const unseenShownMax = 3;
 
 /** Says for the first unfinished tasks of a job with `--state` how much work a move would lose. */
 export async function checkpointNotices(
-  { held, self }: { readonly held: Pick<TaskFiles, 'findCheckpoints'>; readonly self: NodeId },
+  { taskFiles, self }: { readonly taskFiles: Pick<TaskFiles, 'findCheckpoints'>; readonly self: NodeId },
   job: Job,
   tasks: Unrendered<JobDetail>['tasks'],
   now: number,
@@ -26,7 +26,7 @@ export async function checkpointNotices(
   const begun = tasks.filter(({ state, attempts }) => state !== 'succeeded' && attempts.length > 0).slice(0, tasksMax);
   return Promise.all(
     begun.map(async ({ index }) => {
-      const [latest] = await held.findCheckpoints({ job: job.id, index });
+      const [latest] = await taskFiles.findCheckpoints({ job: job.id, index });
       const task = `${job.id}.${index}`;
       if (latest === undefined) return msg('status.noCheckpoint', { task });
       return msg('status.checkpointAge', {

@@ -118,8 +118,8 @@ export function jobView(peer: JobViewDependencies, job: Job, wait = waitOf(peer,
     hint: (unreachable?.hint ?? hintFor(peer, job, advice)) || undefined,
     advice,
     handover: handoverStatus(peer, job),
-    transfer: peer.transfers.progressOf(job.id, null) ?? undefined,
-    endsAt: peer.timesLeft.endOf(job) ?? undefined,
+    transfer: peer.transferProgress.progressOf(job.id, null) ?? undefined,
+    endsAt: peer.etaEstimator.endOf(job) ?? undefined,
     delivery: deliveryOf(peer, job),
   };
 }

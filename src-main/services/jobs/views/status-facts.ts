@@ -18,9 +18,9 @@ import { unreachableReason, type AbsenceDependencies } from './unreachable-reaso
 
 export interface StatusSources extends PhaseSources, AbsenceDependencies {
   readonly jobInfo: JobInfo;
-  readonly transfers: TransferProgressTracker;
+  readonly transferProgress: TransferProgressTracker;
   readonly progress: TaskProgress;
-  readonly timesLeft: EtaEstimator;
+  readonly etaEstimator: EtaEstimator;
 }
 
 export function readTaskStatus(
@@ -34,7 +34,7 @@ export function readTaskStatus(
     phase,
     waitReason,
     results: task.state === 'succeeded' ? resultsOfTask(peer, job, task) : null,
-    transfer: phase && peer.transfers.progressOf(job.id, task.index),
+    transfer: phase && peer.transferProgress.progressOf(job.id, task.index),
     progress: phase && peer.progress.of(job.id, task.index),
     nameOf: (node) => nodeRef(peer.membership, node).name,
   });
@@ -54,13 +54,13 @@ export function readJobStatus(peer: StatusSources, job: Job, waitReason: Text): 
     waitReason,
     obstacle: unreachableReason(peer, job)?.reason ?? delivery?.error ?? '',
     memoryWait: (isQueued ? describeMemoryWait({ tasks, workers: peer.jobs.view.workers(job) }, job) : null) ?? '',
-    timeLeft: peer.timesLeft.format(job),
+    timeLeft: peer.etaEstimator.format(job),
     outcome: only === null ? '' : readTaskStatus(peer, job, only).text,
     failure: sample?.state === 'failed' ? readTaskStatus(peer, job, sample).text : '',
     results: resultsOf(peer, job),
     deferredOn: delivery?.deferred?.workers.map((node) => nodeRef(peer.membership, node).name) ?? [],
     files: filesOf(peer, job, phases),
-    transfer: first === undefined ? null : peer.transfers.progressOf(job.id, null),
+    transfer: first === undefined ? null : peer.transferProgress.progressOf(job.id, null),
     progress: peer.progress.of(job.id, 0),
   });
 }

@@ -39,7 +39,7 @@ export interface AdmissionOptions {
   readonly clock: Clock;
   readonly programs: ProgramRegistry;
   readonly runner: ProcessRunner;
-  readonly confinement: Pick<SandboxPolicy, 'isOn' | 'strictness' | 'refusal' | 'wrapRunner'>;
+  readonly sandboxPolicy: Pick<SandboxPolicy, 'isOn' | 'strictness' | 'refusal' | 'wrapRunner'>;
   readonly programPath: ExecutableResolver;
   readonly versionOf: ExecutableVersionProbe;
   /** The machine owner's current policy. */
@@ -110,28 +110,28 @@ export class Admission {
     { spec }: AttemptWork,
     folder: Pick<AttemptFolder, 'root' | 'progress'>,
   ): Pick<ProcessRunner, 'start'> {
-    const { policy, runner, confinement, programPath } = this.#options;
+    const { policy, runner, sandboxPolicy, programPath } = this.#options;
     const { limits } = policy();
-    const shared = withSharingLimits(confinement.isOn ? confinement.wrapRunner(runner, folder) : runner, limits);
+    const shared = withSharingLimits(sandboxPolicy.isOn ? sandboxPolicy.wrapRunner(runner, folder) : runner, limits);
     // A job that sets its own variables only gets here if the owner approved everything it does.
     return restrictsCommands(limits) && setsNoEnv({ spec }) ? installedOnlyRunner(shared, programPath) : shared;
   }
 
   /** Why this machine rejects a task under the current policy and membership; null if it accepts it. */
   #rejectionReason(work: AttemptWork, given?: TaskInputSummary, policy = this.#options.policy()): Text | null {
-    const { roleOf, self, confinement } = this.#options;
+    const { roleOf, self, sandboxPolicy } = this.#options;
     const submitter = { id: work.submitter, role: roleOf(work.submitter) };
     // A port could lead to any program of the owner, which is more than a restricted machine allows.
     const opensPort = work.spec.port !== undefined && work.submitter !== self;
     return (
       this.#signatures.refusalOf(work, work.key.job) ??
       policyRejectionReason(policy, submitter, self) ??
-      (opensPort && (confinement.isOn || restrictsCommands(policy.limits)) ? msg('run.portNotAllowed') : null) ??
+      (opensPort && (sandboxPolicy.isOn || restrictsCommands(policy.limits)) ? msg('run.portNotAllowed') : null) ??
       (work.submitter === self
         ? null
         : (whyLimited(policy.limits, { ...work, spec: specOn(work.spec, self), given }) ??
           whyDeclined(policy.limits, work) ??
-          confinement.refusal()))
+          sandboxPolicy.refusal()))
     );
   }
 

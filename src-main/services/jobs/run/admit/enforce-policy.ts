@@ -10,7 +10,7 @@ const pollMs = 1_000;
 
 interface PolicySource {
   readonly clock: Clock;
-  readonly confinement: Pick<SandboxPolicy, 'strictness'>;
+  readonly sandboxPolicy: Pick<SandboxPolicy, 'strictness'>;
   readonly policy: () => { readonly limits: SharedResourceLimits };
 }
 
@@ -20,7 +20,7 @@ interface PolicySource {
  */
 export function enforcePolicy(
   spec: JobSpec,
-  { clock, confinement, policy }: PolicySource,
+  { clock, sandboxPolicy, policy }: PolicySource,
   refusal: () => Text | null,
   stop: (why: Text) => void,
 ): () => void {
@@ -29,7 +29,7 @@ export function enforcePolicy(
   const allowances = (): readonly number[] => {
     // A smaller share of the machine is not worth ending someone's terminal for.
     const { cores = Infinity, memoryBytes = Infinity } = mayMove ? policy().limits : {};
-    return [-confinement.strictness, cores, memoryBytes];
+    return [-sandboxPolicy.strictness, cores, memoryBytes];
   };
   const granted = allowances();
   let cancel = clock.setTimer(pollMs, function check() {

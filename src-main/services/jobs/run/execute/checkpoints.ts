@@ -41,7 +41,7 @@ const startUpMsMax = 300_000;
 const [previousFolder, newerFolder] = ['.skein-previous/', '.skein-newer/'];
 
 export interface CheckpointOptions extends StateFolderOptions {
-  readonly held: Pick<TaskFiles, 'put' | 'latestCheckpoint'>;
+  readonly taskFiles: Pick<TaskFiles, 'put' | 'latestCheckpoint'>;
   readonly logger: Logger;
 }
 
@@ -73,9 +73,9 @@ export class Checkpoints {
 
   /** Creates the state folder, with the latest checkpoint if there is one. Throws a FailureError. */
   async restore(hold: BlobPin, signal: AbortSignal): Promise<void> {
-    const { folder, state, held, store, clock } = this.#options;
+    const { folder, state, taskFiles, store, clock } = this.#options;
     await createFolderInside(folder, state);
-    const latest = this.#work.key.attempt === 1 ? null : await held.latestCheckpoint(this.#work.key, hold, signal);
+    const latest = this.#work.key.attempt === 1 ? null : await taskFiles.latestCheckpoint(this.#work.key, hold, signal);
     if (latest !== null) {
       this.#list = latest.entries;
       const reason = findUnsupportedPath(this.#current);
@@ -164,9 +164,9 @@ export class Checkpoints {
   }
 
   async #put(list: readonly StagedEntry[], transfer: Transfer): Promise<void> {
-    const { store, held, clock } = this.#options;
+    const { store, taskFiles, clock } = this.#options;
     const hold = store.hold();
-    await held
+    await taskFiles
       .put(this.#work, list, { kind: 'checkpoint', workMs: clock.now() - this.#origin, hold, ...transfer })
       .finally(() => hold.release());
     this.#list = list;

@@ -40,8 +40,8 @@ export interface ExecuteContext extends AttemptContext {
   /** In milliseconds; null for none. */
   readonly timeLimit: () => number | null;
   readonly stdin: Pick<StdinStreams, 'of'>;
-  readonly attached: Pick<AttachedTasks, 'add'>;
-  readonly held: CheckpointOptions['held'];
+  readonly attachedTasks: Pick<AttachedTasks, 'add'>;
+  readonly taskFiles: CheckpointOptions['taskFiles'];
 }
 
 interface ReadyTask extends PreparedTask {
@@ -131,7 +131,7 @@ async function supervise(
   await checkpoints?.restore(hold, stop);
 
   const stdin = await resolveProcessStdin(manifest, folder, () => input.parts());
-  const client = manifest.isFollowed === true || interactive !== undefined ? context.attached.add(work) : null;
+  const client = manifest.isFollowed === true || interactive !== undefined ? context.attachedTasks.add(work) : null;
   const streams = client !== null && interactive !== undefined ? connectedTo(client, stop) : { input: stdin };
   const started = await launcher.runner.start({
     ...request,

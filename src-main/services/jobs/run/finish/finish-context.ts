@@ -10,7 +10,7 @@ export interface FinishContext extends AttemptContext {
   /** Whether the process ran in the sandbox. */
   readonly isConfined: boolean;
   readonly uploader: Pick<ResultUploader, 'deliver'>;
-  readonly held: Pick<TaskFiles, 'put'>;
+  readonly taskFiles: Pick<TaskFiles, 'put'>;
   /** How many tasks of the same job are known to have succeeded. */
   readonly succeeded: () => number;
   /** How many of the task's attempts have ended because the disk filled up. */

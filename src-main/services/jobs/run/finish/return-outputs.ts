@@ -72,7 +72,7 @@ export async function returnOutputs(
   context.diskSpace.produced(work, totalFileBytes(outputs.value.entries));
   if (handOn !== undefined) {
     const entries = presentEntries(outputs.value.entries);
-    const list = await context.held.put(work, entries, {
+    const list = await context.taskFiles.put(work, entries, {
       kind: 'intermediate',
       workMs: 0,
       priority: 'result',

@@ -18,7 +18,7 @@ export interface InputFetcherOptions {
   readonly exchange: BlobExchange;
   readonly manifests: ManifestStore;
   readonly parts: ManifestParts;
-  readonly transfers: TransferProgressTracker;
+  readonly transferProgress: TransferProgressTracker;
   /** The connected members, which can supply files when the submitter cannot. */
   readonly connected: () => readonly NodeId[];
 }
@@ -74,13 +74,13 @@ export class InputFetcher {
   }
 
   async files(entries: readonly StagedEntry[], signal: AbortSignal): Promise<void> {
-    const { store, exchange, transfers } = this.#options;
+    const { store, exchange, transferProgress } = this.#options;
     const { work, progressed } = this.#attempt;
     const files = filesOf(entries);
     const missing = await store.missing(files.map((file) => file.hash));
     if (missing.size === 0) return;
     progressed('fetching');
-    const transfer = transfers.track(work.key, totalFileBytes(files.filter((file) => missing.has(file.hash))));
+    const transfer = transferProgress.track(work.key, totalFileBytes(files.filter((file) => missing.has(file.hash))));
     const { arrived } = transfer;
     const isPublic = work.spec.private !== true;
     const priority = () => (this.#isAwaited() ? 'awaited' : 'prefetch');

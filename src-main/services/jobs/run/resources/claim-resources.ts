@@ -30,7 +30,7 @@ export interface ResourceContext extends AttemptContext {
   readonly threadShare: () => Variables;
   readonly diskSpace: TaskDiskSpace;
   readonly disk: HomeDisk;
-  readonly lostLocks: LockDelayReleaser;
+  readonly lockDelayReleaser: LockDelayReleaser;
 }
 
 const waitsForSpace: AttemptEnd = {
@@ -81,7 +81,7 @@ export async function withSpaceAndLock<Value>(
 }
 
 async function underLock<Value>(
-  { attempt, replica, lostLocks }: ResourceContext,
+  { attempt, replica, lockDelayReleaser }: ResourceContext,
   name: LockName,
   run: (lock: TaskLock) => Promise<Value>,
 ): Promise<Value> {
@@ -96,6 +96,6 @@ async function underLock<Value>(
       attempt.stop.abort(new PlannedMove(msg('run.missedLockTurn', { lock: name })));
     throw error;
   });
-  const endUse = lostLocks.use([name], session);
+  const endUse = lockDelayReleaser.use([name], session);
   return run(held).finally(endUse);
 }

@@ -72,7 +72,7 @@ export async function surveyPrograms(
     return { missing: new Map(), uses, forSplit, forTasks: null };
 
   const workers = peer.jobs.view.workers().filter((worker) => wouldRun(peer, spec, worker));
-  const missing = await peer.executables.askMissing(
+  const missing = await peer.programQueries.askMissing(
     uses,
     workers.map(({ node }) => node),
   );
@@ -134,6 +134,6 @@ async function splitTools(peer: JobEnvironmentDependencies, paths: readonly stri
     paths.some((path) => (split === 'auto' ? format?.isWorthSplitting?.(path) : format?.matches(path))),
   );
   const uses = tools.map(({ name }) => ({ program: name, features: [] }));
-  const missing = (await peer.executables.askMissing(uses, [peer.self])).get(peer.self) ?? [];
+  const missing = (await peer.programQueries.askMissing(uses, [peer.self])).get(peer.self) ?? [];
   return missing.map((program) => needOf(peer.programs, program, ownPlatform === null ? [] : [ownPlatform]));
 }

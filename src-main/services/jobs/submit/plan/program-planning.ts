@@ -58,6 +58,6 @@ const machinesOf = (peer: OutlookDependencies): Machines => ({
     const workers = peer.jobs.view.workers().filter((worker) => wouldRun(peer, spec, worker));
     return new Map(workers.map(({ node, slots }) => [node, slots]));
   },
-  versionsOf: (program, nodes) => peer.executables.askVersions(program, nodes),
+  versionsOf: (program, nodes) => peer.programQueries.askVersions(program, nodes),
   nameOf: (node) => nodeRef(peer.membership, node).name,
 });

@@ -51,7 +51,7 @@ export function previewQueueMessages(
 export interface ClaimedMessagesDependencies {
   readonly replica: Replica;
   readonly sessionManager: SessionManager;
-  readonly ownLocks: ExclusiveLocks;
+  readonly exclusiveLocks: ExclusiveLocks;
   readonly store: ContentStore;
   readonly largeBodies: LargeMessageBodies;
 }

@@ -58,7 +58,7 @@ async function outputOf(peer: LastErrorsDependencies, job: JobId, index: number,
       waitMs: 0,
       hold: false,
     } as const;
-    const { text, nextOffset } = await peer.logs.read(attempt.key, attempt.node, request, signal);
+    const { text, nextOffset } = await peer.outputReader.read(attempt.key, attempt.node, request, signal);
     if (text === '') break;
     [output, offset] = [output + text, nextOffset];
   }

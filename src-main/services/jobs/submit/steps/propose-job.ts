@@ -32,7 +32,7 @@ export async function proposeJob(
     ...(await inputSizeHint(peer, plan, manifest, submission.gather)),
   };
   const job = { submitter: peer.self, spec, taskCount: plan.taskCount, manifest, lacking };
-  if (plan.resultsTo !== undefined) peer.resultMessages.expect(manifest);
+  if (plan.resultsTo !== undefined) peer.resultQueuePublisher.expect(manifest);
   await recorded?.(manifest, await tasksOfRun(plan, manifest));
   const signature = signJob(peer.signer, peer.membership.swarm, job);
   const attended = plan.isFollowed || undefined;

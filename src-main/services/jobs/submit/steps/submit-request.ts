@@ -43,7 +43,7 @@ export interface SubmitDependencies
   readonly inputReader: InputReader;
   readonly hooks: JobHooks;
   readonly exchange: BlobExchange;
-  readonly resultMessages: ResultQueuePublisher;
+  readonly resultQueuePublisher: ResultQueuePublisher;
 }
 
 /** What every step of one submission knows. */

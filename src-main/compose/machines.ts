@@ -1,0 +1,96 @@
+import { gpuNames } from '../adapters/process/gpus.ts';
+import { readMachineMemory } from '../adapters/process/machine-memory.ts';
+import { loadMeter } from '../adapters/system/load-meter.ts';
+import { createAttributeProbe } from '../adapters/system/machine-attributes.ts';
+import { createSpeedProbe } from '../adapters/system/speed-probe.ts';
+import { systemClock } from '../adapters/system/system-clock.ts';
+import { createWakeOnLan } from '../adapters/system/wake-on-lan.ts';
+import { isOnWifi } from '../adapters/system/wireless.ts';
+import { ReachabilityProbe } from '../services/doctor/reachability-probe.ts';
+import type { TaskExecutor } from '../services/jobs/run/task-executor.ts';
+import { LoadQueries } from '../services/load/load-queries.ts';
+import { AttributePublisher } from '../services/replica/attribute-publisher.ts';
+import type { MachineParts, RunningPeer } from '../services/running-peer.ts';
+import { advertisedWakeInfo } from '../services/swarm/advertised-capacity.ts';
+import { AutoWaker } from '../services/swarm/auto-waker.ts';
+import { createLinkQueries } from '../services/swarm/link-queries.ts';
+import type { MachineReports } from '../services/swarm/machine-reports.ts';
+import { HintExchange } from '../services/swarm/peer-hints.ts';
+import { Waker } from '../services/swarm/waker.ts';
+import type { AllExecutionParts } from './execution.ts';
+import type { AllFileParts } from './file-transfer.ts';
+import type { StackWithJobs } from './job-logs.ts';
+import type { MachineContext } from './machine.ts';
+import { capacityContextOf, type AllSchedulingParts } from './scheduling.ts';
+
+export function createMachineParts(
+  machine: MachineContext,
+  stack: StackWithJobs,
+  { sessionManager, reports, traffic, executor, gpus, graphics }: AllSchedulingParts & AllFileParts & AllExecutionParts,
+  peer: () => RunningPeer,
+): MachineParts & { readonly autoWaker: AutoWaker } {
+  const { options, logger, cable, policy } = machine;
+  const { self, home, rpc, network, replica, membership, connected } = stack;
+  const common = { self, rpc, connected, clock: systemClock };
+  const signal = options.wakeSignal ?? createWakeOnLan({ listenHost: options.listenHost });
+  const survey = createAttributeProbe(home.root, async () => gpuNames(await gpus.offered, await graphics));
+  const hints = createHints(machine, stack, executor, reports);
+  return {
+    attributePublisher: new AttributePublisher({
+      ...{ replica, sessionManager, logger },
+      survey: async () => ({ ...(await survey()), vram: (await gpus.offered).map(({ memoryBytes }) => memoryBytes) }),
+      tags: () => policy.current.tags,
+      wakeable: () => advertisedWakeInfo(machine, capacityContextOf(stack), signal.cards()),
+    }),
+    hints,
+    loadQueries: new LoadQueries({ ...common, history: machine.load }),
+    reachabilityProbe: new ReachabilityProbe({ ...common, reaches: (id) => network.isPortReachable(id) }),
+    queryLinks: createLinkQueries({ self, rpc, network, traffic }),
+    isOnWifi,
+    waker: new Waker({
+      ...common,
+      signal: { cards: () => signal.cards(), call: async (card) => !cable.isOut && signal.call(card) },
+      broadcast: network.broadcast,
+      members: () => membership.members(),
+      attributesOf: (node) => replica.state().inventory.attributesOf(node),
+      absenceOf: (node) => hints.absenceOf(node),
+      lastSeen: (node) => hints.lastSeen(node),
+      changed: () => machine.changes.changed(),
+    }),
+    autoWaker: new AutoWaker({ peer, clock: systemClock, logger }),
+  };
+}
+
+function createHints(
+  { load: history }: MachineContext,
+  { self, network, membership, replica, diskTiming, connected }: StackWithJobs,
+  executor: TaskExecutor,
+  reports: MachineReports,
+): HintExchange {
+  return new HintExchange({
+    self,
+    clock: systemClock,
+    broadcast: network.broadcast,
+    connected,
+    isMember: (id) => membership.isMember(id),
+    running: () => executor.running,
+    ownLoad: loadMeter(),
+    ownMemory: () => {
+      const { availableBytes, totalBytes } = readMachineMemory();
+      return 1 - availableBytes / totalBytes;
+    },
+    reports,
+    ownSpeed: createSpeedProbe(),
+    committed: () => replica.status().committed,
+    sync: () => diskTiming.percentiles(),
+    ping: async (id) => {
+      const answered = await network.ping(id);
+      return answered.ok ? answered.value : null;
+    },
+    sessions: () => replica.state().sessions,
+    renewed: (id) => network.vouch(id),
+    onLoadSampled: (load) => history.addSample(load),
+    members: () => membership.digest,
+    onMembersDigest: (id, members) => network.compareMembers(id, members),
+  });
+}

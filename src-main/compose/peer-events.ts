@@ -1,0 +1,55 @@
+import { cleanUpDeletedJobs } from '../services/jobs/delete-job.ts';
+import type { ConsensusStack } from './consensus.ts';
+import type { MachineContext } from './machine.ts';
+import type { PeerParts } from './peer-parts.ts';
+
+/** Passes changes of the membership, the logs and the disk to the components that follow them. Returns a function that stops it. */
+export function routeEvents(machine: MachineContext, stack: ConsensusStack, parts: PeerParts): () => void {
+  const { self, home, membership, replica: log, activity, coordinationHistory } = stack;
+  const { replica, jobs, delivery, linkRates, taskActivities, sending, announceCapacity } = parts;
+  const { hints, recovery, electionReports, drills } = parts;
+  let role = membership.member(self)?.role;
+  const unsubscribes = [
+    membership.onChange(() => fillInventory(machine, stack)),
+    replica.onJobEvent((event) => machine.retention.onJobEvent(event)),
+    cleanUpDeletedJobs({ replica, delivery, home, logger: machine.logger }),
+    membership.onChange(() => {
+      const before = role;
+      role = membership.member(self)?.role;
+      if (role !== before && role !== undefined) announceCapacity();
+    }),
+    log.onEvent((event) => {
+      hints.onEvent(event);
+      recovery.onEvent(event);
+      activity.onEvent(event);
+      electionReports.onEvent(event);
+      drills.onEvent(event);
+      coordinationHistory.record(event);
+      machine.changes.changed();
+    }),
+    jobs.stores.onEvent((event, { owner }) => {
+      if (event.type === 'applied' && event.request?.command.type === 'session-opened') {
+        linkRates.onPeerConnected();
+        taskActivities.onPeerConnected();
+      }
+      if (owner === null) return;
+      machine.changes.changed();
+      if (event.type !== 'applied') return;
+      // Membership and session events are reported from the consensus log, so keep only job and task events.
+      const events = event.events.filter((change) => 'key' in change || 'job' in change);
+      activity.onEvent({ ...event, events });
+      drills.onEvent({ ...event, events });
+    }),
+    membership.onChange(() => machine.changes.changed()),
+    membership.onChange(() => sending.inbox.failFromRemovedMembers()),
+    machine.disk.onState(announceCapacity),
+  ];
+  return () => {
+    for (const end of unsubscribes) end();
+  };
+}
+
+/** A machine that is alone has no other to keep waiting. */
+export function fillInventory({ options, inventory }: MachineContext, { membership }: ConsensusStack): void {
+  if (options.fillsInventory === true && membership.members().length > 1) inventory.fillSoon();
+}

@@ -4,7 +4,7 @@ import type { SandboxConfig } from '../../shared/contract/sandbox.ts';
 import type { AcceptLimits } from '../../shared/domain/accept-limits.ts';
 import type { OwnerPolicy } from '../../src-main/formats/owner-policy.ts';
 import type { nodeFlags } from '../../src-main/hosts/node-flags.ts';
-import { logLevels } from '../../src-main/hosts/node/node-log.ts';
+import { logLevels } from '../../src-main/hosts/node/node-options.ts';
 import { describeFlag } from './commands.ts';
 import { blocks, code, table } from './markdown.ts';
 

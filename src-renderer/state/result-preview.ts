@@ -2,7 +2,6 @@ import type { SkeinClient } from '../../shared/contract/client.ts';
 import type { ResultFile } from '../../shared/contract/results.ts';
 import { isPicture, isVideo } from '../../shared/domain/media-types.ts';
 import { readTestReport, startsAsTestReport, type TestReport } from '../format/junit-report.ts';
-import { decodeTextPrefix } from '../format/text-file.ts';
 import { readResult } from './job-result-list.svelte.ts';
 import type { VideoPreview } from './video-frames.ts';
 
@@ -79,4 +78,14 @@ async function scaledDown(picture: Blob, pixelsMax: number): Promise<ImageBitmap
   const small = await createImageBitmap(whole, { resizeWidth, resizeHeight, resizeQuality: 'high' });
   whole.close();
   return small;
+}
+
+/** Decodes the start of a file as UTF-8, without a truncated last character. Empty if the bytes are not text. */
+function decodeTextPrefix(bytes: ArrayBuffer): string {
+  try {
+    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: true });
+    return text.includes('\0') ? '' : text;
+  } catch {
+    return '';
+  }
 }

@@ -4,9 +4,9 @@ import { callTextProtocol } from '../../../shared/contract/rpc-frames.ts';
 import { contractHeader, contractVersion } from '../../../shared/contract/version.ts';
 import { LightweightRpcServer } from '../../api/lightweight-rpc-server.ts';
 import type { BoundProcedure } from '../../api/procedure-table.ts';
+import type { Logger } from '../../ports/logger.ts';
 import { onLines } from '../text-lines.ts';
-import type { NodeLog } from './node-log.ts';
-import { requestBytesMax } from './rpc-socket.ts';
+import { requestBytesMax, sendAndFlush } from './rpc-socket.ts';
 
 /** Serves the lightweight RPC protocol (see `shared/contract/rpc-frames.ts`). */
 export interface CallSockets {
@@ -21,7 +21,7 @@ export interface CallSockets {
 /** Status 1007 of RFC 6455: the message does not fit its type. */
 const malformedMessage = 1007;
 
-export function createCallSockets(table: ReadonlyMap<string, BoundProcedure>, log: NodeLog): CallSockets {
+export function createCallSockets(table: ReadonlyMap<string, BoundProcedure>, log: Logger): CallSockets {
   const textSockets = new Set<Duplex>();
   return {
     endText() {
@@ -56,11 +56,6 @@ export function createCallSockets(table: ReadonlyMap<string, BoundProcedure>, lo
       });
     },
   };
-}
-
-function sendAndFlush(socket: WebSocket, message: string): Promise<void> {
-  // A failed send means that the caller is gone; the close event cancels its open calls.
-  return new Promise((resolve) => socket.send(message, () => resolve()));
 }
 
 /** Yields to the event loop after each write, so that a source that always has more data cannot starve other work. */

@@ -11,6 +11,7 @@ import { serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { contractHeader, contractVersion } from '../../../shared/contract/version.ts';
 import { failureError } from '../../../shared/domain/failure.ts';
 import { records } from '../../formats/records.ts';
+import type { Logger } from '../../ports/logger.ts';
 import { StoredRecord } from '../../store/record.ts';
 import { controlAddress, type ControlAddress } from '../control-address.ts';
 import { homeFiles } from '../home-folder.ts';
@@ -21,7 +22,6 @@ import type { CallSockets } from './call-socket.ts';
 import type { CallerMuxServer } from './caller-mux-server.ts';
 import type { BulkOutput, ResultDownload } from '../../api/service-interfaces.ts';
 import { httpPaths, type HttpApi } from './http-api.ts';
-import type { NodeLog } from './node-log.ts';
 import { sendOutput } from './output-route.ts';
 import { sendResult } from './result-route.ts';
 import { requestBytesMax, type RpcSockets } from './rpc-socket.ts';
@@ -56,7 +56,7 @@ export interface ControlSocketOptions {
   readonly newAddress: () => string;
   /** Asks this process to exit. */
   readonly requestStop: () => void;
-  readonly log: NodeLog;
+  readonly log: Logger;
 }
 
 export interface ControlSocket {

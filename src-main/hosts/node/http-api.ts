@@ -1,4 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { OpenAPIGenerator, toOpenAPISchema } from '@orpc/openapi';
 import { OpenAPIHandler } from '@orpc/openapi/node';
 import { ORPCError } from '@orpc/server';
@@ -11,7 +12,6 @@ import { contract } from '../../../shared/contract/contract.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
 import { isFailure } from '../../../shared/domain/failure.ts';
 import descriptions from './api-descriptions.json' with { type: 'json' };
-import { throwEarlyFailure } from './early-failure.ts';
 import { failureStatus } from './failure-status.ts';
 import { requestBytesMax } from './rpc-socket.ts';
 
@@ -114,4 +114,24 @@ function documentationOf(operationId: string): object {
   const text = (descriptions as Record<string, string>)[operationId] ?? '';
   const [summary, ...rest] = text.split(/(?<=\.) /);
   return { tags: operationId.split('.', 1), summary, ...(rest.length > 0 && { description: rest.join(' ') }) };
+}
+
+/** How long a subscription's HTTP status is held back while waiting for its first frame or a failure. */
+const refusalWithinMs = 250;
+
+/**
+ * Throws if a subscription fails before its first frame; the failure would otherwise arrive as an event after status
+ * 200. Any other output is returned intact.
+ */
+async function throwEarlyFailure(output: unknown): Promise<unknown> {
+  if (typeof output !== 'object' || output === null || !(Symbol.asyncIterator in output)) return output;
+  const frames = (output as AsyncIterable<unknown>)[Symbol.asyncIterator]();
+  const peeked = [frames.next()];
+  await Promise.race([...peeked, sleep(refusalWithinMs, undefined, { ref: false })]);
+  const resumed: AsyncIterableIterator<unknown> = {
+    next: () => peeked.pop() ?? frames.next(),
+    return: async () => (await frames.return?.()) ?? { done: true, value: undefined },
+    [Symbol.asyncIterator]: () => resumed,
+  };
+  return resumed;
 }

@@ -10,8 +10,8 @@ import { runToEnd, startOnTrial, thisRelease } from '../../compose/trial-start.t
 import { makeTemporaryFolder, removeTree } from '../../os/own-folders.ts';
 import { helperFiles } from '../../os/program-files.ts';
 import { readStamp } from '../../os/read-stamp.ts';
+import type { Logger } from '../../ports/logger.ts';
 import { startNodeHost } from './node-host.ts';
-import type { NodeLog } from './node-log.ts';
 
 /** Followed by an empty folder and the node's arguments. */
 export const trialFlag = '--trial-start';
@@ -108,7 +108,7 @@ const refusal = (message: Text): FailureError =>
   failureError('precondition-failed', message, msg('restart.keepsRunning', { version: thisRelease.version }));
 
 /** The installed version's side of `check`. */
-export async function runTrial(home: string, scratch: string, log: NodeLog): Promise<never> {
+export async function runTrial(home: string, scratch: string, log: Logger): Promise<never> {
   for (const file of import.meta.filename.endsWith('.ts') ? [] : helperFiles)
     realpathSync(join(import.meta.dirname, file));
   const skein = await startOnTrial(home, scratch);

@@ -7,6 +7,7 @@ import { escapeJsonControls, escapeControls } from '../../../shared/domain/escap
 import { removeTree } from '../../os/own-folders.ts';
 import { holdProgramFiles, programCopies } from '../../os/program-files.ts';
 import { removeFile } from '../../os/single-files.ts';
+import type { Logger } from '../../ports/logger.ts';
 import { win32 } from '../../windows/win32.ts';
 import { dropInheritedDescriptors } from './inherited-descriptors.ts';
 import { updateLaunchAgent } from '../launch-agent.ts';
@@ -15,7 +16,6 @@ import { isNodeAnswering } from './control-socket.ts';
 import { claimHome } from './home-claim.ts';
 import { InstalledVersion, runTrial, trialFlag } from './installed-version.ts';
 import { startNodeHost, type NodeHost } from './node-host.ts';
-import type { NodeLog } from './node-log.ts';
 import { parseNodeOptions, type NodeOptions } from './node-options.ts';
 import { saveStateMs } from '../../../shared/domain/task.ts';
 import { installationAt } from '../../../shared/domain/installation.ts';
@@ -86,7 +86,7 @@ async function run(options: NodeOptions): Promise<void> {
 /** Starts the node and runs it until it stops. Returns the restart, if one was requested. */
 async function runOnce(
   options: NodeOptions,
-  log: NodeLog,
+  log: Logger,
   recent: RecentLog,
   stop: PromiseWithResolvers<string>,
 ): Promise<Restart | null> {
@@ -161,7 +161,7 @@ function argumentsFor({ home, uiFolder, slots }: NodeOptions): readonly string[]
   return args;
 }
 
-function watchProcess(log: NodeLog, requestStop: (cause: string) => void): void {
+function watchProcess(log: Logger, requestStop: (cause: string) => void): void {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => requestStop(signal));
   followParent(() => requestStop('the parent process'));
   // A failure to write the log, as on a full disk, must not crash the node.

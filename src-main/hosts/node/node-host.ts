@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import { createProcedureTable } from '../../api/procedure-table.ts';
 import { createRouter } from '../../api/router.ts';
@@ -9,15 +10,14 @@ import type {
   UploadHandler,
 } from '../../api/service-interfaces.ts';
 import { records } from '../../formats/records.ts';
+import type { Logger } from '../../ports/logger.ts';
 import { StoredRecord } from '../../store/record.ts';
 import { createCallRoute } from './call-route.ts';
 import { createCallSockets } from './call-socket.ts';
 import { CallerMuxServer } from './caller-mux-server.ts';
 import { startControlSocket, type ControlSocket } from './control-socket.ts';
-import { readApiToken } from './api-token.ts';
 import { createHttpApi } from './http-api.ts';
 import { ServiceHttpAgent } from './service-http-agent.ts';
-import type { NodeLog } from './node-log.ts';
 import { InstanceMuxPool } from './instance-mux-pool.ts';
 import { createRpcSockets } from './rpc-socket.ts';
 import { startWebServer, type WebServer, type WebServerOptions } from './web-server.ts';
@@ -37,7 +37,7 @@ export interface NodeHostOptions {
   readonly uiFolder: string | null;
   /** Called when a client asks this process to exit. */
   readonly requestStop: () => void;
-  readonly log: NodeLog;
+  readonly log: Logger;
 }
 
 /** The servers through which local clients reach the node. */
@@ -123,4 +123,14 @@ async function startOnPortOrAnyFree(port: number, options: Omit<WebServerOptions
     options.log.info('the previous web port is in use; using another', { port });
     return startWebServer({ ...options, port: 0 });
   }
+}
+
+/** Reads the token with which local clients authenticate to the web server. It is created on first use. */
+export async function readApiToken(home: string): Promise<string> {
+  const file = new StoredRecord(records.apiToken, home);
+  const present = await file.read();
+  if (present !== null) return present;
+  const token = randomBytes(32).toString('base64url');
+  await file.write(token);
+  return token;
 }

@@ -1,9 +1,11 @@
 import { parseArgs } from 'node:util';
-import { usageError, type FailureError } from '../../../shared/domain/failure.ts';
+import { usageError } from '../../../shared/domain/failure.ts';
+import { parseIntegerOption } from '../../../shared/domain/parse-integer.ts';
 import { homeFolder } from '../home-folder.ts';
 import { nodeFlags } from '../node-flags.ts';
 import { absolutePath } from '../working-folder.ts';
-import { logLevels, type LogLevel } from './node-log.ts';
+
+export const logLevels = ['debug', 'info', 'warn', 'error'] as const;
 
 /** The command-line options of a node process. */
 export interface NodeOptions {
@@ -17,7 +19,7 @@ export interface NodeOptions {
   readonly mdns: boolean;
   readonly slots: number | undefined;
   readonly sessionTtlMs: number | undefined;
-  readonly logLevel: LogLevel;
+  readonly logLevel: (typeof logLevels)[number];
   readonly json: boolean;
 }
 
@@ -42,17 +44,18 @@ export function parseNodeOptions(
   const { values } = parse(args);
   const level = values['log-level'] ?? env['SKEIN_LOG'] ?? 'info';
   const logLevel = logLevels.find((known) => known === level);
-  if (logLevel === undefined) throw invalidFlag('--log-level', level, `one of ${logLevels.join(', ')}`);
+  if (logLevel === undefined)
+    throw usageError(`--log-level cannot be “${level}”`, `Give one of ${logLevels.join(', ')}.`);
   return {
     home: homeFolder(values.home, env),
     name: values.name,
-    port: parseInteger('--port', values.port, 0, 65_535),
+    port: parseIntegerOption('--port', values.port, 0, 65_535),
     listenHost: values.listen,
-    webPort: parseInteger('--web-port', values['web-port'], 0, 65_535) ?? null,
+    webPort: parseIntegerOption('--web-port', values['web-port'], 0, 65_535) ?? null,
     uiFolder: values.ui === undefined ? undefined : absolutePath(values.ui),
     mdns: values['no-mdns'] !== true,
-    slots: parseInteger('--slots', values.slots, 0, 1_024),
-    sessionTtlMs: parseInteger('--session-ttl-ms', values['session-ttl-ms'], 500, 3_600_000),
+    slots: parseIntegerOption('--slots', values.slots, 0, 1_024),
+    sessionTtlMs: parseIntegerOption('--session-ttl-ms', values['session-ttl-ms'], 500, 3_600_000),
     logLevel,
     json: values.json === true,
   };
@@ -71,14 +74,3 @@ function parse(args: readonly string[]) {
     throw usageError(error instanceof Error ? error.message : String(error), nodeUsage);
   }
 }
-
-function parseInteger(flag: string, text: string | undefined, min: number, max: number): number | undefined {
-  if (text === undefined) return undefined;
-  const value = Number(text);
-  if (!/^\d+$/.test(text) || value < min || value > max)
-    throw invalidFlag(flag, text, `a whole number from ${min} to ${max}`);
-  return value;
-}
-
-const invalidFlag = (flag: string, text: string, expected: string): FailureError =>
-  usageError(`${flag} cannot be “${text}”`, `Give ${expected}.`);

@@ -2,7 +2,7 @@ import { RPCHandler } from '@orpc/server/ws';
 import type { WebSocket } from 'ws';
 import { windowHeader } from '../../../shared/contract/client.ts';
 import { newCaller, type ApiContext, type SkeinRouter } from '../../api/router.ts';
-import type { NodeLog } from './node-log.ts';
+import type { Logger } from '../../ports/logger.ts';
 
 /** The largest message that a client may send: enough for a submission of 100,000 lines of typical length. */
 export const requestBytesMax = 32 * 1024 * 1024;
@@ -12,7 +12,7 @@ export interface RpcSockets {
   serve(socket: WebSocket): void;
 }
 
-export function createRpcSockets(router: SkeinRouter, log: NodeLog): RpcSockets {
+export function createRpcSockets(router: SkeinRouter, log: Logger): RpcSockets {
   const handler = new RPCHandler<ApiContext>(router, {
     rootInterceptors: [
       ({ next, ...call }) =>
@@ -36,9 +36,7 @@ export function createRpcSockets(router: SkeinRouter, log: NodeLog): RpcSockets 
   };
 }
 
-function sendAndFlush(socket: WebSocket, data: string | ArrayBufferLike | Uint8Array): Promise<void> {
-  return new Promise((resolve) => {
-    // A failed send means that the caller is gone; the close event cancels its open calls.
-    socket.send(data, () => resolve());
-  });
+export function sendAndFlush(socket: WebSocket, data: string | ArrayBufferLike | Uint8Array): Promise<void> {
+  // A failed send means that the caller is gone; the close event cancels its open calls.
+  return new Promise((resolve) => socket.send(data, () => resolve()));
 }

@@ -13,11 +13,12 @@ import { resultPath } from '../../../shared/contract/results.ts';
 import { uploadPath } from '../../../shared/contract/uploads.ts';
 import { serviceCallPath } from '../../../shared/contract/service-calls.ts';
 import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
+import { isObject, parseJson } from '../../../shared/domain/json.ts';
+import type { Logger } from '../../ports/logger.ts';
 import { BrowserSessions, constantTimeEquals } from './browser-sessions.ts';
 import type { CallRoute } from './call-route.ts';
 import { httpPaths, type HttpApi } from './http-api.ts';
 import type { ResultDownload, UploadHandler } from '../../api/service-interfaces.ts';
-import type { NodeLog } from './node-log.ts';
 import { sendResult } from './result-route.ts';
 import { requestBytesMax, type RpcSockets } from './rpc-socket.ts';
 import { serveStatic } from './static-files.ts';
@@ -48,7 +49,7 @@ export interface WebServerOptions {
   readonly port: number;
   /** Folder of the built user interface; null when there is none. */
   readonly uiFolder: string | null;
-  readonly log: NodeLog;
+  readonly log: Logger;
 }
 
 export interface WebServer {
@@ -173,7 +174,8 @@ async function handleSession(site: Site, request: IncomingMessage, response: Ser
     sendFailure(response, 405, 'bad-input', 'a session is asked for with GET, POST or DELETE');
     return;
   }
-  const pass = site.sessions.exchange(parseToken(await readBody(request, sessionRequestBytesMax)) ?? '');
+  const body = parseJson((await readBody(request, sessionRequestBytesMax)) ?? '');
+  const pass = isObject(body) && typeof body['token'] === 'string' ? site.sessions.exchange(body['token']) : null;
   if (pass === null) {
     const hint = 'Each address works once. Ask for a new one with: skein daemon open';
     sendFailure(
@@ -186,17 +188,6 @@ async function handleSession(site: Site, request: IncomingMessage, response: Ser
     return;
   }
   answerWith({ signedIn: true, run, pass });
-}
-
-function parseToken(body: string | null): string | null {
-  try {
-    const parsed: unknown = JSON.parse(body ?? '');
-    if (typeof parsed === 'object' && parsed !== null && 'token' in parsed && typeof parsed.token === 'string')
-      return parsed.token;
-  } catch {
-    return null; // Not JSON: refused like any other wrong token.
-  }
-  return null;
 }
 
 /** The status line with which to refuse a WebSocket, or null if it is allowed. */

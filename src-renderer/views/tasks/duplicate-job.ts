@@ -3,8 +3,7 @@ import type { Submission, JobTemplate } from '../../../shared/contract/submissio
 import { t, translated } from '../../../shared/language/i18n.ts';
 import { formatNameSummary } from '../../format/names.ts';
 import type { App } from '../../state/app.svelte.ts';
-import { reopenRecipe } from '../recipes/reopen-recipe.ts';
-import { failureOf } from '../../../shared/contract/client.ts';
+import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
 import { rereadTasksOf } from '../../../shared/contract/submit-job.ts';
 
 /** Opens a copy of a job for editing. For the job of another machine, the page asks for what stays there. */
@@ -69,4 +68,28 @@ export async function fillWithCurrentTasks({ client, draft }: App, earlier: Subm
   }));
   draft.fill(submission);
   draft.note = warnings.map(translated).join(' ');
+}
+
+/** Opens the card that a job was started from, with its files and settings. Returns false if there is no such card. */
+async function reopenRecipe(
+  app: App,
+  { submission, isUpload, template }: Awaited<ReturnType<SkeinClient['tasks']['asked']>>,
+  submitter: string,
+): Promise<boolean> {
+  const { recipe, each } = submission ?? template ?? {};
+  if (recipe === undefined || (each !== undefined && each.type !== 'files')) return false;
+  if (!(await app.client.jobFiles.saved()).jobs.some(({ name }) => name === recipe.name)) return false;
+  // If the files are gone, a notice says so and the page asks for others.
+  const plan =
+    submission && (await app.notices.attempt(() => app.client.tasks.dryRun({ ...submission, skipOwnResults: true })));
+  app.savedJobFiles.leave(app.client);
+  if (submission !== null && plan !== null)
+    app.savedJobFiles.reuse({
+      folder: submission.cwd,
+      files: plan.tasks.map(({ label }) => label),
+      results: isUpload === true ? plan.resultsFolder : null,
+    });
+  app.duplicated = { ...recipe, ...(submission === null && { filesOn: submitter }) };
+  app.router.go('tasks', 'start');
+  return true;
 }

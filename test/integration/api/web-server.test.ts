@@ -12,8 +12,7 @@ import type { SessionResponse } from '../../../shared/contract/browser-auth.ts';
 import { failureError } from '../../../shared/domain/failure.ts';
 import { createSkeinClient } from '../../../shared/contract/client.ts';
 import { BrowserSessions } from '../../../src-main/hosts/node/browser-sessions.ts';
-import { readApiToken } from '../../../src-main/hosts/node/api-token.ts';
-import { startNodeHost, type NodeHost } from '../../../src-main/hosts/node/node-host.ts';
+import { startNodeHost, readApiToken, type NodeHost } from '../../../src-main/hosts/node/node-host.ts';
 import { fakeServices, framed, overview, stayOpen } from '../../unit/api/fake-services.ts';
 import { failingInEnglish } from '../../unit/failing-in-english.ts';
 

@@ -1,4 +1,5 @@
-import { ipcMain, type IpcMainInvokeEvent } from 'electron';
+import { dirname } from 'node:path';
+import { app, dialog, ipcMain, type BrowserWindow, type IpcMainInvokeEvent } from 'electron';
 import {
   desktopChannel,
   parseDesktopRequest,
@@ -11,7 +12,6 @@ import { english } from '../../../../shared/language/message.ts';
 import { reportFailure } from '../dialogs.ts';
 import type { LoginItem } from '../setup/login-item.ts';
 import type { PagePorts } from './page-ports.ts';
-import { pickFiles } from './pick-files.ts';
 import { downloadResult } from '../node/download-result.ts';
 import type { Notifier } from '../notifier.ts';
 import type { Preferences } from '../preferences.ts';
@@ -99,4 +99,21 @@ async function changeLoginItem(loginItem: LoginItem | null, on: boolean | null):
   if (loginItem === null) return null;
   if (on !== null) await reportFailure(t('desktop.autostartFailed'), loginItem.setEnabled(on));
   return loginItem.isOn();
+}
+
+/** The maximum number of paths that a file picker returns; a folder can hold any number of files. */
+const pathsMax = 10_000;
+
+let lastFolder: string | undefined;
+
+/** Opens where the last choice was made. Without `defaultPath`, Electron opens Downloads every time. */
+async function pickFiles(window: BrowserWindow, kind: 'files' | 'folder'): Promise<readonly string[]> {
+  const { canceled, filePaths } = await dialog.showOpenDialog(window, {
+    defaultPath: lastFolder ?? app.getPath('home'),
+    // macOS has no “New Folder” button without `createDirectory`.
+    properties: kind === 'folder' ? ['openDirectory', 'createDirectory'] : ['openFile', 'multiSelections'],
+  });
+  if (canceled || filePaths[0] === undefined) return [];
+  lastFolder = dirname(filePaths[0]);
+  return filePaths.slice(0, pathsMax);
 }

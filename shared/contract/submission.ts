@@ -1,5 +1,5 @@
 import * as z from 'zod/mini';
-import { jobFields } from '../domain/job-fields.ts';
+import { jobFields, type JobFieldName } from '../domain/job-fields.ts';
 import { jobDependenciesMax } from '../domain/job-dependencies.ts';
 import { requirementsMax } from '../domain/job-requirements.ts';
 import { assigners, argvLengthMax, jobPriorities, placementPolicies, taskMemoryMin } from '../domain/task.ts';
@@ -183,7 +183,7 @@ export const submissionSchema = z.object({
   recipe: z.optional(z.object({ name: text(200), title: text(4_096), values: z.record(z.string(), z.string()) })),
   /** A caller-chosen id for following this submission with `reading` and `watchSubmission`. */
   ticket: z.optional(text(100)),
-});
+} satisfies Record<JobFieldName, unknown> & Record<string, unknown>);
 export type Submission = z.input<typeof submissionSchema>;
 
 /** The part of a stored submission that links its job to earlier jobs. */

@@ -313,7 +313,10 @@ describe('the submit form', () => {
       ...{ memoryBytes: 1_500_000_000, exclude: ['*.log'], gitignore: true, project: true, ...fileDefaults },
     } as const;
     // These two fields are left out above because they are alternatives to `outputs` and `policy`.
-    expect(Object.keys(jobFields).filter((field) => !(field in said))).toEqual(['noOutput', 'assign']);
+    expect(
+      Object.keys(jobFields).filter((field) => !(field in said)),
+      'add a sample value above, and its form state to submit-draft.svelte.ts',
+    ).toEqual(['noOutput', 'assign']);
     const asked = submissionSchema.parse({ ...said, argv: ['true'], each: { type: 'files', globs: ['*.txt'] } });
     const draft = new SubmitDraft();
     draft.fill(asked);

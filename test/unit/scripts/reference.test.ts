@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { loadProgram } from '../../../scripts/reference/commands.ts';
 import { variableGroups } from '../../../scripts/reference/environment.ts';
 import { documentedFiles } from '../../../scripts/reference/files.ts';
 import { handWrittenNames, referenceFolder, renderReference } from '../../../scripts/reference/pages.ts';
@@ -48,4 +49,13 @@ it('the Python executor accepts exactly the fields of a submission', () => {
   expect(listed.match(/\w+/g), 'update FIELDS in python/skein/_job.py, and run `npm run reference`').toEqual(
     Object.keys(submissionSchema.shape).sort(),
   );
+});
+
+it('every flag of submit is under a heading of its help', async () => {
+  const submit = (await loadProgram()).commands.find((command) => command.name() === 'submit');
+  const ungrouped = submit?.options.filter(({ hidden, helpGroupHeading }) => !hidden && helpGroupHeading === undefined);
+  expect(
+    ungrouped?.map(({ long }) => long),
+    'add them to src-main/hosts/cli/help-groups.ts',
+  ).toEqual([]);
 });

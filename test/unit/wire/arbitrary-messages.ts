@@ -3,6 +3,7 @@ import { placementPolicies } from '../../../shared/domain/task.ts';
 import fc from '../../seeded-check.ts';
 import { roles } from '../../../shared/domain/member.ts';
 import { failureCodes } from '../../../shared/domain/failure.ts';
+import type { LockMode } from '../../../src-main/core/locks/commands.ts';
 import type { NodeDurableRecord, NodeMessage } from '../../../src-main/core/node/messages.ts';
 import type { Snapshot } from '../../../src-main/core/paxos/durable-records.ts';
 import type { Request } from '../../../src-main/core/state-machine/command.ts';
@@ -116,7 +117,13 @@ const locksRequest = {
   wishes: few(
     fc.record({
       name,
-      mode: fc.oneof(variant('exclusive'), variant('shared'), variant('permit', { permits: count })),
+      mode: fc.oneof(
+        ...Object.values({
+          exclusive: variant('exclusive'),
+          shared: variant('shared'),
+          permit: variant('permit', { permits: count }),
+        } satisfies Record<LockMode['type'], unknown>),
+      ),
     }),
   ),
   delayMs: count,

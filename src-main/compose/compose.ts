@@ -173,7 +173,8 @@ async function openServices(
     sockets: localSockets,
     startAgain: () => options.startAgain?.(),
     facts: () => {
-      const { slots, paused } = effectivePolicy(policy.current, systemClock.wall());
+      const at = systemClock.wall();
+      const { slots, paused } = effectivePolicy(policy.current, at);
       const diskNotice = (votes: boolean): Text => disk.notice(votes);
       const diskHalted = (): boolean => disk.halts;
       const { isDecided: decided } = policy;
@@ -187,7 +188,7 @@ async function openServices(
         decided,
         rest: sharing.rest,
       };
-      return { ...own, diskNotice, diskHalted, kept: blobQuota.summary, managedBy: policy.current.managedBy };
+      return { ...own, at, diskNotice, diskHalted, kept: blobQuota.summary, managedBy: policy.current.managedBy };
     },
   });
 }

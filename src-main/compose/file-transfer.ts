@@ -114,7 +114,7 @@ export async function openFileParts(
   const takes = (bytes: number): Promise<boolean> => disk.canAccept(bytes);
   const environmentParts = createEnvironmentParts(machine, stack, exchange);
   const tools = withDownloadedTools({ ...environmentParts, self, runTool, runner, env: baseEnvironment });
-  const pieces = new Pieces({ home: home.pieces, store, runTool: tools, formats: machine.programs.formats });
+  const pieces = new Pieces({ ...common, home: home.pieces, runTool: tools, formats: machine.programs.formats });
   const absentInputs = new AbsentInputs(common);
   const inputReader = new InputReader({ ...common, signer: identity, pieces, absent: absentInputs, takes });
   const parts = new ManifestParts({
@@ -123,7 +123,7 @@ export async function openFileParts(
     jobOf: (id) => replica.state().tasks.job(id),
     read: (job, task) => inputReader.read(job, task),
   });
-  const ledger = openLedger({ home: home.root, store, logger });
+  const ledger = openLedger({ ...common, home: home.root });
   const taskActivities: TaskActivities = new TaskActivities({
     ...reporting,
     self,

@@ -81,6 +81,7 @@ const consensusPartsOf = (
 ): ConsensusParts => ({
   ...stack,
   signer: identity,
+  clock: systemClock,
   network: {
     addresses: () => network.addresses(),
     peers: () => network.peers(),

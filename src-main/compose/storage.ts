@@ -65,10 +65,10 @@ export async function openStorage(options: StorageOptions): Promise<Storage> {
     clock: systemClock,
     logger,
   });
-  const workspacesFolder = await chooseWorkspacesFolder(home.workspaces, store);
+  const workspacesFolder = await chooseWorkspacesFolder(home.workspaces, store, systemClock);
   if (/\s/.test(workspacesFolder))
     logger.warn('workspaces are in a path with a space, which breaks some Makefiles', { folder: workspacesFolder });
-  const workspaces = new Workspaces(workspacesFolder, store, logger);
+  const workspaces = new Workspaces(workspacesFolder, store, systemClock, logger);
   await workspaces.open();
   const copies = new CopyStore({
     ...{ home, store, logger },

@@ -2,6 +2,7 @@ import type { MachineLinks } from '../../shared/contract/peers.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import type { Departure } from '../core/membership/voter-selection-input.ts';
 import type { BulkConnections } from '../ports/bulk-connections.ts';
+import type { Clock } from '../ports/clock.ts';
 import type { ContentStore } from '../ports/content-store.ts';
 import type { RunTool } from '../ports/local-tool.ts';
 import type { MembershipSet } from '../swarm/membership-set.ts';
@@ -84,6 +85,7 @@ export interface RunningPeer
 export interface ConsensusParts {
   readonly self: NodeId;
   readonly signer: Signer;
+  readonly clock: Clock;
   readonly membership: MembershipSet;
   readonly network: PeerNetwork;
   readonly rpc: PeerRpc;

@@ -121,7 +121,7 @@ async function roundTrip(cwd: string): Promise<void> {
   );
   const manifest = await storePlan(
     plan,
-    { store: own, manifests },
+    { store: own, manifests, clock: systemClock },
     { hold: own.hold(), signal: never, level, submitter: replica.self },
   );
   await records.write(manifest, { folder: cwd, perTask: false });

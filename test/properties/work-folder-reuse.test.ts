@@ -6,6 +6,7 @@ import { jobId, nodeId } from '../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../shared/domain/task.ts';
 import { hasReliableCtime } from '../../src-main/adapters/disk/blobs/change-marks.ts';
 import { openContentStore } from '../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../src-main/adapters/system/system-clock.ts';
 import { supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore, FileFingerprints, UnpackOptions } from '../../src-main/ports/content-store.ts';
 import { walkFolder } from '../../src-main/services/common/folder-entries.ts';
@@ -95,8 +96,12 @@ async function sharedOf(cwd: string): Promise<readonly StagedEntry[]> {
   );
   const signal = new AbortController().signal;
   const staging = { hold: store.hold(), signal, level: supportedLevel, submitter: ada };
-  return (await readManifest(store, await storePlan(plan, { store, manifests: new ManifestStore(store) }, staging)))
-    .shared;
+  return (
+    await readManifest(
+      store,
+      await storePlan(plan, { store, manifests: new ManifestStore(store), clock: systemClock }, staging),
+    )
+  ).shared;
 }
 
 it('a reused work folder looks like a fresh one, whatever the previous task did to it', async () => {

@@ -210,7 +210,7 @@ export class Environments {
     await prepare(async () => {
       await update(workspace);
       if (this.#lastWriters.get(workspace) !== writer) await this.#restore(workspace, 'latest');
-      await this.#installIfMissing(workspace, request, Date.now(), this.#stop.signal);
+      await this.#installIfMissing(workspace, request, this.#options.clock.wall(), this.#stop.signal);
       this.#lastWriters.set(workspace, writer);
     });
     return { prefix: prefixOf(workspace), variables: {}, installedAt: 0, ...workspace.record.activation };

@@ -35,6 +35,7 @@ interface LocatedResults {
 }
 
 export interface ResultsDependencies extends Omit<InputFilesDependencies, 'statusOf'> {
+  readonly clock: Clock;
   readonly resultForwarder: ResultForwarder;
   readonly remoteResults: RemoteResults;
   readonly jobInfo: JobInfo;

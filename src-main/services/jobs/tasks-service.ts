@@ -192,7 +192,7 @@ export function createTasksService(
       return timelineOf(peer, resolveSelector(peer, selector).job);
     },
     swarmTimeline: async ({ minutes }) => {
-      const now = Date.now();
+      const now = clock.wall();
       return swarmTimelineOf(requirePeer(holder), { since: now - minutes * 60_000, now, most: timelineAttemptsMax });
     },
     watchOne: (input, call) => {

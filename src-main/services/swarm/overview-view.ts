@@ -42,6 +42,8 @@ export interface LocalNodeInfo {
   readonly version: string;
   readonly home: string;
   readonly name: string;
+  /** When these facts were read. */
+  readonly at: number;
   readonly startedAt: number;
   readonly slots: number;
   /** Whether the owner has chosen whose work the machine accepts. */
@@ -99,7 +101,7 @@ function withoutSwarm(holder: PeerHolder<OverviewDependencies>, local: LocalNode
       running: 0,
       status: machineStatus(
         { ...local, presence: 'online', problem: undefined, unavailable: local.rest, tasks: 0 },
-        Date.now(),
+        local.at,
       ),
       paused: local.paused,
       undecided: false,
@@ -149,9 +151,9 @@ function withSwarm(peer: OverviewDependencies, local: LocalNodeInfo): MachineVie
       startedAt: local.startedAt,
       slots: local.slots,
       running: machine.tasks - machine.returning,
-      status: machineStatus(machine, Date.now()),
+      status: machineStatus(machine, local.at),
       paused: local.paused,
-      rests: local.rest === null ? undefined : formatUnavailability(local.rest, Date.now()),
+      rests: local.rest === null ? undefined : formatUnavailability(local.rest, local.at),
       managed: local.managedBy === peer.membership.swarm,
       undecided: !local.decided && members.length > 1 && (role === 'worker' || role === 'admin'),
     },

@@ -63,7 +63,7 @@ function peerView(peer: PeersViewDependencies, member: Member, swarm: SwarmFacts
     name: member.name,
     self,
     role: member.role,
-    status: machineStatus(machine, Date.now()),
+    status: machineStatus(machine, peer.clock.wall()),
     managed: peer.hints.isManaged(id),
     state: online ? 'online' : machine.presence === 'never-seen' ? 'never-seen' : 'unreachable',
     away: online ? undefined : (peer.hints.absenceOf(id) ?? undefined),
@@ -88,7 +88,7 @@ function peerView(peer: PeersViewDependencies, member: Member, swarm: SwarmFacts
     ...(link?.via ? { via: nodeRef(peer.membership, link.via) } : {}),
     ...wakeableOf(peer, id),
     committed: self ? status.committed : (peer.replica.progress().get(id) ?? null),
-    lastSeen: online ? Date.now() : peer.hints.lastSeen(id),
+    lastSeen: online ? peer.clock.wall() : peer.hints.lastSeen(id),
     joinedAt: member.joinedAt,
   };
 }
@@ -113,7 +113,7 @@ function formatAcceptPolicy(
   machine: MachineFacts,
   policy: MachineReport | Worker | undefined,
 ): Text {
-  const [condition] = machineConditions(machine, Date.now());
+  const [condition] = machineConditions(machine, peer.clock.wall());
   if (condition?.kind === 'too-old' || condition?.kind === 'unavailable') return condition.text;
   if (member.role === 'observer') return msg('placement.runsNoTasks');
   if (policy === undefined || condition?.kind === 'connecting') return msg('swarm.stillConnecting');

@@ -1,5 +1,6 @@
 import { ownerOf } from '../../../shared/domain/ids.ts';
 import { postsPerMessageMax } from '../../formats/requests.ts';
+import type { Clock } from '../../ports/clock.ts';
 import { sequenceSourceOf, TopicCursor, totalCountFields } from './topic-cursor.ts';
 import type { TopicHistory, TopicHistoryItem } from './topic-history.ts';
 
@@ -25,6 +26,7 @@ type Delivery = readonly [topic: string, item: TopicHistoryItem | number];
 /** One subscriber's position in a topic or a family of topics, and what it has not read yet. */
 export class Subscription {
   readonly request: SubscriptionRequest;
+  readonly #clock: Clock;
   readonly #cursors = new Map<string, TopicCursor>();
   readonly #backlog: { topic: string; item: TopicHistoryItem; at: number }[] = [];
   readonly #unread: { topic: string; item: TopicHistoryItem }[] = [];
@@ -34,10 +36,11 @@ export class Subscription {
   readonly #oldest: number;
   #wake = (): void => undefined;
 
-  constructor(request: SubscriptionRequest) {
+  constructor(request: SubscriptionRequest, clock: Clock) {
+    this.#clock = clock;
     this.request = request;
     const isByTime = request.cursor === undefined && request.from === undefined;
-    const { oldest = isByTime ? Math.max(0, Date.now() - request.sinceMs - clockSkewMs) : 0, ...positions } =
+    const { oldest = isByTime ? Math.max(0, clock.wall() - request.sinceMs - clockSkewMs) : 0, ...positions } =
       request.cursor ?? {};
     this.#oldest = oldest;
     const byTopic = Map.groupBy(Object.entries(positions), ([key]) =>
@@ -77,10 +80,13 @@ export class Subscription {
     let position = first;
     if (resumed === undefined) {
       position = Math.min(
-        sinceMs === 0 ? history.end : history.positionAtTime(Date.now() - sinceMs),
+        sinceMs === 0 ? history.end : history.positionAtTime(this.#clock.wall() - sinceMs),
         from === undefined ? history.end : history.positionOfPost(from),
       );
-      const cursor = new TopicCursor({ ...Object.fromEntries(gone), ...totalCountFields(0, totalCount) }, Date.now());
+      const cursor = new TopicCursor(
+        { ...Object.fromEntries(gone), ...totalCountFields(0, totalCount) },
+        this.#clock.wall(),
+      );
       for (const skipped of history.items.slice(0, position - first)) cursor.advance(skipped);
       this.#cursors.set(topic, cursor);
     }

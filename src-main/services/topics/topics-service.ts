@@ -1,5 +1,6 @@
 import type { Topic as TopicView, TopicEvent } from '../../../shared/contract/topics.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
+import type { Clock } from '../../ports/clock.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
@@ -15,6 +16,7 @@ import type { Topics } from './topics.ts';
 const minuteMs = 60_000;
 
 export interface TopicsDependencies {
+  readonly clock: Clock;
   readonly membership: MembershipSet;
   readonly replica: Replica;
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
@@ -47,8 +49,8 @@ export function createTopicsService(
     },
     subscribe: (request, { signal }) => {
       let { cursor } = request;
-      return fromEachPeer(holder, signal, async function* ({ topics, membership }, until) {
-        const subscription = new Subscription({ ...request, cursor });
+      return fromEachPeer(holder, signal, async function* ({ topics, membership, clock }, until) {
+        const subscription = new Subscription({ ...request, cursor }, clock);
         const unsubscribe = topics.subscribe(subscription);
         try {
           yield { type: 'listening', cursor: subscription.cursor };
@@ -88,8 +90,8 @@ function toSubscriberEvent(
   };
 }
 
-function topicViews({ topics, membership }: TopicsDependencies): TopicView[] {
-  const now = Date.now();
+function topicViews({ topics, membership, clock }: TopicsDependencies): TopicView[] {
+  const now = clock.wall();
   return [...topics.histories]
     .flatMap(([name, { items, totals }]): TopicView[] => {
       const posts = items.filter((item) => item.type === 'post');

@@ -6,6 +6,7 @@ import { ok, unwrapResult } from '../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import type { RetentionReasons } from '../../../src-main/services/disk/retained-blobs.ts';
 import { BlobQuota } from '../../../src-main/services/disk/blob-quota.ts';
@@ -33,7 +34,7 @@ describe('the blobs on a disk', () => {
     const group = () => ({ jobs: 0, contents: new Set<ContentHash>() });
     kept = new BlobQuota({
       undo: undoStoreIn(root, store),
-      workspaces: new Workspaces('unused', store, silentLogger),
+      workspaces: new Workspaces('unused', store, systemClock, silentLogger),
       copies: { all: () => [] },
       folder: root,
       keepBytes: () => keepBytes,

@@ -4,6 +4,7 @@ import { nodeId, type NodeId, type SwarmId } from '../../../shared/domain/ids.ts
 import type { AcceptPolicy, Role } from '../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
 import { localSockets } from '../../../src-main/adapters/system/local-sockets.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { ManifestParts } from '../../../src-main/services/files/manifests/manifest-parts.ts';
@@ -92,7 +93,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       use: () => Promise.reject(new Error('no job here has packages')),
       stop: async () => undefined,
     },
-    workspaces: new Workspaces(join(root, 'workspaces'), store, silentLogger),
+    workspaces: new Workspaces(join(root, 'workspaces'), store, systemClock, silentLogger),
     attachedTasks: new AttachedTasks(bulk, localSockets, clock),
     gpus: new GpuAllocator(Promise.resolve([])),
     services: new TaskServices(localSockets, async function* () {}, silentLogger),

@@ -8,6 +8,7 @@ import { fail, unwrapResult } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
 import { rulesWithoutGit } from '../../../src-main/services/files/inputs/git-rules.ts';
@@ -112,7 +113,11 @@ describe('files that a command names', () => {
     const store = unwrapResult(await openContentStore(join(root, 'store')));
     const inputsOf = async (change: Change) => {
       const options = { hold: store.hold(), level: supportedLevel, submitter: nodeId('n1') };
-      const hash = await storePlan(await plan(change), { store, manifests: new ManifestStore(store) }, options);
+      const hash = await storePlan(
+        await plan(change),
+        { store, manifests: new ManifestStore(store), clock: systemClock },
+        options,
+      );
       return (await readManifest(store, hash)).items.map(({ inputs }) => inputs.map(({ path }) => path).join());
     };
     const lines = (...all: string[]): Change => ({ each: { type: 'lines', lines: all } });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Job } from '../../../shared/contract/job-views.ts';
 import { contentHash, jobId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { accumulateJobs } from '../../../src-renderer/state/accumulate-jobs.ts';
 import {
   JobListCache,
@@ -27,7 +28,7 @@ describe('the job list cached by a window', () => {
   // The parts of a peer that the job view needs.
   const peer = {
     ...{ replica, jobs: jobsOver(replica), membership: { member: () => ({ name: 'me' }), members: () => [] } },
-    ...{ transferProgress: unknown, etaEstimator: unknown, progress: unknown },
+    ...{ clock: systemClock, transferProgress: unknown, etaEstimator: unknown, progress: unknown },
     jobInfo: { sourceOf: () => undefined },
     delivery: { ...unknown, reasonOf: () => null },
     absentInputs: { reasonOf: () => null },

@@ -3,6 +3,7 @@ import type { SkeinClient } from '../../../shared/contract/client.ts';
 import { tasksLeft } from '../../../shared/contract/drain-machine.ts';
 import { lockName } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { placementViewOf } from '../../../src-main/core/state-machine/state.ts';
 import { findBottleneck } from '../../../src-main/core/tasks/bottleneck.ts';
 import { explain, type ExplainDependencies } from '../../../src-main/services/jobs/views/explain-job.ts';
@@ -36,7 +37,7 @@ const peerWith = (hints = {}) =>
     },
     taskActivities: { of: () => 'running', busyWith: () => 0 },
     delivery: { reasonOf: none, stateOf: none, awaited: () => [] },
-    ...{ jobInfo: { sourceOf: none }, etaEstimator: { format: () => '', endOf: none } },
+    ...{ clock: systemClock, jobInfo: { sourceOf: none }, etaEstimator: { format: () => '', endOf: none } },
     ...{ transferProgress: { progressOf: none }, progress: { of: none }, absentInputs: { reasonOf: none } },
   }) as unknown as ExplainDependencies & JobViewDependencies;
 const shown = (peer = peerWith(), id = 1) => english(jobView(peer, log.job(id)));

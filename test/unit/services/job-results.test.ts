@@ -68,7 +68,7 @@ describe('results', () => {
         spill: () => expect.unreachable('nothing is split'),
       },
       takes: async () => true,
-      ledger: openLedger({ home: root, store, logger: silentLogger }),
+      ledger: openLedger({ clock: systemClock, home: root, store, logger: silentLogger }),
       manifests: new ManifestStore(store),
       self: replica.self,
       replica,
@@ -176,7 +176,13 @@ describe('results', () => {
   it('of pieces wait and are joined at their destination if the home is short of space', async () => {
     await delivery.stop();
     restart({
-      pieces: new Pieces({ home: join(root, 'pieces'), store, runTool, formats: testPrograms.formats }),
+      pieces: new Pieces({
+        clock: systemClock,
+        home: join(root, 'pieces'),
+        store,
+        runTool,
+        formats: testPrograms.formats,
+      }),
       takes: async () => false,
     });
     const texts = ['a', 'b', 'a'].map((letter) => letter.repeat(2e6));

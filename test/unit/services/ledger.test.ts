@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { contentHash } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { Run } from '../../../src-main/formats/ledger.ts';
 import { stagedFile } from '../../../src-main/formats/staged-entries.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
@@ -16,7 +17,8 @@ let home: string;
 let store: ContentStore;
 let ledger: Ledger;
 let jobs = 0;
-const open = (): Ledger => openLedger({ home, store, logger: silentLogger, limits: { folders: 2, recentTables: 3 } });
+const open = (): Ledger =>
+  openLedger({ clock: systemClock, home, store, logger: silentLogger, limits: { folders: 2, recentTables: 3 } });
 const restart = (): Promise<Ledger> => ledger.close().then(() => (ledger = open()));
 beforeEach(async () => {
   home = await realpath(await mkdtemp(join(tmpdir(), 'skein-ledger-')));

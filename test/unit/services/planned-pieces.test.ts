@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { StoredFile } from '../../../src-main/ports/content-store.ts';
 import type { SelectedFile } from '../../../src-main/services/files/inputs/folder-walk.ts';
 import type { CutRequest } from '../../../src-main/services/files/pieces/file-format.ts';
@@ -14,7 +15,13 @@ import fc from 'fast-check';
 
 async function cutter() {
   const { root, store, select } = await temporaryStore();
-  const pieces = new Pieces({ home: join(root, 'pieces'), store, runTool, formats: testPrograms.formats });
+  const pieces = new Pieces({
+    clock: systemClock,
+    home: join(root, 'pieces'),
+    store,
+    runTool,
+    formats: testPrograms.formats,
+  });
   const operation = { hold: store.hold(), signal: new AbortController().signal, remark: () => undefined };
   const cut = async (file: SelectedFile, request: CutRequest): Promise<Buffer[]> => {
     const all: Buffer[] = [];

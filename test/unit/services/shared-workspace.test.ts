@@ -3,6 +3,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { NodeId } from '../../../shared/domain/ids.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { makeTemporaryFolder } from '../../../src-main/os/own-folders.ts';
 import { InstalledLinks } from '../../../src-main/services/files/workspaces/installed-files.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
@@ -19,7 +20,7 @@ it.each([-5_000, 0, 5_000])('tells a result from a set-up’s file if file times
   });
   const store = unwrapResult(await openContentStore(root));
   const request = { submitter: 'anna' as NodeId, id: 'a', name: 'project', sharingKey: 'job' };
-  const lease = new Workspaces(root, store, silentLogger).lease(request);
+  const lease = new Workspaces(root, store, systemClock, silentLogger).lease(request);
   const [{ folder }, task] = [lease.workspace, await mkdtemp(join(root, 'task-'))];
 
   await lease.prepare(async () => {

@@ -7,6 +7,7 @@ import { contentHash, jobId, nodeId, sessionId } from '../../../shared/domain/id
 import type { JobManifest, CompactElementList } from '../../../shared/domain/task.ts';
 import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { ResultDelivery } from '../../../src-main/services/files/results/result-delivery.ts';
 import { taskItemAt, packLines } from '../../../src-main/services/files/manifests/long-list.ts';
@@ -40,7 +41,7 @@ beforeEach(async () => {
   manifests = new ManifestStore(store);
   replica = new LocalReplica();
   submissions = new SubmissionRecords(join(home, 'submissions'));
-  ledger = openLedger({ home, store, logger: silentLogger });
+  ledger = openLedger({ clock: systemClock, home, store, logger: silentLogger });
   delivery = new ResultDelivery({
     undo: undoStoreIn(home, store),
     ledger,

@@ -245,7 +245,7 @@ describe('files between submitter and worker', () => {
           spill: () => expect.unreachable('nothing is split'),
         },
         takes: async () => true,
-        ledger: openLedger({ home: root, store: own, logger: silentLogger }),
+        ledger: openLedger({ clock: systemClock, home: root, store: own, logger: silentLogger }),
         manifests: new ManifestStore(own),
         self: replica.self,
         replica,

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { PostNumbers } from '../../../src-main/services/topics/post-numbers.ts';
 import { Subscription, type SubscriptionRequest } from '../../../src-main/services/topics/subscription.ts';
 import { Topics } from '../../../src-main/services/topics/topics.ts';
@@ -50,7 +51,7 @@ class Machine {
   /** Returns an array that gets the body of each post, and the number of those that were missed. */
   listen(topic = 'news', more: Partial<SubscriptionRequest> = {}): (string | number)[] {
     const heard: (string | number)[] = [];
-    const subscription = new Subscription({ topic, sinceMs: 0, from: 1, ...more });
+    const subscription = new Subscription({ topic, sinceMs: 0, from: 1, ...more }, systemClock);
     this.topics.subscribe(subscription);
     void (async () => {
       for await (const batch of subscription.read(ending.signal))

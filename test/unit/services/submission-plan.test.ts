@@ -6,6 +6,7 @@ import { fail, FailureError, ok, unwrapResult } from '../../../shared/domain/fai
 import { nodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { filesOf } from '../../../src-main/formats/staged-entries.ts';
 import { expandPlaceholders } from '../../../src-main/services/common/placeholders.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
@@ -213,7 +214,7 @@ describe('a submission', () => {
     const store = unwrapResult(await openContentStore(join(folder, '.store')));
     const planned = await plan({ inputs: ['c.md'], each: { type: 'files', globs: ['*.txt'] }, on: 'here' });
     const staging = { hold: store.hold(), level: supportedLevel, submitter: nodeId('me') };
-    const place = { store, manifests: new ManifestStore(store) };
+    const place = { store, manifests: new ManifestStore(store), clock: systemClock };
     const hash = await storePlan(planned, place, staging);
     const manifest = await readManifest(store, hash);
     expect(await place.manifests.read(hash)).toEqual(manifest);
@@ -231,7 +232,7 @@ describe('a submission', () => {
     const planned = await plan({ argv: ['echo', '{b}'], each: { type: 'rows', text: 'a,b\n1,x\n2,y\n' } });
     const hash = await storePlan(
       planned,
-      { store, manifests: new ManifestStore(store) },
+      { store, manifests: new ManifestStore(store), clock: systemClock },
       {
         hold: store.hold(),
         level: supportedLevel,

@@ -5,6 +5,7 @@ import type { Absence } from '../../../shared/domain/member.ts';
 import type { Unavailability } from '../../../shared/domain/sharing-conditions.ts';
 import type { PendingResults, TaskActivity } from '../../../shared/domain/task-activity.ts';
 import { english } from '../../../shared/language/message.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { AttemptKey, AttemptProgress } from '../../../src-main/core/tasks/commands.ts';
 import type { Job } from '../../../src-main/core/tasks/job.ts';
 import type { OwedResults } from '../../../src-main/formats/owed-results.ts';
@@ -78,7 +79,7 @@ function createScene() {
       view: { isConnected: () => facts.isConnected, workers: () => [], connected: () => new Set([node]) },
     },
     delivery: { reasonOf: none, stateOf: none, awaited: () => [] },
-    ...{ jobInfo: { sourceOf: () => facts }, etaEstimator: { format: () => '' } },
+    ...{ clock: systemClock, jobInfo: { sourceOf: () => facts }, etaEstimator: { format: () => '' } },
     ...{ transferProgress: { progressOf: none }, progress: { of: none } },
   } as unknown as StatusSources;
   return {

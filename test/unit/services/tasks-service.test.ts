@@ -6,6 +6,7 @@ import { submissionSchema } from '../../../shared/contract/submission.ts';
 import { unwrapResult, type FailureCode } from '../../../shared/domain/failure.ts';
 import { swarmId } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { ChangeNotifier } from '../../../src-main/services/common/live-view.ts';
@@ -70,10 +71,11 @@ describe('a submission', () => {
       submissions,
       jobUploads,
       programs: testPrograms,
+      clock: systemClock,
       programQueries: { ask: async () => new Map() },
     };
     const peer = {
-      ledger: openLedger({ home: root, store, logger: silentLogger }),
+      ledger: openLedger({ clock: systemClock, home: root, store, logger: silentLogger }),
       self: replica.self,
       signer,
       inputReader: { sourcesOf: async () => undefined },

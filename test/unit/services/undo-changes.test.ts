@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import type { FileVersion, Version } from '../../../src-main/formats/change-log.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { KeyedMutex } from '../../../src-main/services/common/concurrency.ts';
@@ -103,6 +104,7 @@ async function deliveredJob() {
     async run(action: 'apply' | 'undo') {
       const opened = undoStoreIn(home, store).logOf(jobId(7), manifest, folder);
       const editor = new FolderEditor(opened, await FolderHistory.of(opened), {
+        clock: systemClock,
         store,
         mutex: new KeyedMutex(),
         isPreview: false,

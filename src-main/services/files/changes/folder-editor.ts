@@ -6,6 +6,7 @@ import type { ChangeLine, FileVersion, LeftReason, Version } from '../../../form
 import { keepOwnership, readAttributes, writeAttributes } from '../../../os/extended-attributes.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { respell, removeEmptyFolder, removeFile, renameFile, syncFolder } from '../../../os/single-files.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { forEachConcurrently, type KeyedMutex } from '../../common/concurrency.ts';
 import { succeeds } from '../../common/succeeds.ts';
@@ -45,6 +46,7 @@ export interface ChangeReport {
 }
 
 export interface FolderEditorOptions {
+  readonly clock: Clock;
   readonly store: ContentStore;
   /** The locks by path that delivery takes too. */
   readonly mutex: KeyedMutex;
@@ -199,7 +201,8 @@ export class FolderEditor {
         if (found?.isFile() === true) await writeAttributes(temporary, await readAttributes(path), to.mode);
         await keepOwnership(temporary, found ?? (await lstat(toFsPath(source))));
         await chmod(toFsPath(temporary), to.mode);
-        if (to.modifiedMs !== null) await utimes(toFsPath(temporary), Date.now() / 1_000, to.modifiedMs / 1_000);
+        if (to.modifiedMs !== null)
+          await utimes(toFsPath(temporary), this.#options.clock.wall() / 1_000, to.modifiedMs / 1_000);
       }
       await renameFile(toFsPath(temporary), toFsPath(path), { retry: true });
       await syncFolder(dirname(path));

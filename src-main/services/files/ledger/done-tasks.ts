@@ -1,6 +1,7 @@
 import type { JobSpec, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
 import { ledgerInputsSchema, type LedgerTask, type Run } from '../../../formats/ledger.ts';
 import { readVerifyMark } from '../../../formats/verify-mark.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { KeyedLog } from '../../../store/keyed-log.ts';
 import type { LedgerTables, TableId } from './ledger-tables.ts';
 import { keys, newRunEntries, readRuns, readTasks } from './table-entries.ts';
@@ -65,9 +66,11 @@ const keysOf = (
 /** The part of the ledger that knows the latest success of each command for each element. Methods throw on disk errors. */
 export class DoneTasks {
   readonly #tables: LedgerTables;
+  readonly #clock: Clock;
 
-  constructor(tables: LedgerTables) {
+  constructor(tables: LedgerTables, clock: Clock) {
     this.#tables = tables;
+    this.#clock = clock;
   }
 
   /** For each element, the successes that may count in this folder, newest first. */
@@ -120,7 +123,7 @@ export class DoneTasks {
         for (const { key, run, shared, mayExpire: _, ...task } of keyed) {
           const knownAt = known.get(key)?.run.submittedAt ?? 0;
           // A time in the future comes from a clock that was wrong.
-          if (knownAt > run.submittedAt && knownAt <= Date.now()) continue;
+          if (knownAt > run.submittedAt && knownAt <= this.#clock.wall()) continue;
           const list = keys.inputs(shared?.hash ?? '');
           if (shared !== undefined && !table.has(list) && !entries.has(list)) {
             const inputs = await shared.read();

@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { ledgerFolderSchema, type LedgerFolder } from '../../../formats/ledger.ts';
 import { lineLogs } from '../../../formats/records.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { KeyedLog } from '../../../store/keyed-log.ts';
@@ -23,6 +24,7 @@ export interface TableId {
 }
 
 export interface LedgerOptions {
+  readonly clock: Clock;
   readonly home: string;
   readonly store: ContentStore;
   readonly logger: Logger;
@@ -113,7 +115,7 @@ export class LedgerTables {
       const table = this.#open.get(name)?.table;
       await table?.sync();
       if (table?.needsCompaction === true)
-        await liveKeys(table, this.#options.store.statReader, this.#closing.signal)
+        await liveKeys(table, this.#options.store.statReader, this.#options.clock, this.#closing.signal)
           .then((live) => table.compact(live))
           .catch(this.#warn);
     });

@@ -18,7 +18,7 @@ export function openLedger(options: LedgerOptions): Ledger {
   const tables = new LedgerTables(options);
   return {
     files: new PlacedFiles(tables, options.store),
-    tasks: new DoneTasks(tables),
+    tasks: new DoneTasks(tables, options.clock),
     disks: new KnownDisks(tables),
     close: () => tables.close(),
   };

@@ -8,6 +8,7 @@ import {
   type LedgerFolder,
   type Run,
 } from '../../../formats/ledger.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { FileStatReader } from '../../../ports/file-stats.ts';
 import type { KeyedLog } from '../../../store/keyed-log.ts';
 import { retainedResultMsMax } from '../../common/retention-periods.ts';
@@ -59,6 +60,7 @@ export async function stateOfFolder({ folder, mount }: LedgerFolder): Promise<'t
 export async function liveKeys(
   table: KeyedLog,
   files: FileStatReader,
+  clock: Clock,
   signal: AbortSignal,
 ): Promise<ReadonlySet<string>> {
   const about = (await table.get([keys.folder], ledgerFolderSchema)).get(keys.folder);
@@ -89,7 +91,7 @@ export async function liveKeys(
       if (run === undefined) continue;
       const isLive =
         typeof results === 'string'
-          ? results === 'discarded' || Date.now() - run.submittedAt < retainedResultMsMax
+          ? results === 'discarded' || clock.wall() - run.submittedAt < retainedResultMsMax
           : results.length === 0 ||
             results.some(({ path }) => made.has(`${keys.file(join(run.folder, path))} ${run.command}`));
       if (isLive) live.add(key).add(keys.run(id)).add(keys.inputs(shared));

@@ -13,6 +13,7 @@ import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { listOwn, makeTemporaryFolder, removeTree } from '../../../os/own-folders.ts';
 import { removeFile } from '../../../os/single-files.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { BlobPin, ContentStore, StoredFile } from '../../../ports/content-store.ts';
 import type { RunTool } from '../../../ports/local-tool.ts';
 import { readFailure } from '../../common/file-failure.ts';
@@ -30,6 +31,7 @@ import {
 import { canConcatenate, textFormat } from './text-format.ts';
 
 export interface PiecesOptions {
+  readonly clock: Clock;
   /** A folder for temporary files, on the same disk as the store. */
   readonly home: string;
   readonly store: ContentStore;
@@ -204,7 +206,7 @@ export class Pieces {
         joined.push({
           ...first,
           ...(await this.#keep(target, operation, outside !== undefined)),
-          modifiedMs: Date.now(),
+          modifiedMs: this.#options.clock.wall(),
         });
       };
       if (outside !== undefined) await this.spill(files, outside).then(() => this.#in(outside, operation, joinIn));

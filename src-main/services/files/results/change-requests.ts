@@ -5,6 +5,7 @@ import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { type JobId, jobId } from '../../../../shared/domain/ids.ts';
 import type { Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef, parseJobSelector } from '../../common/name-resolution.ts';
 import { undoDays } from '../changes/undo-store.ts';
@@ -13,7 +14,14 @@ import type { ChangeAction } from './folder-changes.ts';
 import type { JobResultsDependencies } from './job-results.ts';
 
 export async function changeFolder(
-  { self, replica, delivery, membership, submissions }: JobResultsDependencies & { readonly membership: MembershipSet },
+  {
+    self,
+    replica,
+    delivery,
+    membership,
+    submissions,
+    clock,
+  }: JobResultsDependencies & { readonly membership: MembershipSet; readonly clock: Clock },
   action: ChangeAction,
   { selector, dryRun = false }: { readonly selector: string; readonly dryRun?: boolean | undefined },
 ): Promise<Unrendered<ChangeReportView>> {
@@ -46,7 +54,7 @@ export async function changeFolder(
   if (outcome === null) {
     const record = job && (await submissions.read(job.manifest));
     // Releases up to 0.6 kept no log.
-    if (job === null || Date.now() - job.submittedAt > undoDays * 24 * 3_600_000 || record?.sentFrom === undefined)
+    if (job === null || clock.wall() - job.submittedAt > undoDays * 24 * 3_600_000 || record?.sentFrom === undefined)
       throw failureError(
         'not-found',
         msg('changes.notOnRecord', { job: id }),

@@ -6,6 +6,7 @@ import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { ChangeNotice, Settlement } from '../../../formats/change-log.ts';
 import type { AppendedTexts } from '../../../formats/ledger.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
@@ -27,6 +28,7 @@ import type { ResultsJob } from './result-placer.ts';
 import type { SubmissionRecords, SubmissionHistory } from './submission-records.ts';
 
 export interface FolderChangesOptions {
+  readonly clock: Clock;
   readonly store: ContentStore;
   readonly records: SubmissionRecords;
   readonly replica: Replica;
@@ -123,6 +125,7 @@ export class FolderChanges {
   async #editorFor(log: ChangeLog, isPreview: boolean): Promise<FolderEditor> {
     return new FolderEditor(log, await FolderHistory.of(log), {
       store: this.#options.store,
+      clock: this.#options.clock,
       mutex: this.#paths,
       isPreview,
     });

@@ -5,6 +5,7 @@ import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stam
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { IgnorePatterns, StagedEntry, StagedFile, StagedFolder } from '../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileStat } from '../../../ports/file-stats.ts';
 import { succeeds } from '../../common/succeeds.ts';
@@ -34,6 +35,7 @@ export interface MirrorOptions {
 }
 
 interface UpdateOptions extends MirrorOptions {
+  readonly clock: Clock;
   readonly before: Mirrored;
   /** When a command last ran in the folder. */
   readonly usedAt: number;
@@ -232,7 +234,7 @@ function isCurrent(entry: StagedEntry, stamp: FileStat, before: MirroredEntry | 
 async function timeFor(
   entry: StagedFile,
   found: FileStat | undefined,
-  { before, usedAt, store }: UpdateOptions,
+  { before, usedAt, store, clock }: UpdateOptions,
 ): Promise<number | null> {
   const [{ modifiedMs }, foundMs] = [entry, found?.modifiedMs ?? 0];
   if (modifiedMs === null || modifiedMs > Math.max(usedAt, foundMs)) return modifiedMs;
@@ -247,5 +249,5 @@ async function timeFor(
   if (!isChanged)
     return old?.type === 'file' && old.modifiedMs === modifiedMs ? (stamp?.modifiedMs ?? null) : modifiedMs;
   // Setuptools gives its copy the time of the source, which may lie in the future, and compares whole seconds.
-  return foundMs > Date.now() ? foundMs + 1_000 : null;
+  return foundMs > clock.wall() ? foundMs + 1_000 : null;
 }

@@ -4,6 +4,7 @@ import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { records } from '../../../formats/records.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
@@ -30,21 +31,23 @@ export class Workspace {
   editedInputs: string[] = [];
   #measuredUse = -1;
   readonly #store: ContentStore;
+  readonly #clock: Clock;
   #record: WorkspaceRecord;
   #mirrored: Map<string, MirroredEntry> | null = null;
   /** Set once a task's changes have been read, and until the next update. */
   lastUse: LastUse | null = null;
 
-  constructor(directory: string, store: ContentStore, record: WorkspaceRecord) {
+  constructor(directory: string, store: ContentStore, clock: Clock, record: WorkspaceRecord) {
     this.directory = directory;
     this.#store = store;
+    this.#clock = clock;
     this.#record = record;
   }
 
   /** Null if the folder has no valid record. */
-  static async open(directory: string, store: ContentStore): Promise<Workspace | null> {
+  static async open(directory: string, store: ContentStore, clock: Clock): Promise<Workspace | null> {
     const record = await new StoredRecord(records.workspace, directory).read().catch(fallbackOnFailure(null));
-    return record === null ? null : new Workspace(directory, store, record);
+    return record === null ? null : new Workspace(directory, store, clock, record);
   }
 
   get record(): Readonly<WorkspaceRecord> {
@@ -80,7 +83,7 @@ export class Workspace {
       : Infinity;
     await this.#undoUnfinishedSetup();
     const { installed } = this.#record;
-    const updating = { ...options, store: this.#store, kept: installed, before, usedAt };
+    const updating = { ...options, store: this.#store, clock: this.#clock, kept: installed, before, usedAt };
     const reverted = last !== null && isIntact ? await revertMirror(this.folder, last, entries, updating) : null;
     if (reverted !== null) return reverted;
     this.#mirrored = await updateMirror(this.folder, [...entries.shared, ...entries.own], updating);
@@ -98,7 +101,7 @@ export class Workspace {
     if (setupKey === this.#record.setupKey && !present.includes(null)) return false;
     // After a crash, the index tells the project's files from those of the set-up.
     await this.#saveIndex();
-    await this.#save({ setupKey: undefined, setupStartedAt: Date.now() });
+    await this.#save({ setupKey: undefined, setupStartedAt: this.#clock.wall() });
     try {
       const learned = await run();
       // A folder that has come back with results is the project's now, but still the set-up's too.
@@ -147,14 +150,14 @@ export class Workspace {
   async forgetSetup(): Promise<void> {
     const { setupKey, packages, installed } = this.#record;
     if (setupKey === undefined) return;
-    await this.#save({ setupKey: undefined, setupStartedAt: Date.now() });
+    await this.#save({ setupKey: undefined, setupStartedAt: this.#clock.wall() });
     // Undoing a set-up spares a project's older folders.
     if (packages === undefined) for (const path of installed) await succeeds(removeTree(join(this.folder, path)));
   }
 
   /** Records the end of a use. */
   async close(): Promise<void> {
-    await this.#save({ usedAt: Date.now() });
+    await this.#save({ usedAt: this.#clock.wall() });
     await removeFile(join(this.directory, 'in-use'));
   }
 

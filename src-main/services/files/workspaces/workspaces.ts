@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import type { WorkspaceUsage } from '../../../../shared/contract/disk.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
@@ -48,19 +49,21 @@ interface Copy {
 export class Workspaces {
   readonly #directory: string;
   readonly #store: ContentStore;
+  readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #copies = new Map<string, Copy>();
   readonly #mutex = new KeyedMutex();
 
-  constructor(directory: string, store: ContentStore, logger: Logger) {
+  constructor(directory: string, store: ContentStore, clock: Clock, logger: Logger) {
     this.#directory = directory;
     this.#store = store;
+    this.#clock = clock;
     this.#logger = logger;
   }
 
   async open(): Promise<void> {
     for (const name of await listOwn(this.#directory)) {
-      const workspace = await Workspace.open(join(this.#directory, name), this.#store);
+      const workspace = await Workspace.open(join(this.#directory, name), this.#store, this.#clock);
       if (workspace === null) void this.#remove(join(this.#directory, name));
       else this.#add(workspace);
     }
@@ -98,7 +101,7 @@ export class Workspaces {
       copies.find((each) => sharingKey !== null && each.sharingKey === sharingKey) ??
       copies.find(({ users }) => users === 0) ??
       this.#add(
-        new Workspace(directoryOf(unused), this.#store, {
+        new Workspace(directoryOf(unused), this.#store, this.#clock, {
           name,
           submitter,
           usedAt: 0,
@@ -136,7 +139,7 @@ export class Workspaces {
     for (const copy of this.#copies.values()) {
       const { workspace } = copy;
       if (copy.users === 0) await this.#mutex.run(workspace.directory, async () => undefined);
-      const idleMs = copy.users === 0 ? Date.now() - workspace.record.usedAt : 0;
+      const idleMs = copy.users === 0 ? this.#clock.wall() - workspace.record.usedAt : 0;
       if (idleMs > unusedMsMax) await this.#remove(workspace.directory);
       else if (idleMs > unloadAfterMs) await this.#maintain(workspace.directory, () => workspace.unload());
       await workspace.measure();

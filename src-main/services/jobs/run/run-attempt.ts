@@ -38,7 +38,7 @@ export async function runAttempt(
     const exit = await withSlot(resources, (variables) =>
       task.complete((launcher) =>
         withSpaceAndLock(resources, (lock) => {
-          times = { startedAt: Date.now(), since: clock.now() };
+          times = { startedAt: clock.wall(), since: clock.now() };
           return runProcess(work, { ...task, launcher, lock, variables, hold }, execute, signal);
         }),
       ),

@@ -122,7 +122,7 @@ function missingMachines(
     .members()
     .filter(({ id, role }) => role !== 'observer' && !listed.includes(id))
     .flatMap(({ id }) => {
-      const [condition] = machineConditions(machineState(peer, id, swarmFacts(peer)), Date.now());
+      const [condition] = machineConditions(machineState(peer, id, swarmFacts(peer)), peer.clock.wall());
       return condition ? { node: nodeRef(peer.membership, id), verdict: condition.text, eligible: false } : [];
     });
 }

@@ -16,7 +16,7 @@ export function jobObstacle(
   workers: readonly Worker[],
 ): UnschedulableReason | null {
   if (job.id !== undefined && workers.some((worker) => whyIneligible(job, worker) === null)) return null;
-  return unschedulableReason(job, viewpointOf(peer, job, workers), Date.now());
+  return unschedulableReason(job, viewpointOf(peer, job, workers), peer.clock.wall());
 }
 
 /** The step that lets a suspended job continue on one of the machines that it is on. */
@@ -49,7 +49,7 @@ export function whyNotOn(
 ): Text | null {
   const member = peer.membership.member(node);
   const obstacles = member
-    ? obstaclesOn(job, candidateOf(peer, job, member, swarmFacts(peer, workers)), Date.now())
+    ? obstaclesOn(job, candidateOf(peer, job, member, swarmFacts(peer, workers)), peer.clock.wall())
     : [];
   return obstacles.length === 0 ? null : formatObstacles(obstacles);
 }

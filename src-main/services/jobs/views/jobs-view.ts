@@ -31,6 +31,7 @@ import { describeExecutableAvailability } from '../../../core/tasks/missing-exec
 import { hasCapacityFor, whyIneligible, type PlacementView, type Worker } from '../../../core/tasks/placement.ts';
 import { shownStateOf } from '../../../core/tasks/shown-state.ts';
 import type { TaskResources } from '../../../core/tasks/task-resources.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { listedJobs, nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
@@ -221,6 +222,7 @@ export function asFirstWaiting({ replica }: { readonly replica: Replica }, job: 
 }
 
 export interface WaitReasonDependencies extends AbsenceDependencies {
+  readonly clock: Clock;
   readonly replica: Replica;
   readonly hints: PeerHints;
 }

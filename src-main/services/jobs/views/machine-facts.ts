@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Worker } from '../../../core/tasks/placement.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import type { MachineFacts, MachineState } from '../../common/machine-status.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
@@ -9,6 +10,7 @@ import { attemptsOn, type PhaseSources } from './task-phases.ts';
 import type { TaskPhase } from './task-status.ts';
 
 export interface MachineFactSources {
+  readonly clock: Clock;
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
@@ -56,7 +58,7 @@ export function machineState(peer: MachineFactSources, node: NodeId, swarm: Swar
       unavailable: peer.hints.unavailabilityOf(node),
     };
   // Only its settings will be the same when the machine is back.
-  const hasPauseEnded = (paused?.until ?? Infinity) <= Date.now();
+  const hasPauseEnded = (paused?.until ?? Infinity) <= peer.clock.wall();
   return { presence, paused: hasPauseEnded ? null : paused, problem: undefined, slots, unavailable: null };
 }
 

@@ -3,6 +3,7 @@ import { taskStatusKinds } from '../../../../shared/contract/task-status.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../../shared/domain/task.ts';
 import { attemptKeyOf, isOpen, type Job, type LiveAttempt, type Task } from '../../../core/tasks/job.ts';
+import type { Clock } from '../../../ports/clock.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef } from '../../common/name-resolution.ts';
 import type { PeerHints } from '../../common/peer-hints.ts';
@@ -14,6 +15,7 @@ import type { TaskActivities } from '../output/task-activities.ts';
 import { kindOfPhase, type TaskPhase } from './task-status.ts';
 
 export interface PhaseSources {
+  readonly clock: Clock;
   readonly programs: ProgramRegistry;
   readonly replica: Replica;
   readonly membership: MembershipSet;
@@ -33,7 +35,7 @@ function phasesOn(peer: PhaseSources, node: NodeId): (attempt: LoggedAttempt) =>
     const step = (isReachable ? peer.taskActivities.of(attempt) : null) ?? 'unreachable';
     if (step === 'unreachable') return { step, node, machine, absence: peer.hints.absenceOf(node) };
     return (step === 'running' || step === 'setting-up') && unavailability !== null && attempt.submitter !== node
-      ? { step: 'suspended', node, machine, why: formatUnavailability(unavailability, Date.now()) }
+      ? { step: 'suspended', node, machine, why: formatUnavailability(unavailability, peer.clock.wall()) }
       : { step, node, machine, ...(step === 'installing' && { installs: installedBy(peer, attempt) }) };
   };
 }

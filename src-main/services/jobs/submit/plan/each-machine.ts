@@ -6,6 +6,7 @@ import { joined, type Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { unmetJobRequirements } from '../../../../core/tasks/job-requirements.ts';
 import { whyIneligible } from '../../../../core/tasks/placement.ts';
+import type { Clock } from '../../../../ports/clock.ts';
 import type { MembershipSet } from '../../../../swarm/membership-set.ts';
 import { resolveMember } from '../../../common/name-resolution.ts';
 import type { PeerHints } from '../../../common/peer-hints.ts';
@@ -18,6 +19,7 @@ import type { Replica } from '../../../replica/replica.ts';
 import type { SubmissionPlan } from './submission-plan.ts';
 
 export interface EachMachineDependencies {
+  readonly clock: Clock;
   readonly self: NodeId;
   readonly membership: MembershipSet;
   readonly replica: Replica;
@@ -82,7 +84,7 @@ export function forEachMachine(
           msg('submit.machineLeftOut', { name, reason: whyNotOn(peer, job, id, [...online.values()]) ?? reason }),
         );
       else if (rest !== null)
-        remarks.push(msg('submit.machineUnavailable', { name, reason: unavailableMessage(rest, Date.now()) }));
+        remarks.push(msg('submit.machineUnavailable', { name, reason: unavailableMessage(rest, peer.clock.wall()) }));
       else if (worker === undefined) remarks.push(msg('submit.machineOffline', { name }));
       return reason === null || needsApproval;
     });

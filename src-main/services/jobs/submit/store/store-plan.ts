@@ -14,6 +14,7 @@ import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import type { JobSources, SourceFile } from '../../../../formats/job-inputs.ts';
 import type { SubmissionRecord } from '../../../../formats/job-records.ts';
 import { stagedFile, stdinStagingPath } from '../../../../formats/staged-entries.ts';
+import type { Clock } from '../../../../ports/clock.ts';
 import { packedFileBytesMax, type ContentStore } from '../../../../ports/content-store.ts';
 import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-walk.ts';
 import { checkSources, referenceEntries } from '../../../files/inputs/source-files.ts';
@@ -49,7 +50,11 @@ interface StorePlanOptions extends Omit<StoreEntriesOptions, 'filesMax'> {
  */
 export async function storePlan(
   plan: SubmissionPlan,
-  { store, manifests }: { readonly store: ContentStore; readonly manifests: ManifestStore },
+  {
+    store,
+    manifests,
+    clock,
+  }: { readonly store: ContentStore; readonly manifests: ManifestStore; readonly clock: Clock },
   { submitter, storage = copyFirst, patterns = [], onUncopied, ...options }: StorePlanOptions,
 ): Promise<ContentHash> {
   const unfinished = new Set<string>();
@@ -128,7 +133,7 @@ export async function storePlan(
     submission: randomUUID(),
     ...(plan.workspace === undefined
       ? { shared }
-      : { shared: withVersions(shared, plan.shared), workspace: plan.workspace }),
+      : { shared: withVersions(shared, plan.shared, clock.wall()), workspace: plan.workspace }),
     ...(plan.stdin === undefined ? {} : { stdin: plan.stdin }),
     isFollowed: plan.isFollowed,
     ...(plan.apply && { returnsEdits: true }),
@@ -175,8 +180,12 @@ async function laterFiles(plan: SubmissionPlan, { own }: InputStorage): Promise<
 /** A file that changed more recently than this may change again without new timestamps. */
 const timestampResolutionMs = 2_500;
 
-function withVersions(staged: readonly StagedEntry[], selected: readonly SelectedEntry[]): readonly StagedEntry[] {
-  const settledBy = Date.now() - timestampResolutionMs;
+function withVersions(
+  staged: readonly StagedEntry[],
+  selected: readonly SelectedEntry[],
+  now: number,
+): readonly StagedEntry[] {
+  const settledBy = now - timestampResolutionMs;
   return staged.map((entry, at) => {
     const file = selected[at];
     const isSettled =

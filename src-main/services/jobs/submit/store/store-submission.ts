@@ -56,7 +56,7 @@ export async function storeSubmission(
       superseded: plan.superseded?.length ? plan.superseded.map(([task, texts]) => [task, texts]) : undefined,
       unseen: plan.unseen?.slice(),
       workflowStartedAt: plan.workflowStartedAt,
-      submittedAt: Date.now(),
+      submittedAt: peer.clock.wall(),
       newOnly,
       isSingle: asked.each.type === 'once' && plan.taskCount === 1,
       umask: asked.umask,

@@ -23,6 +23,7 @@ export const logChunkSchema = z.object({
   /** `worker`: read from the machine that runs the task. `tail`: read from the submitter's copy. */
   source: z.enum(['worker', 'tail', 'none']),
 });
+export type LogChunk = z.infer<typeof logChunkSchema>;
 
 /** The read position in both output streams: `next` from the previous response, or zeros to start at the beginning. */
 export const outputCursorSchema = z.object({

@@ -35,16 +35,9 @@ function nextUnlessAborted<Frame>(
     const leave = (): void => resolve(null);
     if (signal.aborted) return leave();
     signal.addEventListener('abort', leave, { once: true });
-    const settled = (): void => signal.removeEventListener('abort', leave);
-    frames.next().then(
-      (result) => {
-        settled();
-        resolve(result);
-      },
-      (error: unknown) => {
-        settled();
-        reject(error instanceof Error ? error : new Error(String(error)));
-      },
-    );
+    void frames
+      .next()
+      .then(resolve, reject)
+      .finally(() => signal.removeEventListener('abort', leave));
   });
 }

@@ -1,6 +1,7 @@
 import { responseKinds, warningId, type ResponseFrame } from '../../shared/contract/rpc-frames.ts';
 import { failureSchema } from '../../shared/contract/common-schemas.ts';
-import { FailureError, type Failure } from '../../shared/domain/failure.ts';
+import { FailureError, makeFailure, type Failure } from '../../shared/domain/failure.ts';
+import { parseJson } from '../../shared/domain/json.ts';
 import { english } from '../../shared/language/message.ts';
 import type { BoundProcedure } from './procedure-table.ts';
 import { toRpcError, type DefectLog } from './rpc-errors.ts';
@@ -43,9 +44,9 @@ export class LightweightRpcServer {
    * closed.
    */
   receive(message: string): boolean {
-    const frames = parse(message);
-    if (frames === null) return false;
-    for (const frame of frames) {
+    const frames = parseJson(message);
+    if (!Array.isArray(frames)) return false;
+    for (const frame of frames as readonly unknown[]) {
       if (!Array.isArray(frame) || !Number.isSafeInteger(frame[0])) return false;
       const [id, procedure, input] = frame as [number, unknown, unknown];
       if (frame.length === 1) this.#open.get(id)?.abort(cancelledByCaller);
@@ -125,24 +126,15 @@ export class LightweightRpcServer {
   }
 }
 
-function parse(message: string): readonly unknown[] | null {
-  try {
-    const frames: unknown = JSON.parse(message);
-    return Array.isArray(frames) ? frames : null;
-  } catch (error) {
-    if (error instanceof SyntaxError) return null;
-    throw error;
-  }
-}
+const unknownProcedure = (procedure: string): Failure =>
+  makeFailure(
+    'not-found',
+    `there is no procedure ${procedure.slice(0, 100)}`,
+    'The node and its caller may be of different releases.',
+  );
 
-const unknownProcedure = (procedure: string): Failure => ({
-  code: 'not-found',
-  message: `there is no procedure ${procedure.slice(0, 100)}`,
-  hint: 'The node and its caller may be of different releases.',
-});
-
-const tooManyCalls: Failure = {
-  code: 'limit-reached',
-  message: `this connection already has ${lightweightRpcCallsMax} calls open`,
-  hint: 'End some of them first, or open another connection.',
-};
+const tooManyCalls = makeFailure(
+  'limit-reached',
+  `this connection already has ${lightweightRpcCallsMax} calls open`,
+  'End some of them first, or open another connection.',
+);

@@ -3,7 +3,7 @@ import type { $ZodType } from 'zod/v4/core';
 import { createOutputParser } from '../../shared/contract/output-parser.ts';
 import { contract } from '../../shared/contract/contract.ts';
 import { badInputFailure } from '../../shared/contract/input-errors.ts';
-import { fail, ok, type Failure, type Result } from '../../shared/domain/failure.ts';
+import { fail, ok, makeFailure, type Result } from '../../shared/domain/failure.ts';
 import { isObject } from '../../shared/domain/json.ts';
 import { english } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
@@ -75,8 +75,4 @@ function bindProcedure(path: string, procedure: AnyContractProcedure, method: Me
   };
 }
 
-const noInput: Failure = {
-  code: 'bad-input',
-  message: msg('input.takesNoInput'),
-  hint: msg('input.omitInput'),
-};
+const noInput = makeFailure('bad-input', msg('input.takesNoInput'), msg('input.omitInput'));

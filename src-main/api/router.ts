@@ -2,7 +2,7 @@ import { implement, ORPCError, type Router } from '@orpc/server';
 import * as z from 'zod/mini';
 import englishIssues from 'zod/v4/locales/en.js';
 import { contract, type SkeinContract } from '../../shared/contract/contract.ts';
-import { ok, unwrapResult } from '../../shared/domain/failure.ts';
+import { ok, unwrapResult, makeFailure } from '../../shared/domain/failure.ts';
 import { english, render, type Wording } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { wordingFor } from './caller-wording.ts';
@@ -48,11 +48,13 @@ export function createRouter(services: SkeinServices, log: DefectLog) {
     .use(async ({ context, path, signal, next }, input) => {
       const { caller } = context;
       if (caller.openCalls >= openCallsMax) {
-        throw failureToRpcError({
-          code: 'limit-reached',
-          message: msg('input.tooManyCalls', { max: openCallsMax }),
-          hint: msg('input.closeSubscription'),
-        });
+        throw failureToRpcError(
+          makeFailure(
+            'limit-reached',
+            msg('input.tooManyCalls', { max: openCallsMax }),
+            msg('input.closeSubscription'),
+          ),
+        );
       }
       caller.openCalls += 1;
       let counted = true;

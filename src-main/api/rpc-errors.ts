@@ -1,6 +1,6 @@
 import { ORPCError } from '@orpc/server';
 import { extractValidationIssues, badInputFailure } from '../../shared/contract/input-errors.ts';
-import { FailureError, type Failure } from '../../shared/domain/failure.ts';
+import { FailureError, makeFailure, type Failure } from '../../shared/domain/failure.ts';
 import { english } from '../../shared/language/message.ts';
 import { msg } from '../../shared/language/msg.ts';
 
@@ -26,11 +26,7 @@ export function toRpcError(error: unknown, procedure: string, signal: AbortSigna
     return failureToRpcError({ code: 'cancelled', message: msg('input.cancelledByCaller', { procedure }) });
   }
   log.error('unexpected error in an API call', { procedure, error: describeDefect(error) });
-  return failureToRpcError({
-    code: 'internal',
-    message: msg('input.internalError', { procedure }),
-    hint: msg('input.reportLog'),
-  });
+  return failureToRpcError(makeFailure('internal', msg('input.internalError', { procedure }), msg('input.reportLog')));
 }
 
 /** Adds a regular `Failure` to a validation error, next to the RPC layer's list of issues. */

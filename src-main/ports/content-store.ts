@@ -42,7 +42,7 @@ export interface UnneededBlob {
 }
 
 /** Protects blobs from being pruned while they are in use, until it is released. */
-export interface BlobPin {
+export interface BlobPin extends Disposable {
   /** Pins these blobs, including any that have not been stored yet. */
   keep(hashes: Iterable<ContentHash>): void;
   release(): void;

@@ -1,4 +1,4 @@
-import type { Failure } from '../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../shared/domain/failure.ts';
 import type { NodeId } from '../../shared/domain/ids.ts';
 import { msg } from '../../shared/language/msg.ts';
 import type { Instant } from '../core/machine/time.ts';
@@ -215,11 +215,7 @@ export class Driver {
       message,
       stack: cause instanceof Error ? cause.stack : undefined,
     });
-    this.#fail({
-      code: 'internal',
-      message,
-      hint: msg('log.restartAndReport'),
-    });
+    this.#fail(makeFailure('internal', message, msg('log.restartAndReport')));
   }
 
   #fail(failure: Failure): void {

@@ -1,4 +1,4 @@
-import { fail, ok, type Failure, type Result } from '../../shared/domain/failure.ts';
+import { fail, ok, makeFailure, type Failure, type Result } from '../../shared/domain/failure.ts';
 import { msg } from '../../shared/language/msg.ts';
 import { outstandingRequestsMax } from '../core/machine/limits.ts';
 import type { NodeEvent } from '../core/node/messages.ts';
@@ -155,34 +155,26 @@ export class RequestTracker {
   }
 }
 
-const noCoordinator = ({ type }: Command, seconds: number): Failure => ({
-  code: 'no-coordinator',
-  message: msg('log.requestWithoutCoordinator', { seconds, type }),
-  hint: msg('log.waitForMajority'),
-});
+const noCoordinator = ({ type }: Command, seconds: number): Failure =>
+  makeFailure('no-coordinator', msg('log.requestWithoutCoordinator', { seconds, type }), msg('log.waitForMajority'));
 
-const noAnswer = ({ type }: Command, seconds: number): Failure => ({
-  code: 'unknown-outcome',
-  message: msg('log.noAnswer', { type, seconds }),
-  hint: msg('log.checkStateFirst'),
-});
+const noAnswer = ({ type }: Command, seconds: number): Failure =>
+  makeFailure('unknown-outcome', msg('log.noAnswer', { type, seconds }), msg('log.checkStateFirst'));
 
-const cancelled: Failure = {
-  code: 'cancelled',
-  message: msg('log.stoppedWaiting'),
-};
+const cancelled = makeFailure('cancelled', msg('log.stoppedWaiting'));
 
-const tooMany: Failure = {
-  code: 'limit-reached',
-  message: msg('log.requestLimit', { max: outstandingRequestsMax }),
-  hint: msg('log.waitForAnswers'),
-};
+const tooMany = makeFailure(
+  'limit-reached',
+  msg('log.requestLimit', { max: outstandingRequestsMax }),
+  msg('log.waitForAnswers'),
+);
 
-const unknownAfter = (failure: Failure): Failure => ({
-  code: 'unknown-outcome',
-  message: msg('log.stoppedBeforeAnswer', { message: failure.message }),
-  hint: msg('log.checkStateAfterRestart'),
-});
+const unknownAfter = (failure: Failure): Failure =>
+  makeFailure(
+    'unknown-outcome',
+    msg('log.stoppedBeforeAnswer', { message: failure.message }),
+    msg('log.checkStateAfterRestart'),
+  );
 
 /** Converts a refusal by the state machine into the failure that users read. */
 export const refusal = ({ code, message, hint }: Failure): Result<never> =>

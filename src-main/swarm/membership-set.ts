@@ -227,11 +227,5 @@ const isKnown = (value: unknown, records: ReadonlyMap<string, MembershipRecord>)
   typeof value['signature'] === 'string' &&
   records.has(`${value['text']}\n${value['signature']}`);
 
-const notAdmin = (what: Text): { ok: false; failure: { code: 'not-authorised'; message: Text; hint: Text } } => ({
-  ok: false,
-  failure: {
-    code: 'not-authorised',
-    message: msg('join.notAnAdmin', { what }),
-    hint: msg('join.askAdmin'),
-  },
-});
+const notAdmin = (what: Text): Result<never> =>
+  fail('not-authorised', msg('join.notAnAdmin', { what }), msg('join.askAdmin'));

@@ -1,4 +1,4 @@
-import type { Result } from '../../shared/domain/failure.ts';
+import { fail, type Result } from '../../shared/domain/failure.ts';
 import type { ContentHash, FencingToken, JobId, KvKey, QueueName, WallTime } from '../../shared/domain/ids.ts';
 import { roles } from '../../shared/domain/member.ts';
 import { jobPriorities } from '../../shared/domain/task.ts';
@@ -399,10 +399,7 @@ export function normaliseRequest(value: Request): Result<Request> {
     bytes = encode(request, value);
   } catch (cause) {
     const message = cause instanceof Error ? cause.message : String(cause);
-    return {
-      ok: false,
-      failure: { code: 'bad-input', message: `The request cannot be sent: ${message}`, hint: 'Make it smaller.' },
-    };
+    return fail('bad-input', `The request cannot be sent: ${message}`, 'Make it smaller.');
   }
   const read = decode(request, bytes);
   if (read.ok) checkedBytes.set(read.value, bytes);

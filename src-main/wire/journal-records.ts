@@ -132,16 +132,11 @@ export function decodeJournal(records: readonly Uint8Array[]): Result<RecoveredN
 
 const newerVersionHint = 'It was written by a newer Skein: start that one.';
 
-const corrupt = (
-  position: number,
-  why: string,
-): { ok: false; failure: { code: 'corrupt'; message: string; hint: string } } => ({
-  ok: false,
-  failure: {
-    code: 'corrupt',
-    message: `Journal record ${position} cannot be read: ${why}.`,
-    hint: 'Move the state directory away and join again: the machine returns as a new voter.',
-  },
-});
+const corrupt = (position: number, why: string): Result<never> =>
+  fail(
+    'corrupt',
+    `Journal record ${position} cannot be read: ${why}.`,
+    'Move the state directory away and join again: the machine returns as a new voter.',
+  );
 
 true satisfies SameType<Infer<typeof durableRecordCodec>, NodeDurableRecord>;

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { type Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { privacyHint } from '../../os/privacy-hint.ts';
@@ -23,18 +23,14 @@ export function diskFailure(error: unknown, action: Text, path: Text): Failure {
   const code = errorCode(error);
   const reason = error instanceof Error ? error.message : String(error);
   if (fullCodes.has(code)) {
-    return {
-      code: 'disk-full',
-      message: msg('disk.noSpaceWhile', { action, path, code }),
-      hint: msg('disk.freeSpaceAndRestart'),
-    };
+    return makeFailure('disk-full', msg('disk.noSpaceWhile', { action, path, code }), msg('disk.freeSpaceAndRestart'));
   }
   if (code === 'ENOENT') return { code: 'not-found', message: msg('disk.missingWhile', { path, action }) };
-  return {
-    code: 'disk-failed',
-    message: msg('disk.failedWhile', { action, path, reason }),
-    hint: privacyHint(code) ?? msg('disk.checkDiskAndPermissions'),
-  };
+  return makeFailure(
+    'disk-failed',
+    msg('disk.failedWhile', { action, path, reason }),
+    privacyHint(code) ?? msg('disk.checkDiskAndPermissions'),
+  );
 }
 
 /**
@@ -45,11 +41,11 @@ export function unreadableFailure(error: unknown, files: readonly { readonly abs
   if (errorCode(error) !== 'EACCES' && errorCode(error) !== 'EPERM') return null;
   const refused = files.find(({ absolute }) => error instanceof Error && 'path' in error && error.path === absolute);
   if (refused === undefined) return null;
-  return {
-    code: 'not-authorised',
-    message: msg('disk.readDenied', { path: refused.absolute }),
-    hint: privacyHint(errorCode(error)) ?? msg('disk.changePermissions'),
-  };
+  return makeFailure(
+    'not-authorised',
+    msg('disk.readDenied', { path: refused.absolute }),
+    privacyHint(errorCode(error)) ?? msg('disk.changePermissions'),
+  );
 }
 
 /** Like `diskFailure`, for a file in a folder that the user has chosen, which may be read-only. */

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { inBatches } from '../../../shared/domain/collections.ts';
 import { fail, ok, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { errorCode } from './disk-failure.ts';
 import type { JournalFile, JournalFileSystem } from './journal-file-system.ts';
@@ -74,7 +75,7 @@ export async function createSegment(
   try {
     await file.write(encodeHeader(header), 0);
     let position = headerBytes;
-    for (const batch of inBatches(head)) {
+    for (const batch of inBatches(head, batchBytes, (record) => record.byteLength)) {
       const bytes = encodeRecords(header.nonce, position, batch);
       await file.write(bytes, position);
       position += bytes.byteLength;
@@ -98,20 +99,6 @@ const openAt = (file: JournalFile, header: SegmentHeader, end: number): OpenSegm
   position: end,
   length: end,
 });
-
-function* inBatches(records: Iterable<Uint8Array>): Generator<readonly Uint8Array[]> {
-  let batch: Uint8Array[] = [];
-  let bytes = 0;
-  for (const record of records) {
-    batch.push(record);
-    bytes += record.byteLength;
-    if (bytes < batchBytes) continue;
-    yield batch;
-    batch = [];
-    bytes = 0;
-  }
-  if (batch.length > 0) yield batch;
-}
 
 function currentSegments(names: readonly string[]): readonly NamedSegment[] {
   const all = names.flatMap((name): NamedSegment[] => {

@@ -3,17 +3,8 @@ import { basename, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { diskFailure } from './disk-failure.ts';
-
-export interface OutputPiece {
-  readonly bytes: Uint8Array;
-  /** The offset of `bytes`. It is later than the requested offset if the output there was not retained. */
-  readonly offset: number;
-  /** The byte offset at which the next read continues. */
-  readonly nextOffset: number;
-  /** The total bytes written at the time of the read, including those not retained. */
-  readonly totalBytes: number;
-}
+import type { OutputPiece } from '../../ports/output-files.ts';
+import { diskFailure, errorCode } from './disk-failure.ts';
 
 interface Part {
   readonly path: string;
@@ -94,7 +85,7 @@ async function listParts(
     const last = parts.at(-1) ?? first;
     return { parts, totalBytes: last.start + (await stat(last.path)).size };
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
+    if (errorCode(error) === 'ENOENT') return null;
     throw error;
   }
 }
@@ -102,17 +93,13 @@ async function listParts(
 /** Returns no bytes if the part has been deleted in the meantime. */
 async function readPart({ path, start }: Part, from: number, bytesMax: number): Promise<Uint8Array> {
   if (bytesMax <= 0) return new Uint8Array(0);
-  const file = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {
+  await using file = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {
     if (start > 0 && error.code === 'ENOENT') return null;
     throw error;
   });
   if (file === null) return new Uint8Array(0);
-  try {
-    const { size } = await file.stat();
-    const buffer = Buffer.allocUnsafeSlow(Math.max(0, Math.min(bytesMax, start + size - from)));
-    const { bytesRead } = await file.read(buffer, 0, buffer.byteLength, from - start);
-    return buffer.subarray(0, bytesRead);
-  } finally {
-    await file.close();
-  }
+  const { size } = await file.stat();
+  const buffer = Buffer.allocUnsafeSlow(Math.max(0, Math.min(bytesMax, start + size - from)));
+  const { bytesRead } = await file.read(buffer, 0, buffer.byteLength, from - start);
+  return buffer.subarray(0, bytesRead);
 }

@@ -88,15 +88,11 @@ class FileReserve implements SpaceReserve {
 
   /** Writes random bytes, because a sparse or compressed file would reserve nothing. */
   async #write(): Promise<void> {
-    const file = await open(this.#path, 'w', 0o600);
-    try {
-      const piece = randomBytes(Math.min(pieceBytes, this.bytes));
-      for (let at = 0; at < this.bytes; at += pieceBytes) {
-        await file.writeFile(piece.subarray(0, Math.min(pieceBytes, this.bytes - at)));
-      }
-      await file.datasync();
-    } finally {
-      await file.close();
+    await using file = await open(this.#path, 'w', 0o600);
+    const piece = randomBytes(Math.min(pieceBytes, this.bytes));
+    for (let at = 0; at < this.bytes; at += pieceBytes) {
+      await file.writeFile(piece.subarray(0, Math.min(pieceBytes, this.bytes - at)));
     }
+    await file.datasync();
   }
 }

@@ -1,29 +1,18 @@
 import type { MachineMemory } from '../../../shared/domain/machine-memory.ts';
-import type { SharedResourceLimits, ProcessTreeRef, PathRewrite } from '../../ports/process-runner.ts';
+import type { ProcessTreeRef, ProcessRequest } from '../../ports/process-runner.ts';
 
 /** The messages between the node and its spawn helper, sent as one JSON document per line. */
-export interface StartProcessCommand {
+export interface StartProcessCommand extends Omit<
+  ProcessRequest,
+  'input' | 'output' | 'measured' | 'hasTerminal' | 'folders'
+> {
   readonly type: 'start';
   readonly id: number;
-  readonly argv: readonly string[];
-  readonly cwd: string;
-  readonly env: Readonly<Record<string, string>>;
   /** The source of stdin: nothing, a file, or (`fed`) the data of later `input` commands. */
   readonly input: { readonly type: 'none' | 'fed' } | { readonly type: 'file'; readonly path: string };
-  readonly stdoutPath: string;
-  readonly stderrPath: string;
-  readonly outputBytesMax: number;
-  readonly appendsOutput?: boolean;
   /** Standard output is reported instead of written to its file. */
   readonly forwardsOutput?: boolean;
-  readonly rewrite?: PathRewrite;
   readonly isFollowed: boolean;
-  readonly timeoutMs: number | null;
-  readonly memoryBytes?: number | undefined;
-  readonly cores?: number | undefined;
-  readonly part?: SharedResourceLimits | undefined;
-  readonly outlivesLease?: boolean | undefined;
-  readonly yields?: boolean;
 }
 
 export interface KillProcessCommand {

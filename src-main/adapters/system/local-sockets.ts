@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type NetConnectOpts, type Socket } from 'node:net';
-import { FailureError, failureError } from '../../../shared/domain/failure.ts';
+import { FailureError, failureError, makeFailure } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { LocalSocket, LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
 import { DoubleBufferedReader } from './double-buffered-reader.ts';
@@ -87,26 +87,14 @@ function wrapSocket(
 
 function unreachableFailure(target: LocalTarget) {
   const where = 'port' in target ? msg('network.port', { port: target.port }) : target.path;
-  return {
-    code: 'peer-unreachable',
-    message: msg('network.noProgramAnswers', { where }),
-    hint: msg('network.checkProgramRuns'),
-  } as const;
+  return makeFailure('peer-unreachable', msg('network.noProgramAnswers', { where }), msg('network.checkProgramRuns'));
 }
 
 function listenFailure(port: number, cause: unknown) {
   const code = cause instanceof Error && 'code' in cause ? cause.code : '';
   if (code === 'EADDRINUSE')
-    return {
-      code: 'port-in-use',
-      message: msg('network.localPortInUse', { port }),
-      hint: msg('network.chooseOrOmitPort'),
-    } as const;
+    return makeFailure('port-in-use', msg('network.localPortInUse', { port }), msg('network.chooseOrOmitPort'));
   if (code === 'EACCES')
-    return {
-      code: 'not-authorised',
-      message: msg('network.localPortDenied', { port }),
-      hint: msg('network.chooseHighLocalPort'),
-    } as const;
+    return makeFailure('not-authorised', msg('network.localPortDenied', { port }), msg('network.chooseHighLocalPort'));
   return { code: 'internal', message: msg('network.cannotListen', { port, cause: String(cause) }) } as const;
 }

@@ -1,3 +1,4 @@
+import { firstIndex } from '../../../shared/domain/collections.ts';
 import { slot, type Slot } from '../../../shared/domain/ids.ts';
 import { kvChangesBytesMax, kvChangesKeptMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
@@ -103,14 +104,10 @@ export class ChangeHistory {
   }
 
   #firstIndexFrom(revision: Slot): number {
-    let low = this.#start;
-    let high = this.#changes.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const change = this.#changes[middle];
-      if (change !== undefined && revisionOf(change) < revision) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    const isReached = (offset: number): boolean => {
+      const change = this.#changes[this.#start + offset];
+      return change === undefined || revisionOf(change) >= revision;
+    };
+    return this.#start + firstIndex(this.#changes.length - this.#start, isReached);
   }
 }

@@ -1,8 +1,9 @@
 import { ok, makeFailure, type Failure, type Result } from '../../../shared/domain/failure.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
-import type { KvKey, NodeId, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
+import type { KvKey, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { kvBytesMax, kvKeysMax, kvKeysPerSessionMax, kvTransactionBytesMax } from '../machine/limits.ts';
+import type { LogMoment } from '../machine/time.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import { ChangeHistory } from './change-history.ts';
 import { validateKvTransaction } from './validate-transaction.ts';
@@ -10,11 +11,6 @@ import type { KvOperation, KvTransaction } from './commands.ts';
 import { evaluateKvCompare, type IsLockHeld } from './compare.ts';
 import type { KvAnswer, KvChange, KvEntry } from './records.ts';
 import { SortedKeys, type KeyRange } from './sorted-keys.ts';
-
-export interface KvLogPosition {
-  readonly slot: Slot;
-  readonly at: WallTime;
-}
 
 export interface KvOutcome {
   /** Whether every comparison held. */
@@ -92,7 +88,7 @@ export class KvStore {
   }
 
   /** Applies a transaction atomically, or refuses it and changes nothing. Called at most once per slot. */
-  transact(transaction: KvTransaction, position: KvLogPosition, context: KvContext): Result<KvOutcome> {
+  transact(transaction: KvTransaction, position: LogMoment, context: KvContext): Result<KvOutcome> {
     const problem = validateKvTransaction(transaction);
     if (problem !== null) return { ok: false, failure: problem };
     const succeeded = transaction.compares.every((compare) =>
@@ -108,7 +104,7 @@ export class KvStore {
   }
 
   /** Deletes the keys attached to a session. */
-  endSession(session: SessionId, by: NodeId, position: KvLogPosition): readonly KvChange[] {
+  endSession(session: SessionId, by: NodeId, position: LogMoment): readonly KvChange[] {
     // Sorted, because the order in which keys were put does not survive a snapshot.
     const keys = [...(this.#keysBySession.get(session) ?? [])].sort(compareText);
     const changes = keys.map((key) => this.#remove(key, 'session-ended', by, position));
@@ -128,7 +124,7 @@ export class KvStore {
     return store;
   }
 
-  #execute(operation: KvOperation, by: NodeId, position: KvLogPosition, changes: KvChange[]): KvAnswer {
+  #execute(operation: KvOperation, by: NodeId, position: LogMoment, changes: KvChange[]): KvAnswer {
     const { key } = operation;
     const existing = this.get(key);
     const previous = existing?.revision ?? 0;
@@ -152,7 +148,7 @@ export class KvStore {
     return { type: 'put', key, previous, version: entry.version };
   }
 
-  #remove(key: KvKey, cause: 'deleted' | 'session-ended', by: NodeId, { slot, at }: KvLogPosition): KvChange {
+  #remove(key: KvKey, cause: 'deleted' | 'session-ended', by: NodeId, { slot, at }: LogMoment): KvChange {
     const existing = this.get(key);
     if (existing !== null) this.#untrack(existing);
     this.#entries.delete(key);

@@ -1,3 +1,4 @@
+import { firstIndex } from '../../../shared/domain/collections.ts';
 import type { KvKey } from '../../../shared/domain/ids.ts';
 
 /** Keys from `from` (inclusive) to `to` (exclusive); a null `to` means no upper bound. */
@@ -110,19 +111,4 @@ export class SortedKeys {
     if (block === undefined || block.length <= blockKeysMax) return;
     this.#blocks.splice(at + 1, 0, block.splice(blockKeysMax / 2));
   }
-}
-
-/**
- * Binary search for the first index below `length` at which the monotonic `predicate` holds; returns `length` if there
- * is none.
- */
-function firstIndex(length: number, predicate: (index: number) => boolean): number {
-  let low = 0;
-  let high = length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (predicate(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

@@ -3,6 +3,7 @@ import { compareText, fencingToken } from '../../../shared/domain/ids.ts';
 import type { FencingToken, JobId, LockName, NodeId, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { locksMax, waitersPerLockMax } from '../machine/limits.ts';
+import type { LogMoment } from '../machine/time.ts';
 import type { LockMode, LockOwner, RequestedLock } from './commands.ts';
 import { acceptsJobWaiter, isJobFirst, jobClaim, jobOfClaim, jobsSession } from './job-waiters.ts';
 import { canGrantMode, checkLockKind, permitsOf } from './lock-rules.ts';
@@ -16,7 +17,6 @@ import {
   type LockDelay,
   type LockEndCause,
   type LockHolder,
-  type LockLogPosition,
   type LockTenure,
   type LockTerms,
   type LockWaiter,
@@ -109,7 +109,7 @@ export class LockTable {
    * the same result. Fails as `precondition-failed` if a lock is unavailable and the claim does not wait, or is in use
    * as another kind, and as `limit-reached`.
    */
-  requestAll(request: LockRequest, moment: LockLogPosition): Result<LockRequestResult> {
+  requestAll(request: LockRequest, moment: LogMoment): Result<LockRequestResult> {
     const wishes = [...request.wishes].sort((left, right) => compareText(left.name, right.name));
     const known = this.#resultOfRepeat(request.claim, wishes);
     if (known !== null) return known;
@@ -135,7 +135,7 @@ export class LockTable {
   }
 
   /** Adds a waiter for the job to the end of the wait queue. Returns false if it has one already, or there is no room. */
-  queueJob(name: LockName, job: JobId, by: Pick<LockClaim, 'node' | 'label'>, { slot, at }: LockLogPosition): boolean {
+  queueJob(name: LockName, job: JobId, by: Pick<LockClaim, 'node' | 'label'>, { slot, at }: LogMoment): boolean {
     const claim = { ...jobClaim(job), ...by };
     const terms = { mode: { type: 'exclusive' }, delayMs: 0, keeps: false } as const;
     const wishes = [{ name, mode: terms.mode }];
@@ -153,7 +153,7 @@ export class LockTable {
   }
 
   /** Like `requestAll`, for an attempt of `job`. If it is the job's turn, the attempt is granted the lock in its place. */
-  requestForJob(job: JobId, request: LockRequest, moment: LockLogPosition): Result<LockRequestResult> {
+  requestForJob(job: JobId, request: LockRequest, moment: LogMoment): Result<LockRequestResult> {
     const [wish, ...more] = request.wishes;
     const lock = wish?.mode.type === 'exclusive' && more.length === 0 ? this.#locks.get(wish.name) : undefined;
     if (wish === undefined || lock === undefined || !isJobFirst(lock, job) || !canGrantMode(lock, wish.mode))
@@ -166,17 +166,12 @@ export class LockTable {
   }
 
   /** Cancels a wait (for all locks requested together) or releases a grant. Does nothing if the claim has neither. */
-  abandon(name: LockName, session: SessionId, owner: LockOwner, moment: LockLogPosition): readonly LockChange[] {
+  abandon(name: LockName, session: SessionId, owner: LockOwner, moment: LogMoment): readonly LockChange[] {
     return this.#endAll([{ session, owner, name }], released, moment);
   }
 
   /** Releases the grant of lock `name` that `session` holds with `token`, regardless of its owner. */
-  release(
-    name: LockName,
-    session: SessionId,
-    token: FencingToken,
-    moment: LockLogPosition,
-  ): Result<readonly LockChange[]> {
+  release(name: LockName, session: SessionId, token: FencingToken, moment: LogMoment): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
     const holder = lock?.holders.find((each) => each.session === session && each.token === token);
     if (holder === undefined) return notHeldFailure(name, token, lock);
@@ -188,7 +183,7 @@ export class LockTable {
     names: readonly LockName[],
     by: { readonly session: SessionId; readonly node: NodeId; readonly owner: LockOwner },
     token: FencingToken,
-    moment: LockLogPosition,
+    moment: LogMoment,
   ): Result<readonly LockChange[]> {
     const ended: LockClaimKey[] = [];
     for (const name of names) {
@@ -207,7 +202,7 @@ export class LockTable {
     name: LockName,
     claim: { readonly session: SessionId; readonly owner: LockOwner },
     token: FencingToken,
-    moment: LockLogPosition,
+    moment: LogMoment,
   ): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
     const holder = lock?.holders.find((each) => each.token === token && isSameClaim(each, claim));
@@ -226,7 +221,7 @@ export class LockTable {
     name: LockName,
     expected: FencingToken,
     remark: string,
-    moment: LockLogPosition,
+    moment: LogMoment,
     only?: NodeId,
   ): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
@@ -240,7 +235,7 @@ export class LockTable {
    * Removes an ended session's waiters and passes its locks to the next waiters, after the lock delay if the session
    * was lost.
    */
-  endSession(session: SessionId, invalidated: boolean, moment: LockLogPosition): readonly LockChange[] {
+  endSession(session: SessionId, invalidated: boolean, moment: LogMoment): readonly LockChange[] {
     const claims = this.#claimIndex
       .ofSession(session)
       .filter((stake) => this.holderOf(stake.name, stake)?.keeps !== true);
@@ -255,7 +250,7 @@ export class LockTable {
   #delayForSuccessors(
     session: SessionId,
     claims: readonly LockClaimKey[],
-    { slot, at }: LockLogPosition,
+    { slot, at }: LogMoment,
   ): readonly LockChange[] {
     const names = [...new Set(claims.map(({ name }) => name))].sort(compareText);
     return names.flatMap((name): LockChange[] => {
@@ -287,14 +282,14 @@ export class LockTable {
   endOwners(
     owners: readonly { readonly session: SessionId; readonly owner: LockOwner }[],
     invalidated: boolean,
-    moment: LockLogPosition,
+    moment: LogMoment,
   ): readonly LockChange[] {
     const claims = owners.flatMap(({ session, owner }) => this.#claimIndex.ofOwner(session, owner));
     return claims.length === 0 ? [] : this.#endAll(claims, { cause: 'attempt-ended', invalidated, remark: '' }, moment);
   }
 
   /** Fails as `precondition-failed` if that delay has already been ended. */
-  endDelay(name: LockName, since: Slot, moment: LockLogPosition): Result<readonly LockChange[]> {
+  endDelay(name: LockName, since: Slot, moment: LogMoment): Result<readonly LockChange[]> {
     const lock = this.#locks.get(name);
     if (lock === undefined || !lock.delays.some((delay) => delay.since === since)) {
       return fail(
@@ -392,7 +387,7 @@ export class LockTable {
    * Ends all claims before granting any: a waiter that ends in this same entry must not be granted in between, or one
    * slot would be the token of two successive holders.
    */
-  #endAll(ended: readonly LockClaimKey[], ending: EndReason, moment: LockLogPosition): readonly LockChange[] {
+  #endAll(ended: readonly LockClaimKey[], ending: EndReason, moment: LogMoment): readonly LockChange[] {
     const touched = new Map<LockName, MutableLock>();
     const changes: LockChange[] = [];
     for (const claim of [...ended].sort((left, right) => compareText(left.name, right.name))) {
@@ -423,7 +418,7 @@ export class LockTable {
     return left;
   }
 
-  #removeHolder(lock: MutableLock, holder: LockHolder, ending: EndReason, { slot, at }: LockLogPosition): LockChange {
+  #removeHolder(lock: MutableLock, holder: LockHolder, ending: EndReason, { slot, at }: LogMoment): LockChange {
     const { cause, remark } = ending;
     const delayMs = ending.invalidated ? holder.delayMs : 0;
     lock.holders = lock.holders.filter((each) => each !== holder);
@@ -440,7 +435,7 @@ export class LockTable {
    * Grants from the front of each wait queue while the modes are compatible. A multi-lock grant may unblock other
    * queues.
    */
-  #grantWaiting(locks: readonly MutableLock[], moment: LockLogPosition): readonly LockChange[] {
+  #grantWaiting(locks: readonly MutableLock[], moment: LogMoment): readonly LockChange[] {
     const changes: LockChange[] = [];
     const open = new Map(locks.map((lock) => [lock.name, lock]));
     while (open.size > 0) {
@@ -458,7 +453,7 @@ export class LockTable {
     return changes;
   }
 
-  #grantFirst(lock: MutableLock, moment: LockLogPosition): readonly LockChange[] {
+  #grantFirst(lock: MutableLock, moment: LogMoment): readonly LockChange[] {
     const [first] = lock.waiters;
     if (first === undefined || first.session === jobsSession) return [];
     const wanted = first.names.flatMap((name) => this.#locks.get(name) ?? []);
@@ -477,7 +472,7 @@ export class LockTable {
     lock: MutableLock,
     claim: LockClaim,
     terms: LockTerms,
-    { slot, at }: LockLogPosition,
+    { slot, at }: LogMoment,
     ticket: Slot = slot,
   ): LockChange {
     const { mode, delayMs, keeps } = terms;

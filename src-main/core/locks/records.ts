@@ -85,12 +85,6 @@ export type LockRequestResult =
   | { readonly type: 'granted'; readonly token: FencingToken; readonly changes: readonly LockChange[] }
   | { readonly type: 'waiting'; readonly position: number };
 
-/** When a change happens: the slot gives the order, and the wall time is for display. */
-export interface LockLogPosition {
-  readonly slot: Slot;
-  readonly at: WallTime;
-}
-
 interface Claimant {
   readonly session: SessionId;
   readonly owner: LockOwner;

@@ -113,16 +113,8 @@ export class Sessions<Capacity> {
 }
 
 /** The failure for any command of a session that has ended. */
-export const sessionNotAlive = (
-  id: SessionId,
-): { ok: false; failure: { code: 'not-found'; message: string; hint: string } } => ({
-  ok: false,
-  failure: {
-    code: 'not-found',
-    message: msgToStore('stored.sessionEnded', { id }),
-    hint: msgToStore('stored.openNewSession'),
-  },
-});
+export const sessionNotAlive = (id: SessionId): ReturnType<typeof fail> =>
+  fail('not-found', msgToStore('stored.sessionEnded', { id }), msgToStore('stored.openNewSession'));
 
 /** Whether both sessions come from the same state directory and `left` is the later run. */
 function isLaterRun(left: SessionId, right: SessionId): boolean {

@@ -1,4 +1,4 @@
-import type { Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -47,11 +47,11 @@ export function checkCommandLevel({ command }: Pick<Request, 'command'>, view: L
 /** Like `checkCommandLevel`, for a feature outside the log. `what` is the subject of the error message. */
 export function checkFeatureLevel(what: Text, level: number, view: LevelView): Failure | null {
   if (level <= view.state.levels.level) return null;
-  return {
-    code: 'unsupported-version',
-    message: msg('feature.needsUpdate', { what, detail: describeBlockers(level, view) }),
-    hint: msg('feature.updateOrRemove'),
-  };
+  return makeFailure(
+    'unsupported-version',
+    msg('feature.needsUpdate', { what, detail: describeBlockers(level, view) }),
+    msg('feature.updateOrRemove'),
+  );
 }
 
 function describeBlockers(level: number, view: LevelView): Text {

@@ -19,8 +19,8 @@ import type { VoterConfig } from '../paxos/voters.ts';
 import type { UptimeRecord } from '../ranks/uptime-record.ts';
 import type { UptimeTracker } from '../ranks/uptime-tracker.ts';
 import type { LoggedRequest } from '../state-machine/command.ts';
-import type { StateEvent } from '../state-machine/events.ts';
 import type { SwarmState } from '../state-machine/state.ts';
+import { nodesAffectedBy } from './affected-nodes.ts';
 import type { WaitingNodes } from './waiting-nodes.ts';
 import type { HeartbeatAudience } from './heartbeat-audience.ts';
 import type { CommitNotifier } from './commit-notifier.ts';
@@ -490,15 +490,3 @@ const rolesOf = (members: readonly MemberRole[]): ReadonlyMap<NodeId, Role> =>
 export type { NodeOptions } from './options.ts';
 
 export const createNode = (options: NodeOptions): NodeMachine => new NodeMachine(options);
-
-/** Returns the machines that are waiting for these events: a task assignment, a lock grant, or the end of a task. */
-function nodesAffectedBy(events: readonly StateEvent[], { sessions }: Pick<SwarmState, 'sessions'>): Set<NodeId> {
-  const affected = new Set<NodeId>();
-  for (const event of events) {
-    if (event.type === 'attempt-assigned') affected.add(event.node);
-    if (event.type === 'attempt-ended') affected.add(event.submitter);
-    const holder = event.type === 'lock-granted' ? sessions.get(event.session) : null;
-    if (holder !== null) affected.add(holder.node);
-  }
-  return affected;
-}

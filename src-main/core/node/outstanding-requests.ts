@@ -1,16 +1,12 @@
 import { backoffMs } from '../../../shared/domain/backoff.ts';
-import type { Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { outstandingRequestsMax } from '../machine/limits.ts';
 import type { Instant } from '../machine/time.ts';
 import type { CommandResult, Request } from '../state-machine/command.ts';
 
-export const tooManyOutstanding: Failure = {
-  code: 'limit-reached',
-  message: msg('log.tooManyRequests'),
-  hint: msg('log.waitForAnswers'),
-};
+export const tooManyOutstanding = makeFailure('limit-reached', msg('log.tooManyRequests'), msg('log.waitForAnswers'));
 
 export interface AnsweredRequest {
   readonly request: Request;

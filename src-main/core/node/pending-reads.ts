@@ -1,4 +1,4 @@
-import type { Failure } from '../../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { outstandingReadsMax } from '../machine/limits.ts';
@@ -115,26 +115,26 @@ export class PendingReads {
   }
 }
 
-const tooManyReads: Failure = {
-  code: 'limit-reached',
-  message: msg('log.tooManyReads', { max: outstandingReadsMax }),
-  hint: msg('log.waitForAnswers'),
-};
+const tooManyReads = makeFailure(
+  'limit-reached',
+  msg('log.tooManyReads', { max: outstandingReadsMax }),
+  msg('log.waitForAnswers'),
+);
 
-const noCoordinator: Failure = {
-  code: 'no-coordinator',
-  message: msg('log.readWithoutCoordinator', { seconds: linearizableReadTimeoutMs / 1_000 }),
-  hint: msg('log.waitOrReadLocally'),
-};
+const noCoordinator = makeFailure(
+  'no-coordinator',
+  msg('log.readWithoutCoordinator', { seconds: linearizableReadTimeoutMs / 1_000 }),
+  msg('log.waitOrReadLocally'),
+);
 
-const unanswered: Failure = {
-  code: 'timed-out',
-  message: msg('log.readUnconfirmed', { seconds: linearizableReadTimeoutMs / 1_000 }),
-  hint: msg('log.retryOrReadLocally'),
-};
+const unanswered = makeFailure(
+  'timed-out',
+  msg('log.readUnconfirmed', { seconds: linearizableReadTimeoutMs / 1_000 }),
+  msg('log.retryOrReadLocally'),
+);
 
-const farBehind: Failure = {
-  code: 'timed-out',
-  message: msg('log.readNotCaughtUp', { seconds: linearizableReadTimeoutMs / 1_000 }),
-  hint: msg('log.retrySoonOrReadLocally'),
-};
+const farBehind = makeFailure(
+  'timed-out',
+  msg('log.readNotCaughtUp', { seconds: linearizableReadTimeoutMs / 1_000 }),
+  msg('log.retrySoonOrReadLocally'),
+);

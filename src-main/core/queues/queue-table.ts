@@ -8,9 +8,10 @@ import {
   queueMessagesMax,
   queuesMax,
 } from '../machine/limits.ts';
+import type { LogMoment } from '../machine/time.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { NewMessage } from './commands.ts';
-import { Queue, type QueueLogPosition } from './queue.ts';
+import { Queue } from './queue.ts';
 import type { QueueSnapshot, SessionLoss, QueueConsumer } from './records.ts';
 
 /** A group of messages in one queue that share a delay. */
@@ -94,7 +95,7 @@ export class QueueTable {
   endSession(
     session: SessionId,
     loss: SessionLoss,
-    moment: QueueLogPosition,
+    moment: LogMoment,
     stays: (owner: string) => boolean,
   ): readonly Queue[] {
     const changed = this.list().filter((queue) => queue.endSession(session, loss, moment, stays));

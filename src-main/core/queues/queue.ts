@@ -1,7 +1,9 @@
 import { backoffMs } from '../../../shared/domain/backoff.ts';
 import { fencingToken } from '../../../shared/domain/ids.ts';
-import type { FencingToken, NodeId, QueueName, SessionId, Slot, WallTime } from '../../../shared/domain/ids.ts';
+import type { FencingToken, NodeId, QueueName, SessionId, Slot } from '../../../shared/domain/ids.ts';
 import { codeOf } from '../../../shared/language/message-codes.ts';
+import { MinHeap } from '../machine/min-heap.ts';
+import type { LogMoment } from '../machine/time.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import type { MessageOutcome, NewMessage } from './commands.ts';
 import {
@@ -14,13 +16,14 @@ import {
   type QueueDelivery,
   type QueueConsumer,
 } from './records.ts';
-import { ReadyMessageHeap } from './ready-message-heap.ts';
 import type { TextPart } from '../machine/lazy-text.ts';
 
-export interface QueueLogPosition {
-  readonly slot: Slot;
-  readonly at: WallTime;
-}
+/** Greater than every message id. */
+const idsPerPriority = 2 ** 40;
+const priorityMax = 9;
+
+/** Orders the ready messages by priority, then age. Ranks are unique, so the order does not depend on the heap's layout. */
+const rankOf = (id: number, priority: number): number => (priorityMax - priority) * idsPerPriority + id;
 
 /** Number of completed messages whose keys are retained for de-duplication. */
 const doneKeysMax = 1_000;
@@ -44,7 +47,7 @@ export class Queue {
   readonly #messages = new Map<number, QueueMessage>();
   /** The snapshot text of each block of messages, produced on demand; null if the block has changed. */
   readonly blocks = new Map<number, TextPart | null>();
-  readonly #ready = new ReadyMessageHeap();
+  readonly #ready = new MinHeap<number>((one, other) => one - other);
   readonly #delayed = new Map<string, { readonly since: Slot; readonly delayMs: number; readonly ids: Set<number> }>();
   /** The id of the message that each consumer holds. */
   readonly #taken = new Map<string, number>();
@@ -133,7 +136,7 @@ export class Queue {
     return [...this.#delayed.values()];
   }
 
-  put({ delayMs, ...given }: NewMessage, by: NodeId, { slot, at }: QueueLogPosition): void {
+  put({ delayMs, ...given }: NewMessage, by: NodeId, { slot, at }: LogMoment): void {
     const place: QueueMessageState = delayMs > 0 ? { type: 'resting', since: slot, delayMs } : { type: 'ready' };
     if (given.key !== '') this.#keys.add(given.key);
     this.#adjustBytes(given, 1);
@@ -158,7 +161,7 @@ export class Queue {
   }
 
   /** Returns false if the caller no longer holds the message. */
-  settle(id: number, by: SessionId, token: FencingToken, outcome: MessageOutcome, moment: QueueLogPosition): boolean {
+  settle(id: number, by: SessionId, token: FencingToken, outcome: MessageOutcome, moment: LogMoment): boolean {
     const message = this.get(id);
     if (message?.place.type !== 'taken' || message.place.session !== by || message.place.token !== token) return false;
     if (outcome.type === 'done') {
@@ -174,7 +177,7 @@ export class Queue {
   }
 
   /** Returns the number of messages claimed. */
-  claim({ session, owner }: QueueConsumer, most: number, moment: QueueLogPosition): number {
+  claim({ session, owner }: QueueConsumer, most: number, moment: LogMoment): number {
     for (let count = 0; count < most; count++) {
       const message = this.#nextReady();
       if (message === null) return count;
@@ -192,12 +195,7 @@ export class Queue {
   }
 
   /** Releases the messages that the session's consumers hold, except those whose owner `stays`. */
-  endSession(
-    session: SessionId,
-    loss: SessionLoss,
-    moment: QueueLogPosition,
-    stays: (owner: string) => boolean,
-  ): boolean {
+  endSession(session: SessionId, loss: SessionLoss, moment: LogMoment, stays: (owner: string) => boolean): boolean {
     const before = this.#waiters.length;
     this.#waiters = this.#waiters.filter((consumer) => consumer.session !== session);
     const lost = [...this.#taken.values()].flatMap((id) => this.get(id) ?? []);
@@ -236,7 +234,7 @@ export class Queue {
   }
 
   /** Delivers ready messages to the waiting consumers, in order. */
-  deliver(moment: QueueLogPosition): readonly QueueDelivery[] {
+  deliver(moment: LogMoment): readonly QueueDelivery[] {
     const given: QueueDelivery[] = [];
     while (this.#waiters.length > 0) {
       const message = this.#nextReady();
@@ -279,7 +277,7 @@ export class Queue {
     return queue;
   }
 
-  #deliverTo(message: QueueMessage, consumer: QueueConsumer, { slot, at }: QueueLogPosition): QueueDelivery {
+  #deliverTo(message: QueueMessage, consumer: QueueConsumer, { slot, at }: LogMoment): QueueDelivery {
     const token = fencingToken(slot);
     this.#move({ ...message, tries: message.tries + 1 }, { type: 'taken', ...consumer, token, at });
     return { ...consumer, queue: this.name, message: message.id, token };
@@ -291,14 +289,15 @@ export class Queue {
 
   /** Skips ids of purged messages, which remain in the ready heap. */
   #nextReady(): QueueMessage | null {
-    for (let id = this.#ready.take(); id !== null; id = this.#ready.take()) {
+    for (let rank = this.#ready.pop(); rank !== null; rank = this.#ready.pop()) {
+      const id = rank % idsPerPriority;
       const message = this.get(id);
       if (message?.place.type === 'ready') return message;
     }
     return null;
   }
 
-  #lose(message: QueueMessage, loss: SessionLoss, moment: QueueLogPosition): void {
+  #lose(message: QueueMessage, loss: SessionLoss, moment: LogMoment): void {
     const { tries, reason } = message;
     if (loss === 'closed') return this.#move({ ...message, tries: tries - 1 }, { type: 'ready' });
     const delayMs = loss === 'legacy' ? 0 : backoffMs(redelivery, tries);
@@ -307,7 +306,7 @@ export class Queue {
     else this.#fail(message, machineLostReason, delayMs, moment);
   }
 
-  #fail(message: QueueMessage, reason: string, delayMs: number, { slot, at }: QueueLogPosition): void {
+  #fail(message: QueueMessage, reason: string, delayMs: number, { slot, at }: LogMoment): void {
     const isOver = message.tries > message.retries;
     const rest: QueueMessageState = delayMs === 0 ? { type: 'ready' } : { type: 'resting', since: slot, delayMs };
     this.#move({ ...message, reason }, isOver ? { type: 'failed', at } : rest);
@@ -323,7 +322,7 @@ export class Queue {
     this.#messages.set(id, message);
     this.blocks.set(blockOf(id), null);
     this.#counts[place.type] += 1;
-    if (place.type === 'ready') this.#ready.add(id, priority);
+    if (place.type === 'ready') this.#ready.push(rankOf(id, priority));
     else if (place.type === 'taken') this.#taken.set(consumerKey(place), id);
     else if (place.type === 'resting') {
       const key = delayKey(place.since, place.delayMs);

@@ -3,7 +3,8 @@ import type { QueueName } from '../../../shared/domain/ids.ts';
 import { msgToStore } from '../../../shared/language/msg.ts';
 import { sessionNotAlive } from '../locks/sessions.ts';
 import { queuesMax, reasonCharsMax, takersPerQueueMax } from '../machine/limits.ts';
-import type { Queue, QueueLogPosition } from '../queues/queue.ts';
+import type { LogMoment } from '../machine/time.ts';
+import type { Queue } from '../queues/queue.ts';
 import { applied, doneWith, refused, type ApplyResult, type ApplyContext } from './apply-result.ts';
 import type { CommandOf } from './command.ts';
 import type { StateEvent } from './events.ts';
@@ -119,7 +120,7 @@ export function endMessageDelay(
 }
 
 /** Delivers ready messages of the changed queues to waiting consumers, and returns the resulting events. */
-export const queueEvents = (moment: QueueLogPosition, queues: readonly Queue[]): readonly StateEvent[] =>
+export const queueEvents = (moment: LogMoment, queues: readonly Queue[]): readonly StateEvent[] =>
   queues.flatMap((queue): StateEvent[] => [
     ...queue.deliver(moment).map((taken): StateEvent => ({ type: 'message-taken', ...taken })),
     { type: 'queue-changed', queue: queue.name },

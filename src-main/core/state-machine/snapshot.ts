@@ -1,4 +1,5 @@
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
+import { parseJson } from '../../../shared/domain/json.ts';
 import { phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { Inventory } from '../inventory/inventory.ts';
@@ -66,9 +67,8 @@ export function serializeSnapshotParts(state: SwarmState, jobs = state.tasks.toS
  * above what this version supports. Never throws.
  */
 export function restoreSnapshot(text: string, supports = supportedLevel): Result<SwarmState> {
-  const parsed = parse(text);
-  if (!parsed.ok) return parsed;
-  const { value } = parsed;
+  const value = parseJson(text);
+  if (value === undefined) return corrupt('it is not JSON');
   const version: unknown = typeof value === 'object' && value !== null ? Reflect.get(value, 'version') : undefined;
   const level = levelIn(value) ?? lowestLevel;
   // A newer version may have written fields that this one would silently drop.
@@ -97,8 +97,8 @@ const serializePackedTasks = (jobs: readonly MutableJob[]): string =>
 
 /** Returns the feature level of a snapshot in any layout; null if it has none. */
 export function snapshotLevel(text: string): number | null {
-  const parsed = parse(text);
-  return parsed.ok ? levelIn(parsed.value) : null;
+  const value = parseJson(text);
+  return value === undefined ? null : levelIn(value);
 }
 
 function levelIn(snapshot: unknown): number | null {
@@ -174,15 +174,6 @@ export function jobToSnapshot(job: MutableJob): JobSnapshot {
     waiting: [...job.waiting],
     tasks: [],
   };
-}
-
-function parse(text: string): Result<unknown> {
-  try {
-    const value: unknown = JSON.parse(text);
-    return ok(value);
-  } catch {
-    return corrupt('it is not JSON');
-  }
 }
 
 const corrupt = (what: Text): ReturnType<typeof fail> =>

@@ -1,3 +1,4 @@
+import { setNewest } from '../../../shared/domain/collections.ts';
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import type { JobFiles, JobSpec } from '../../../shared/domain/task.ts';
@@ -88,9 +89,6 @@ export class InputLocality {
   recordHolder({ files }: JobSpec, node: NodeId): void {
     if (files === undefined) return;
     const holders = this.#holders.get(files.id) ?? new Set();
-    this.#holders.delete(files.id);
-    this.#holders.set(files.id, holders.add(node));
-    const [oldest] = this.#holders.size > fileSetsMax ? this.#holders.keys() : [];
-    if (oldest !== undefined) this.#holders.delete(oldest);
+    setNewest(this.#holders, files.id, holders.add(node), fileSetsMax);
   }
 }

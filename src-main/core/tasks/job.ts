@@ -132,21 +132,14 @@ export const taskDoubts = ['parked', 'trial'] as const;
 export const workerStandings = ['held', 'excluded'] as const;
 export type WorkerStanding = (typeof workerStandings)[number];
 
-export interface MutableTask {
+export interface MutableTask extends Writable<Task> {
   readonly job: JobId;
   readonly index: number;
-  state: TaskState;
-  reason: string;
   attempts: Attempt[];
-  attemptCount: number;
-  failures: number;
-  broken: number;
-  lost: number;
   avoided: NodeId[];
-  outputs: OutputSummary | null;
-  round?: number | undefined;
-  doubt?: Task['doubt'];
 }
+
+type Writable<Value> = { -readonly [Name in keyof Value]: Value[Name] };
 
 /** The states possible for tasks that never had an attempt. */
 export const untouchedStates = ['waiting', 'cancelled', 'failed'] as const;

@@ -1,17 +1,10 @@
-import type { ContentHash, JobId, NodeId, WallTime } from '../../../shared/domain/ids.ts';
-import type { JobSpec, TaskState } from '../../../shared/domain/task.ts';
+import type { NodeId, WallTime } from '../../../shared/domain/ids.ts';
+import type { TaskState } from '../../../shared/domain/task.ts';
 import type { JobOverrides, InputCopy } from './commands.ts';
-import { tasksPerBlock, type MutableTask, type WorkerResultCounts, type UntouchedTasks } from './job.ts';
+import { tasksPerBlock, type MutableTask, type WorkerResultCounts, type UntouchedTasks, type Job } from './job.ts';
 import type { PackedTasks } from './packed-tasks.ts';
 
-export interface MutableJob {
-  readonly id: JobId;
-  readonly submitter: NodeId;
-  readonly spec: JobSpec;
-  readonly taskCount: number;
-  readonly manifest: ContentHash;
-  readonly signature?: string | undefined;
-  readonly submittedAt: WallTime;
+export interface MutableJob extends Job {
   endedAt: WallTime | null;
   state: TaskState;
   readonly counts: Record<TaskState, number>;
@@ -23,7 +16,6 @@ export interface MutableJob {
   arranged?: JobOverrides | undefined;
   /** Orders changes to `arranged` in a merge: the later one wins. */
   arrangedAt?: number | undefined;
-  readonly attended?: boolean | undefined;
   blocked?: boolean | undefined;
   deleted?: boolean | undefined;
   readonly copies: Map<NodeId, InputCopy>;

@@ -1,3 +1,4 @@
+import { evictOldest } from '../../../shared/domain/collections.ts';
 import type { JobId, NodeId } from '../../../shared/domain/ids.ts';
 import { commandKindOf } from './command-kinds.ts';
 import type { Job, Task } from './job.ts';
@@ -167,13 +168,13 @@ export class RunTimes {
     const isNewMachine = !own.has(node);
     for (const times of new Set([own, ofCommand])) addSample(times, node, sample);
     this.#jobs.set(id, own);
-    setBounded(this.#commands, command, ofCommand);
+    evictOldest(this.#commands.set(command, ofCommand), kindsMax);
     if (own.size === 1 || !isNewMachine) return;
     for (const each of own.keys()) {
       compared.delete(each);
       compared.set(each, own);
     }
-    setBounded(this.#programs, program, compared);
+    evictOldest(this.#programs.set(program, compared), kindsMax);
   }
 
   forget(job: JobId): void {
@@ -200,10 +201,4 @@ export class RunTimes {
 function slowRounds(times: RunTimesByNode | undefined, node: NodeId): number {
   const stats = times?.get(node);
   return times !== undefined && stats !== undefined && isSlow(times, stats) ? stats.rounds : 0;
-}
-
-function setBounded<Times>(kinds: Map<string, Times>, kind: string, times: Times): void {
-  kinds.set(kind, times);
-  const [oldest] = kinds.size > kindsMax ? kinds.keys() : [];
-  if (oldest !== undefined) kinds.delete(oldest);
 }

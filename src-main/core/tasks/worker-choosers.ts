@@ -1,9 +1,10 @@
+import { firstIndex } from '../../../shared/domain/collections.ts';
 import { compareText, type NodeId, type SessionId } from '../../../shared/domain/ids.ts';
 import type { AcceptLimits } from '../../../shared/domain/accept-limits.ts';
 import type { MachineAttributes } from '../../../shared/domain/machine-attributes.ts';
 import type { AcceptPolicy } from '../../../shared/domain/member.ts';
 import type { Job, LiveAttempt, Task } from './job.ts';
-import { MinHeap } from './min-heap.ts';
+import { MinHeap } from '../machine/min-heap.ts';
 import { hashDistance, hashOfNode, hashOfTask } from './hash-distance.ts';
 import {
   fitsCapacity,
@@ -271,13 +272,7 @@ export class RoundRobinChooser implements WorkerChooser {
   }
 
   #firstFrom(order: number): number {
-    let [low, high] = [0, this.#allocations.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#allocations[middle]?.order ?? order) < order) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstIndex(this.#allocations.length, (at) => (this.#allocations[at]?.order ?? order) >= order);
   }
 }
 

@@ -29,6 +29,15 @@ export function readFailure(what: string, error: unknown): Failure {
   }
 }
 
+/** Runs work on the file system, and throws its error as the FailureError that `readFailure` describes. */
+export async function withReadFailure<Value>(what: string, work: () => Promise<Value>): Promise<Value> {
+  try {
+    return await work();
+  } catch (error) {
+    throw error instanceof FailureError ? error : new FailureError(readFailure(what, error), { cause: error });
+  }
+}
+
 const notFoundCodes: ReadonlySet<unknown> = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP']);
 
 /** For the `catch` of a read: null if nothing is at the path. Throws any other error as a FailureError. */

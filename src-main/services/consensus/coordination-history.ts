@@ -1,5 +1,6 @@
+import type { CoordinationEvent as ShownEvent } from '../../../shared/contract/consensus.ts';
 import type { NodeId, Slot } from '../../../shared/domain/ids.ts';
-import type { Text } from '../../../shared/language/message.ts';
+import type { Text, Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { Divergence } from '../../core/node/checkpoints.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
@@ -12,16 +13,8 @@ const eventsMax = 100;
 /** How many applied entries are retained for display. Kept small because each holds a whole command of up to 64 KiB. */
 export const recentEntriesMax = 200;
 
-export interface CoordinationEvent {
-  readonly id: number;
-  readonly at: number;
-  readonly kind: 'coordinator' | 'silence' | 'voters' | 'snapshot' | 'divergence' | 'halted';
+export interface CoordinationEvent extends Omit<Unrendered<ShownEvent>, 'node'> {
   readonly node: NodeId | null;
-  readonly ballot: string;
-  readonly text: Text;
-  readonly reason: Text;
-  /** How long there was no coordinator before this event, in milliseconds. */
-  readonly silentMs: number | null;
 }
 
 /** A log entry with the result of applying it on this machine. */

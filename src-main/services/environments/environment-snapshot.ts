@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { FailureError, fallbackOnFailure } from '../../../shared/domain/failure.ts';
+import { fallbackOnFailure } from '../../../shared/domain/failure.ts';
 import { formatStamp } from '../../../shared/domain/file-stamp.ts';
 import { records } from '../../formats/records.ts';
 import { removeTree } from '../../os/own-folders.ts';
 import type { FileStat, FileStatReader } from '../../ports/file-stats.ts';
 import { StoredRecord } from '../../store/record.ts';
-import { readFailure } from '../common/file-failure.ts';
+import { withReadFailure } from '../common/file-failure.ts';
 import { isInstalled } from '../files/workspaces/installed-files.ts';
 import type { Workspace } from '../files/workspaces/workspace.ts';
 
@@ -90,9 +90,9 @@ export class EnvironmentSnapshot {
 
   async #list(folder: string): Promise<{ readonly path: string; readonly stat: FileStat }[]> {
     const absolute = join(this.#folder, folder);
-    const { names, founds } = await this.#statReader
-      .list(absolute, Number.MAX_SAFE_INTEGER)
-      .catch((error: unknown) => Promise.reject(new FailureError(readFailure(absolute, error))));
+    const { names, founds } = await withReadFailure(absolute, () =>
+      this.#statReader.list(absolute, Number.MAX_SAFE_INTEGER),
+    );
     return names.flatMap((name, at) => {
       const [path, stat] = [`${folder}/${name}`, founds[at]];
       return stat && this.#covers(path) ? { path, stat } : [];

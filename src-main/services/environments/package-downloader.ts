@@ -128,18 +128,14 @@ export class PackageDownloader {
     const [executable] = files;
     if (ownPlatform === null || executable === undefined)
       throw failureError('peer-unreachable', msg('run.programMissing', { program: 'micromamba' }));
-    const hold = store.hold();
-    try {
-      if ((await cache.find([executable], hold)).includes(null))
-        await this.#downloadInstaller(executable, ownPlatform, hold, signal);
-      const hashes = await cache.find(files, hold);
-      const stored = files.flatMap((file, at) => (hashes[at] ? asStagedFile({ ...file, hash: hashes[at] }) : []));
-      const folder = await mkdtemp(join(this.#options.folder, 'bin-'));
-      unwrapResult(await store.unpack(stored, folder));
-      return join(folder, executable.file);
-    } finally {
-      hold.release();
-    }
+    using hold = store.hold();
+    if ((await cache.find([executable], hold)).includes(null))
+      await this.#downloadInstaller(executable, ownPlatform, hold, signal);
+    const hashes = await cache.find(files, hold);
+    const stored = files.flatMap((file, at) => (hashes[at] ? asStagedFile({ ...file, hash: hashes[at] }) : []));
+    const folder = await mkdtemp(join(this.#options.folder, 'bin-'));
+    unwrapResult(await store.unpack(stored, folder));
+    return join(folder, executable.file);
   }
 
   async #inFolder(work: (folder: string) => Promise<void>): Promise<void> {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PackageDownload } from '../../../shared/contract/swarm.ts';
+import { inBatches } from '../../../shared/domain/collections.ts';
 import type { Build, Pin, Platform, StoredPin } from '../../../shared/domain/environment.ts';
 import {
   FailureError,
@@ -181,7 +182,7 @@ export class PackageExchange {
     const download = { name, bytes: 0, total: totalBytes(all) };
     await this.#track(download, async () => {
       for (const [platform, pins] of wanted)
-        for (const batch of inBatches(pins)) {
+        for (const batch of inBatches(pins, batchBytes, ({ bytes }) => bytes)) {
           await this.#gatherBatch(batch, platform, operation);
           download.bytes += totalBytes(batch);
           this.#options.changed();
@@ -341,15 +342,4 @@ function unlessFailed<Response extends object>(response: Response): Exclude<Resp
   throw new FailureError(
     failure.code === 'corrupt' && !isWrongHash ? { ...failure, code: 'peer-unreachable' } : failure,
   );
-}
-
-function* inBatches(pins: readonly Pin[]): Generator<readonly Pin[]> {
-  let batch: Pin[] = [];
-  for (const pin of pins) {
-    batch.push(pin);
-    if (totalBytes(batch) < batchBytes) continue;
-    yield batch;
-    batch = [];
-  }
-  if (batch.length > 0) yield batch;
 }

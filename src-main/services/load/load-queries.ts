@@ -1,4 +1,5 @@
 import type { MachineLoad } from '../../../shared/contract/machine-load.ts';
+import { setNewest } from '../../../shared/domain/collections.ts';
 import { toResult } from '../../../shared/domain/failure.ts';
 import { wallTime, type NodeId } from '../../../shared/domain/ids.ts';
 import type { ResponseOf } from '../../formats/request-type.ts';
@@ -55,7 +56,7 @@ export class LoadQueries {
     const answer = await toResult(() => rpc.ask(requests.loadHistory, node, { minutes, step }));
     const told = answer.ok ? this.#inLocalTime(answer.value) : null;
     if (told !== null) {
-      this.#remember(key, told);
+      setNewest(this.#cache, key, told, cachedResponsesMax);
       return { state: 'here', told };
     }
     if (!connected().includes(node)) return { state: 'away', told: before };
@@ -64,12 +65,5 @@ export class LoadQueries {
 
   #inLocalTime({ lastAgoMs, ...steps }: ResponseOf<typeof requests.loadHistory>): ReportedLoad {
     return { ...steps, lastAt: wallTime(this.#options.clock.wall() - lastAgoMs) };
-  }
-
-  #remember(key: string, told: ReportedLoad): void {
-    this.#cache.delete(key);
-    this.#cache.set(key, told);
-    const [oldest] = this.#cache.keys();
-    if (this.#cache.size > cachedResponsesMax && oldest !== undefined) this.#cache.delete(oldest);
   }
 }

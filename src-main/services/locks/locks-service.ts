@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { lockUnconfirmed } from '../../../shared/contract/interrupted-writes.ts';
 import { FailureError, unwrapResult, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
@@ -219,12 +220,9 @@ async function* hold(
   }
 }
 
-const aborted = (signal: AbortSignal): Promise<void> =>
-  signal.aborted
-    ? Promise.resolve()
-    : new Promise((resolve) => {
-        signal.addEventListener('abort', () => resolve(), { once: true });
-      });
+const aborted = async (signal: AbortSignal): Promise<void> => {
+  if (!signal.aborted) await once(signal, 'abort');
+};
 
 /** Acquires a lock that stays held after the call returns. After `timed-out` the caller holds nothing. */
 async function acquirePersistent(

@@ -13,7 +13,7 @@ import {
 import type { NewMessage } from '../../core/queues/commands.ts';
 import type { LargeBody, QueueMessage } from '../../core/queues/records.ts';
 import type { BlobPin, ContentStore, StoredBlob } from '../../ports/content-store.ts';
-import { readFailure } from '../common/file-failure.ts';
+import { withReadFailure } from '../common/file-failure.ts';
 import type { Replicator } from '../files/copies/replicator.ts';
 import { realPath } from '../files/paths/real-path.ts';
 import type { BlobExchange } from '../files/transfer/blob-exchange.ts';
@@ -185,15 +185,11 @@ export class LargeMessageBodies {
   async #firstLineOf(hash: ContentHash): Promise<string> {
     const path = await this.#options.store.pathOf(hash);
     if (path === null) return '';
-    const file = await open(path);
-    try {
-      const { buffer, bytesRead } = await file.read(Buffer.alloc(firstLineBytesMax), 0, firstLineBytesMax, 0);
-      // Decode as a stream, because the last character may be cut in two.
-      const text = new TextDecoder().decode(buffer.subarray(0, bytesRead), { stream: true });
-      return text.includes('\uFFFD') || text.includes('\0') ? '' : (text.split(/\r?\n/, 1)[0] ?? '');
-    } finally {
-      await file.close();
-    }
+    await using file = await open(path);
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(firstLineBytesMax), 0, firstLineBytesMax, 0);
+    // Decode as a stream, because the last character may be cut in two.
+    const text = new TextDecoder().decode(buffer.subarray(0, bytesRead), { stream: true });
+    return text.includes('\uFFFD') || text.includes('\0') ? '' : (text.split(/\r?\n/, 1)[0] ?? '');
   }
 }
 
@@ -212,12 +208,4 @@ async function checkedFileSize(file: string): Promise<number> {
       msg('messaging.splitOrSend'),
     );
   return found.size;
-}
-
-async function withReadFailure<Value>(file: string, work: () => Promise<Value>): Promise<Value> {
-  try {
-    return await work();
-  } catch (error) {
-    throw new FailureError(readFailure(file, error), { cause: error });
-  }
 }

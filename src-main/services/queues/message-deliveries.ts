@@ -1,3 +1,4 @@
+import { evictOldest } from '../../../shared/domain/collections.ts';
 import type { QueueName } from '../../../shared/domain/ids.ts';
 import type { MessageOutcome } from '../../core/queues/commands.ts';
 import { consumerDiedReason, type QueueDelivery } from '../../core/queues/records.ts';
@@ -143,8 +144,7 @@ export class MessageDeliveries {
     if (delivery.state !== 'delivered' || !isSuspect) return delivery.state === 'begun';
     const times = (this.#abandoned.get(delivery.name) ?? 0) + 1;
     this.#abandoned.set(delivery.name, times);
-    const [oldest = ''] = this.#abandoned.keys();
-    if (this.#abandoned.size > abandonedMax) this.#abandoned.delete(oldest);
+    evictOldest(this.#abandoned, abandonedMax);
     return times > freeReturns;
   }
 

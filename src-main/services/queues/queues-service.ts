@@ -69,18 +69,14 @@ export function createQueuesService(
     },
     put: async ({ queue, messages: inputs }, { signal }) => {
       const peer = requirePeer(holder);
-      const hold = peer.store.hold();
-      try {
-        const bodies = await peer.largeBodies.store(inputs, hold, signal);
-        const messages = inputs.map(({ file: _file, ...message }, at): NewMessage => ({ ...message, ...bodies[at] }));
-        return await proposeAndCount(
-          peer,
-          { type: 'messages-put', queue: queueName(queue), by: peer.self, messages },
-          signal,
-        );
-      } finally {
-        hold.release();
-      }
+      using hold = peer.store.hold();
+      const bodies = await peer.largeBodies.store(inputs, hold, signal);
+      const messages = inputs.map(({ file: _file, ...message }, at): NewMessage => ({ ...message, ...bodies[at] }));
+      return await proposeAndCount(
+        peer,
+        { type: 'messages-put', queue: queueName(queue), by: peer.self, messages },
+        signal,
+      );
     },
     take: ({ queue: name, callsBegin }, { signal }) => {
       const [queue, owner] = [queueName(name), `program:${++clientCount}`];

@@ -45,22 +45,18 @@ export async function downloadDirectly(files: readonly StagedFile[], folder: str
   for (const batch of batchesOf(wanted)) {
     const hashes = [...new Set(batch.map(({ hash }) => hash))];
     const large = batch.find(({ bytes }) => bytes > pieceBytes);
-    const hold = store.hold();
+    using hold = store.hold();
     hold.keep(hashes);
-    try {
-      await (large === undefined ? fetch(hashes) : store.receiveOutside(large.hash, partial, () => fetch(hashes)));
-      const pathOf = async (hash: ContentHash): Promise<string> => (await store.pathOf(hash)) ?? partial;
-      const placed = filesOf(isFromWindows ? await withPosixModes(batch, { pathOf }) : batch).map((file) => ({
-        ...file,
-        to: join(folder, file.path),
-      }));
-      if (large !== undefined) for (const file of placed) unwrapResult(await store.place(file, file.to, file));
-      else
-        for (const [hash, packed] of Map.groupBy(placed, (file) => file.hash))
-          unwrapResult(await store.placeTogether(hash, packed));
-    } finally {
-      hold.release();
-    }
+    await (large === undefined ? fetch(hashes) : store.receiveOutside(large.hash, partial, () => fetch(hashes)));
+    const pathOf = async (hash: ContentHash): Promise<string> => (await store.pathOf(hash)) ?? partial;
+    const placed = filesOf(isFromWindows ? await withPosixModes(batch, { pathOf }) : batch).map((file) => ({
+      ...file,
+      to: join(folder, file.path),
+    }));
+    if (large !== undefined) for (const file of placed) unwrapResult(await store.place(file, file.to, file));
+    else
+      for (const [hash, packed] of Map.groupBy(placed, (file) => file.hash))
+        unwrapResult(await store.placeTogether(hash, packed));
   }
   await removeFile(partial);
 }

@@ -8,6 +8,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
 import type { ContentStore, RetainedBlobs } from '../../ports/content-store.ts';
 import { toFsPath } from '../../os/fs-path.ts';
+import { forEachConcurrently } from '../common/concurrency.ts';
 import { succeeds } from '../common/succeeds.ts';
 import { downloadsFolder } from '../files/paths/downloads-folder.ts';
 import { withNameSuffix } from '../files/paths/name-suffix.ts';
@@ -84,17 +85,12 @@ export const discardDownloads = async (key: string): Promise<boolean> =>
 const isLarge = (entry: StagedEntry): entry is StagedFile => entry.type === 'file' && entry.bytes > pieceBytes;
 
 /** Syncs the files to disk, because the sender drops them once their arrival is acknowledged. */
-async function flush(paths: readonly string[]): Promise<void> {
-  let next = 0;
-  const lane = async (): Promise<void> => {
-    for (let path = paths[next++]; path !== undefined; path = paths[next++]) {
-      // Windows can flush only files opened for writing, and some files may not even be readable.
-      const file = await open(toFsPath(path), process.platform === 'win32' ? 'r+' : 'r').catch(() => null);
-      await file?.datasync().finally(() => file.close());
-    }
-  };
-  await Promise.all(Array.from({ length: concurrentFlushesMax }, lane));
-}
+const flush = (paths: readonly string[]): Promise<void> =>
+  forEachConcurrently(paths, concurrentFlushesMax, async (path) => {
+    // Windows can flush only files opened for writing, and some files may not even be readable.
+    const file = await open(toFsPath(path), process.platform === 'win32' ? 'r+' : 'r').catch(() => null);
+    await file?.datasync().finally(() => file.close());
+  });
 
 /** Moves a file or folder to the first free name. The name is claimed atomically first, so nothing is replaced. */
 async function moveToFreeName(path: string, folder: string): Promise<string> {

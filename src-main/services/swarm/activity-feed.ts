@@ -1,6 +1,7 @@
 import { assertNever } from '../../../shared/assert.ts';
+import type { Overview } from '../../../shared/contract/swarm.ts';
 import { ownerOf, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
-import { joined, phrase, type Text } from '../../../shared/language/message.ts';
+import { joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { NodeEvent } from '../../core/node/messages.ts';
 import type { RankPin } from '../../core/ranks/rank-table.ts';
@@ -11,13 +12,7 @@ import { divergenceText } from '../consensus/divergence-format.ts';
 
 const entriesMax = 200;
 
-export interface ActivityEntry {
-  readonly id: number;
-  readonly at: number;
-  readonly kind: 'coordinator' | 'member' | 'task' | 'lock' | 'config' | 'refused' | 'policy';
-  readonly text: Text;
-  readonly details?: Text;
-}
+export type ActivityEntry = Unrendered<Overview>['activity'][number];
 
 const vacancyKey = 'vacancy';
 

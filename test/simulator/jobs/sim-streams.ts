@@ -2,7 +2,7 @@ import { failureError, type FailureError } from '../../../shared/domain/failure.
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Random } from '../../../src-main/core/machine/random.ts';
 import type { ByteStream, ByteStreams } from '../../../src-main/ports/streams.ts';
-import { streamPair } from '../../../src-main/services/common/stream-pair.ts';
+import { streamPair } from '../../stream-pair.ts';
 import type { EventQueue } from '../event-queue.ts';
 import { exponential } from '../random-streams.ts';
 

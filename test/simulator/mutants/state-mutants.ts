@@ -151,8 +151,8 @@ export const stateMutants: readonly Mutant[] = [
     name: 'watch-skips-a-revision',
     fault: 'a watcher goes on behind the changes it has been told',
     file: 'src-main/core/kv/change-history.ts',
-    original: 'if (change !== undefined && revisionOf(change) < revision) low = middle + 1;',
-    mutated: 'if (change !== undefined && revisionOf(change) <= revision) low = middle + 1;',
+    original: 'return change === undefined || revisionOf(change) >= revision;',
+    mutated: 'return change === undefined || revisionOf(change) > revision;',
     seedsMax: 50,
   },
   {

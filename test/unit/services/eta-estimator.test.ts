@@ -5,7 +5,7 @@ import { english } from '../../../shared/language/message.ts';
 import { apply } from '../../../src-main/core/state-machine/apply.ts';
 import type { Command, CommandResult } from '../../../src-main/core/state-machine/command.ts';
 import { createState } from '../../../src-main/core/state-machine/state.ts';
-import type { OutputPiece } from '../../../src-main/services/files/task-folders/output-files.ts';
+import type { OutputPiece } from '../../../src-main/ports/output-files.ts';
 import { parseProgressFile, TaskProgress } from '../../../src-main/services/jobs/output/task-progress.ts';
 import { EtaEstimator, formatJobTimeLeft } from '../../../src-main/services/jobs/views/eta-estimator.ts';
 import { testPrograms } from '../../programs-registry.ts';

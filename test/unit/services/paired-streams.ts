@@ -2,7 +2,7 @@ import { failureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { PeerRpc, type PeerRpcOptions } from '../../../src-main/services/common/peer-rpc.ts';
-import { streamPair as pairOfStreams } from '../../../src-main/services/common/stream-pair.ts';
+import { streamPair as pairOfStreams } from '../../stream-pair.ts';
 import { StreamBulkConnection } from '../../../src-main/adapters/libp2p/stream-bulk-connection.ts';
 import type { BulkConnections } from '../../../src-main/ports/bulk-connections.ts';
 import type { ByteStream, ByteStreams } from '../../../src-main/ports/streams.ts';

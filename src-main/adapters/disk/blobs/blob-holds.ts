@@ -33,6 +33,12 @@ export class BlobHolds {
 
   hold(purpose?: 'task-input'): BlobPin {
     const held = new Set<ContentHash>();
+    const release = (): void => {
+      const released = [...held];
+      held.clear();
+      if (this.#sweeps === 0) this.#decrement(released);
+      else this.#released = this.#released.concat(released);
+    };
     return {
       keep: (hashes) => {
         for (const hash of hashes) {
@@ -44,12 +50,8 @@ export class BlobHolds {
           this.#cachedInputs.delete(hash);
         }
       },
-      release: () => {
-        const released = [...held];
-        held.clear();
-        if (this.#sweeps === 0) this.#decrement(released);
-        else this.#released = this.#released.concat(released);
-      },
+      release,
+      [Symbol.dispose]: release,
     };
   }
 

@@ -28,16 +28,12 @@ export function blobStoreFailure(error: unknown, fromStream: boolean, what: Text
 
 /** Reads a file through one reused buffer: each chunk is valid only until the next is requested. */
 export async function* readFileChunks(path: string): AsyncGenerator<Uint8Array> {
-  const file = await open(path, 'r');
-  try {
-    const buffer = Buffer.allocUnsafeSlow(chunkBytes);
-    for (;;) {
-      const { bytesRead } = await file.read(buffer, 0, chunkBytes, null);
-      if (bytesRead === 0) return;
-      yield buffer.subarray(0, bytesRead);
-    }
-  } finally {
-    await file.close();
+  await using file = await open(path, 'r');
+  const buffer = Buffer.allocUnsafeSlow(chunkBytes);
+  for (;;) {
+    const { bytesRead } = await file.read(buffer, 0, chunkBytes, null);
+    if (bytesRead === 0) return;
+    yield buffer.subarray(0, bytesRead);
   }
 }
 
@@ -48,20 +44,16 @@ export async function writeAndHash(
   bytesMax = Number.MAX_SAFE_INTEGER,
 ): Promise<StoredBlob> {
   const hash = createHash('sha256');
-  const file = await open(path, 'wx', 0o600);
+  await using file = await open(path, 'wx', 0o600);
   let bytes = 0;
-  try {
-    for await (const chunk of chunks) {
-      for (let from = 0; from < chunk.byteLength; from += chunkBytes) {
-        const piece = chunk.subarray(from, from + chunkBytes);
-        hash.update(piece);
-        await file.writeFile(piece);
-      }
-      bytes += chunk.byteLength;
-      if (bytes > bytesMax) break;
+  for await (const chunk of chunks) {
+    for (let from = 0; from < chunk.byteLength; from += chunkBytes) {
+      const piece = chunk.subarray(from, from + chunkBytes);
+      hash.update(piece);
+      await file.writeFile(piece);
     }
-  } finally {
-    await file.close();
+    bytes += chunk.byteLength;
+    if (bytes > bytesMax) break;
   }
   return { hash: contentHash(hash.digest('hex')), bytes };
 }

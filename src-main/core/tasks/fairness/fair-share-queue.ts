@@ -1,4 +1,4 @@
-import { MinHeap } from '../min-heap.ts';
+import { MinHeap } from '../../machine/min-heap.ts';
 import type { MutableJob } from '../mutable-job.ts';
 import { priorityValueOf, type Shares } from './shares.ts';
 

@@ -1,3 +1,4 @@
+import { evictOldest } from '../../../../shared/domain/collections.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import type { Attempt, JobSpec } from '../../../../shared/domain/task.ts';
 import { digestOf } from '../../machine/digest.ts';
@@ -58,8 +59,7 @@ export class PeakHistory {
     }
     if (known.peaks.push(outcome?.type === 'exited' ? (outcome.peakBytes ?? 0) : 0) > peaksCounted) known.peaks.shift();
     known.longestMs = Math.max(known.longestMs, (endedAt ?? 0) - (startedAt ?? assignedAt));
-    const [oldest] = this.#commands.size > commandsMax ? this.#commands.keys() : [];
-    if (oldest !== undefined) this.#commands.delete(oldest);
+    evictOldest(this.#commands, commandsMax);
   }
 
   of(spec: JobSpec): PastPeak | null {

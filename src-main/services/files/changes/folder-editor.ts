@@ -2,6 +2,7 @@
 import type { Stats } from 'node:fs';
 import { chmod, lstat, mkdir, readdir, symlink, utimes, truncate } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { inBatches } from '../../../../shared/domain/collections.ts';
 import type { ChangeLine, FileVersion, LeftReason, Version } from '../../../formats/change-log.ts';
 import { keepOwnership, readAttributes, writeAttributes } from '../../../os/extended-attributes.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
@@ -104,8 +105,7 @@ export class FolderEditor {
 
   /** The steps must not depend on each other. Throws if the log cannot be written, before any step of that batch. */
   async run(steps: readonly Step[]): Promise<void> {
-    for (let at = 0; at < steps.length; at += batchSize) {
-      const batch = steps.slice(at, at + batchSize);
+    for (const batch of inBatches(steps, batchSize)) {
       const outcomes = new Map<Step, LeftReason | null>();
       await forEachConcurrently(batch, concurrentSteps, async (step) =>
         outcomes.set(step, await this.#prepare(step).catch(() => 'unwritable')),

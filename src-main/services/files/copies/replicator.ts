@@ -215,21 +215,17 @@ export class Replicator {
     if ((await withBackoff(clock, catchUpRetry, transfer.signal, hasCaughtUp)) === null) return false;
     if (this.isLeaving || !this.rules.mayOffer(set, peer)) return false;
     let copy = copies.get(idOf(set));
-    const hold = store.hold();
-    try {
-      if (copy === undefined || versionOf(copy.set) < versionOf(set)) {
-        if (await this.#wouldExpose(set, peer)) return false;
-        await this.fetchSet(set, [peer], hold, transfer);
-        copy = await copies.put(set);
-        this.#postponeRepair(copy);
-        // Repairs and handovers only pass on logged messages. This one may have been taken while it travelled.
-        if (transfer.priority === 'copy' || transfer.priority === 'urgent') this.rules.markLogged(copy);
-      }
-      if (versionOf(copy.set) === versionOf(set)) copy.holders.add(peer);
-      return !this.isLeaving;
-    } finally {
-      hold.release();
+    using hold = store.hold();
+    if (copy === undefined || versionOf(copy.set) < versionOf(set)) {
+      if (await this.#wouldExpose(set, peer)) return false;
+      await this.fetchSet(set, [peer], hold, transfer);
+      copy = await copies.put(set);
+      this.#postponeRepair(copy);
+      // Repairs and handovers only pass on logged messages. This one may have been taken while it travelled.
+      if (transfer.priority === 'copy' || transfer.priority === 'urgent') this.rules.markLogged(copy);
     }
+    if (versionOf(copy.set) === versionOf(set)) copy.holders.add(peer);
+    return !this.isLeaving;
   }
 
   /** The hashes of private lists are in the log, so naming one that is here must not give anyone access to it. */

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { inBatches } from '../../../../shared/domain/collections.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { KeyedLog } from '../../../store/keyed-log.ts';
@@ -44,7 +45,7 @@ export class PlacedFiles {
     const found = new Map<string, readonly PlacedResult[]>();
     for (const [folder, files] of inFolder)
       await this.#tables.read({ kind: 'folder', of: folder }, async (table) => {
-        for (const batch of inBatches(files.flat())) {
+        for (const batch of inBatches(files.flat(), batchSize)) {
           const known = await readResults(table, batch);
           for (const path of batch) {
             const results = [...(found.get(path) ?? []), ...(known.get(keys.file(path)) ?? [])];
@@ -74,7 +75,7 @@ export class PlacedFiles {
   /** Takes results of one run. */
   async add(results: readonly PlacedResult[], arrival: Arrival): Promise<void> {
     const folder = results[0]?.run.folder ?? '';
-    for (const batch of inBatches(results))
+    for (const batch of inBatches(results, batchSize))
       await this.#tables.write({ kind: 'folder', of: folder }, async (table) => {
         const known = await readResults(table, batch.map(targetOf));
         const before = (result: PlacedResult): readonly PlacedResult[] => known.get(keys.file(targetOf(result))) ?? [];
@@ -129,10 +130,6 @@ const latestOfEachCommand = (newestFirst: readonly PlacedResult[]): readonly Pla
   [...Map.groupBy(newestFirst, ({ run, wasInput }) => `${run.command} ${wasInput}`).values()]
     .flatMap((results) => results.slice(0, 1))
     .slice(0, resultsPerPathMax);
-
-function* inBatches<Item>(items: readonly Item[]): Generator<readonly Item[]> {
-  for (let at = 0; at < items.length; at += batchSize) yield items.slice(at, at + batchSize);
-}
 
 /** The results at these paths, by key. */
 async function readResults(table: KeyedLog, paths: readonly string[]): Promise<Map<string, readonly PlacedResult[]>> {

@@ -1,3 +1,4 @@
+import { setNewest } from '../../../../shared/domain/collections.ts';
 import { blobsOfEnvironment } from '../../../../shared/domain/environment.ts';
 import { fallbackOnFailure, unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
@@ -52,14 +53,14 @@ export class ManifestStore {
       throw failureError('limit-reached', message, msg('files.splitJob'));
     }
     const { hash } = unwrapResult(await this.#store.putBytes(bytes, hold));
-    this.#remember(hash, Promise.resolve(written));
+    setNewest(this.#cache, hash, Promise.resolve(written), cachedManifestsMax);
     return hash;
   }
 
   /** Returns null if the manifest is not in the store or is invalid. Rejects on disk errors. */
   async read(hash: ContentHash): Promise<JobManifest | null> {
     const reading = this.#cache.get(hash) ?? this.#read(hash).catch(fallbackOnFailure(null));
-    this.#remember(hash, reading);
+    setNewest(this.#cache, hash, reading, cachedManifestsMax);
     const manifest = await reading.catch((error: unknown) => {
       this.#cache.delete(hash);
       throw error;
@@ -83,7 +84,7 @@ export class ManifestStore {
     const fetching = this.#fetch(hash, exchange, options);
     this.#fetching.set(hash, fetching);
     try {
-      this.#remember(hash, Promise.resolve(await fetching));
+      setNewest(this.#cache, hash, Promise.resolve(await fetching), cachedManifestsMax);
       return await fetching;
     } finally {
       if (this.#fetching.get(hash) === fetching) this.#fetching.delete(hash);
@@ -103,30 +104,19 @@ export class ManifestStore {
   }
 
   async #fetch(hash: ContentHash, exchange: BlobExchange, options: BlobFetchOptions): Promise<JobManifest> {
-    const hold = this.#store.hold();
+    using hold = this.#store.hold();
     const get = async (list: ContentHash): Promise<void> => {
       hold.keep([list]);
       unwrapResult(await exchange.fetch([list], { ...options, isLittle: true }));
     };
-    try {
-      await get(hash);
-      return await readManifest(this.#store, hash, async (list) => {
-        await get(list);
-        return this.#lists.read(list);
-      });
-    } finally {
-      hold.release();
-    }
+    await get(hash);
+    return await readManifest(this.#store, hash, async (list) => {
+      await get(list);
+      return this.#lists.read(list);
+    });
   }
 
   #read(hash: ContentHash): Promise<JobManifest> {
     return readManifest(this.#store, hash, (list) => this.#lists.read(list));
-  }
-
-  #remember(hash: ContentHash, reading: Promise<JobManifest | null>): void {
-    this.#cache.delete(hash);
-    this.#cache.set(hash, reading);
-    const oldest = this.#cache.keys().next().value;
-    if (this.#cache.size > cachedManifestsMax && oldest !== undefined) this.#cache.delete(oldest);
   }
 }

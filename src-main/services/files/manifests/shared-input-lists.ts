@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
+import { setNewest } from '../../../../shared/domain/collections.ts';
 import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { parseJson } from '../../../../shared/domain/json.ts';
@@ -40,7 +41,7 @@ export class SharedInputLists {
         tasksPerJobMax,
       );
     if (entries === null) throw failureError('malformed', msg('files.invalidFileList', { hash: hash.slice(0, 12) }));
-    this.#remember(hash, entries);
+    setNewest(this.#cache, hash, entries, cachedListsMax);
     return entries;
   }
 
@@ -60,15 +61,8 @@ export class SharedInputLists {
     const { hash } = unwrapResult(
       await this.#store.putBytes(mayCompress ? await promisify(gzip)(text, { level: 1, chunkSize }) : text, hold),
     );
-    this.#remember(hash, entries);
+    setNewest(this.#cache, hash, entries, cachedListsMax);
     return { shared: entries, sharedIn: hash };
-  }
-
-  #remember(hash: ContentHash, entries: readonly StagedEntry[]): void {
-    this.#cache.delete(hash);
-    this.#cache.set(hash, entries);
-    const oldest = this.#cache.keys().next().value;
-    if (this.#cache.size > cachedListsMax && oldest !== undefined) this.#cache.delete(oldest);
   }
 }
 

@@ -16,7 +16,7 @@ import { removeFile } from '../../../os/single-files.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { BlobPin, ContentStore, StoredFile } from '../../../ports/content-store.ts';
 import type { RunTool } from '../../../ports/local-tool.ts';
-import { readFailure } from '../../common/file-failure.ts';
+import { withReadFailure } from '../../common/file-failure.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { toSelectedFile, type SelectedFile } from '../inputs/folder-walk.ts';
 import {
@@ -273,10 +273,6 @@ export class Pieces {
       if (result.ok || result.failure.code !== 'not-found') return unwrapResult(result);
       throw new FailureError({ ...result.failure, hint: msg('split.installTools') });
     };
-    try {
-      return await work({ folder, run, remark, signal });
-    } catch (error) {
-      throw error instanceof FailureError ? error : new FailureError(readFailure(folder, error), { cause: error });
-    }
+    return withReadFailure(folder, () => work({ folder, run, remark, signal }));
   }
 }

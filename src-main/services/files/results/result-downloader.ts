@@ -107,7 +107,7 @@ export class ResultDownloader {
     }
     const { asked: files, strange } = partitionRequestedOutputs(offered, outputPatterns(spec), item, edited);
     const remarks = [...formatUnrequestedOutputs(key, strange), ...offer.remarks];
-    const hold = this.#options.store.hold();
+    using hold = this.#options.store.hold();
     try {
       hold.keep(filesOf(files).map((file) => file.hash));
       const taken = await this.#reservations.use(filesOf(files), async (arrived) => {
@@ -130,8 +130,6 @@ export class ResultDownloader {
       const failure = toFailure(error);
       if (isDiskFailure(failure)) this.#options.waits(key.job, failure.message);
       throw error;
-    } finally {
-      hold.release();
     }
   }
 

@@ -4,13 +4,13 @@ import type { AttemptKey } from '../../../core/tasks/commands.ts';
 import { requests } from '../../../formats/requests.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Logger } from '../../../ports/logger.ts';
+import type { OutputFiles } from '../../../ports/output-files.ts';
 import type { AttemptWork } from '../../common/attempt-work.ts';
 import { pause } from '../../common/backoff.ts';
 import { KeyedLimiter } from '../../common/concurrency.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
 import type { AttemptFolder } from '../task-folders/attempt-folder.ts';
 import { readLeftoverFiles } from '../task-folders/leftover-files.ts';
-import type { OutputFiles } from '../task-folders/output-files.ts';
 import { tailBytesMax, tailMessageBytesMax, type Tail, type TailText } from '../../../formats/tails.ts';
 import { consoleCodePage } from '../../../windows/code-page.ts';
 

@@ -1,4 +1,5 @@
 import { addAbortListener } from 'node:events';
+import { inBatches } from '../../../../shared/domain/collections.ts';
 import { FailureError, ok, makeFailure, type Failure, type Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -163,8 +164,7 @@ export class BlobExchange {
     }
     const mine = hashes.filter((hash) => !this.#inFlight.has(hash));
     const fetching: Promise<Failure | null>[] = [];
-    for (let offset = 0; offset < mine.length; offset += blobsPerBatch) {
-      const part = mine.slice(offset, offset + blobsPerBatch);
+    for (const part of inBatches(mine, blobsPerBatch)) {
       const shared = { ...options, priority: () => this.#priorityOf(part) };
       const exchange = this.#gate.run(priorityOf(options), () => this.#exchange(source, part, shared));
       for (const hash of part) this.#inFlight.set(hash, { done: exchange, waiting: [options], bytes: 0 });

@@ -1,3 +1,4 @@
+import { evictOldest } from '../../../../shared/domain/collections.ts';
 import type { Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
@@ -97,9 +98,4 @@ export class BlobProviders {
     }
     this.#isAnnouncing = false;
   }
-}
-
-function evictOldest<Key>(entries: Map<Key, unknown>, countMax: number): void {
-  const [oldest] = entries.keys();
-  if (entries.size > countMax && oldest !== undefined) entries.delete(oldest);
 }

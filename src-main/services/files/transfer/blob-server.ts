@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { setNewest } from '../../../../shared/domain/collections.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
 import { messages } from '../../../formats/requests.ts';
@@ -138,10 +139,7 @@ export class BlobServer {
 
   #statsFor(hash: ContentHash): DownloadStats {
     const stats = this.#downloads.get(hash) ?? { takers: new Map(), given: new Map() };
-    this.#downloads.delete(hash);
-    this.#downloads.set(hash, stats);
-    const [oldest] = this.#downloads.keys();
-    if (this.#downloads.size > trackedBlobsMax && oldest !== undefined) this.#downloads.delete(oldest);
+    setNewest(this.#downloads, hash, stats, trackedBlobsMax);
     return stats;
   }
 }

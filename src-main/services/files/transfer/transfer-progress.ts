@@ -1,3 +1,4 @@
+import { evictOldest } from '../../../../shared/domain/collections.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import type { Text } from '../../../../shared/language/message.ts';
@@ -129,8 +130,7 @@ export class TransferProgressTracker {
   #complete(name: string, total: number): void {
     this.#remote.delete(name);
     this.#completed.set(name, total);
-    const [oldest] = this.#completed.size > completed.countMax ? this.#completed.keys() : [];
-    if (oldest !== undefined) this.#completed.delete(oldest);
+    evictOldest(this.#completed, completed.countMax);
   }
 
   /** Returns the progress of one task, or of all the job's tasks if `index` is null. Null if no transfer is known. */

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { FileStat, FileStatReader, FolderListing } from '../../../ports/file-stats.ts';
-import { readFailure } from '../../common/file-failure.ts';
+import { withReadFailure } from '../../common/file-failure.ts';
 import { IgnoreRules, type GitRules } from '../inputs/ignore-rules.ts';
 
 export interface ScanOptions {
@@ -43,9 +43,7 @@ export async function scanTree(
 ): Promise<TreeScan> {
   const [found, ignored] = [new Map<string, FileStat>(), new Map<string, FileStat>()];
   const list = (prefix: string): Promise<FolderListing> =>
-    statReader
-      .list(join(root, prefix), Number.MAX_SAFE_INTEGER)
-      .catch((error: unknown) => Promise.reject(new FailureError(readFailure(join(root, prefix), error))));
+    withReadFailure(join(root, prefix), () => statReader.list(join(root, prefix), Number.MAX_SAFE_INTEGER));
 
   async function visit(prefix: string, { names, founds }: FolderListing, scope: () => Scope): Promise<void> {
     const folders: string[] = [];

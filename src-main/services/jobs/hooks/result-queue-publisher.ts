@@ -1,4 +1,5 @@
 import { backoffMs } from '../../../../shared/domain/backoff.ts';
+import { inBatches } from '../../../../shared/domain/collections.ts';
 import { toFailure, unwrapResult } from '../../../../shared/domain/failure.ts';
 import {
   contentHash,
@@ -170,8 +171,7 @@ export class ResultQueuePublisher {
       .filter((task) => finalTaskStates.has(task.state) && !published.has(decidingAttemptName(task)));
     const ready = open.filter((task) => !delivery.isPending(id, decidingAttemptName(task))).slice(0, tasksPerPass);
     const results = ready.length === 0 ? null : await JobResults.of(this.#options, job);
-    for (let at = 0; at < ready.length; at += tasksPerEntry) {
-      const tasks = ready.slice(at, at + tasksPerEntry);
+    for (const tasks of inBatches(ready, tasksPerEntry)) {
       await this.#put(queue, await Promise.all(tasks.map((task) => this.#messageOf(job, task, results))));
       for (const task of tasks) published.add(decidingAttemptName(task));
       await submissions.recordNotified(job.manifest, tasks.map(decidingAttemptName));

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { appendFile, mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
@@ -88,9 +89,7 @@ export class StdinBuffer {
 
   async #until(holds: () => boolean, signal: AbortSignal): Promise<void> {
     const stop = Promise.withResolvers<null>();
-    const stopped = (): void => stop.resolve(null);
-    signal.addEventListener('abort', stopped, { once: true });
+    using _ = addAbortListener(signal, () => stop.resolve(null));
     while (!holds() && !signal.aborted) await Promise.race([this.#change.promise, stop.promise]);
-    signal.removeEventListener('abort', stopped);
   }
 }

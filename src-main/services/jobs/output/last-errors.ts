@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { ConcurrencyLimiter } from '../../common/concurrency.ts';
@@ -32,10 +32,7 @@ export async function lastErrors(
       gate.run(async () => {
         const attempt = findAttempt(peer, { job, index: task }, undefined);
         if (attempt === null) return { task, text: '' };
-        const end = await peer.outputReader.stderrTail(attempt.key, attempt.node, signal).catch((error: unknown) => {
-          if (error instanceof FailureError) return '';
-          throw error;
-        });
+        const end = await peer.outputReader.stderrTail(attempt.key, attempt.node, signal).catch(fallbackOnFailure(''));
         return { task, text: lastErrorLine(end) };
       }),
     ),

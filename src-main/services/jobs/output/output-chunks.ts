@@ -1,3 +1,4 @@
+import type { LogChunk } from '../../../../shared/contract/task-output.ts';
 import type { TailText } from '../../../formats/tails.ts';
 import { decodeOutput, completeCharactersLength } from '../../../windows/code-page.ts';
 
@@ -13,21 +14,6 @@ export interface OutputRange {
   readonly droppedBytes: number;
   /** The console code page of the machine that ran the attempt, if that runs Windows. */
   readonly codePage?: number | undefined;
-}
-
-/** An `OutputRange` in the form that the API returns. */
-export interface LogChunk {
-  readonly offset: number;
-  readonly nextOffset: number;
-  readonly totalBytes: number;
-  readonly text: string;
-  readonly base64?: string;
-  readonly ended: boolean;
-  readonly missingBytes: number;
-  /** Bytes that the process wrote past the end and that were not retained; 0 until the attempt has ended. */
-  readonly droppedBytes: number;
-  readonly codePage?: number;
-  readonly source: 'worker' | 'tail' | 'none';
 }
 
 interface ChunkRequest {

@@ -1,3 +1,4 @@
+import type { LogChunk } from '../../../../shared/contract/task-output.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Attempt } from '../../../../shared/domain/task.ts';
@@ -7,6 +8,7 @@ import { rangeBytesMax } from '../../../formats/job-requests.ts';
 import type { RequestOf } from '../../../formats/request-type.ts';
 import { requests } from '../../../formats/requests.ts';
 import type { Logger } from '../../../ports/logger.ts';
+import type { OutputFiles } from '../../../ports/output-files.ts';
 import type { ProcessRunner } from '../../../ports/process-runner.ts';
 import type { PeerRpc } from '../../common/peer-rpc.ts';
 import {
@@ -18,10 +20,9 @@ import {
 import { deletedBytes } from '../../files/task-folders/deleted-output.ts';
 import type { TailStore } from '../../files/results/tail-store.ts';
 import { readLeftoverFiles } from '../../files/task-folders/leftover-files.ts';
-import type { OutputFiles } from '../../files/task-folders/output-files.ts';
 import type { Replica } from '../../replica/replica.ts';
 import type { Exchange } from '../../common/exchange.ts';
-import { toLogChunk, tailPiece, type LogChunk, type LogEncoding, type OutputRange } from './output-chunks.ts';
+import { toLogChunk, tailPiece, type LogEncoding, type OutputRange } from './output-chunks.ts';
 import { consoleCodePage, decodeOutput } from '../../../windows/code-page.ts';
 
 const waitMsMax = 20_000;

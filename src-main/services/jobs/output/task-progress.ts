@@ -5,9 +5,9 @@ import { decodeMessage } from '../../../formats/request-type.ts';
 import { messages, progressRowsMax } from '../../../formats/requests.ts';
 import type { Broadcast } from '../../../ports/broadcast.ts';
 import type { Clock } from '../../../ports/clock.ts';
+import type { OutputFiles } from '../../../ports/output-files.ts';
 import { consoleCodePage, decodeOutput } from '../../../windows/code-page.ts';
 import type { AttemptFolder } from '../../files/task-folders/attempt-folder.ts';
-import type { OutputFiles } from '../../files/task-folders/output-files.ts';
 import type { ProgramRegistry } from '../../programs/program-registry.ts';
 
 export const progressTopic = 'skein/progress/1';

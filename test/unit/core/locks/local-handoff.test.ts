@@ -2,12 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { lockName, slot, wallTime } from '../../../../shared/domain/ids.ts';
 import type { LockMode } from '../../../../src-main/core/locks/commands.ts';
 import { LockTable } from '../../../../src-main/core/locks/lock-table.ts';
-import type { LockClaim, LockLogPosition } from '../../../../src-main/core/locks/records.ts';
+import type { LockClaim } from '../../../../src-main/core/locks/records.ts';
 import { isTokenAheadOfLog, findLocalHolder } from '../../../../src-main/core/locks/local-handoff.ts';
+import type { LogMoment } from '../../../../src-main/core/machine/time.ts';
 import { machine, run, token } from '../state-machine/harness.ts';
 
 const x = lockName('x');
-const moment = (at: number): LockLogPosition => ({ slot: slot(at), at: wallTime(at) });
+const moment = (at: number): LogMoment => ({ slot: slot(at), at: wallTime(at) });
 const claim = (name: string, owner: string): LockClaim => ({
   session: run(name),
   node: machine(name),

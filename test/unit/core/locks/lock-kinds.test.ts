@@ -2,8 +2,9 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { lockName, slot, wallTime } from '../../../../shared/domain/ids.ts';
 import type { LockMode } from '../../../../src-main/core/locks/commands.ts';
 import { LockTable } from '../../../../src-main/core/locks/lock-table.ts';
-import type { LockRequestResult, LockChange, LockLogPosition } from '../../../../src-main/core/locks/records.ts';
+import type { LockRequestResult, LockChange } from '../../../../src-main/core/locks/records.ts';
 import type { Result } from '../../../../shared/domain/failure.ts';
+import type { LogMoment } from '../../../../src-main/core/machine/time.ts';
 import { machine, run, token } from '../state-machine/harness.ts';
 
 const [x, y, z] = [lockName('x'), lockName('y'), lockName('z')];
@@ -18,7 +19,7 @@ beforeEach(() => {
   now = 0;
 });
 
-const moment = (): LockLogPosition => ({ slot: slot(++now), at: wallTime(now) });
+const moment = (): LogMoment => ({ slot: slot(++now), at: wallTime(now) });
 
 interface Terms {
   readonly wait?: boolean;

@@ -1,9 +1,10 @@
+import type { LogMoment } from '../../../../src-main/core/machine/time.ts';
 import fc from '../../../seeded-check.ts';
 import { describe, expect, it } from 'vitest';
 import { lockName, slot, wallTime, type LockName } from '../../../../shared/domain/ids.ts';
 import { LockTable } from '../../../../src-main/core/locks/lock-table.ts';
 import { lockHistoryMax } from '../../../../src-main/core/locks/records.ts';
-import type { LockClaim, LockLogPosition } from '../../../../src-main/core/locks/records.ts';
+import type { LockClaim } from '../../../../src-main/core/locks/records.ts';
 import { locksMax } from '../../../../src-main/core/machine/limits.ts';
 import { machine, run, token } from '../state-machine/harness.ts';
 
@@ -14,7 +15,7 @@ const claim = (name: string, owner = 'client:1'): LockClaim => ({
   owner,
   label: '',
 });
-const moment = (at: number): LockLogPosition => ({ slot: slot(at), at: wallTime(at) });
+const moment = (at: number): LogMoment => ({ slot: slot(at), at: wallTime(at) });
 
 /** Requests a single exclusive lock. */
 function request(
@@ -23,7 +24,7 @@ function request(
   claimed: LockClaim,
   wait: boolean,
   delayMs: number,
-  at: LockLogPosition,
+  at: LogMoment,
 ): ReturnType<LockTable['requestAll']> {
   const wishes = [{ name, mode: { type: 'exclusive' } }] as const;
   return table.requestAll({ claim: claimed, wishes, wait, delayMs, keeps: false }, at);

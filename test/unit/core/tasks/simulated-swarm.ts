@@ -5,7 +5,7 @@ import { tasksPerCommandMax } from '../../../../src-main/core/machine/limits.ts'
 import { seededRandom } from '../../../../src-main/core/machine/random.ts';
 import { placementViewOf } from '../../../../src-main/core/state-machine/state.ts';
 import type { AttemptKey } from '../../../../src-main/core/tasks/commands.ts';
-import { MinHeap } from '../../../../src-main/core/tasks/min-heap.ts';
+import { MinHeap } from '../../../../src-main/core/machine/min-heap.ts';
 import { PrefetchDepth } from '../../../../src-main/core/tasks/prefetch-depth.ts';
 import { placeTasks } from '../../../../src-main/core/tasks/placement.ts';
 import { Log } from '../state-machine/harness.ts';

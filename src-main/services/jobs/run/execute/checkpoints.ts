@@ -148,19 +148,15 @@ export class Checkpoints {
 
   async #save(rules: SnapshotRules, transfer: Transfer): Promise<StateSnapshot | null> {
     const { store } = this.#options;
-    const hold = store.hold();
-    try {
-      const snapshot = await snapshotState(this.#options, { ...rules, hold, signal: transfer.signal });
-      // Some programs empty the folder before they write the next checkpoint.
-      if (snapshot === null || filesOf(snapshot.entries).length === 0 || transfer.signal.aborted) return null;
-      const both = [...snapshot.entries, ...placedIn(previousFolder, this.#current)];
-      await this.#put(both.length > outputFilesMax ? snapshot.entries : both, transfer);
-      // An interrupted copy is repeated by `finish`.
-      if (!transfer.signal.aborted) this.#savedStamp = snapshot.stamp;
-      return snapshot;
-    } finally {
-      hold.release();
-    }
+    using hold = store.hold();
+    const snapshot = await snapshotState(this.#options, { ...rules, hold, signal: transfer.signal });
+    // Some programs empty the folder before they write the next checkpoint.
+    if (snapshot === null || filesOf(snapshot.entries).length === 0 || transfer.signal.aborted) return null;
+    const both = [...snapshot.entries, ...placedIn(previousFolder, this.#current)];
+    await this.#put(both.length > outputFilesMax ? snapshot.entries : both, transfer);
+    // An interrupted copy is repeated by `finish`.
+    if (!transfer.signal.aborted) this.#savedStamp = snapshot.stamp;
+    return snapshot;
   }
 
   async #put(list: readonly StagedEntry[], transfer: Transfer): Promise<void> {

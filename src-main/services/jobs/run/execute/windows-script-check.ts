@@ -82,14 +82,12 @@ function problemOf({ path, isForShell }: Script, head: string): Text | null {
 
 /** The start of a file, one character per byte; empty if the file cannot be read. */
 async function readHead(path: string): Promise<string> {
-  const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK).catch(() => null);
+  await using file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK).catch(() => null);
   if (file === null) return '';
   try {
     const { buffer, bytesRead } = await file.read(Buffer.alloc(headBytes), 0, headBytes, 0);
     return buffer.toString('latin1', 0, bytesRead);
   } catch {
     return '';
-  } finally {
-    await file.close();
   }
 }

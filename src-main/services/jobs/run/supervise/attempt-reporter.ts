@@ -1,3 +1,4 @@
+import { inBatches } from '../../../../../shared/domain/collections.ts';
 import type { JobId, SessionId } from '../../../../../shared/domain/ids.ts';
 import type { Result } from '../../../../../shared/domain/failure.ts';
 import { tasksPerCommandMax } from '../../../../core/machine/limits.ts';
@@ -110,20 +111,13 @@ export class AttemptReporter {
     // Delay the remaining changes together, or each would get a log entry of its own.
     const minDelayMs = changes.length === 0 ? 0 : this.#progressMs();
     for (const { due } of this.#progress) this.#timer.within(Math.max(minDelayMs, due - now));
-    for (let offset = 0; offset < changes.length; offset += tasksPerCommandMax) {
-      void this.#options.propose({
-        type: 'attempts-progressed',
-        session,
-        changes: changes.slice(offset, offset + tasksPerCommandMax),
-      });
-    }
+    for (const batch of inBatches(changes, tasksPerCommandMax))
+      void this.#options.propose({ type: 'attempts-progressed', session, changes: batch });
     // More tasks may have been queued in the meantime, which extends the window.
     if (!withAllResults && changes.length === 0 && this.#batchWaitMs() > 0) return this.#flushResultsSoon();
     const results = this.#results.splice(0);
     this.#isUrgent = false;
-    for (let offset = 0; offset < results.length; offset += tasksPerCommandMax) {
-      void this.#send(session, results.slice(offset, offset + tasksPerCommandMax));
-    }
+    for (const batch of inBatches(results, tasksPerCommandMax)) void this.#send(session, batch);
   }
 
   async #send(session: SessionId, results: readonly AttemptResult[]): Promise<void> {

@@ -20,47 +20,43 @@ export async function recordJob(peer: ResultsPeer, recorded: RecordedResults, si
     manifest.stdin === undefined &&
     spec.handOn !== 'only' &&
     (record.isProject !== true || record.newOnly === true);
-  const hold = store.hold();
-  try {
-    if (isComparable)
-      hold.keep(
-        smallFilesOf([...manifest.shared, ...manifest.items.flatMap(({ inputs }) => inputs)]).map(({ hash }) => hash),
-      );
-    const describe = isComparable ? await taskDescriber(peer, recorded, manifest) : null;
-    for (const batch of recorded.tasks()) {
-      signal.throwIfAborted();
-      const read = await Promise.all(
-        // Each task is copied, because it may end while its results are read.
-        batch.map(async ({ ...task }) => {
-          const found = await recorded.ofTask(task);
-          const files = typeof found === 'string' ? [] : await withOwnHashes(store, found);
-          return {
-            files,
-            done: await describe?.(task, typeof found === 'string' ? found : files.map(({ entry }) => entry)),
-          };
-        }),
-      );
-      await ledger.files.add(
-        read.flatMap(({ files }) => files),
-        'earlier',
-      );
-      const tasks = read.flatMap(({ done }) => (done ? [done] : []));
-      const hashed = await ownHashes(
-        store,
-        tasks.flatMap(([, { inputs = [] }]) => inputs),
-      );
-      await ledger.tasks.add(
-        run,
-        tasks.map(([element, task]) => [
-          element,
-          { ...task, inputs: task.inputs?.map((file) => hashed.get(file) ?? file) },
-        ]),
-      );
-    }
-    await ledger.tasks.sync(run);
-  } finally {
-    hold.release();
+  using hold = store.hold();
+  if (isComparable)
+    hold.keep(
+      smallFilesOf([...manifest.shared, ...manifest.items.flatMap(({ inputs }) => inputs)]).map(({ hash }) => hash),
+    );
+  const describe = isComparable ? await taskDescriber(peer, recorded, manifest) : null;
+  for (const batch of recorded.tasks()) {
+    signal.throwIfAborted();
+    const read = await Promise.all(
+      // Each task is copied, because it may end while its results are read.
+      batch.map(async ({ ...task }) => {
+        const found = await recorded.ofTask(task);
+        const files = typeof found === 'string' ? [] : await withOwnHashes(store, found);
+        return {
+          files,
+          done: await describe?.(task, typeof found === 'string' ? found : files.map(({ entry }) => entry)),
+        };
+      }),
+    );
+    await ledger.files.add(
+      read.flatMap(({ files }) => files),
+      'earlier',
+    );
+    const tasks = read.flatMap(({ done }) => (done ? [done] : []));
+    const hashed = await ownHashes(
+      store,
+      tasks.flatMap(([, { inputs = [] }]) => inputs),
+    );
+    await ledger.tasks.add(
+      run,
+      tasks.map(([element, task]) => [
+        element,
+        { ...task, inputs: task.inputs?.map((file) => hashed.get(file) ?? file) },
+      ]),
+    );
   }
+  await ledger.tasks.sync(run);
 }
 
 /** Returns a function that makes the ledger's entry for a task, or null if the task gets none. */

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { inBatches } from '../../../../../shared/domain/collections.ts';
 import { returnsFiles } from '../../../../../shared/domain/created-files.ts';
 import { fallbackOnFailure } from '../../../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../../../shared/domain/ids.ts';
@@ -72,10 +73,8 @@ export class RecordedResults {
   /** The tasks that have begun, a few at a time. */
   *tasks(): Generator<readonly Task[]> {
     const { id, touched, packed } = this.job;
-    for (const portion of [{ tasks: () => touched.values() }, ...packed.portions(id)]) {
-      const tasks = [...portion.tasks()];
-      for (let at = 0; at < tasks.length; at += batchSize) yield tasks.slice(at, at + batchSize);
-    }
+    for (const portion of [{ tasks: () => touched.values() }, ...packed.portions(id)])
+      yield* inBatches([...portion.tasks()], batchSize);
   }
 
   /** The results of a task that has ended: `pending` before they are in the folder, `unknown` if their list has left the store. */

@@ -72,7 +72,7 @@ export async function withClaimedMessages<Value>(
   const session = await sessionManager.waitUntilHeld(signal);
   if (session === null) throw failureError('no-coordinator', msg('submit.notConnectedYet'));
   const claimed = { queue: queueName(each.queue), session, claim: `job:${randomUUID()}` };
-  const hold = store.hold();
+  using hold = store.hold();
   let count = 0;
   try {
     count = await claim(peer, claimed, signal);
@@ -87,8 +87,6 @@ export async function withClaimedMessages<Value>(
         replica.propose({ type: 'message-unwanted', queue, session, owner: claimOwnerName(owner, nth) }),
       );
     throw error;
-  } finally {
-    hold.release();
   }
 }
 

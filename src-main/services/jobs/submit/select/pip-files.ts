@@ -5,12 +5,12 @@ import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
-import { FailureError, unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
+import { unwrapResult, usageError } from '../../../../../shared/domain/failure.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { readListFile } from '../../../../os/read-list-file.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
-import { readFailure } from '../../../common/file-failure.ts';
+import { withReadFailure } from '../../../common/file-failure.ts';
 import { holdsSecret } from '../../../common/secret-text.ts';
 import type { PackageRequest } from '../../../environments/package-request.ts';
 import { isPipArchive, parseRequirements, type PathUse } from '../../../environments/pip-requirements.ts';
@@ -22,8 +22,7 @@ import { selectInputs } from './input-files.ts';
 
 const projectFiles = ['pyproject.toml', 'setup.py', 'setup.cfg'];
 const shortHash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12);
-const listFolder = (path: string): Promise<string[]> =>
-  readdir(path).catch((error: unknown) => Promise.reject(new FailureError(readFailure(path, error))));
+const listFolder = (path: string): Promise<string[]> => withReadFailure(path, () => readdir(path));
 
 type ListName = 'requirements' | 'constraints';
 

@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { submissionSchema, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import type { JobId } from '../../../../../shared/domain/ids.ts';
 import type { HelperJob } from '../../../programs/planning.ts';
@@ -39,11 +40,10 @@ async function untilEnded({ replica }: LastErrorsDependencies, job: JobId, signa
     if (signal.aborted || replica.state().tasks.job(job)?.endedAt !== null) resolve();
   };
   const unsubscribe = replica.onJobEvent(check);
-  signal.addEventListener('abort', check);
+  using _ = addAbortListener(signal, check);
   check();
   await promise;
   unsubscribe();
-  signal.removeEventListener('abort', check);
 }
 
 async function outputOf(peer: LastErrorsDependencies, job: JobId, index: number, signal: AbortSignal): Promise<string> {

@@ -31,6 +31,10 @@ export class MinHeap<Value> {
     return first;
   }
 
+  clear(): void {
+    this.#values.length = 0;
+  }
+
   #siftUp(from: number): void {
     let at = from;
     while (at > 0) {

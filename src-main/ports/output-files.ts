@@ -1,4 +1,4 @@
-import type { Result } from '../../../../shared/domain/failure.ts';
+import type { Result } from '../../shared/domain/failure.ts';
 
 export interface OutputPiece {
   readonly bytes: Uint8Array;

@@ -1,7 +1,7 @@
-import { failureError } from '../../../shared/domain/failure.ts';
-import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { ByteStream } from '../../ports/streams.ts';
-import { chunkBytesMax } from './exchange.ts';
+import { failureError } from '../shared/domain/failure.ts';
+import type { NodeId } from '../shared/domain/ids.ts';
+import type { ByteStream } from '../src-main/ports/streams.ts';
+import { chunkBytesMax } from '../src-main/services/common/exchange.ts';
 
 /** One direction of a stream. Written data is delivered in chunks of at most `pieceBytes`. */
 class Pipe {

@@ -1,8 +1,8 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readKernelFile } from '../../src-main/adapters/process/machine-memory.ts';
 import { signal } from '../../src-main/adapters/process/process-tree.ts';
+import { readKernelFile } from '../../src-main/os/kernel-files.ts';
 
 /**
  * Imitates a Linux machine with little memory. A node that starts `inside` it sees a /proc/meminfo that counts only its own

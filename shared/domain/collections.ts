@@ -44,3 +44,16 @@ export function firstIndex(length: number, predicate: (index: number) => boolean
   }
   return low;
 }
+
+/** Returns the first value with the smallest measure. */
+export function minBy<Value>(values: Iterable<Value>, measure: (value: Value) => number): Value | null {
+  let best: Value | null = null;
+  let bestMeasure = Number.POSITIVE_INFINITY;
+  for (const value of values) {
+    const own = measure(value);
+    if (best !== null && own >= bestMeasure) continue;
+    best = value;
+    bestMeasure = own;
+  }
+  return best;
+}

@@ -1,7 +1,7 @@
 /** This process's time zone. Node's own Date and Intl ignore or misread TZ when it is a path or a POSIX rule. */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Failure } from '../../shared/domain/failure.ts';
+import { makeFailure, type Failure } from '../../shared/domain/failure.ts';
 import { isTimeZone, isZoneName, localClockToTime, zoneOffsets, type OffsetAt } from '../../shared/domain/time-zone.ts';
 import { msg } from '../../shared/language/msg.ts';
 
@@ -46,11 +46,7 @@ function zoneOfFile(path: string): string | null {
 /** Why TZ cannot be used; null if it can. */
 export function timeZoneFailure(env: Environment = process.env): Failure | null {
   if (isTimeZone(localTimeZone(env))) return null;
-  return {
-    code: 'bad-input',
-    message: msg('files.invalidTimeZone', { value: env['TZ'] ?? '' }),
-    hint: msg('files.setTimeZone'),
-  };
+  return makeFailure('bad-input', msg('files.invalidTimeZone', { value: env['TZ'] ?? '' }), msg('files.setTimeZone'));
 }
 
 let cached: { readonly variable: string; readonly offsetAt: OffsetAt } | null = null;

@@ -40,11 +40,6 @@ export class WireReader extends BinaryReader {
     this.cachesListBytes = cachesListBytes;
   }
 
-  /** Returns the next byte without consuming it, or -1 at the end. */
-  peek(): number {
-    return this.#bytes[this.pos] ?? -1;
-  }
-
   /** Reads a varint. Refuses values above 2^53 - 1, and padded encodings so that each value has one encoding. */
   uint53(): number {
     let value = 0;

@@ -2,7 +2,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { constants, getPriority, setPriority } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
-import { readKernelFile } from '../../../src-main/adapters/process/machine-memory.ts';
+import { readKernelFile } from '../../../src-main/os/kernel-files.ts';
 import type { Host } from '../../lan/network.ts';
 import { ticksPerSecond } from '../resource-usage.ts';
 

@@ -1,18 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { freemem, totalmem } from 'node:os';
 import type { MachineMemory } from '../../../shared/domain/machine-memory.ts';
+import { readKernelFile } from '../../os/kernel-files.ts';
 import { readMacAvailable } from './mac-memory.ts';
 
 type ReadFile = (path: string) => string;
-
-/** Returns a file of /proc or /sys; empty if the kernel lacks it or its process has exited. */
-export function readKernelFile(path: string): string {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return '';
-  }
-}
 
 /** The last number in the line that starts with `name`. */
 function field(text: string, name: string): number | null {

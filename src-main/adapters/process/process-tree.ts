@@ -5,7 +5,8 @@
  * environments, so there the children of a member are members too. On Windows, a tree is a job object.
  */
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
+import { readKernelFile } from '../../os/kernel-files.ts';
 import type { ProcessTreeRef } from '../../ports/process-runner.ts';
 import { killTree } from '../../windows/job-object.ts';
 import { creationTime } from '../../windows/processes.ts';
@@ -26,17 +27,7 @@ export interface LiveProcess {
   readonly marks: readonly string[];
 }
 
-function readQuietly(path: string): string | null {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    // The process has exited or belongs to another user; either way it is not ours to kill.
-    return null;
-  }
-}
-
-function parseMarks(environment: string | null): readonly string[] {
-  if (environment === null) return [];
+function parseMarks(environment: string): readonly string[] {
   const prefix = `${treeVariable}=`;
   const found = environment.startsWith(prefix) ? 0 : environment.indexOf(`\0${prefix}`) + 1;
   if (found === 0 && !environment.startsWith(prefix)) return [];
@@ -52,13 +43,13 @@ function parseMarks(environment: string | null): readonly string[] {
 const startTimeField = 19;
 
 export function readProcessInfo(pid: number): LiveProcess | null {
-  const stat = readQuietly(`/proc/${String(pid)}/stat`);
-  if (stat === null) return null;
+  const stat = readKernelFile(`/proc/${String(pid)}/stat`);
+  if (stat === '') return null;
   // The command name in parentheses may contain any character, so count fields from the last closing parenthesis.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [state, parent, group, session] = fields;
   if (state === 'Z' || state === 'X') return null;
-  const marks = parseMarks(readQuietly(`/proc/${String(pid)}/environ`));
+  const marks = parseMarks(readKernelFile(`/proc/${String(pid)}/environ`));
   return {
     pid,
     parent: Number(parent),
@@ -72,8 +63,8 @@ export function readProcessInfo(pid: number): LiveProcess | null {
 /** The start time of a process in system ticks; empty if there is no such process. Always empty on macOS. */
 export function processStartTime(pid: number): string {
   if (process.platform === 'win32') return String(creationTime(pid) ?? '');
-  const stat = readQuietly(`/proc/${String(pid)}/stat`);
-  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[startTimeField] ?? '';
+  const stat = readKernelFile(`/proc/${String(pid)}/stat`);
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[startTimeField] ?? '';
 }
 
 function listedPids(): readonly number[] {

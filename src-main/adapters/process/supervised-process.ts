@@ -1,6 +1,6 @@
 import { closeSync, openSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { english } from '../../../shared/language/message.ts';
+import { english, type Text } from '../../../shared/language/message.ts';
 import { chooseCpuAffinity } from './cpu-affinity.ts';
 import type { ProcessTreeRef } from '../../ports/process-runner.ts';
 import { lateSweepMs, sweepLater } from './late-sweep.ts';
@@ -290,39 +290,20 @@ function refuse(command: StartProcessCommand, error: unknown, report: Report): v
   const reason = error instanceof Error ? error.message : String(error);
   const program = command.argv[0] ?? '';
   const folderExists = statSync(command.cwd, { throwIfNoEntry: false })?.isDirectory() ?? false;
+  const refuseAs = (kind: Extract<HelperReport, { type: 'refused' }>['code'], message: Text): void =>
+    report({ type: 'refused', id: command.id, code: kind, message: english(message) });
   if (!folderExists) {
-    report({
-      type: 'refused',
-      id: command.id,
-      code: 'internal',
-      message: english(msg('run.workingFolderMissing', { cwd: command.cwd })),
-    });
+    refuseAs('internal', msg('run.workingFolderMissing', { cwd: command.cwd }));
   } else if (code === 'ENOENT' && program.includes('/') && /^#!.*\r$/s.test(firstLine(resolve(command.cwd, program)))) {
     // The script was saved on Windows, so the kernel looked for an interpreter whose name ends in a carriage return.
-    const message = msg('run.windowsLineEndings', { program });
-    report({ type: 'refused', id: command.id, code: 'bad-input', message: english(message) });
+    refuseAs('bad-input', msg('run.windowsLineEndings', { program }));
   } else if (code === 'ENOENT') {
-    report({
-      type: 'refused',
-      id: command.id,
-      code: 'not-found',
-      message: english(msg('run.programMissing', { program })),
-    });
+    refuseAs('not-found', msg('run.programMissing', { program }));
   } else if (code === 'EACCES' || code === 'EPERM') {
-    report({
-      type: 'refused',
-      id: command.id,
-      code: 'not-authorised',
-      message: english(msg('run.programNotExecutable', { program, reason })),
-    });
+    refuseAs('not-authorised', msg('run.programNotExecutable', { program, reason }));
   } else {
     // The command is at fault, not this machine: see `resolveSpawnArguments`.
-    const failure = code === 'ENOEXEC' && process.platform === 'win32' ? 'bad-input' : 'internal';
-    report({
-      type: 'refused',
-      id: command.id,
-      code: failure,
-      message: english(msg('run.cannotStart', { program, reason })),
-    });
+    const isBadCommand = code === 'ENOEXEC' && process.platform === 'win32';
+    refuseAs(isBadCommand ? 'bad-input' : 'internal', msg('run.cannotStart', { program, reason }));
   }
 }

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
+import { readKernelFile } from '../../os/kernel-files.ts';
 import type { ProcessTreeRef } from '../../ports/process-runner.ts';
 import { jobMembers } from '../../windows/job-object.ts';
 import { processMemory } from '../../windows/processes.ts';
-import { readKernelFile } from './machine-memory.ts';
 import { membersOf, ProcessTable } from './process-tree.ts';
 
 export interface TreeMemory {

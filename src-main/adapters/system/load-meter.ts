@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
+import { readKernelFile } from '../../os/kernel-files.ts';
 
 /** The busy time and total time of all cores since boot, in the same arbitrary unit. */
 export interface CoreTimes {
@@ -23,13 +23,8 @@ export function parseProcStat(stat: string): CoreTimes | null {
  * Avoids `os.cpus()`, which on Linux also queries each core's clock rate. On some processors that blocks the thread for
  * 20 ms per core (libuv issue 4098) and delays heartbeats.
  */
-function timesFromProc(): CoreTimes | null {
-  try {
-    return process.platform === 'linux' ? parseProcStat(readFileSync('/proc/stat', 'latin1')) : null;
-  } catch {
-    return null;
-  }
-}
+const timesFromProc = (): CoreTimes | null =>
+  process.platform === 'linux' ? parseProcStat(readKernelFile('/proc/stat')) : null;
 
 function timesFromOs(): CoreTimes {
   let busy = 0;

@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import type { MachineSpeed } from '../../../shared/domain/machine-attributes.ts';
+import { readKernelFile } from '../../os/kernel-files.ts';
 
 /** Compression is the workload because it is ordinary native code. Some processors have instructions for hashing. */
 const sample = Buffer.from(Array.from({ length: 4_000 }, (_, at) => (at * at * 7_919) % 10_007).join(' '));
@@ -17,7 +17,7 @@ export function createSpeedProbe(): () => MachineSpeed {
   let [bestMs, rounds, quota] = [Infinity, 0, Infinity];
   return () => {
     const isQuotaDue = rounds < roundsMax || rounds % callsPerQuotaRead === 0;
-    if (isQuotaDue && process.platform === 'linux') quota = cpuQuota(readOrEmpty);
+    if (isQuotaDue && process.platform === 'linux') quota = cpuQuota(readKernelFile);
     const until = rounds++ < roundsMax ? performance.now() + roundMs : 0;
     for (let from = performance.now(); from < until || bestMs === Infinity; from = performance.now()) {
       deflateRawSync(sample);
@@ -43,13 +43,5 @@ export function cpuQuota(read: (path: string) => string): number {
     const [quota = 0, period = 0] = limitOf(group).map(Number);
     if (quota > 0 && period > 0) least = Math.min(least, quota / period);
     if (group === posix.dirname(group)) return least;
-  }
-}
-
-function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return '';
   }
 }

@@ -1,4 +1,5 @@
 import { backoffMs } from '../../../shared/domain/backoff.ts';
+import { minBy } from '../../../shared/domain/collections.ts';
 import { compareText } from '../../../shared/domain/ids.ts';
 import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
 import type { Text } from '../../../shared/language/message.ts';
@@ -163,16 +164,3 @@ const newCandidateState = (): CandidateState => ({
 
 const toChoice = (candidate: BalancerCandidate | null, reason: Text): BalancerChoice | null =>
   candidate === null ? null : { id: candidate.id, reason };
-
-/** Returns the first value with the smallest measure. */
-function minBy<Value>(values: readonly Value[], measure: (value: Value) => number): Value | null {
-  let best: Value | null = null;
-  let bestMeasure = Number.POSITIVE_INFINITY;
-  for (const value of values) {
-    const own = measure(value);
-    if (best !== null && own >= bestMeasure) continue;
-    best = value;
-    bestMeasure = own;
-  }
-  return best;
-}

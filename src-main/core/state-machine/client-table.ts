@@ -1,3 +1,4 @@
+import { minBy } from '../../../shared/domain/collections.ts';
 import { clientsMax, outstandingRequestsMax } from '../machine/limits.ts';
 import { makeFailure } from '../../../shared/domain/failure.ts';
 import type { Slot } from '../../../shared/domain/ids.ts';
@@ -97,14 +98,8 @@ export class ClientTable {
   }
 
   #evictOldest(): void {
-    let oldest: string | null = null;
-    let oldestSlot = Number.POSITIVE_INFINITY;
-    for (const [name, { lastSlot }] of this.#clients) {
-      if (lastSlot >= oldestSlot) continue;
-      oldest = name;
-      oldestSlot = lastSlot;
-    }
-    if (oldest !== null) this.#clients.delete(oldest);
+    const [oldest] = minBy(this.#clients, ([, { lastSlot }]) => lastSlot) ?? [];
+    if (oldest !== undefined) this.#clients.delete(oldest);
   }
 }
 

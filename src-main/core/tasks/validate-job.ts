@@ -4,6 +4,7 @@ import { msgToStore } from '../../../shared/language/msg.ts';
 import { jobSpecBytesMax, tasksPerJobMax, tasksPerLongJobMax } from '../machine/limits.ts';
 import { utf8Bytes } from '../machine/utf8-bytes.ts';
 import { traitsOf } from './job-kinds.ts';
+import type { Job } from './job.ts';
 import { mayBeLongJob } from './long-jobs.ts';
 
 const retriesMax = 100;
@@ -11,13 +12,7 @@ const slotsPerTaskMax = 256;
 const coresPerTaskMax = 1_024;
 
 /** Returns the reason why a submission is invalid, or null. The bounds keep log entries and the state small. */
-export function validateJobSubmission({
-  spec,
-  taskCount,
-}: {
-  readonly spec: JobSpec;
-  readonly taskCount: number;
-}): Failure | null {
+export function validateJobSubmission({ spec, taskCount }: Pick<Job, 'spec' | 'taskCount'>): Failure | null {
   const most = mayBeLongJob(spec) ? tasksPerLongJobMax : tasksPerJobMax;
   if (!isWithin(taskCount, 1, most)) {
     return makeFailure(

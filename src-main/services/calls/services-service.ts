@@ -8,7 +8,7 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { LocalSockets } from '../../ports/local-sockets.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { ChangeNotifier } from '../common/live-view.ts';
+import { listAndWatch, type ChangeNotifier } from '../common/live-view.ts';
 import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
@@ -39,14 +39,10 @@ export function createServicesService(
   const view = () => {
     const peer = holder.current;
     const listed = peer === null ? [] : servicesOf(peer);
-    return { sequence: changes.sequence, provenance: provenanceOf(peer), view: { services: listed } };
+    return changes.frame(provenanceOf(peer), { services: listed });
   };
   return {
-    list: async () => {
-      requirePeer(holder);
-      return view();
-    },
-    watch: ({ signal }) => changes.watch(view, signal),
+    ...listAndWatch(holder, changes, view),
     offer: ({ name, callers, checkPath, target, ...settings }, { signal }) => {
       const { membership } = requireNonObserver(holder, msg('messaging.offerServices'));
       const allowed = callers?.map((text) => unwrapResult(resolveMember(membership, text))) ?? null;

@@ -1,6 +1,9 @@
 import { failureError } from '../../../shared/domain/failure.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import type { Call } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { requirePeer, type PeerHolder } from './peer-holder.ts';
+import type { Frame, Provenance } from './provenance.ts';
 
 /** Changes within this interval are coalesced into one frame. */
 const coalesceMs = 5;
@@ -31,6 +34,10 @@ export class ChangeNotifier {
   /** A counter that increases whenever views may have changed. */
   get sequence(): number {
     return this.#sequence;
+  }
+
+  frame<View>(provenance: Provenance, view: View): Frame<View> {
+    return { sequence: this.#sequence, provenance, view };
   }
 
   stop(): void {
@@ -108,6 +115,19 @@ export class ChangeNotifier {
     }
   }
 }
+
+/** The two procedures of a list. Without a swarm, `list` fails and `watch` goes on. */
+export const listAndWatch = <View>(
+  holder: PeerHolder<unknown>,
+  changes: ChangeNotifier,
+  build: () => View | Promise<View>,
+) => ({
+  list: async (): Promise<View> => {
+    requirePeer(holder);
+    return build();
+  },
+  watch: ({ signal }: Call) => changes.watch(build, signal),
+});
 
 /** Drops each frame whose content equals that of the frame before it. */
 export async function* skipUnchanged<Frame>(

@@ -19,9 +19,12 @@ export interface ProvenanceDependencies {
   readonly hints: Pick<PeerHints, 'coordinatorSilentMs'>;
 }
 
+/** For state that only this machine has, so that the coordinator is not consulted. */
+export const localProvenance: Provenance = { consistency: 'local', ageMs: 0, slot: 0 };
+
 /** How current the local replica's state is: its consistency level, age and log slot. */
 export function provenanceOf(peer: ProvenanceDependencies | null): Provenance {
-  if (peer === null) return { consistency: 'local', ageMs: 0, slot: 0 };
+  if (peer === null) return localProvenance;
   const { applied, coordinator } = peer.replica.status();
   const ageMs = peer.hints.coordinatorSilentMs();
   return {

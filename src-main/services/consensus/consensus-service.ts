@@ -23,7 +23,7 @@ export function createConsensusService(
 ): SkeinServices['consensus'] {
   const frame = <View>(view: (peer: ConsensusViewDependencies) => View): Frame<View> => {
     const peer = requirePeer(holder);
-    return { sequence: changes.sequence, provenance: provenanceOf(peer), view: view(peer) };
+    return changes.frame(provenanceOf(peer), view(peer));
   };
   const status = (): Frame<Status> => frame(consensusView);
   const log = (limit: number): Frame<LogTail> => frame((peer) => logTail(peer, limit));

@@ -19,11 +19,8 @@ export function createDrillsService(
   holder: PeerHolder<OutagesDependencies>,
   changes: ChangeNotifier,
 ): SkeinServices['outages'] {
-  const currentFrame = (): Frame => ({
-    sequence: changes.sequence,
-    provenance: provenanceOf(holder.current),
-    view: holder.current?.drills.view() ?? { outages: [], own: null },
-  });
+  const currentFrame = (): Frame =>
+    changes.frame(provenanceOf(holder.current), holder.current?.drills.view() ?? { outages: [], own: null });
   return {
     // Every window subscribes and drills are rare, so other changes in the swarm should cause no frame.
     watch: (call) =>

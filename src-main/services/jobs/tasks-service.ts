@@ -17,7 +17,7 @@ import type { ChangeNotifier } from '../common/live-view.ts';
 import { nodeRef, parseJobSelector } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import { labelOf } from '../common/placeholders.ts';
-import { provenanceOf, type Frame, type Provenance } from '../common/provenance.ts';
+import { provenanceOf, localProvenance, type Frame, type Provenance } from '../common/provenance.ts';
 import type { TaskFiles } from '../files/copies/task-files.ts';
 import type { RecentFolders } from '../files/inputs/recent-folders.ts';
 import { findJobsByFile } from '../files/results/input-files.ts';
@@ -84,20 +84,12 @@ export function createTasksService(
 ): SkeinServices['tasks'] {
   const readings = new InputReadProgress(clock);
   const watchers = new SubmissionWatchers();
-  const frame = <View>(peer: TasksDependencies, view: View): Frame<View> => ({
-    sequence: changes.sequence,
-    provenance: jobsProvenance(peer),
-    view,
-  });
+  const frame = <View>(peer: TasksDependencies, view: View): Frame<View> => changes.frame(jobsProvenance(peer), view);
   const listFrame = (): Frame<ReturnType<typeof jobsView>> => {
     const peer = requirePeer(holder);
     return frame(peer, jobsView(peer));
   };
-  const emptyFrame = (): ReturnType<typeof listFrame> => ({
-    sequence: changes.sequence,
-    provenance: provenanceOf(null),
-    view: { jobs: [] },
-  });
+  const emptyFrame = (): ReturnType<typeof listFrame> => changes.frame(localProvenance, { jobs: [] });
   const list = new JobListCache();
   async function* changesOf(signal: AbortSignal): AsyncGenerator<Frame<JobChanges>> {
     const tracker = new JobChangeTracker();

@@ -113,7 +113,7 @@ export function createKvService(holder: PeerHolder<KvDependencies>): Kv {
       const peer = requirePeer(holder);
       const { kv } = peer.replica.state();
       const counts = { keys: kv.size, keysMax: kvKeysMax, bytes: kv.bytes, bytesMax: kvBytesMax };
-      return { ...counts, oldestRevision: kv.oldestRevision, provenance: localProvenance(peer) };
+      return { ...counts, oldestRevision: kv.oldestRevision, provenance: replicaProvenance(peer) };
     },
   };
 }
@@ -125,12 +125,12 @@ const namesOf =
 
 /** Waits until a read is linearizable, unless `stale` is allowed. Returns the consistency that the read has. */
 async function awaitConsistency(peer: KvDependencies, stale: boolean, signal: AbortSignal): Promise<Provenance> {
-  if (stale) return localProvenance(peer);
+  if (stale) return replicaProvenance(peer);
   await readBarrier(peer, signal);
   return { consistency: 'quorum', ageMs: 0, slot: peer.replica.status().applied };
 }
 
-function localProvenance(peer: KvDependencies): Provenance {
+function replicaProvenance(peer: KvDependencies): Provenance {
   const { applied, coordinator } = peer.replica.status();
   return {
     consistency: coordinator === null ? 'stale' : 'local',

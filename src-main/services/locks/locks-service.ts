@@ -12,7 +12,7 @@ import { checkLockKind } from '../../core/locks/lock-rules.ts';
 import type { ProcessGuard } from '../../ports/process-runner.ts';
 import type { SessionManager } from '../replica/session-manager.ts';
 import { GuardedProcesses } from './guarded-processes.ts';
-import type { ChangeNotifier } from '../common/live-view.ts';
+import { listAndWatch, type ChangeNotifier } from '../common/live-view.ts';
 import { lockView, locksView, type LocksViewDependencies } from './locks-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import { provenanceOf } from '../common/provenance.ts';
@@ -64,23 +64,17 @@ export function createLocksService(
   const guarded = new GuardedProcesses(guard);
   const holds: Holds = new Map();
   const withdrawals: Withdrawals = new Map();
-  const listFrame = (): LocksFrame => {
-    const peer = requirePeer(holder);
-    return { sequence: changes.sequence, provenance: provenanceOf(peer), view: locksView(peer) };
+  const view = (): LocksFrame => {
+    const peer = holder.current;
+    return changes.frame(provenanceOf(peer), peer === null ? { locks: [] } : locksView(peer));
   };
-  const emptyFrame = (): LocksFrame => ({
-    sequence: changes.sequence,
-    provenance: provenanceOf(null),
-    view: { locks: [] },
-  });
   return {
-    list: async () => listFrame(),
-    watch: (call) => changes.watch(() => (holder.current === null ? emptyFrame() : listFrame()), call.signal),
+    ...listAndWatch(holder, changes, view),
     show: async ({ name }) => {
       const peer = requirePeer(holder);
       const lock = peer.replica.state().locks.get(parseLockName(name));
       if (lock === null) throw new FailureError(noSuchLock(name));
-      return { sequence: changes.sequence, provenance: provenanceOf(peer), view: lockView(peer, lock) };
+      return changes.frame(provenanceOf(peer), lockView(peer, lock));
     },
     hold: (input, call) => hold(holder, input, call.signal, guarded, holds),
     acquire: (input, { signal }) =>

@@ -5,9 +5,10 @@ import type { Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { ChangeNotifier } from '../common/live-view.ts';
+import { listAndWatch, type ChangeNotifier } from '../common/live-view.ts';
 import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { localProvenance } from '../common/provenance.ts';
 import type { InboxMessage } from './mail-state.ts';
 import type { Mail } from './mail.ts';
 
@@ -24,9 +25,7 @@ export function createMailService(
   const view = async () => {
     const peer = holder.current;
     await peer?.mail.store.ready();
-    // Mail is local state, so the coordinator is not consulted.
-    const provenance = { consistency: 'local' as const, ageMs: 0, slot: 0 };
-    return { sequence: changes.sequence, provenance, view: peer === null ? emptyView : viewOf(peer) };
+    return changes.frame(localProvenance, peer === null ? emptyView : viewOf(peer));
   };
   const readyPeer = async (): Promise<MailDependencies> => {
     const peer = requirePeer(holder);
@@ -34,11 +33,7 @@ export function createMailService(
     return peer;
   };
   return {
-    list: async () => {
-      requirePeer(holder);
-      return view();
-    },
-    watch: ({ signal }) => changes.watch(view, signal),
+    ...listAndWatch(holder, changes, view),
     send: ({ to, box, body, wait, key = randomUUID() }, { signal }) => {
       const { membership, mail } = requirePeer(holder);
       const machine = unwrapResult(resolveMember(membership, to));

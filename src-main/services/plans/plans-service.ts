@@ -11,6 +11,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { localProvenance } from '../common/provenance.ts';
 import { refuseTogether } from '../common/refuse-together.ts';
 import { withSampleFile } from '../jobs/submit/select/handed-files.ts';
 import { requireSubmitter } from '../jobs/submit/steps/submit-request.ts';
@@ -43,12 +44,8 @@ export function createPlansService(
   changes: ChangeNotifier,
   { clock, preview }: PlansServiceOptions,
 ): SkeinServices['plans'] {
-  const view = () => ({
-    sequence: changes.sequence,
-    // Plans are local to this machine, so the view does not involve the coordinator.
-    provenance: { consistency: 'local' as const, ageMs: 0, slot: 0 },
-    view: { plans: [...(holder.current?.plans.list() ?? [])] } satisfies Unrendered<PlansView>,
-  });
+  const view = () =>
+    changes.frame<Unrendered<PlansView>>(localProvenance, { plans: [...(holder.current?.plans.list() ?? [])] });
   const plans = () => requirePeer(holder).plans;
   const schedule = async (wanted: NewPlan, warnings: Text[]) => {
     const { plan, existing } = await plans().add(wanted);

@@ -11,7 +11,7 @@ import type { QueueMessage, QueueDelivery } from '../../core/queues/records.ts';
 import type { BlobPin, ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { expireSoon } from '../common/retention-periods.ts';
-import type { ChangeNotifier } from '../common/live-view.ts';
+import { listAndWatch, type ChangeNotifier } from '../common/live-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import { provenanceOf } from '../common/provenance.ts';
@@ -47,14 +47,10 @@ export function createQueuesService(
   const view = () => {
     const peer = holder.current;
     const queues = peer?.replica.state().queues.list().map(queueView) ?? [];
-    return { sequence: changes.sequence, provenance: provenanceOf(peer), view: { queues } };
+    return changes.frame(provenanceOf(peer), { queues });
   };
   return {
-    list: async () => {
-      requirePeer(holder);
-      return view();
-    },
-    watch: ({ signal }) => changes.watch(view, signal),
+    ...listAndWatch(holder, changes, view),
     show: async ({ queue: name, limit }, { signal }) => {
       const peer = requirePeer(holder);
       await readBarrier(peer, signal);

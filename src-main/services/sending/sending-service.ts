@@ -10,9 +10,10 @@ import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { StoredTransfer } from '../../formats/job-records.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { ChangeNotifier } from '../common/live-view.ts';
+import { listAndWatch, type ChangeNotifier } from '../common/live-view.ts';
 import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
+import { localProvenance } from '../common/provenance.ts';
 import { selectFiles } from '../files/inputs/file-selection.ts';
 import type { BrowserUploads } from '../files/inputs/browser-uploads.ts';
 import { sentFilesMax } from './file-list.ts';
@@ -35,16 +36,10 @@ export function createSendingService(
 ): SkeinServices['sending'] {
   const view = () => {
     const peer = holder.current;
-    // Transfers are local state, so the coordinator is not consulted.
-    const provenance = { consistency: 'local' as const, ageMs: 0, slot: 0 };
-    return { sequence: changes.sequence, provenance, view: peer === null ? emptyView : viewOf(peer) };
+    return changes.frame(localProvenance, peer === null ? emptyView : viewOf(peer));
   };
   return {
-    list: async () => {
-      requirePeer(holder);
-      return view();
-    },
-    watch: ({ signal }) => changes.watch(view, signal),
+    ...listAndWatch(holder, changes, view),
     send: async ({ to, content, wait }) => {
       const peer = requirePeer(holder);
       const machine = unwrapResult(resolveMember(peer.membership, to));

@@ -12,10 +12,8 @@ import type { WordComparison } from '../../swarm/pairing-protocol.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
 import { resolveMember, listedJobs } from '../common/name-resolution.ts';
 import type { ReachabilityProbe } from '../doctor/reachability-probe.ts';
-import type { ResultDelivery } from '../files/results/result-delivery.ts';
 import { handOverCopies, handOverForGood, type HandoverParts } from '../jobs/handover.ts';
 import { jobFindings } from '../jobs/views/job-diagnostics.ts';
-import type { Replica } from '../replica/replica.ts';
 import { majorityFindings, buildOverview, type LocalNodeInfo, type OverviewDependencies } from './overview-view.ts';
 import { pendingApprovals } from './owner-approval.ts';
 import type { PairingRequests } from './pairing-requests.ts';
@@ -204,13 +202,7 @@ export function refuseIfLastAdmin(peer: Pick<SwarmDependencies, 'self' | 'member
 }
 
 /** Throws if results have arrived that cannot be written to their folder, since leaving would discard them. */
-function refuseIfUndelivered({
-  replica,
-  delivery,
-}: {
-  readonly replica: Replica;
-  readonly delivery: ResultDelivery;
-}): void {
+function refuseIfUndelivered({ replica, delivery }: SwarmDependencies): void {
   const blocked = listedJobs(replica.state()).find(
     ({ id }) => delivery.undelivered(id) > 0 && (delivery.stateOf(id)?.error !== '' || delivery.reasonOf(id) !== null),
   );

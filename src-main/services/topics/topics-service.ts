@@ -2,7 +2,7 @@ import type { Topic as TopicView, TopicEvent } from '../../../shared/contract/to
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
-import type { ChangeNotifier } from '../common/live-view.ts';
+import { listAndWatch, type ChangeNotifier } from '../common/live-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerHints } from '../common/peer-hints.ts';
 import { fromEachPeer, requirePeer, type PeerHolder } from '../common/peer-holder.ts';
@@ -31,14 +31,10 @@ export function createTopicsService(
   const view = () => {
     const peer = holder.current;
     const topics = peer === null ? [] : topicViews(peer);
-    return { sequence: changes.sequence, provenance: provenanceOf(peer), view: { topics } };
+    return changes.frame(provenanceOf(peer), { topics });
   };
   return {
-    list: async () => {
-      requirePeer(holder);
-      return view();
-    },
-    watch: ({ signal }) => changes.watch(view, signal),
+    ...listAndWatch(holder, changes, view),
     publish: async ({ topic, body, order }, { signal }) => ({
       number: await requirePeer(holder).topics.publish(topic, body, order, signal),
     }),

@@ -85,17 +85,7 @@ export class TransferProgressTracker {
     { job, index }: Pick<AttemptKey, 'job' | 'index'>,
     total: number,
   ): { readonly arrived: (bytes: number) => void; readonly end: () => void } {
-    const at = this.#options.clock.now();
-    const own: Tracked = {
-      job,
-      index,
-      bytes: 0,
-      total,
-      bytesPerSecond: 0,
-      rated: { at, bytes: 0 },
-      heardAt: at,
-      movedAt: at,
-    };
+    const own = startTracking({ job, index }, 0, total, this.#options.clock.now());
     const name = nameOf(this.#options.self, own);
     this.#completed.delete(name);
     this.#own.add(own);
@@ -179,19 +169,7 @@ export class TransferProgressTracker {
       const name = nameOf(from, { job, index });
       this.#completed.delete(name);
       const known = this.#remote.get(name);
-      const tracked: Tracked =
-        known !== undefined && known.total === total
-          ? known
-          : {
-              job,
-              index,
-              bytes: done,
-              total,
-              bytesPerSecond: 0,
-              rated: { at: now, bytes: done },
-              heardAt: now,
-              movedAt: now,
-            };
+      const tracked = known?.total === total ? known : startTracking({ job, index }, done, total, now);
       if (done !== tracked.bytes) tracked.movedAt = now;
       tracked.bytes = Math.min(done, total);
       tracked.heardAt = now;
@@ -212,4 +190,8 @@ export function updateTransferRate(tracked: RateSample, now: number): void {
   tracked.bytesPerSecond =
     tracked.bytesPerSecond === 0 ? latest : smoothingFactor * latest + (1 - smoothingFactor) * tracked.bytesPerSecond;
   tracked.rated = { at: now, bytes: tracked.bytes };
+}
+
+function startTracking({ job, index }: TaskKey, bytes: number, total: number, now: Tracked['heardAt']): Tracked {
+  return { job, index, bytes, total, bytesPerSecond: 0, rated: { at: now, bytes }, heardAt: now, movedAt: now };
 }

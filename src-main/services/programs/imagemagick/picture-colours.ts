@@ -25,18 +25,17 @@ export async function colourOptions(conversion: Conversion, source: FileBytes): 
   return ['-colorspace', 'sRGB', '+profile', 'icc', '-profile', await conversion.addFile('icc', profile)];
 }
 
-async function describe({ probe, source }: Conversion): Promise<string> {
-  const argv = [
-    'convert',
-    '-define',
-    'filename:literal=true',
-    '-ping',
-    source,
-    '-format',
-    '%[colorspace],%[profiles],',
-    'info:',
-  ];
-  return (await probe(argv))?.stdout ?? '';
+const describe = async (conversion: Conversion): Promise<string> =>
+  (await ping(conversion, [conversion.source], '%[colorspace],%[profiles],')) ?? '';
+
+/** Prints properties of pictures without decoding them. */
+export async function ping(
+  { probe }: Conversion,
+  files: readonly string[],
+  format: string,
+): Promise<string | undefined> {
+  const argv = ['convert', '-define', 'filename:literal=true', '-ping', ...files, '-format', format, 'info:'];
+  return (await probe(argv))?.stdout;
 }
 
 /** True for a JPEG with four channels, a TIFF and a Photoshop file. Ordinary photos need no second process. */

@@ -4,6 +4,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { FileBytes } from '../checks/file-bytes.ts';
 import type { Conversion } from '../conversion.ts';
+import { ping } from './picture-colours.ts';
 
 const searchedBytesMax = 32 * 1_024 ** 2;
 /** What people enter. Cameras also write XMP that nobody would miss. */
@@ -30,19 +31,9 @@ export async function xmpLosses(
   return /mwg-rs:Area|MPReg:Rectangle/.test(xmp) && (await wasTurned(conversion)) ? [msg('verify.facePlaces')] : [];
 }
 
-async function wasTurned({ probe, source, result }: Conversion): Promise<boolean> {
-  const argv = [
-    'convert',
-    '-define',
-    'filename:literal=true',
-    '-ping',
-    source,
-    result,
-    '-format',
-    '%[orientation] ',
-    'info:',
-  ];
-  const [before, after] = (await probe(argv))?.stdout.replaceAll('Undefined', 'TopLeft').split(' ') ?? [];
+async function wasTurned(conversion: Conversion): Promise<boolean> {
+  const orientations = await ping(conversion, [conversion.source, conversion.result], '%[orientation] ');
+  const [before, after] = orientations?.replaceAll('Undefined', 'TopLeft').split(' ') ?? [];
   return before !== after;
 }
 

@@ -299,15 +299,8 @@ function checkLong({ resultsTo }: CheckedSubmission, spec: JobSpec, { count }: C
   throw failureError('limit-reached', phrase`${message}${why}`, msg('submit.splitJob'));
 }
 
-export const rangeLength = ({
-  from,
-  to,
-  step,
-}: {
-  readonly from: number;
-  readonly to: number;
-  readonly step: number;
-}): number => Math.floor((to - from) / step) + 1;
+export const rangeLength = ({ from, to, step }: Extract<CheckedSubmission['each'], { type: 'range' }>): number =>
+  Math.floor((to - from) / step) + 1;
 
 async function planItems(
   submission: CheckedSubmission,

@@ -1,4 +1,4 @@
-import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
+import { projectOf, type CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { byteAmount } from '../../../../../shared/domain/byte-sizes.ts';
 import { FailureError, usageError } from '../../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../../shared/domain/file-name-encoding.ts';
@@ -9,12 +9,15 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { canAt, levelOf } from '../../../../core/levels/feature-levels.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import { checkFeatureLevel } from '../../../../core/node/level-gate.ts';
+import { traitsOf } from '../../../../core/tasks/job-kinds.ts';
+import type { MembershipSet } from '../../../../swarm/membership-set.ts';
 import { levelViewOf } from '../../../common/feature-level-view.ts';
 import { resolveMember } from '../../../common/name-resolution.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import { isOpenDatabase } from '../../../files/paths/open-databases.ts';
+import type { Replica } from '../../../replica/replica.ts';
 import { checkWebhook } from '../../hooks/job-hooks.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
 import { checkOlderWorkers } from '../check/old-worker-compatibility.ts';
@@ -23,7 +26,6 @@ import { findUnseenFiles } from '../check/unseen-files.ts';
 import { expandResultsPlaceholder } from '../parse/results-placeholder.ts';
 import { inBatches } from '../plan/batches.ts';
 import { withCreatedFiles } from '../plan/created-files.ts';
-import { withDefaultPolicy } from '../plan/default-placement-policy.ts';
 import { expandOnAll, forEachMachine, realignMachines, type EachMachineDependencies } from '../plan/each-machine.ts';
 import { planFirstTaskOnly } from '../plan/first-task-only.ts';
 import { withLongRunningOptions } from '../plan/long-running.ts';
@@ -35,7 +37,6 @@ import {
   type HelperJobs,
   type ProgramPlanningDependencies,
 } from '../plan/program-planning.ts';
-import { withRaceIfPossible } from '../plan/race-option.ts';
 import { checkSplit } from '../plan/split-files.ts';
 import { planSubmission, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { needsFolderPerTask } from '../plan/task-values.ts';
@@ -257,4 +258,26 @@ async function withDatabaseWarning(plan: SubmissionPlan): Promise<SubmissionPlan
         ...plan,
         remarks: [msg('submit.databaseOpen', { names: formatNameList([...new Set(open)]) }), ...plan.remarks],
       };
+}
+
+/** Turns `--race` off, with a remark, where it cannot apply. Refusing would break recipes, which have it by default. */
+function withRaceIfPossible(plan: SubmissionPlan, level: number): SubmissionPlan {
+  const { race, ...spec } = plan.spec;
+  const option = traitsOf(plan.spec).whyNoRace;
+  if (race !== true || (option === null && canAt(level).races)) return plan;
+  const remark = option === null ? msg('placement.raceNeedsUpdate') : msg('placement.raceOff', { option });
+  return { ...plan, spec, remarks: [...plan.remarks, remark] };
+}
+
+/**
+ * Fills in the default placement policy: `fastest` if the whole swarm supports it, otherwise `least-loaded`. Throws
+ * `unsupported-version` if `fastest` was requested and is not supported.
+ */
+function withDefaultPolicy(
+  peer: { readonly membership: MembershipSet; readonly replica: Replica },
+  submission: CheckedSubmission,
+): CheckedSubmission & Required<Pick<CheckedSubmission, 'policy'>> {
+  const tooEarly = checkFeatureLevel(msg('feature.fastestPolicy'), levelOf.placementPolicies, levelViewOf(peer));
+  if (submission.policy === 'fastest' && tooEarly !== null) throw new FailureError(tooEarly);
+  return { ...submission, policy: submission.policy ?? (tooEarly === null ? 'fastest' : 'least-loaded') };
 }

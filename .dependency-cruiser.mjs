@@ -103,7 +103,7 @@ const modules = {
       '^src-main/(api|ports|os|store|formats|windows)/',
       '^src-main/compose',
       '^src-main/hosts/[a-z-]+\\.ts$',
-      npm('@orpc', 'prom-client', 'ws', '@types/ws', 'zod'),
+      npm('@orpc', '@prometheus-io', 'ws', '@types/ws', 'zod'),
     ],
   ],
   'hosts-operations': ['^src-main/hosts/operations/', ['^shared/', npm('@orpc')]],

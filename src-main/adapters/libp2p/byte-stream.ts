@@ -4,7 +4,6 @@ import type { NodeId } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { ByteStream } from '../../ports/streams.ts';
-import { waitForDrain } from './wait-for-drain.ts';
 import { chunkBytesMax, readBufferBytesLow, readBufferBytesMax, writeStallMs } from './limits.ts';
 
 /**
@@ -49,17 +48,12 @@ export class Libp2pByteStream implements ByteStream {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length; at += chunkBytesMax) {
-      try {
-        if (this.#stream.writableNeedsDrain) await waitForDrain(this.#stream, writeStallMs);
-        this.#stream.send(bytes.subarray(at, at + chunkBytesMax));
-      } catch (cause) {
-        throw this.#failure(cause);
-      }
-    }
-    if (!this.#stream.writableNeedsDrain) return;
     try {
-      await waitForDrain(this.#stream, writeStallMs);
+      for (let at = 0; at < bytes.length; at += chunkBytesMax) {
+        if (this.#stream.writableNeedsDrain) await this.#drained();
+        this.#stream.send(bytes.subarray(at, at + chunkBytesMax));
+      }
+      if (this.#stream.writableNeedsDrain) await this.#drained();
     } catch (cause) {
       throw this.#failure(cause);
     }
@@ -69,32 +63,33 @@ export class Libp2pByteStream implements ByteStream {
     if (this.#writeClosed) return;
     this.#writeClosed = true;
     try {
-      await waitForDrain(this.#stream, writeStallMs);
+      await this.#drained();
       await this.#stream.close({ signal: AbortSignal.timeout(writeStallMs) });
     } catch (cause) {
       throw this.#failure(cause);
     }
   }
 
+  /** Use this, not the libp2p stream's `abort`: after a close, that discards unread bytes without reporting it. */
   abort(reason: string): void {
     this.#broken ??= reason;
     this.#stream.abort(new Error(reason));
     this.#wake();
   }
 
+  /** Resolves when the stream accepts more bytes; rejects if it closes or stalls. */
+  async #drained(): Promise<void> {
+    while (this.#stream.writableNeedsDrain) {
+      const stall = setTimeout(() => this.abort(`the peer read nothing for ${String(writeStallMs)} ms`), writeStallMs);
+      await this.#stream.onDrain().finally(() => clearTimeout(stall));
+    }
+  }
+
   #buffer(chunk: Uint8Array): void {
     this.#buffered.push(chunk);
     this.#bufferedBytes += chunk.length;
-    if (this.#bufferedBytes > readBufferBytesMax) queueMicrotask(() => this.#pause());
-    this.#wake();
-  }
-
-  /**
-   * Must not be called from the message event: that event may come from libp2p's `resume`, which empties its buffer and
-   * then opens the peer's window even if the stream was paused meanwhile.
-   */
-  #pause(): void {
     if (this.#bufferedBytes > readBufferBytesMax && this.#stream.readStatus === 'readable') this.#stream.pause();
+    this.#wake();
   }
 
   async *#read(): AsyncGenerator<Uint8Array, void> {

@@ -76,9 +76,10 @@ export class Libp2pByteStreams implements ByteStreams {
     await node.handle(
       byteStreamProtocol,
       (stream, connection) => {
-        void this.#serve(stream, connection).catch((cause: unknown) => {
+        const bytes = this.#wrapAndCount(nodeId(connection.remotePeer.toString()), stream);
+        void this.#serve(bytes).catch((cause: unknown) => {
           this.#logger.debug('a request stream ended early', { cause: String(cause) });
-          stream.abort(new Error('the exchange failed'));
+          bytes.abort('the exchange failed');
         });
       },
       { maxInboundStreams: byteStreamsPerPeerMax, maxOutboundStreams: byteStreamsPerPeerMax },
@@ -103,8 +104,7 @@ export class Libp2pByteStreams implements ByteStreams {
     else this.#openCounts.delete(peer);
   }
 
-  async #serve(stream: Stream, connection: Connection): Promise<void> {
-    const bytes = this.#wrapAndCount(nodeId(connection.remotePeer.toString()), stream);
+  async #serve(bytes: Libp2pByteStream): Promise<void> {
     const timer = setTimeout(() => {
       bytes.abort('no service was named in time');
     }, headerTimeoutMs);

@@ -1,4 +1,4 @@
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import type { Service } from '../../../shared/contract/services.ts';
 import { swarmStates } from '../../../shared/contract/swarm.ts';
 import { taskStates } from '../../../shared/domain/task.ts';

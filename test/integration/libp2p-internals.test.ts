@@ -1,0 +1,128 @@
+/**
+ * Skein relies on private members and undocumented behaviour of libp2p, which the compiler cannot check. These tests
+ * fail if an update changes one. The Yamux ping and window updates are covered by libp2p-packets, gossipsub's streams
+ * by gossip-streams, the relay server by libp2p-relay, and `sendReset` by simulated-cable.
+ */
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { Readable } from 'node:stream';
+import type { PeerId, Stream } from '@libp2p/interface';
+import type { QueryEvent } from '@libp2p/kad-dht';
+import { peerIdFromString } from '@libp2p/peer-id';
+import { CID } from 'multiformats/cid';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { swarmId } from '../../shared/domain/ids.ts';
+import { Libp2pByteStream } from '../../src-main/adapters/libp2p/byte-stream.ts';
+import { internalsOf, remoteHostOf } from '../../src-main/adapters/libp2p/connections.ts';
+import { createNode, type NodeOptions } from '../../src-main/adapters/libp2p/create-node.ts';
+import { signDhtRecord } from '../../src-main/adapters/libp2p/dht-record-format.ts';
+import { createIdentity } from '../../src-main/adapters/libp2p/identity.ts';
+import { Libp2pDht } from '../../src-main/adapters/libp2p/kademlia.ts';
+import { streamWindowBytesMax, writeStallMs } from '../../src-main/adapters/libp2p/limits.ts';
+import { NoiseMessageDecoder } from '../../src-main/adapters/libp2p/optimised-noise.ts';
+import { until } from './libp2p-swarm.ts';
+
+afterEach(() => void vi.restoreAllMocks());
+
+async function start(options: Partial<NodeOptions> = {}) {
+  const identity = await createIdentity();
+  const dht = new Libp2pDht(identity, { isMember: () => true, mayPublish: () => true, isAlone: () => false });
+  const { records, validators, selectors } = dht;
+  const node = await createNode({
+    identity,
+    swarm: swarmId('ab'.repeat(32)),
+    admit: () => true,
+    listen: { host: '127.0.0.1', port: 0 },
+    topics: [],
+    records,
+    validators,
+    selectors,
+    ...options,
+  });
+  onTestFinished(() => node.stop());
+  await node.start();
+  dht.attach(node);
+  return { id: identity.id, identity, node, dht };
+}
+
+async function startPair() {
+  const [anna, boris] = [await start(), await start()];
+  return { anna, boris, connection: await anna.node.dial(boris.node.getMultiaddrs()) };
+}
+
+test('a direct connection exposes its socket and incoming bytes, which our decoder splits', async () => {
+  const { connection } = await startPair();
+  const { maConn, muxer } = internalsOf(connection);
+  const [received, decode] = [vi.fn(), vi.spyOn(NoiseMessageDecoder.prototype, 'decode')];
+  maConn.addEventListener('message', received);
+  await muxer.ping();
+  expect(remoteHostOf(connection)).toBe('127.0.0.1');
+  expect(received).toHaveBeenCalled();
+  expect(decode).toHaveBeenCalled();
+});
+
+test('a relayed connection exposes its stream, and needs no reservation', async () => {
+  const [anna, boris, relay] = [await start(), await start(), await start()];
+  for (const { node } of [anna, boris]) await node.dial(relay.node.getMultiaddrs());
+  await until(() => relay.node.getConnections().length === 2, 'the relay has both connections');
+  const connection = await anna.node.services.relay.dialThrough(relay.id, boris.id);
+  expect(remoteHostOf(connection)).toBeNull();
+  expect(Object.keys(internalsOf(connection).maConn.stream ?? {})).toContain('sendWindowUpdate');
+});
+
+test('the TCP listener exposes its server, so that TLS can share the port', async () => {
+  const onTls = vi.fn<NonNullable<NodeOptions['onTls']>>((socket) => void socket.destroy());
+  const { node } = await start({ onTls });
+  const port = Number(node.getMultiaddrs()[0]?.toString().split('/')[4]);
+  await once(connect(port, '127.0.0.1').end(Uint8Array.of(22)), 'close');
+  expect(onTls).toHaveBeenCalledOnce();
+});
+
+test('kad-dht exposes its routing table, tags no peers and stores records in our store', async () => {
+  const { anna, boris } = await startPair();
+  await until(() => anna.dht.routingTablePeers().length === 1, 'the peer is in the routing table');
+  expect(anna.node.services.dht).toHaveProperty('routingTable.closestPeerTagger.running', false);
+  const record = signDhtRecord(anna.identity, { name: 'note', sequence: 7, value: Uint8Array.of(1) });
+  await Readable.from(anna.node.services.dht.put(anna.dht.keyOf(anna.id, 'note'), record)).toArray();
+  expect(boris.dht.records.get(anna.id, 'note')?.sequence).toBe(7);
+});
+
+test('kad-dht opens its streams through the method that we replace, so it never dials', async () => {
+  const { anna, boris } = await startPair();
+  await until(() => anna.dht.routingTablePeers().length === 1, 'the peer is in the routing table');
+  await anna.node.hangUp(boris.node.peerId);
+  const events: QueryEvent[] = await Readable.from(anna.node.services.dht.getClosestPeers(Uint8Array.of(1))).toArray();
+  expect(events.flatMap((event) => (event.name === 'QUERY_ERROR' ? event.error.message : []))).toEqual([
+    'the peer is not connected',
+  ]);
+});
+
+test('the datastore keys of peers and providers are recognised, so only members are stored', async () => {
+  const [member, stranger] = [(await createIdentity()).id, (await createIdentity()).id];
+  const { node } = await start({ isMember: (id) => id === member });
+  const { providers } = node.services.dht as unknown as {
+    providers: { addProvider(cid: CID, peer: PeerId): Promise<void>; getProviders(cid: CID): Promise<PeerId[]> };
+  };
+  const cid = CID.parse('bafkqaaa');
+  const peers = [member, stranger].map((id) => peerIdFromString(id));
+  for (const peer of peers) {
+    await node.peerStore.merge(peer, { protocols: ['/some/1'] });
+    await providers.addProvider(cid, peer);
+  }
+  expect(await Promise.all(peers.map((peer) => node.peerStore.has(peer)))).toEqual([true, false]);
+  expect((await providers.getProviders(cid)).map(String)).toEqual([member]);
+});
+
+test.each([
+  ['the peer reads nothing for too long', 'the peer read nothing', () => vi.advanceTimersByTime(writeStallMs)],
+  ['the stream is aborted', 'cancelled', (stream: Stream) => stream.abort(new Error('cancelled'))],
+])('a write that waits for a drain fails when %s', async (_when, reason, interrupt) => {
+  const { boris, connection } = await startPair();
+  await boris.node.handle('/unread/1', (stream) => stream.pause());
+  const stream = await connection.newStream('/unread/1');
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  const writing = new Libp2pByteStream(boris.id, stream).write(new Uint8Array(2 * streamWindowBytesMax));
+  interrupt(stream);
+  vi.useRealTimers();
+  await expect(writing).rejects.toThrow(reason);
+});

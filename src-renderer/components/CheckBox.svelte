@@ -1,17 +1,18 @@
 <script lang="ts">
   interface Props {
-    checked: boolean;
+    checked: boolean | undefined;
     text: string;
     disabled?: boolean;
-    onchange: (checked: boolean) => void;
+    /** For a value that cannot be bound. */
+    onchange?: (checked: boolean) => void;
   }
-  const { checked, text, disabled = false, onchange }: Props = $props();
+  let { checked = $bindable(), text, disabled = false, onchange = (on) => (checked = on) }: Props = $props();
 </script>
 
 <label
   ><input
     type="checkbox"
-    {checked}
+    checked={checked === true}
     {disabled}
     onchange={(event) => onchange(event.currentTarget.checked)}
   />{text}</label

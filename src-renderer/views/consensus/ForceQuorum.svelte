@@ -1,13 +1,13 @@
 <script lang="ts">
-  import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
+  import type { SkeinClient } from '../../../shared/contract/client.ts';
   import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { quoteShellCommand } from '../../../shared/domain/shell-quote.ts';
   import { formatNumber } from '../../format/bytes.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
@@ -19,7 +19,7 @@
   const app = useApp();
   const hourMs = 3_600_000;
   let plan = $state.raw<Awaited<ReturnType<SkeinClient['swarm']['recoverPlan']>> | null>(null);
-  let failure = $state.raw<Failure | null>(null);
+  const operation = new Operation();
   /** A confirmation applies to the machines named in the order, whichever others are unreachable from here. */
   const abandon = $derived(asked?.abandon ?? plan?.abandon ?? []);
   /** The machines that are reachable but have lost their votes. */
@@ -41,12 +41,7 @@
   });
 
   async function look(): Promise<void> {
-    failure = null;
-    try {
-      plan = await app.client.swarm.recoverPlan();
-    } catch (error) {
-      failure = failureOf(error);
-    }
+    await operation.run(async () => (plan = await app.client.swarm.recoverPlan()));
   }
 
   async function recover(): Promise<void> {
@@ -72,7 +67,11 @@
   run={recover}
   {onclose}
 >
-  {#if failure}<FailureCard title={t('consensus.recoveryPreviewFailed')} {failure} onretry={() => void look()} />
+  {#if operation.failure}<FailureCard
+      title={t('consensus.recoveryPreviewFailed')}
+      failure={operation.failure}
+      onretry={() => void look()}
+    />
   {:else if plan === null}<Skeleton rows={3} />
   {:else if !possible}<p>
       {plan.obstacle == null ? t('consensus.noVoterMissing') : plan.obstacle}

@@ -1,9 +1,8 @@
 <script lang="ts">
   import type { Overview } from '../../../shared/contract/swarm.ts';
-  import { failureOf } from '../../../shared/contract/client.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
   import Wordmark from '../parts/Wordmark.svelte';
   import Diagnosis from '../peers/Diagnosis.svelte';
   import NearbyMachines from '../peers/NearbyMachines.svelte';
@@ -18,20 +17,15 @@
   const permission = (): string =>
     (policy.value?.accepts.from ?? 'nobody') === 'nobody' ? t('firstRun.runsNothing') : t('firstRun.alreadyAllowed');
   let name = $state('');
-  let busy = $state(false);
-  let failure = $state.raw<Failure | null>(null);
+  const operation = new Operation();
   const found = $derived(findInvitation(app.pairing.link));
 
   async function create(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    [busy, failure] = [true, null];
-    try {
+    await operation.run(async () => {
       const made = await app.client.swarm.create({ name: name.trim() });
       app.notices.good(t('firstRun.swarmCreated', { name: made.name }), t('firstRun.swarmCreatedHint'));
-    } catch (error) {
-      failure = failureOf(error);
-    }
-    busy = false;
+    });
   }
 
   async function join(event: SubmitEvent): Promise<void> {
@@ -89,9 +83,9 @@
             autocomplete="off"
           /></label
         >
-        {#if failure}<FailureCard title={t('firstRun.createFailed')} {failure} />{/if}
-        <button type="submit" class="button button-primary" disabled={busy || name.trim() === ''}
-          >{busy ? t('firstRun.creating') : t('firstRun.createASwarm')}</button
+        {#if operation.failure}<FailureCard title={t('firstRun.createFailed')} failure={operation.failure} />{/if}
+        <button type="submit" class="button button-primary" disabled={operation.busy || name.trim() === ''}
+          >{operation.busy ? t('firstRun.creating') : t('firstRun.createASwarm')}</button
         >
       </form>
     </section>
@@ -118,8 +112,11 @@
               ? t('firstRun.linkMissing')
               : t('firstRun.linkComplete')}
         </p>
-        <button type="submit" class="button button-primary" disabled={busy || found === null} {@attach revealForLink}
-          >{t('common.join')}</button
+        <button
+          type="submit"
+          class="button button-primary"
+          disabled={operation.busy || found === null}
+          {@attach revealForLink}>{t('common.join')}</button
         >
       </form>
     </section>

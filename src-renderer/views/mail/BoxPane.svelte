@@ -56,7 +56,11 @@
       {#each messages as { id, from, at, body } (id)}
         <li>
           <p class="hint">{from.name}, {formatAgo(at, app.clock.wallTime)}</p>
-          <pre>{body === '' ? t('common.empty') : body.length > charsMax ? `${body.slice(0, charsMax)}…` : body}</pre>
+          <pre class="verbatim">{body === ''
+              ? t('common.empty')
+              : body.length > charsMax
+                ? `${body.slice(0, charsMax)}…`
+                : body}</pre>
         </li>
       {/each}
     </ul>
@@ -85,9 +89,5 @@
   li {
     border-block-start: 1px solid var(--line);
     padding-block-start: 8px;
-  }
-  pre {
-    overflow-wrap: anywhere;
-    white-space: pre-wrap;
   }
 </style>

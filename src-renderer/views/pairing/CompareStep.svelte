@@ -24,7 +24,7 @@
   {#if request.agreed}<p role="status">{t('pairing.awaitingOtherSide', { name })}</p>
   {:else if request.role !== 'worker'}<p>{t('pairing.role', { role: translatedTerm(request.role) })}</p>
   {:else if swarm === undefined}
-    <CheckBox checked={asAdmin} text={t('machines.admitAsAdmin')} onchange={(on) => (asAdmin = on)} />
+    <CheckBox bind:checked={asAdmin} text={t('machines.admitAsAdmin')} />
   {/if}
   {#snippet buttons()}
     {#if !request.agreed}

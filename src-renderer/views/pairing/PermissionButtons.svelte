@@ -27,11 +27,7 @@
 
 {#if isChoosing}
   <div class="grid gap-2">
-    {#each others as { id, name } (id)}<CheckBox
-        checked={ticked[id] === true}
-        text={name}
-        onchange={(on) => (ticked[id] = on)}
-      />{/each}
+    {#each others as { id, name } (id)}<CheckBox bind:checked={ticked[id]} text={name} />{/each}
     <div class="flex gap-2">
       <button
         type="button"

@@ -14,6 +14,7 @@
   let dismissed = $state('');
 
   const kinds = { blocked: 'serious', warning: 'warning', away: 'plain', none: 'none' } as const;
+  const tones = { serious: 'tone-bad', warning: 'tone-warn', plain: 'tone-accent', none: '' };
   const concern = $derived(swarmConcern(overview, app.router.route.place));
   const kind = $derived(overview.state === 'alone' ? 'plain' : kinds[concern]);
   const away = $derived((app.peers.view?.peers ?? []).flatMap(({ name, state }) => (state === 'online' ? [] : name)));
@@ -39,7 +40,7 @@
 </script>
 
 {#if shown}
-  <div class="banner {kind}" role="status">
+  <div class="banner {kind} {tones[kind]}" role="status">
     {#if kind === 'plain'}<Info size={17} />{:else}<TriangleAlert size={17} />{/if}
     <p>{text}</p>
     {#if concern === 'away'}<button
@@ -96,16 +97,6 @@
     flex: 1 1 220px;
   }
   .serious {
-    background: var(--bad-wash);
-    color: var(--bad-ink);
     font-weight: 560;
-  }
-  .warning {
-    background: var(--warn-wash);
-    color: var(--warn-ink);
-  }
-  .plain {
-    background: var(--accent-wash);
-    color: var(--accent-ink);
   }
 </style>

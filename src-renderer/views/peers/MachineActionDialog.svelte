@@ -37,8 +37,8 @@
   <p>{about} {action === 'restart' && targets.length > 1 ? t('machines.restartSeries') : ''}</p>
   {#if action === 'restart'}
     <div class="grid gap-2">
-      <CheckBox checked={drain} text={t('machines.restartDrains')} onchange={(on) => (drain = on)} />
-      <CheckBox checked={installed} text={t('machines.restartInstalled')} onchange={(on) => (installed = on)} />
+      <CheckBox bind:checked={drain} text={t('machines.restartDrains')} />
+      <CheckBox bind:checked={installed} text={t('machines.restartInstalled')} />
     </div>
     {#if !drain}<p class="caution">{t('machines.restartEffect', { count: tasks })}</p>{/if}
   {/if}

@@ -1,12 +1,12 @@
 <script lang="ts">
   import { t } from '../../../shared/language/i18n.ts';
-  import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
+  import type { SkeinClient } from '../../../shared/contract/client.ts';
   import { managedClient } from '../../../shared/contract/managed-client.ts';
   import type { Peer } from '../../../shared/contract/peers.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
   import CheckBox from '../../components/CheckBox.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
   import MachineLog from './MachineLog.svelte';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
   import { freeDiskSpace, type MachineAction } from './machine-actions.ts';
@@ -19,20 +19,17 @@
   // The state of a machine that does not answer is shown above.
   const stored = new PolledValue(() => remote().policy.get());
   const policy = $derived(stored.value);
-  let busy = $state(false);
   let status = $state('');
-  let failure = $state.raw<Failure | null>(null);
+  const operation = new Operation();
   let showsLog = $state(false);
 
   async function act(action: (client: SkeinClient) => Promise<unknown>): Promise<void> {
-    [busy, status, failure] = [true, '', null];
-    try {
+    status = '';
+    const succeeded = await operation.run(async () => {
       await action(remote());
       stored.refresh(await remote().policy.get());
-    } catch (error) {
-      [status, failure] = ['', failureOf(error)];
-    }
-    busy = false;
+    });
+    if (!succeeded) status = '';
   }
 
   async function free(client: SkeinClient): Promise<void> {
@@ -42,9 +39,9 @@
 
 {#if policy !== null}
   {@const isPaused = policy.paused !== null}
-  <fieldset class="grid min-w-0 gap-3" disabled={busy || peer.state !== 'online'}>
+  <fieldset class="grid min-w-0 gap-3" disabled={operation.busy || peer.state !== 'online'}>
     <!-- After a failure, the fields show the machine's settings again. -->
-    {#key failure}
+    {#key operation.failure}
       <CheckBox
         checked={policy.accepts.from === 'everyone'}
         text={t('machines.runsForEveryone')}
@@ -87,6 +84,6 @@
   </fieldset>
 {/if}
 <p role="status" class="empty:hidden">{status}</p>
-{#if failure}<FailureCard title={t('common.actionFailed')} {failure} />{/if}
+{#if operation.failure}<FailureCard title={t('common.actionFailed')} failure={operation.failure} />{/if}
 
 {#if showsLog}<MachineLog name={peer.name} read={() => remote().host.log()} onclose={() => (showsLog = false)} />{/if}

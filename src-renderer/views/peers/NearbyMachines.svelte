@@ -27,7 +27,7 @@
     });
 </script>
 
-<ul aria-label={t('common.machinesNearby')}>
+<ul class="divided" aria-label={t('common.machinesNearby')}>
   {#each nearby as machine (machine.id)}
     {@const { name, swarm, alone } = machine}
     {@const mayAdd = swarm === null || (isMember && alone)}
@@ -59,9 +59,6 @@
     gap: 6px 12px;
     min-height: 48px;
     padding: 6px 0;
-  }
-  li + li {
-    border-block-start: 1px solid var(--line);
   }
   li > :global(svg) {
     flex: none;

@@ -88,7 +88,7 @@
       <ul>
         {#each members as message (message.id)}
           <li>
-            <pre>{message.body === ''
+            <pre class="verbatim">{message.body === ''
                 ? message.bytes === undefined
                   ? t('common.empty')
                   : t('queues.noText')
@@ -166,9 +166,5 @@
   }
   li > button {
     grid-area: 1 / 2 / 3;
-  }
-  pre {
-    overflow-wrap: anywhere;
-    white-space: pre-wrap;
   }
 </style>

@@ -143,7 +143,7 @@
     {#each cardSettings(job) as field (field.name)}<RecipeField {job} {field} bind:value={values[field.name]} />{/each}
   </div>
   {#if parsed?.steps.length === 1}
-    <CheckBox checked={watches} text={t('recipes.watchFolder')} onchange={(on) => (watches = on)} />
+    <CheckBox bind:checked={watches} text={t('recipes.watchFolder')} />
     {#if watches}<FolderField bind:value={watched} label={t('recipes.watchedFolder')} />
       <p class="hint">{t('recipes.watchedResults')} {t('recipes.subfoldersNotWatched')}</p>{/if}
   {/if}
@@ -157,7 +157,7 @@
       />
     {/if}
     {#if parsed?.steps.some(({ submission }) => submission.verify)}
-      <CheckBox checked={allowDamaged} text={t('newJob.allowDamaged')} onchange={(on) => (allowDamaged = on)} />
+      <CheckBox bind:checked={allowDamaged} text={t('newJob.allowDamaged')} />
     {/if}
   {/if}
   {#if skipped !== ''}<p class="hint">{t('recipes.skipped', { names: skipped })}</p>{/if}

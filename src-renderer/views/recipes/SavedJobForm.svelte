@@ -120,9 +120,8 @@
         bind:value={values[field.name]}
       />{/each}
     {#if read?.steps.some(({ submission }) => submission.verify && !submission.allowDamaged)}<CheckBox
-        checked={allowDamaged}
+        bind:checked={allowDamaged}
         text={t('newJob.allowDamaged')}
-        onchange={(on) => (allowDamaged = on)}
       />{/if}
     {#if read}
       <div class="grid gap-1" aria-live="polite">

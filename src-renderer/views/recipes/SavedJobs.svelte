@@ -40,7 +40,7 @@
   {#if jobs === null}{#if !failure}<section class="card"><Skeleton rows={6} /></section>{/if}
   {:else}
     <div class="columns">
-      <ul class="card">
+      <ul class="card divided">
         {#each jobs as job (job.name)}
           <li>
             <button
@@ -69,9 +69,6 @@
     grid-template-columns: minmax(0, 1fr) minmax(0, 1.5fr);
     gap: var(--gap);
     align-items: start;
-  }
-  li + li {
-    border-block-start: 1px solid var(--line);
   }
   li button {
     display: grid;

@@ -114,7 +114,7 @@
 
     <section class="card" aria-labelledby="whom-title">
       <div class="card-head"><h2 id="whom-title">{t('send.toWhom')}</h2></div>
-      <ul>
+      <ul class="divided">
         {#each others as peer (peer.id)}
           <li class:over={over === peer.id} {@attach sendDropsTo(peer)}>
             <span class="name">{peer.name}</span>
@@ -144,7 +144,7 @@
   {#if always.length > 0}
     <section class="card" aria-labelledby="always-title">
       <div class="card-head"><h2 id="always-title">{t('send.autoAccepted')}</h2></div>
-      <ul>
+      <ul class="divided">
         {#each always as machine (machine.id)}
           <li>
             <span class="name">{machine.name}</span><button
@@ -197,9 +197,6 @@
     gap: 8px 14px;
     min-height: 52px;
     padding: 8px 16px;
-  }
-  li + li {
-    border-block-start: 1px solid var(--line);
   }
   .name {
     min-width: 140px;

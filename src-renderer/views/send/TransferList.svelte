@@ -21,7 +21,7 @@
 {#if parcels.length > 0}
   <section class="card" aria-labelledby="lately-title">
     <div class="card-head"><h2 id="lately-title">{t('send.lately')}</h2></div>
-    <ul>
+    <ul class="divided">
       {#each parcels as parcel (parcel.id)}
         <li>
           {#if parcel.incoming}<ArrowDownLeft size={17} />{:else}<ArrowUpRight size={17} />{/if}
@@ -59,9 +59,6 @@
     align-items: center;
     gap: 8px 12px;
     padding: 10px 16px;
-  }
-  li + li {
-    border-block-start: 1px solid var(--line);
   }
   li > :global(svg) {
     flex: none;

@@ -2,11 +2,11 @@
   import { onDestroy } from 'svelte';
   import { failureOf } from '../../../shared/contract/client.ts';
   import { invitationMachinesMax, type Invitation } from '../../../shared/contract/swarm.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
   import { roles, type Role } from '../../../shared/domain/member.ts';
   import Dialog from '../../components/Dialog.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
   import NearbyMachines from '../peers/NearbyMachines.svelte';
   import InvitationSheet from './InvitationSheet.svelte';
   import { t, translatedTerm } from '../../../shared/language/i18n.ts';
@@ -27,8 +27,7 @@
   /** The id of the invitation that is shown; empty while the options form is. */
   let shown = $state('');
   let invitations = $state.raw<readonly Invitation[]>([]);
-  let failure = $state.raw<Failure | null>(null);
-  let busy = $state(false);
+  const operation = new Operation();
   const open = $derived(invitations.filter(({ used, machines: places }) => used < places));
   const invitation = $derived(open.find(({ id, expiresAt }) => id === shown && expiresAt > app.clock.wallTime) ?? null);
   const isSpent = $derived(invitations.some(({ id, used, machines: places }) => id === shown && used >= places));
@@ -44,33 +43,22 @@
     try {
       invitations = await client.swarm.invitations();
     } catch (error) {
-      failure = failureOf(error);
+      operation.failure = failureOf(error);
     }
   }
   void read();
   const timer = setInterval(() => void read(), everyMs);
   onDestroy(() => clearInterval(timer));
 
-  async function attempt(work: () => Promise<void>): Promise<void> {
-    busy = true;
-    failure = null;
-    try {
-      await work();
-    } catch (error) {
-      failure = failureOf(error);
-    }
-    busy = false;
-  }
-
-  const invite = (): Promise<void> =>
-    attempt(async () => {
+  const invite = (): Promise<boolean> =>
+    operation.run(async () => {
       const made = await app.client.swarm.invite({ role, machines, ttlMs });
       invitations = [...invitations, made];
       shown = made.id;
     });
 
-  const takeBack = (id: string): Promise<void> =>
-    attempt(async () => {
+  const takeBack = (id: string): Promise<boolean> =>
+    operation.run(async () => {
       await app.client.swarm.uninvite({ id });
       if (shown === id) shown = '';
       await read();
@@ -78,7 +66,7 @@
 </script>
 
 <Dialog title={t('settings.inviteMachines')} {onclose} width="wide">
-  {#if failure}<FailureCard title={t('common.actionFailed')} {failure} />{/if}
+  {#if operation.failure}<FailureCard title={t('common.actionFailed')} failure={operation.failure} />{/if}
   {#if invitation === null}
     {#if (app.overview.view?.nearby.length ?? 0) > 0}
       <section aria-labelledby="near-title">
@@ -110,8 +98,8 @@
     </div>
     <p class="hint">{t('settings.invitationHint')}</p>
     <div>
-      <button type="button" class="button button-primary" disabled={busy} onclick={() => void invite()}
-        >{busy ? t('settings.makingIt') : t('settings.makeAnInvitation')}</button
+      <button type="button" class="button button-primary" disabled={operation.busy} onclick={() => void invite()}
+        >{operation.busy ? t('settings.makingIt') : t('settings.makeAnInvitation')}</button
       >
     </div>
     {#if open.length > 0}
@@ -123,7 +111,7 @@
               >{t('settings.invitationSummary', { role: translatedTerm(granted), used, total: places })}</span
             >
             <button type="button" class="button" onclick={() => (shown = id)}>{t('common.show')}</button>
-            <button type="button" class="button" disabled={busy} onclick={() => void takeBack(id)}
+            <button type="button" class="button" disabled={operation.busy} onclick={() => void takeBack(id)}
               >{t('common.takeBack')}</button
             >
           </div>
@@ -135,7 +123,7 @@
     <div class="flex gap-2">
       <button type="button" class="button" onclick={() => (shown = '')}>{t('settings.newInvitation')}</button>
 
-      <button type="button" class="button" disabled={busy} onclick={() => void takeBack(invitation.id)}
+      <button type="button" class="button" disabled={operation.busy} onclick={() => void takeBack(invitation.id)}
         >{t('common.takeItBack')}</button
       >
     </div>

@@ -54,7 +54,7 @@
   />
   <p class="hint">{t('settings.limitsHint')}</p>
 </div>
-<CheckBox checked={asks} text={t('settings.askFirst')} onchange={(on) => (asks = on)} />
+<CheckBox bind:checked={asks} text={t('settings.askFirst')} />
 
 <style>
   .hint {

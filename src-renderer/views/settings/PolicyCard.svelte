@@ -159,11 +159,7 @@
         {/if}
         <fieldset class="grid gap-1">
           <legend class="label">{t('settings.power')}</legend>
-          <CheckBox
-            checked={fields.staysAwake}
-            text={t('settings.stayAwake')}
-            onchange={(on) => (fields.staysAwake = on)}
-          />
+          <CheckBox bind:checked={fields.staysAwake} text={t('settings.stayAwake')} />
           <p class="hint">{t('settings.stayAwakeHint')}</p>
         </fieldset>
         <div class="short-fields">

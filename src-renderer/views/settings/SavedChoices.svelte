@@ -67,7 +67,7 @@
             >
           </div>
           {#each job.commands as allowed (allowed.command)}
-            <code>{allowed.command}</code>
+            <code class="verbatim">{allowed.command}</code>
             {#if allowed.numbers.length + allowed.words.length > 0}<span class="hint"
                 >{t('settings.savedJobBlanks', { blanks: blanksOf(allowed) })}</span
               >{/if}
@@ -119,10 +119,6 @@
     flex-wrap: wrap;
     align-items: center;
     gap: 4px 12px;
-  }
-  code {
-    white-space: pre-wrap;
-    overflow-wrap: anywhere;
   }
   .again {
     justify-self: start;

@@ -13,8 +13,8 @@
 
 <fieldset class="grid gap-2">
   <legend class="label">{t('common.when')}</legend>
-  <CheckBox checked={nobodyHere} text={t('settings.onlyWhenIdle')} onchange={(on) => (nobodyHere = on)} />
-  <CheckBox checked={onMains} text={t('settings.onlyOnMains')} onchange={(on) => (onMains = on)} />
+  <CheckBox bind:checked={nobodyHere} text={t('settings.onlyWhenIdle')} />
+  <CheckBox bind:checked={onMains} text={t('settings.onlyOnMains')} />
   <label class="hours"
     ><span class="label">{t('settings.hours')}</span><input
       class="field"
@@ -24,7 +24,7 @@
       bind:value={hours}
     /><span class="hint">{t('settings.hoursHint')}</span></label
   >
-  <CheckBox checked={wakes} text={t('settings.allowWake')} onchange={(on) => (wakes = on)} />
+  <CheckBox bind:checked={wakes} text={t('settings.allowWake')} />
   {#if wakes}<p class="hint">{t('settings.allowWakeHint')}</p>{/if}
 </fieldset>
 

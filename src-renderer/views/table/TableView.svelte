@@ -3,11 +3,11 @@
   import { untrack } from 'svelte';
   import type { SkeinClient } from '../../../shared/contract/client.ts';
   import { failureOf } from '../../../shared/contract/client.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
   import EmptyState from '../../components/EmptyState.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
   import MessageForm from '../parts/MessageForm.svelte';
   import PageHead from '../parts/PageHead.svelte';
   import LookupPath from './LookupPath.svelte';
@@ -23,8 +23,7 @@
   let holders = $state.raw<Awaited<ReturnType<SkeinClient['table']['find']>>['machines'] | null>(null);
   let lookup = $state.raw<Awaited<ReturnType<SkeinClient['table']['lookup']>> | null>(null);
   let typed = $state('');
-  let failure = $state.raw<Failure | null>(null);
-  let busy = $state(false);
+  const operation = new Operation();
 
   const names = $derived(own?.records.map(({ name }) => name) ?? []);
   const bitsMax = $derived(Math.max(0, ...(found?.place.machines ?? []).map(({ commonBits }) => commonBits)));
@@ -32,21 +31,9 @@
   $effect(() => {
     const [open, name] = [app.connection.state === 'open', item];
     untrack(() => {
-      if (open) void run(() => look(name));
+      if (open) void operation.run(() => look(name));
     });
   });
-
-  async function run(action: () => Promise<unknown>): Promise<void> {
-    busy = true;
-    failure = null;
-    try {
-      await action();
-    } catch (error) {
-      failure = failureOf(error);
-    } finally {
-      busy = false;
-    }
-  }
 
   async function look(name: string | null): Promise<void> {
     const { table } = app.client;
@@ -73,7 +60,7 @@
 
   function search(event: SubmitEvent): void {
     event.preventDefault();
-    if (typed.trim() === item) void run(() => look(item));
+    if (typed.trim() === item) void operation.run(() => look(item));
     else app.router.go('table', typed.trim());
   }
 
@@ -86,8 +73,8 @@
     else app.router.go('table', name);
   }
 
-  const remove = (name: string): Promise<void> =>
-    run(async () => {
+  const remove = (name: string): Promise<boolean> =>
+    operation.run(async () => {
       await app.client.table.remove({ name });
       await look(item);
     });
@@ -113,9 +100,9 @@
       maxlength="100"
       required
     />
-    <button type="submit" class="button" disabled={busy}>{t('dht.lookUp')}</button>
+    <button type="submit" class="button" disabled={operation.busy}>{t('dht.lookUp')}</button>
   </form>
-  {#if failure}<FailureCard title={t('common.actionFailed')} {failure} />{/if}
+  {#if operation.failure}<FailureCard title={t('common.actionFailed')} failure={operation.failure} />{/if}
 
   {#if holders !== null}
     <section class="card" aria-labelledby="holders-title">
@@ -138,7 +125,7 @@
       <div class="card-body grid gap-4">
         {#each found.records as record (record.owner.id)}
           <div>
-            <pre>{record.value === '' ? t('common.empty') : record.value}</pre>
+            <pre class="verbatim">{record.value === '' ? t('common.empty') : record.value}</pre>
             <p class="hint">{record.owner.name}, {formatAgo(record.at, app.clock.wallTime)}</p>
           </div>
         {:else}<p class="hint">{t('dht.noRecord')}</p>{/each}
@@ -174,13 +161,14 @@
                   ><button type="button" class="row-link" onclick={() => app.router.go('table', record.name)}
                     >{record.name}</button
                   ></th
-                ><td class="value">{record.value}</td><td class="nowrap">{formatAgo(record.at, app.clock.wallTime)}</td
+                ><td class="verbatim">{record.value}</td><td class="nowrap"
+                  >{formatAgo(record.at, app.clock.wallTime)}</td
                 ><td class="number"
                   >{#if !app.isObserver}<button
                       type="button"
                       class="button button-quiet button-small"
                       aria-label={t('common.removeNamed', { name: record.name })}
-                      disabled={busy}
+                      disabled={operation.busy}
                       onclick={() => void remove(record.name)}>{t('common.remove')}</button
                     >{/if}</td
                 ></tr
@@ -238,10 +226,5 @@
     height: 100%;
     border-radius: 3px;
     background: var(--accent-fill);
-  }
-  pre,
-  .value {
-    overflow-wrap: anywhere;
-    white-space: pre-wrap;
   }
 </style>

@@ -1,11 +1,10 @@
 <script lang="ts">
   import CornerDownLeft from '@lucide/svelte/icons/corner-down-left';
-  import { failureOf } from '../../../shared/contract/client.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { withLiteralBraces } from '../../format/shell-line.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
   import { nameOfLine } from '../../state/submit-draft.svelte.ts';
   import CommandField from './CommandField.svelte';
   import FolderField from './FolderField.svelte';
@@ -16,8 +15,7 @@
   const app = useApp();
   const { line } = app;
   let folder = $state(line.project ? line.cwd : '');
-  let busy = $state(false);
-  let failure = $state.raw<Failure | null>(null);
+  const operation = new Operation();
 
   $effect(() => {
     const home = app.places?.home ?? '';
@@ -26,24 +24,20 @@
   });
   $effect(() => {
     void line.submission;
-    failure = null;
+    operation.failure = null;
   });
 
   async function run(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     const [problem] = line.problems;
-    failure = problem === undefined ? null : { code: 'bad-input', message: problem.message };
-    if (failure !== null || busy) return;
-    busy = true;
-    try {
+    operation.failure = problem === undefined ? null : { code: 'bad-input', message: problem.message };
+    if (operation.failure !== null || operation.busy) return;
+    await operation.run(async () => {
       const named = await withoutShellLess(app, line, { ...line.submission, name: nameOfLine(line.command) });
       await submitJobs(app, { name: '', steps: [{ name: '', submission: named }] });
       line.history = [...line.history.filter((earlier) => earlier !== line.command), line.command];
       [line.command, line.chosenShell] = ['', null];
-    } catch (error) {
-      failure = failureOf(error);
-    }
-    busy = false;
+    });
   }
 
   /** A typed line opens in a fresh form and keeps its meaning. Without one, the form is as it was left. */
@@ -62,13 +56,13 @@
 </script>
 
 <form class="card grid grid-cols-1 gap-2.5 px-4.5 py-3.5" aria-label={t('newJob.runCommand')} onsubmit={run}>
-  <CommandField draft={line} invalid={failure !== null} placeholder={t('newJob.linePlaceholder')}>
-    <button type="submit" class="button button-primary" disabled={busy}
+  <CommandField draft={line} invalid={operation.failure !== null} placeholder={t('newJob.linePlaceholder')}>
+    <button type="submit" class="button button-primary" disabled={operation.busy}
       ><CornerDownLeft size={15} />{t('newJob.run')}</button
     >
     <button type="button" class="button" title={t('newJob.moreHint')} onclick={openForm}>{t('newJob.more')}</button>
   </CommandField>
   <FolderField bind:value={folder} label={t('newJob.projectFolder')} otherwise={t('newJob.noProjectFolder')} />
-  {#if failure}<FailureCard title={t('newJob.submitFailed')} {failure} />
+  {#if operation.failure}<FailureCard title={t('newJob.submitFailed')} failure={operation.failure} />
   {:else if line.problems.length === 0}<SubmitPreview draft={line} isBrief />{/if}
 </form>

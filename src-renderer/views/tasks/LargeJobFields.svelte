@@ -72,16 +72,11 @@
     /></label
   >
   {#if copied.with?.length || copied.download}<CheckBox
-      checked={copied.solveAgain === true}
+      bind:checked={copied.solveAgain}
       text={t('newJob.solveAgain')}
-      onchange={(on) => (copied.solveAgain = on)}
     />{/if}
   {@render text('setup', t('newJob.setup'), 'npm ci')}
-  <CheckBox
-    checked={copied.keepRunning === true}
-    text={t('newJob.keepRunning')}
-    onchange={(on) => (copied.keepRunning = on)}
-  />
+  <CheckBox bind:checked={copied.keepRunning} text={t('newJob.keepRunning')} />
   <div class="field-pair">
     {@render count('replicas', t('newJob.replicas'))}{@render count('port', t('newJob.port'))}
   </div>

@@ -10,6 +10,8 @@
   import RadioCards from '../parts/RadioCards.svelte';
   import { assignerChoices, policyLabels } from './strategy-labels.ts';
 
+  type TextName = 'gather' | 'prefer' | 'notOn' | 'memory' | 'after' | 'stopAfter';
+
   const { draft, problems }: { draft: SubmitDraft; problems: readonly DraftProblem[] } = $props();
   const { kind: retries } = jobFields.retries;
   const { kind: slots } = jobFields.slots;
@@ -31,6 +33,39 @@
     if (text !== null) draft.rows = text;
   }
 </script>
+
+{#snippet caption(label: string, hint?: string)}
+  <span class="label"
+    >{label}
+    {#if hint}<span class="hint">{hint}</span>{/if}</span
+  >
+{/snippet}
+{#snippet text(name: TextName, label: string, placeholder: string, hint?: string)}
+  <label>
+    {@render caption(label, hint)}
+    <input
+      class="field"
+      bind:value={draft[name]}
+      aria-invalid={wrong(name)}
+      {placeholder}
+      autocapitalize="off"
+      spellcheck="false"
+    />
+  </label>
+{/snippet}
+{#snippet count(name: 'cores' | 'atOnce' | 'timeoutUsual', label: string, placeholder: string, hint?: string)}
+  <label>
+    {@render caption(label, hint)}
+    <input
+      type="number"
+      class="field"
+      min={jobFields[name].kind.least}
+      bind:value={draft.copied[name]}
+      aria-invalid={wrong(name)}
+      {placeholder}
+    />
+  </label>
+{/snippet}
 
 <div class="grid gap-4 min-w-0">
   <section class="card form-section">
@@ -98,7 +133,7 @@
           placeholder="name,size&#10;holiday,1200"
           spellcheck="false"></textarea></label
       >
-      <CheckBox checked={draft.hasHeader} text={t('newJob.headerRow')} onchange={(on) => (draft.hasHeader = on)} />
+      <CheckBox bind:checked={draft.hasHeader} text={t('newJob.headerRow')} />
       <label
         ><span class="label">{t('newJob.rowsFromFile')}</span><input
           type="file"
@@ -146,15 +181,10 @@
       </p>
     {:else}<p class="hint">{t('newJob.onceHint')}</p>{/if}
     {#if draft.each !== 'once' && draft.each !== 'messages'}<CheckBox
-        checked={draft.newOnly}
+        bind:checked={draft.newOnly}
         text={t('newJob.onlyNew')}
-        onchange={(on) => (draft.newOnly = on)}
       />{/if}
-    {#if draft.copied.verify}<CheckBox
-        checked={draft.copied.allowDamaged === true}
-        text={t('newJob.allowDamaged')}
-        onchange={(on) => (draft.copied.allowDamaged = on)}
-      />{/if}
+    {#if draft.copied.verify}<CheckBox bind:checked={draft.copied.allowDamaged} text={t('newJob.allowDamaged')} />{/if}
     {#if draft.firstOnly}<CheckBox
         checked
         text={t('newJob.onlyFirst')}
@@ -186,8 +216,8 @@
       >
     </div>
     <div class="field-pair">
-      <CheckBox checked={draft.gitignore} text={t('newJob.useGitignore')} onchange={(on) => (draft.gitignore = on)} />
-      <CheckBox checked={draft.noOutput} text={t('newJob.noOutputs')} onchange={(on) => (draft.noOutput = on)} />
+      <CheckBox bind:checked={draft.gitignore} text={t('newJob.useGitignore')} />
+      <CheckBox bind:checked={draft.noOutput} text={t('newJob.noOutputs')} />
     </div>
     <label
       ><span class="label">{t('newJob.doNotSend')} <span class="hint">{t('newJob.excludeHint')}</span></span><textarea
@@ -197,24 +227,14 @@
         placeholder="node_modules"
         spellcheck="false"></textarea></label
     >
-    <label
-      ><span class="label"
-        >{t('newJob.resultsOfJob')}
-        <span class="hint">{t('newJob.resultsOfJobHint', { placeholder: '{results}' })}</span></span
-      ><input
-        class="field"
-        bind:value={draft.gather}
-        placeholder={t('newJob.resultsOfJobPlaceholder')}
-        autocapitalize="off"
-        spellcheck="false"
-      /></label
-    >
-    <CheckBox checked={draft.overwrite} text={t('newJob.overwrite')} onchange={(on) => (draft.overwrite = on)} />
-    <CheckBox
-      checked={draft.copied.apply === true}
-      text={t('newJob.apply')}
-      onchange={(on) => (draft.copied.apply = on)}
-    />
+    {@render text(
+      'gather',
+      t('newJob.resultsOfJob'),
+      t('newJob.resultsOfJobPlaceholder'),
+      t('newJob.resultsOfJobHint', { placeholder: '{results}' }),
+    )}
+    <CheckBox bind:checked={draft.overwrite} text={t('newJob.overwrite')} />
+    <CheckBox bind:checked={draft.copied.apply} text={t('newJob.apply')} />
     <label
       ><span class="label">{t('newJob.notifyQueue')} <span class="hint">{t('newJob.optional')}</span></span><input
         class="field"
@@ -238,46 +258,12 @@
       /></label
     >
     <div class="field-pair">
-      <label
-        ><span class="label">{t('newJob.prefer')} <span class="hint">{t('newJob.preferHint')}</span></span><input
-          class="field"
-          bind:value={draft.prefer}
-          placeholder={t('newJob.preferPlaceholder')}
-          autocapitalize="off"
-          spellcheck="false"
-        /></label
-      >
-      <label
-        ><span class="label">{t('common.neverOn')}</span><input
-          class="field"
-          bind:value={draft.notOn}
-          placeholder={t('newJob.machinesWithCommas')}
-          autocapitalize="off"
-          spellcheck="false"
-        /></label
-      >
+      {@render text('prefer', t('newJob.prefer'), t('newJob.preferPlaceholder'), t('newJob.preferHint'))}
+      {@render text('notOn', t('common.neverOn'), t('newJob.machinesWithCommas'))}
     </div>
     <div class="field-pair">
-      <label
-        ><span class="label">{t('common.memoryPerTask')} <span class="hint">{t('newJob.atMost')}</span></span><input
-          class="field"
-          bind:value={draft.memory}
-          aria-invalid={wrong('memory')}
-          placeholder={t('newJob.memoryPlaceholder')}
-          autocapitalize="off"
-          spellcheck="false"
-        /></label
-      >
-      <label
-        ><span class="label">{t('common.coresPerTask')}</span><input
-          type="number"
-          class="field"
-          min={jobFields.cores.kind.least}
-          bind:value={draft.copied.cores}
-          aria-invalid={wrong('cores')}
-          placeholder={t('newJob.coresPlaceholder')}
-        /></label
-      >
+      {@render text('memory', t('common.memoryPerTask'), t('newJob.memoryPlaceholder'), t('newJob.atMost'))}
+      {@render count('cores', t('common.coresPerTask'), t('newJob.coresPlaceholder'))}
     </div>
     <div class="field-pair">
       <label
@@ -300,26 +286,8 @@
       >
     </div>
     <div class="field-pair">
-      <label
-        ><span class="label">{t('newJob.beginAfterJob')}</span><input
-          class="field"
-          bind:value={draft.after}
-          aria-invalid={wrong('after')}
-          placeholder={t('newJob.afterPlaceholder')}
-          autocapitalize="off"
-          spellcheck="false"
-        /></label
-      >
-      <label
-        ><span class="label">{t('newJob.tasksAtOnce')} <span class="hint">{t('newJob.parallelHint')}</span></span><input
-          type="number"
-          class="field"
-          min={jobFields.atOnce.kind.least}
-          bind:value={draft.copied.atOnce}
-          aria-invalid={wrong('atOnce')}
-          placeholder={t('newJob.parallelPlaceholder')}
-        /></label
-      >
+      {@render text('after', t('newJob.beginAfterJob'), t('newJob.afterPlaceholder'))}
+      {@render count('atOnce', t('newJob.tasksAtOnce'), t('newJob.parallelPlaceholder'), t('newJob.parallelHint'))}
     </div>
     <div class="field-pair">
       <label>
@@ -365,40 +333,15 @@
     </div>
     {#if draft.each !== 'once'}
       <div class="field-pair">
-        <label
-          ><span class="label">{t('newJob.haltLabel')}</span><input
-            class="field"
-            bind:value={draft.stopAfter}
-            placeholder={t('newJob.haltPlaceholder')}
-            autocapitalize="off"
-            spellcheck="false"
-          /></label
-        >
-        <label
-          ><span class="label">{t('newJob.relativeTimeoutLabel')}</span><input
-            type="number"
-            class="field"
-            min={jobFields.timeoutUsual.kind.least}
-            bind:value={draft.copied.timeoutUsual}
-            aria-invalid={wrong('timeoutUsual')}
-            placeholder="5"
-          /></label
-        >
+        {@render text('stopAfter', t('newJob.haltLabel'), t('newJob.haltPlaceholder'))}
+        {@render count('timeoutUsual', t('newJob.relativeTimeoutLabel'), '5')}
       </div>
     {/if}
-    <CheckBox
-      checked={draft.copied.once === true}
-      text={t('newJob.atMostOnce')}
-      onchange={(on) => (draft.copied.once = on)}
-    />
+    <CheckBox bind:checked={draft.copied.once} text={t('newJob.atMostOnce')} />
     <p class="hint">
       {draft.copied.once === true ? t('newJob.atMostOnceHint') : t('newJob.atLeastOnceHint')}
     </p>
-    <CheckBox
-      checked={draft.copied.race === true}
-      text={t('newJob.race')}
-      onchange={(on) => (draft.copied.race = on)}
-    />
+    <CheckBox bind:checked={draft.copied.race} text={t('newJob.race')} />
     <details>
       <summary class="hint">{t('common.environment')}</summary>
       <label class="mt-2 block"

@@ -26,9 +26,5 @@
   {onclose}
 >
   <p>{t('jobs.removeEffect')}</p>
-  {#if undelivered > 0}<CheckBox
-      checked={force}
-      text={t('jobs.giveUpResults', { count: undelivered })}
-      onchange={(on) => (force = on)}
-    />{/if}
+  {#if undelivered > 0}<CheckBox bind:checked={force} text={t('jobs.giveUpResults', { count: undelivered })} />{/if}
 </ConfirmDialog>

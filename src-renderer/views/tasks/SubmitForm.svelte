@@ -3,9 +3,9 @@
   import FlaskConical from '@lucide/svelte/icons/flask-conical';
   import Send from '@lucide/svelte/icons/send';
   import { failureOf } from '../../../shared/contract/client.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
   import PageHead from '../parts/PageHead.svelte';
   import JobAsText from './JobAsText.svelte';
   import SubmitFields from './SubmitFields.svelte';
@@ -17,9 +17,8 @@
 
   const app = useApp();
   const draft = app.draft;
-  let busy = $state(false);
   let tried = $state(false);
-  let failure = $state.raw<Failure | null>(null);
+  const operation = new Operation();
   const problems = $derived(draft.problems);
   const marginPx = 20;
 
@@ -33,21 +32,15 @@
 
   async function submit(): Promise<void> {
     tried = true;
-    if ((problems.length > 0 && draft.steps === null) || busy) return;
-    busy = true;
-    failure = null;
-    try {
+    if ((problems.length > 0 && draft.steps === null) || operation.busy) return;
+    await operation.run(async () => {
       const submission = draft.steps ? draft.submission : await withoutShellLess(app, draft, draft.submission);
       const alone = { name: '', steps: [{ name: '', submission }], later: draft.plan };
       await submitJobs(app, draft.steps ?? alone);
       // The form can be cleared: the submission is stored with the job, where “Duplicate and edit” restores it.
       draft.clear();
       app.trial.clear();
-    } catch (error) {
-      failure = failureOf(error);
-    } finally {
-      busy = false;
-    }
+    });
   }
 
   /** Runs one task as a trial, to show what the command does before hundreds have run. */
@@ -114,19 +107,23 @@
         </section>
       {/if}
       <JobAsText {draft} />
-      {#if failure}<FailureCard title={t('newJob.submitFailed')} {failure} scrollsIntoView />{/if}
+      {#if operation.failure}<FailureCard
+          title={t('newJob.submitFailed')}
+          failure={operation.failure}
+          scrollsIntoView
+        />{/if}
       {#if tried && problems.length > 0 && draft.steps === null}
         <ul class="problems" role="alert">
           {#each problems as problem (problem.field + problem.message)}<li>{problem.message}</li>{/each}
         </ul>
       {/if}
       <div class="flex flex-wrap items-center gap-3">
-        <button type="submit" class="button button-primary" disabled={busy}
+        <button type="submit" class="button button-primary" disabled={operation.busy}
           ><Send size={15} />{draft.when !== 'now'
-            ? busy
+            ? operation.busy
               ? t('newJob.planning')
               : t('newJob.plan')
-            : busy
+            : operation.busy
               ? t('newJob.submitting')
               : t('newJob.submit')}</button
         >

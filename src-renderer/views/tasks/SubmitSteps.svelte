@@ -38,7 +38,7 @@
           <strong>{name}</strong>
           <span class="hint">{eachWords[submission.list?.type ?? submission.each?.type ?? 'once']}</span>
         </p>
-        <code>{quoteShellCommand(submission.argv)}</code>
+        <code class="verbatim">{quoteShellCommand(submission.argv)}</code>
         {#if gathered.length > 0}<p class="hint">{t('newJob.stepUsesResults', { steps: gathered.join(', ') })}</p>{/if}
         {#if after.length > 0}<p class="hint">{t('newJob.stepAfter', { steps: after.join(', ') })}</p>{/if}
       </li>
@@ -62,9 +62,5 @@
     gap: 4px;
     padding-inline-start: 12px;
     border-inline-start: 2px solid var(--line);
-  }
-  code {
-    overflow-wrap: anywhere;
-    white-space: pre-wrap;
   }
 </style>

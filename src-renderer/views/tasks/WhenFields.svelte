@@ -107,10 +107,6 @@
           : ''}{/if}
     </p>
     <CheckBox checked={!draft.skipMissed} text={t('newJob.catchUp')} onchange={(on) => (draft.skipMissed = !on)} />
-    {#if draft.when === 'every'}<CheckBox
-        checked={draft.overlap}
-        text={t('newJob.allowOverlap')}
-        onchange={(on) => (draft.overlap = on)}
-      />{/if}
+    {#if draft.when === 'every'}<CheckBox bind:checked={draft.overlap} text={t('newJob.allowOverlap')} />{/if}
   {/if}
 </section>

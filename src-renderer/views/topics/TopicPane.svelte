@@ -1,12 +1,12 @@
 <script lang="ts">
   import { tick, untrack } from 'svelte';
-  import { failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
+  import type { SkeinClient } from '../../../shared/contract/client.ts';
   import { topicOrders, topicOrderLabels, type TopicOrder } from '../../../shared/domain/topic-order.ts';
   import DetailPane from '../../components/DetailPane.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
   import { TopicFeed } from '../../state/topic-feed.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
@@ -15,8 +15,7 @@
   const feed = new TopicFeed();
   let body = $state('');
   let order = $state<TopicOrder>('sender');
-  let failure = $state.raw<Failure | null>(null);
-  let busy = $state(false);
+  const operation = new Operation();
   let list = $state<HTMLElement | null>(null);
 
   $effect(() => {
@@ -58,16 +57,10 @@
 
   async function publish(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    busy = true;
-    failure = null;
-    try {
+    await operation.run(async () => {
       await app.client.topics.publish({ topic: name, body, order });
       body = '';
-    } catch (error) {
-      failure = failureOf(error);
-    } finally {
-      busy = false;
-    }
+    });
   }
 </script>
 
@@ -97,7 +90,7 @@
         maxlength="12000"
         bind:value={body}></textarea></label
     >
-    {#if failure}<FailureCard title={t('topics.publishFailed')} {failure} />{/if}
+    {#if operation.failure}<FailureCard title={t('topics.publishFailed')} failure={operation.failure} />{/if}
     <div class="flex flex-wrap items-end gap-2">
       <label class="grow"
         ><span class="label">{t('topics.order')}</span><select class="field" bind:value={order}
@@ -105,8 +98,10 @@
             >{/each}</select
         ></label
       >
-      <button type="submit" class="button button-primary" disabled={app.isObserver || busy || body.trim() === ''}
-        >{t('topics.tell')}</button
+      <button
+        type="submit"
+        class="button button-primary"
+        disabled={app.isObserver || operation.busy || body.trim() === ''}>{t('topics.tell')}</button
       >
     </div>
   </form>

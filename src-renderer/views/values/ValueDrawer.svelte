@@ -1,13 +1,12 @@
 <script lang="ts">
   import Trash from '@lucide/svelte/icons/trash';
-  import { failureOf } from '../../../shared/contract/client.ts';
   import type { KvEntry } from '../../../shared/contract/kv.ts';
-  import type { Failure } from '../../../shared/domain/failure.ts';
   import DetailPane from '../../components/DetailPane.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { formatNumber } from '../../format/bytes.ts';
   import { formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import { Operation } from '../../state/operation.svelte.ts';
   import NameField from '../parts/NameField.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
@@ -26,25 +25,10 @@
   let key = $state('');
   /** The edited text and the revision that it is based on; null while nothing is edited. */
   let edited = $state.raw<{ text: string; revision: number } | null>(null);
-  let failure = $state.raw<Failure | null>(null);
-  let busy = $state(false);
+  const operation = new Operation();
   const text = $derived(edited?.text ?? entry?.value ?? '');
   const overtaken = $derived(edited !== null && entry !== null && edited.revision !== entry.revision);
   const close = (): void => app.router.go('values', null, app.router.route.filters);
-
-  async function run(action: () => Promise<unknown>): Promise<boolean> {
-    busy = true;
-    failure = null;
-    try {
-      await action();
-      return true;
-    } catch (error) {
-      failure = failureOf(error);
-      return false;
-    } finally {
-      busy = false;
-    }
-  }
 
   /**
    * Saves with compare-and-set against the revision that was shown, so that a concurrent change is never overwritten
@@ -55,7 +39,7 @@
     const target = isNew ? key.trim() : name;
     const revision = isNew ? 0 : (edited?.revision ?? entry?.revision ?? 0);
     const value = text;
-    if (await run(() => app.client.kv.compareAndSet({ key: target, value, revision }))) {
+    if (await operation.run(() => app.client.kv.compareAndSet({ key: target, value, revision }))) {
       edited = null;
       if (isNew) app.router.go('values', target, app.router.route.filters);
     }
@@ -64,7 +48,7 @@
   async function remove(): Promise<void> {
     const revision = entry?.revision;
     if (revision === undefined) return;
-    if (await run(() => app.client.kv.delete({ key: name, revision }))) close();
+    if (await operation.run(() => app.client.kv.delete({ key: name, revision }))) close();
   }
 </script>
 
@@ -110,21 +94,23 @@
           {t('values.editConflict', { value: entry?.value.slice(0, 80) ?? '' })}
           <button type="button" class="link" onclick={() => (edited = null)}>{t('values.takeThatOver')}</button>.
         </p>{/if}
-      {#if failure && !overtaken}<FailureCard
-          title={failure.code === 'precondition-failed' ? t('values.somebodyWasFaster') : t('values.nothingWasChanged')}
-          {failure}
+      {#if operation.failure && !overtaken}<FailureCard
+          title={operation.failure.code === 'precondition-failed'
+            ? t('values.somebodyWasFaster')
+            : t('values.nothingWasChanged')}
+          failure={operation.failure}
         />{/if}
       <div class="flex flex-wrap items-center gap-2">
         {#if !app.isObserver}<button
             type="submit"
             class="button button-primary"
-            disabled={disabled || busy || (isNew ? key.trim() === '' : edited === null)}
-            >{busy ? t('common.saving') : t('common.save')}</button
+            disabled={disabled || operation.busy || (isNew ? key.trim() === '' : edited === null)}
+            >{operation.busy ? t('common.saving') : t('common.save')}</button
           >{/if}
         {#if entry}{#if !app.isObserver}<button
               type="button"
               class="button button-danger"
-              disabled={disabled || busy}
+              disabled={disabled || operation.busy}
               onclick={() => void remove()}><Trash size={14} />{t('common.delete')}</button
             >{/if}{/if}
       </div>

@@ -3,11 +3,11 @@ import { runTool } from '../adapters/process/local-tool.ts';
 import { hasProgram, programPath } from '../adapters/system/executable-search.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import type { Logger } from '../ports/logger.ts';
+import type { SandboxPolicy } from '../services/jobs/run/admit/sandbox-policy.ts';
 import { builtInPrograms } from '../services/programs/built-in-programs.ts';
 import { ProgramInventory } from '../services/programs/program-inventory.ts';
 import { ProgramRegistry } from '../services/programs/program-registry.ts';
 import type { Program } from '../services/programs/program.ts';
-import type { MachineContext } from './machine.ts';
 
 export const createProgramRegistry = (more: readonly Program[] = []): ProgramRegistry =>
   new ProgramRegistry([...builtInPrograms(runTool, systemClock), ...more]);
@@ -25,7 +25,10 @@ export function createProgramInventory(programs: ProgramRegistry, home: string, 
 export const guardedInventory = ({
   inventory,
   sandboxPolicy,
-}: Pick<MachineContext, 'inventory' | 'sandboxPolicy'>) => ({
+}: {
+  readonly inventory: ProgramInventory;
+  readonly sandboxPolicy: SandboxPolicy;
+}) => ({
   hasProgram: inventory.hasProgram,
   programPath: inventory.programPath,
   storedOutput: inventory.storedOutput,

@@ -9,6 +9,7 @@ const styleOfWrappers = {
       : undefined,
 };
 
+// Svelte stays at 5.57: from 5.65 on, it warns about syntax that most of our components use, and warnings fail the check.
 export default {
   preprocess: [styleOfWrappers, vitePreprocess()],
   compilerOptions: { runes: true },

@@ -1,4 +1,4 @@
-/** The feature level of each release. Tests keep their own list, since the product's table is what they check. */
+/** The feature level of each release, and of the next one. Tests keep their own list, since the product's table is what they check. */
 export const level3 = 3;
 export const level32 = 32;
 export const level34 = 34;

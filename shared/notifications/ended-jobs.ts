@@ -3,7 +3,7 @@ import type { JobSummary } from '../contract/summary.ts';
 import type { SystemNotification } from '../domain/notification.ts';
 import { t, translated } from '../language/i18n.ts';
 import { storedText } from '../language/message.ts';
-import { describeFileFailure, failureCause, jobTitle } from '../contract/job-title.ts';
+import { describeFileFailure, failureCause, isExplainedBy, jobTitle } from '../contract/job-title.ts';
 
 type Client = Pick<SkeinClient, 'tasks'>;
 
@@ -40,7 +40,8 @@ async function firstFailure({ id, source, taskCount }: JobSummary, { tasks }: Cl
   const [task] = (await tasks.show({ selector, failedFirst: true, limit: 1 })).view.tasks;
   if (task === undefined) return null;
   const errors = task.state === 'failed' ? (await tasks.lastErrors({ selector, tasks: [task.index] })).errors : [];
-  const cause = failureCause(task, errors[0]?.text ?? '');
+  const { text = '', isUnreadable } = errors[0] ?? {};
+  const cause = failureCause(task, text);
   if (task.label === null || (taskCount === 1 && source === undefined)) return cause;
-  return `${describeFileFailure(task.label, errors[0]?.isUnreadable)}\n${cause}`;
+  return `${describeFileFailure(task.label, isExplainedBy(task, text) && isUnreadable)}\n${cause}`;
 }

@@ -77,9 +77,20 @@ const createLockParts = (
 
 const consensusPartsOf = (
   { identity }: MachineContext,
-  { network, driver, ...stack }: StackWithJobs,
+  {
+    self,
+    membership,
+    network,
+    driver,
+    rpc,
+    replica,
+    activity,
+    coordinationHistory,
+    diskTiming,
+    journalBytes,
+  }: StackWithJobs,
 ): ConsensusParts => ({
-  ...stack,
+  ...{ self, membership, rpc, replica, activity, coordinationHistory, diskTiming, journalBytes },
   signer: identity,
   clock: systemClock,
   network: {

@@ -18,7 +18,6 @@ const patienceMs = 60_000;
 /** How long a departing machine waits here. The real limit is shorter, but so are real delays. */
 const departureMs = 10_000;
 const pollMs = 50;
-/** From this level on, one of several holders of a token can be released alone, and a voter is told that it may go. */
 
 const scanner = lockName(`${mixedLockPrefix}scanner`);
 const catalog = lockName(`${mixedLockPrefix}catalog`);

@@ -26,6 +26,7 @@ export const levelOf = {
 
   // Skein 0.2
   acceptLimits: 32,
+  avoidedMachines: 32,
   arrangedJobs: 32,
   batchedRenewals: 32,
   deepPrefetch: 32,
@@ -33,7 +34,6 @@ export const levelOf = {
   executableQueries: 32,
   fileSizes: 32,
   jobLimits: 32,
-  jobRequirements: 32,
   longJobs: 32,
   machineAttributes: 32,
   memoryPeaks: 32,
@@ -50,6 +50,7 @@ export const levelOf = {
   /** Symbolic links, folders and packed files among stored files. */
   trees: 32,
   wakeOnLan: 32,
+  workflowDependencies: 32,
 
   // Skein 0.3
   /** Attempts outlive sessions, and ordinary jobs are stored in job logs, which have deputies. */
@@ -95,7 +96,7 @@ export const levelOf = {
   /** Pieces that are sized for particular machines, and that start while their file is still being cut. */
   plannedPieces: 37,
 
-  // Skein 0.7
+  // Skein 0.7, the next release. New capabilities go here.
   /** Results that list what a task changed and deleted. */
   changeReports: 38,
   delayedCopies: 38,

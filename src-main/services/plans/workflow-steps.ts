@@ -207,7 +207,7 @@ export class WorkflowSteps {
       ...submission,
       workflow,
       ...(gather.length === 0 ? {} : { gather: gathered }),
-      after: after.length === 0 || assign === 'balanced' || !levels.can.jobRequirements ? undefined : after,
+      after: after.length === 0 || assign === 'balanced' || !levels.can.workflowDependencies ? undefined : after,
     };
   }
 

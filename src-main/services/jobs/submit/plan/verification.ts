@@ -53,7 +53,7 @@ export async function onVerifyingMachines(
   const spec = { ...plan.spec, notOn: [...(plan.spec.notOn ?? []), ...older].sort() };
   const outlook = await probePlacementOutlook(peer, spec, plan.items[0] && valuesOfItem(plan.items[0]), { missing });
   if (
-    !canAt(level).jobRequirements ||
+    !canAt(level).avoidedMachines ||
     !peer.jobs.view.workers().some((worker) => whyIneligible(outlook, worker) === null)
   )
     return { ...plan, remarks: [...plan.remarks, msg('verify.olderMachines')] };

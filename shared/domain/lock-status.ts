@@ -5,6 +5,9 @@ import { formatNameList } from './format-name-list.ts';
 import type { Absence } from './member.ts';
 
 export const lockModes = ['exclusive', 'shared', 'permit'] as const;
+
+/** The modes whose holders are shown as readers. */
+export const isReader: Record<(typeof lockModes)[number], boolean> = { exclusive: false, shared: true, permit: false };
 export const lockStatusKinds = ['held', 'held-offline', 'delayed', 'awaited', 'uncertain', 'free'] as const;
 export type LockStatusKind = (typeof lockStatusKinds)[number];
 
@@ -80,7 +83,7 @@ function status(kind: LockStatusKind, clauses: readonly Text[]): LockStatus {
 
 function holding({ holders, permits }: LockFacts): Text {
   const who = describeHolders(holders);
-  const held = holders.every(({ mode }) => mode === 'shared')
+  const held = holders.every(({ mode }) => isReader[mode])
     ? msg('lock.heldForReading', { who })
     : msg('lock.held', { who });
   const until = holders.every(({ keeps }) => keeps) ? [msg('lock.untilReleased')] : [];

@@ -38,7 +38,7 @@ const port = count.check(z.gte(1), z.lte(65_535));
 /** The format and size limit of a record with messages for users, which are stored as values beside their English text. */
 function withMessages<Value extends object>(bytesMax: number, schema: z.ZodMiniType<Value>) {
   const type = explained(bytesMax - '\n'.length, schema);
-  const print = (value: Value): string => `${Buffer.from(encodeMessage(type, value)).toString()}\n`;
+  const print = (value: Value): string => `${encodeMessage(type, value).toString()}\n`;
   return { format: { ...json(type.schema), print }, bytesMax };
 }
 

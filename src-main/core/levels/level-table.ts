@@ -40,7 +40,7 @@ export class LevelTable {
 
   /** What every member can do. */
   get can(): Capabilities {
-    return canAt(this.#level);
+    return canAt(this.level);
   }
 
   /** What one machine can do; null if it never opened a session in this log. */

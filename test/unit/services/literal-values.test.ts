@@ -3,6 +3,7 @@ import { submissionSchema, type Submission } from '../../../shared/contract/subm
 import { parseArrayOption } from '../../../shared/contract/each-options.ts';
 import { fail } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
+import { canAt } from '../../../src-main/core/levels/feature-levels.ts';
 import type { LevelView } from '../../../src-main/core/node/level-gate.ts';
 import { manifestSchema } from '../../../src-main/formats/manifest.ts';
 import type { FileStatReader } from '../../../src-main/ports/file-stats.ts';
@@ -98,7 +99,7 @@ describe('a table without a header', () => {
 
 describe('a swarm with older workers', () => {
   const check = async (job: Job, level = 32): Promise<void> => {
-    const levels = { level, versionOf: () => ({ name: 'attic', supports: level }) };
+    const levels = { level, can: canAt(level), versionOf: () => ({ name: 'attic', supports: level }) };
     checkOlderWorkers(await plan(job), { state: { levels }, members: new Set(['n1']) } as unknown as LevelView);
   };
 

@@ -92,9 +92,11 @@
       >
       {#if overtaken}<p class="caution" role="status">
           {t('values.editConflict', { value: entry?.value.slice(0, 80) ?? '' })}
-          <button type="button" class="link" onclick={() => (edited = null)}>{t('values.takeThatOver')}</button>.
+          <button type="button" class="link" onclick={() => (edited = operation.failure = null)}
+            >{t('values.takeThatOver')}</button
+          >.
         </p>{/if}
-      {#if operation.failure && !overtaken}<FailureCard
+      {#if operation.failure}<FailureCard
           title={operation.failure.code === 'precondition-failed'
             ? t('values.somebodyWasFaster')
             : t('values.nothingWasChanged')}

@@ -22,7 +22,7 @@ from typing import Any, BinaryIO, Iterable, Iterator, cast
 from typing import Any, Callable
 from typing import Any, Callable, Generator, Iterator, TypeVar
 from typing import Any, Callable, Generator, Literal
-from typing import Any, Callable, Iterable, Iterator
+from typing import Any, Callable, Iterable, Iterator, cast
 from typing import Any, Callable, Iterator, Literal, NamedTuple, TypedDict
 from typing import Any, Iterable, Iterator, Mapping, Union
 from typing import Any, Iterator, NamedTuple
@@ -212,7 +212,7 @@ class Connection:
         return self._post(self._connect(patience, check), procedure, given)
 
     def _post(self, connection: http.client.HTTPConnection, procedure: str, given: Any) -> Any:
-        with connection.sock as line:
+        with cast(Line, connection.sock) as line:
             body = json.dumps(given, default=_as_json).encode()
             headers = {"authorization": f"Bearer {self.token}", "content-type": "application/json", "content-length": str(len(body))}
             connection.request("POST", f"/api/v1/{procedure}", None, headers)
@@ -608,7 +608,7 @@ class Commands(Client):
             if b" 101 " not in pipe.readline():
                 raise SkeinError("not-found", f"Task {task} has ended.")
             http.client.parse_headers(pipe)
-            connection.sock.check = None
+            cast(Line, connection.sock).check = None
             yield cast(BinaryIO, pipe)
 
 

@@ -10,7 +10,7 @@ import os
 import time
 from typing import Any, BinaryIO, Iterable, Iterator, cast
 
-from ._connection import RESTART_SECONDS, Deadline, SkeinError
+from ._connection import RESTART_SECONDS, Deadline, Line, SkeinError
 from ._outages import Client, Operation
 
 OVER = {"succeeded", "failed", "cancelled", "timed-out"}
@@ -42,7 +42,7 @@ class Commands(Client):
             if b" 101 " not in pipe.readline():
                 raise SkeinError("not-found", f"Task {task} has ended.")
             http.client.parse_headers(pipe)
-            connection.sock.check = None
+            cast(Line, connection.sock).check = None
             yield cast(BinaryIO, pipe)
 
 

@@ -17,7 +17,7 @@ import time
 import urllib.parse
 import warnings
 import weakref
-from typing import Any, Callable, Iterable, Iterator
+from typing import Any, Callable, Iterable, Iterator, cast
 
 RETRY_SECONDS = 0.2
 RESTART_SECONDS = 30
@@ -182,7 +182,7 @@ class Connection:
         return self._post(self._connect(patience, check), procedure, given)
 
     def _post(self, connection: http.client.HTTPConnection, procedure: str, given: Any) -> Any:
-        with connection.sock as line:
+        with cast(Line, connection.sock) as line:
             body = json.dumps(given, default=_as_json).encode()
             headers = {"authorization": f"Bearer {self.token}", "content-type": "application/json", "content-length": str(len(body))}
             connection.request("POST", f"/api/v1/{procedure}", None, headers)

@@ -4,6 +4,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { assignOwnUuids } from './mach-o-uuid.ts';
 import { platformOf, stageHeadless } from './package-headless.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -36,11 +37,12 @@ export async function packDesktop(options: DesktopOptions): Promise<void> {
       extraMetadata: { homepage: homepageOf(process.env['SKEIN_HOMEPAGE'], gitRemote()) },
       deb: { afterInstall: await writeAfterInstall() },
       // This hook runs before signing, so on macOS the bundled Node is signed with the app.
-      afterPack: ({ packager, appOutDir, electronPlatformName }) =>
-        stageHeadless(
-          join(packager.getResourcesDir(appOutDir), 'skein'),
-          platformOf({ os: electronPlatformName, cpu: options.arch }),
-        ),
+      async afterPack({ packager, appOutDir, electronPlatformName }) {
+        const resources = packager.getResourcesDir(appOutDir);
+        await stageHeadless(join(resources, 'skein'), platformOf({ os: electronPlatformName, cpu: options.arch }));
+        if (options.system === 'mac' && !options.isStandIn)
+          await assignOwnUuids(dirname(resources), packager.appInfo.id);
+      },
     },
     publish: 'never',
   });

@@ -94,6 +94,11 @@ async function buildInto(into: string, chosen: readonly Bundle[]): Promise<reado
   for (const script of folders.has('node') ? globSync('programs/*/scripts/*.*', { cwd: services }) : [])
     await cp(join(services, script), join(into, 'node', script));
   if (folders.has('node')) await copyNodePty(join(into, 'node', 'node-pty'));
+  // Users install the client from `out/client`, so no build may leave only a part of it there.
+  if (folders.has('client') && into === builtFolder) {
+    const { writeClientPackage } = await import('./client-package.ts');
+    await writeClientPackage(join(into, 'client'));
+  }
   return chosen.map((bundle) => join(into, bundle.file));
 }
 

@@ -6,7 +6,6 @@ import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buildHeadless, builtFolder } from './build-desktop.ts';
 import { buildRenderer } from './build-renderer.ts';
-import { writeClientPackage } from './client-package.ts';
 import { nodePackages, koffiFiles } from '../package/platform-packages.ts';
 
 /**
@@ -23,5 +22,4 @@ async function addKoffiForWindows(into: string): Promise<void> {
 
 await buildRenderer();
 await buildHeadless();
-await writeClientPackage(join(builtFolder, 'client'));
 await addKoffiForWindows(join(builtFolder, 'native'));

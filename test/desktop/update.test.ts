@@ -74,6 +74,29 @@ test(
   },
 );
 
+test('where the profile was the home, as on macOS, the app takes over, and copies the choices into a new one', async () => {
+  // Like version 0.6, this app has the profile ~/.config/skein.
+  const old = await computer.open();
+  await old.sees('Create a swarm');
+  await (await old.page()).evaluate("localStorage.setItem('skein.theme', 'dark')");
+  await old.press('ctrl+plus');
+  await expect.poll(() => computer.read('.config/skein/desktop.json')).toMatch(/"zoomLevel":0?\.?[1-9]/);
+  await sh('printf 0.6 >.config/skein/running-build');
+
+  const sameFolder = { XDG_DATA_HOME: join(computer.folder, '.config') };
+  const app = await computer.open([], sameFolder);
+  expect(await old.ended()).toBe(0);
+  await app.sees('Create a swarm');
+  expect(await (await app.page()).evaluate("localStorage.getItem('skein.theme')")).toBe('dark');
+  for (const folder of ['net.skein.desktop', 'skein'])
+    expect(await computer.read(`.config/${folder}/desktop.json`)).toMatch(/"zoomLevel":0?\.?[1-9]/);
+  expect(await sh('cd .config; ls -d */SingletonLock')).toBe('net.skein.desktop/SingletonLock\n');
+
+  await app.closeWindow();
+  expect(await computer.launchAgain([], sameFolder)).toBe(0);
+  await app.windowId();
+});
+
 test('entries that the user has made stay as they are, and one that starts nothing is shown as off', async () => {
   const launcher = '.local/share/applications/net.skein.desktop.desktop';
   const own = '[Desktop Entry]\nTryExec=/gone/skein-desktop\nExec=nice /gone/skein-desktop --hidden\n';

@@ -4,13 +4,11 @@ import { findInvitationLink } from './launch/deep-link.ts';
 import { DesktopApp } from './desktop-app.ts';
 import { parseLaunchOptions, plainLaunch, type LaunchRequest } from './launch/launch-options.ts';
 import { relaunchIfTooLong } from './launch/long-arguments.ts';
+import { appId } from './setup/installation.ts';
 import { registerInstallation } from './setup/register-installation.ts';
 import { wasOpenedAtLogin } from './setup/login-item.ts';
 import { hardenAllPages } from './window/security.ts';
 import { claimInstance } from './launch/single-instance.ts';
-
-/** Must match `electron-builder.yml`. */
-const appId = 'net.skein.desktop';
 
 async function run(): Promise<void> {
   // The terminal or the pipe that started the app may close long before it does.

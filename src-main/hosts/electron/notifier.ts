@@ -25,6 +25,8 @@ export class Notifier {
   constructor(options: NotifierOptions) {
     this.#options = options;
     app.on('browser-window-focus', () => this.#setBadge(0));
+    // Electron asks macOS for permission at this first call. A notification that is shown before the user has answered is lost.
+    if (process.platform === 'darwin') Notification.isSupported();
   }
 
   /** Returns whether it was passed to the system. */

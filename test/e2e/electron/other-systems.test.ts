@@ -1,5 +1,5 @@
 /** The desktop app's branches for macOS, Windows and newer Electron, on the stand-in. `test/desktop` tests all else on real Electron. */
-import { rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { Computer, installApp, onLoopback } from './test-computer.ts';
@@ -25,6 +25,21 @@ describe.runIf(process.platform === 'linux')('the desktop app', () => {
     await app.traySays('in flock');
     await app.ask('pickFromTray', 'Copy join link');
     expect(await app.answer('OK')).toContain('the clipboard is busy');
+  });
+
+  test('as on macOS: the first start asks for permission to notify, and takes its choices out of the home', async () => {
+    const [home, profile] = ['skein', 'net.skein.desktop'].map((name) =>
+      join(computer.folder, 'Library/Application Support', name),
+    );
+    await mkdir(home!, { recursive: true });
+    await writeFile(join(home!, 'desktop.json'), '{"language":"de"}');
+    const app = await computer.open('darwin');
+    await app.traySays('Schwarm');
+    expect([await app.recorded('notification-permission'), await app.recorded('userData')]).toEqual([
+      ['asked'],
+      [profile],
+    ]);
+    expect(await readdir(home!)).toEqual(['desktop.json']);
   });
 
   test('as on macOS: a clicked invitation arrives as an event, and opens the join screen', async () => {

@@ -10,10 +10,10 @@ import { app } from 'electron';
 import { removeFileSync } from '../../../os/single-files.ts';
 import { appExecutable } from '../setup/installation.ts';
 import type { AppLaunchOptions } from './launch-options.ts';
+import { defaultProfile } from './profile.ts';
 
 const bytesMax = 6_000;
-/** Read before a home selects its own profile. */
-const folder = join(app.getPath('userData'), 'path-lists');
+const folder = join(defaultProfile, 'path-lists');
 
 /** Returns true if another process has taken over the launch. */
 export function relaunchIfTooLong({ paths, home, nodeFlags }: AppLaunchOptions): boolean {

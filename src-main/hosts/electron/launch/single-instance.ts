@@ -1,9 +1,9 @@
-import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { app } from 'electron';
 import { appBuild } from '../setup/installation.ts';
 import { plainLaunch, type AppLaunchOptions, type LaunchRequest } from './launch-options.ts';
+import { copyChoices, profilesOf } from './profile.ts';
 
 interface InstanceMessage extends LaunchRequest {
   /** With `isQuit`: the build that wants to take over. */
@@ -14,26 +14,23 @@ const takeoverAttemptsMax = 30;
 const takeoverPauseMs = 500;
 /** A checkout neither replaces another app, nor is it replaced. */
 const checkout = 'checkout';
+const build = app.isPackaged ? appBuild : checkout;
+const buildFileOf = (profile: string): string => join(profile, 'running-build');
 
 /**
  * Makes this process the only app instance for its home, or passes its request to the running instance and returns
  * false. The request is sent as data, because Chromium reorders the arguments of a second instance.
- *
- * After an update, this process asks the running build to quit and takes its place. `app.relaunch` in the old one would
- * set `NoNewPrivs` on Linux, which tasks inherit and which breaks `sudo`.
  */
 export function claimInstance(launch: AppLaunchOptions, onRequest: (request: LaunchRequest) => void): boolean {
-  const buildFile = join(selectProfile(launch), 'running-build');
-  const build = app.isPackaged ? appBuild : checkout;
-  for (let attempt = 0; ; attempt++) {
-    const mayTakeOver = app.isPackaged && !launch.isQuit && attempt < takeoverAttemptsMax;
-    const takesOver = mayTakeOver && ![build, checkout].includes(readBuild(buildFile));
-    const message: InstanceMessage = takesOver ? { ...plainLaunch, isQuit: true, successor: build } : launch;
-    if (app.requestSingleInstanceLock(message)) break;
-    if (!takesOver) return false;
-    // Blocks, so that Electron does not become ready and open the profile while the other app has it.
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, takeoverPauseMs);
+  const { current, former } = profilesOf(launch);
+  // Chromium's lock is a dangling link.
+  if (former !== null && lstatSync(join(former, 'SingletonLock'), { throwIfNoEntry: false }) !== undefined) {
+    if (!lockProfile(former, launch)) return false;
+    app.releaseSingleInstanceLock();
   }
+  if (!lockProfile(current, launch)) return false;
+  if (former !== null) copyChoices(former, current);
+  const buildFile = buildFileOf(current);
   writeBuild(buildFile, build);
   // An older version, started next, would not replace the file.
   app.on('quit', () => writeBuild(buildFile, ''));
@@ -46,17 +43,24 @@ export function claimInstance(launch: AppLaunchOptions, onRequest: (request: Lau
   return true;
 }
 
-/** Electron's lock belongs to the profile folder. The default home keeps the profile that released versions used. */
-function selectProfile({ home, isDefaultHome }: AppLaunchOptions): string {
-  if (isDefaultHome) return app.getPath('userData');
-  const profile = join(
-    app.getPath('userData'),
-    'profiles',
-    createHash('sha256').update(home).digest('hex').slice(0, 16),
-  );
+/**
+ * Selects the profile, to which Electron's lock belongs, and takes that lock.
+ *
+ * After an update, this process asks the running build to quit and takes its place. `app.relaunch` in the old one would
+ * set `NoNewPrivs` on Linux, which tasks inherit and which breaks `sudo`.
+ */
+function lockProfile(profile: string, launch: AppLaunchOptions): boolean {
   mkdirSync(profile, { recursive: true, mode: 0o700 });
   app.setPath('userData', profile);
-  return profile;
+  for (let attempt = 0; ; attempt++) {
+    const mayTakeOver = app.isPackaged && !launch.isQuit && attempt < takeoverAttemptsMax;
+    const takesOver = mayTakeOver && ![build, checkout].includes(readBuild(buildFileOf(profile)));
+    const message: InstanceMessage = takesOver ? { ...plainLaunch, isQuit: true, successor: build } : launch;
+    if (app.requestSingleInstanceLock(message)) return true;
+    if (!takesOver) return false;
+    // Blocks, so that Electron does not become ready and open the profile while the other app has it.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, takeoverPauseMs);
+  }
 }
 
 /** Empty for Skein 0.5 and older. */

@@ -8,6 +8,9 @@ import { moveTree, removeTree } from '../../../os/own-folders.ts';
 
 const isWindows = process.platform === 'win32';
 
+/** Must match `electron-builder.yml`. */
+export const appId = 'net.skein.desktop';
+
 /**
  * The executable that starts this app. For an AppImage this is the image itself, because its mount path differs at each
  * start.

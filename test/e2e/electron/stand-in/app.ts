@@ -6,6 +6,11 @@ import { join } from 'node:path';
 import { record } from './recorded-calls.ts';
 
 const appPath = process.env['STAND_IN_APP'] ?? '';
+const appData = join(
+  homedir(),
+  process.env['STAND_IN_PLATFORM'] === 'darwin' ? 'Library/Application Support' : '.config',
+);
+const paths: Record<string, string> = { appData, userData: join(appData, 'skein') };
 const ready = Promise.withResolvers<void>();
 let isReady = false;
 let isQuitting = false;
@@ -48,7 +53,8 @@ export const app = Object.assign(new EventEmitter(), {
       : undefined,
   getAppPath: () => appPath,
   getVersion: () => (JSON.parse(readFileSync(join(appPath, 'package.json'), 'utf8')) as { version: string }).version,
-  getPath: () => homedir(),
+  getPath: (name: string) => paths[name] ?? homedir(),
+  setPath: (name: string, path: string) => record(name, (paths[name] = path)),
   getPreferredSystemLanguages: () => ['en-GB'],
   isInApplicationsFolder() {
     requirePlatform('app.isInApplicationsFolder', 'darwin');

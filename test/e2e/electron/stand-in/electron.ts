@@ -31,7 +31,12 @@ export const session = {
 
 /** As for an unsigned app on macOS, from Electron 42 on. */
 export class Notification extends EventEmitter {
-  static isSupported = (): boolean => true;
+  /** The first call creates Electron's presenter, which asks macOS for permission: see `notification_presenter_mac.mm`. */
+  static isSupported(): boolean {
+    requireReady('Notification');
+    record('notification-permission', 'asked');
+    return true;
+  }
 
   show(): void {
     this.emit('failed');

@@ -11,9 +11,11 @@ case "$*" in
   vm_stat) echo 'Mach Virtual Memory Statistics: (page size of 16384 bytes)
 Pages free:                               10000.
 Pages active:                            180000.
+Pages inactive:                          170000.
 Pages speculative:                         2000.
 Pages purgeable:                           5000.
-File-backed pages:                       116072.' ;;
+File-backed pages:                       116072.
+Pages occupied by compressor:             60000.' ;;
   'sysctl -n kern.memorystatus_vm_pressure_level') cat "$HOME/pressure" 2>/dev/null || echo 1 ;;
   'pmset -g batt') printf "Now drawing from 'Battery Power'\n -InternalBattery-0 (id=4653155)\t81%%; discharging; 5:12 remaining present: true\n" ;;
   'ioreg -r -d 1 -c IOHIDSystem') echo '+-o IOHIDSystem  <class IOHIDSystem, id 0x100000480, registered, matched, active>

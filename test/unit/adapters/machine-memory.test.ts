@@ -28,10 +28,6 @@ describe('the memory of a machine', () => {
     expect(onLinux(files).availableBytes).toBe(9_216_000);
   });
 
-  it('follows the pressure level of macOS', () => {
-    expect([1, 2, 4].map((level) => underPressure(2_000, level, 8_000))).toEqual([2_000, 400, 0]);
-  });
-
   it('is limited by every control group above the process', () => {
     const memory = onLinux({
       '/proc/self/cgroup': '0::/work.slice/skein.service\n',
@@ -56,16 +52,30 @@ describe('the memory of a machine', () => {
     expect(onLinux(files)).toMatchObject({ totalBytes: 4_000, availableBytes: 3_000 });
   });
 
-  it('counts free, file-backed and purgeable pages on macOS', () => {
-    const output = [
-      'Mach Virtual Memory Statistics: (page size of 16384 bytes)',
-      'Pages free:                               10.',
-      'Pages inactive:                        50000.',
-      'Pages purgeable:                         200.',
-      'File-backed pages:                      3000.',
-      '',
-    ].join('\n');
-    expect([parseVmStat(output), parseVmStat('')]).toEqual([3_210 * 16_384, null]);
+  /** The available mebibytes of a Mac with 8 GiB, of which 1.5 are wired, at each pressure level. */
+  function onSmallMac(compressedMiB: number): number[] {
+    const sizes = {
+      'Pages free': 64,
+      'Pages active': 5_360 - compressedMiB,
+      'Pages inactive': 1_200,
+      'Pages speculative': 32,
+      'Pages purgeable': 16,
+      'File-backed pages': 1_400,
+      'Pages stored in compressor': 3 * compressedMiB,
+      'Pages occupied by compressor': compressedMiB,
+    };
+    const lines = Object.entries(sizes).map(([name, size]) => `${name}:      ${size * 64}.\n`);
+    const statistics = parseVmStat(`Mach Virtual Memory Statistics: (page size of 16384 bytes)\n${lines.join('')}`)!;
+    return [1, 2, 4].map((level) => Math.floor(underPressure(statistics, level) / 2 ** 20));
+  }
+
+  it('counts free, file-backed and purgeable pages on macOS, and none at critical pressure', () => {
+    expect([onSmallMac(1_000), parseVmStat('')]).toEqual([[1_480, 1_480, 0], null]);
+  });
+
+  it('has room under a lasting warning of macOS, and less as more is compressed', () => {
+    // The warning begins at half of 6,656 MiB.
+    expect([3_328, 4_000, 4_400].map((compressed) => onSmallMac(compressed)[1])).toEqual([1_045, 373, 0]);
   });
 
   it('finds a task’s orphans and its children in other groups in the output of ps', () => {

@@ -10,7 +10,3 @@ export const defaultPorts = {
   invitation: [41_735, 41_736, 41_737, 41_738, 41_739],
   range: { first: 41_730, last: 41_739 },
 } as const;
-
-/** Whether this network interface only leads to containers or virtual machines on the same computer. */
-export const isVirtualInterface = (name: string): boolean =>
-  /^(docker|podman|cni|veth(?!ernet)|virbr|vmnet|vboxnet|lxc|lxd|br-[0-9a-f]{12}$)|\((WSL|Default Switch)/i.test(name);

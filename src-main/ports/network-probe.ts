@@ -2,6 +2,8 @@
 export interface NetworkLink {
   readonly name: string;
   readonly address: string;
+  /** The interface only leads to containers or virtual machines on the same computer. */
+  readonly isVirtual?: boolean;
 }
 
 /** The result of a multicast discovery query. */

@@ -143,15 +143,15 @@ export function parsePeerAddress(text: string): PeerAddress | null {
 
 const addressPrefix = 'dnsaddr=';
 
+export const isDnsaddrRecord = (text: string): boolean => text.startsWith(addressPrefix);
+
 /** Formats addresses that end in a peer id as TXT records, following the libp2p mDNS specification. */
 export const formatDnsaddrRecords = (addresses: readonly string[]): readonly string[] =>
   addresses.map((address) => `${addressPrefix}${address}`);
 
 /** Extracts the peer addresses from a machine's TXT records. */
 export const parseDnsaddrRecords = (texts: readonly string[]): readonly PeerAddress[] =>
-  texts.flatMap((text) =>
-    text.startsWith(addressPrefix) ? (parsePeerAddress(text.slice(addressPrefix.length)) ?? []) : [],
-  );
+  texts.flatMap((text) => (isDnsaddrRecord(text) ? (parsePeerAddress(text.slice(addressPrefix.length)) ?? []) : []));
 
 /**
  * Normalises a TCP multiaddr by removing the peer id and the IPv6 zone, which is only meaningful on one machine.

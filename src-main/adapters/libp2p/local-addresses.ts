@@ -1,6 +1,5 @@
 /** Selects which of this machine's IP addresses are announced to other machines. */
 import { networkInterfaces } from 'node:os';
-import { isVirtualInterface } from '../../../shared/domain/address.ts';
 import type { NetworkLink } from '../../ports/network-probe.ts';
 import { isLinkLocal6, withoutZone } from './endpoint.ts';
 import type { Interfaces } from './interface-watch.ts';
@@ -17,10 +16,19 @@ export interface LocalAddress extends NetworkLink {
 /** macOS always has several of these, each with a link-local address that leads to no other computer. */
 const appleInterfaces = /^(utun|awdl|llw|anpi|ap)\d/;
 
+const virtualNames = [
+  /^(docker|podman|cni|veth(?!ernet)|virbr|vmnet|vboxnet|lxc|lxd|br-[0-9a-f]{12}$)/i,
+  // macOS numbers the bridges of virtual machines from 100. `bridge0` is a Thunderbolt cable.
+  /^(bridge1\d\d|vmenet\d+|vnic\d+)$/,
+  /\((WSL|Default Switch)|^(VMware Network Adapter|VirtualBox Host-Only)/i,
+];
+/** The host's adapters of VirtualBox and VMware, which Windows may call just “Ethernet 2”. Those of a guest have other prefixes. */
+const virtualMacs = /^(0a:00:27|00:50:56:c0):/i;
+
 const isLinkLocal = (address: string): boolean => isLinkLocal6(address) || address.startsWith('169.254.');
 
-const rank = ({ name, address, family }: LocalAddress): number =>
-  (isVirtualInterface(name) ? 4 : 0) + (isLinkLocal(address) ? 2 : 0) + (family === 'IPv6' ? 1 : 0);
+const rank = ({ isVirtual, address, family }: LocalAddress): number =>
+  (isVirtual === true ? 4 : 0) + (isLinkLocal(address) ? 2 : 0) + (family === 'IPv6' ? 1 : 0);
 
 const firstOfEach = (addresses: readonly LocalAddress[], key: (address: LocalAddress) => string): LocalAddress[] =>
   addresses.filter((one, index) => addresses.findIndex((other) => key(other) === key(one)) === index);
@@ -29,10 +37,12 @@ const firstOfEach = (addresses: readonly LocalAddress[], key: (address: LocalAdd
 function localAddresses(interfaces: Interfaces): readonly LocalAddress[] {
   const all = Object.entries(interfaces).flatMap(([name, list = []]) => {
     const zone = process.platform === 'win32' ? String(list.find(({ scopeid }) => scopeid)?.scopeid ?? 0) : name;
-    const hasNeighbours = !isVirtualInterface(name) && !appleInterfaces.test(name);
+    const isVirtual =
+      virtualNames.some((pattern) => pattern.test(name)) || list.some(({ mac }) => virtualMacs.test(mac));
+    const hasNeighbours = !isVirtual && !appleInterfaces.test(name);
     return list
       .filter(({ internal, address }) => !internal && (hasNeighbours || !isLinkLocal(address)))
-      .map(({ address, family }) => ({ name, address, family, zone }));
+      .map(({ address, family }) => ({ name, address, family, zone, isVirtual }));
   });
   // Privacy extensions (RFC 8981) give an interface many addresses in one /64; one is enough.
   const distinct = firstOfEach(all, ({ name, address }) => `${name} ${address.split(':', 4).join(':')}`);

@@ -3,6 +3,7 @@ import { createSocket } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
 import multicastDns from 'multicast-dns';
 import type { Logger } from '../../ports/logger.ts';
+import { isDnsaddrRecord } from './address-book.ts';
 import { watchInterfaces, type Interfaces } from './interface-watch.ts';
 import { linksByFamily, type LocalAddress } from './local-addresses.ts';
 import { queryNames, type MdnsService } from './mdns-services.ts';
@@ -18,6 +19,13 @@ const pollsPerKnown = 6;
 const repeatAfterPolls = [1, 3];
 const answersMax = 32;
 const textBytesMax = 255;
+/** A packet with several records must not be fragmented (RFC 6762, section 17). This fits an Ethernet frame with IPv6 and PPPoE. */
+const packetBytesMax = 1_440;
+const headerBytes = 12;
+
+/** The library compresses no names. A name takes two bytes more than its text, a string one, and the fixed fields ten. */
+const encodedBytes = ({ name, type, data }: DnsRecord & { readonly data: string }): number =>
+  name.length + 2 + 10 + Buffer.byteLength(data) + (type === 'PTR' ? 2 : 1);
 
 /** Opens an mDNS socket for one IP version on one interface. */
 export function openResponder({ family, address, zone }: LocalAddress): multicastDns.MulticastDNS {
@@ -46,7 +54,7 @@ interface DnsRecord {
 export interface MdnsOptions {
   /** Machines with the same service discover each other. */
   readonly service: MdnsService;
-  /** This machine's TXT records, at most 255 bytes each. With none, it only listens. */
+  /** This machine's TXT records, at most 255 bytes each, the most useful first. With none, it only listens. */
   readonly texts: () => readonly string[];
   /** Called with the TXT records of one machine, possibly this one. */
   readonly onTexts: (texts: readonly string[]) => void;
@@ -160,19 +168,23 @@ export class MdnsDiscovery {
     return responder;
   }
 
-  #answer({ socket, hasLegacyPeer }: Responder): void {
+  #answer({ link, socket, hasLegacyPeer }: Responder): void {
     const { type, name } = this.#service;
     const instance = `${this.#label}.${type}`;
     const names = [...new Set([type, ...(hasLegacyPeer ? queryNames(this.#service) : [name])])];
+    // Addresses that do not fit spread with the member list, so it is enough that this link's own is among the first.
+    const mayBeLeftOut = (text: string): number => Number(isDnsaddrRecord(text) && !text.includes(`/${link.address}/`));
     const texts = this.#options
       .texts()
       .filter((text) => Buffer.byteLength(text) <= textBytesMax)
-      .slice(0, answersMax - names.length);
+      .sort((left, right) => mayBeLeftOut(left) - mayBeLeftOut(right));
     if (texts.length === 0 || this.#isCut) return;
-    socket.respond([
+    const records = [
       ...names.map((each) => ({ name: each, type: 'PTR', class: 'IN', ttl: 120, data: instance }) as const),
       ...texts.map((data) => ({ name: instance, type: 'TXT', class: 'IN', ttl: 120, data }) as const),
-    ]);
+    ];
+    let packetBytes = headerBytes;
+    socket.respond(records.filter((record) => (packetBytes += encodedBytes(record)) <= packetBytesMax));
   }
 
   #onQuery(responder: Responder, names: readonly string[]): void {

@@ -1,6 +1,5 @@
 import type { Finding } from '../../../shared/contract/diagnosis.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
-import { isVirtualInterface } from '../../../shared/domain/address.ts';
 import { joined, phrase, type Text, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { MulticastProbeResult, NetworkLink, NetworkProbe } from '../../ports/network-probe.ts';
@@ -71,7 +70,7 @@ const finding = (
 
 function checkInterfaces({ links, port }: DoctorObservations): readonly Unrendered<Finding>[] {
   const vpns = links.filter(({ name }) => vpnNames.test(name));
-  const plain = links.filter((link) => !vpns.includes(link) && !isVirtualInterface(link.name));
+  const plain = links.filter((link) => !vpns.includes(link) && link.isVirtual !== true);
   if (plain.length + vpns.length === 0)
     return [finding('network', 'bad', msg('doctor.noNetwork'), msg('doctor.connectToNetwork'))];
   const found = plain.map(({ name, address }) => `${name} ${address}`).join(', ');

@@ -1,3 +1,4 @@
+import type { NetworkInterfaceInfo } from 'node:os';
 import { multiaddr } from '@multiformats/multiaddr';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -35,6 +36,22 @@ describe('announced addresses', () => {
     expect(announcedHosts(undefined).join(' ')).toBe(
       '192.168.1.2 2001:db8:0:1:a:b:c:d fd00::2 169.254.3.4 fe80::1 172.17.0.1 127.0.0.1',
     );
+  });
+
+  it.each([
+    ['bridge100', '', true],
+    ['VMware Network Adapter VMnet8', '', true],
+    ['VirtualBox Host-Only Network #2', '', true],
+    ['Ethernet 2', '0a:00:27:00:00:0c', true],
+    ['Labor', '00:50:56:c0:00:01', true],
+    ['bridge0', '', false],
+    ['vEthernet (External)', '', false],
+    ['Ethernet', '08:00:27:4e:66:a1', false],
+    ['Ethernet0', '00:50:56:9a:12:34', false],
+  ])('of %s (%s) come after those of the LAN: %s', (name, mac, isVirtual) => {
+    const one = (address: string, mac: string) => [{ address, mac, family: 'IPv4' } as NetworkInterfaceInfo];
+    const hosts = announcedHosts(undefined, { [name]: one('192.168.56.1', mac), wifi: one('192.168.1.2', '') });
+    expect(hosts[0]).toBe(isVirtual ? '192.168.1.2' : '192.168.56.1');
   });
 
   it('are limited to the addresses that the node listens on', () => {

@@ -1,11 +1,12 @@
 import { EventEmitter } from 'node:events';
-import { syncBuiltinESMExports } from 'node:module';
+import { createRequire, syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import type { MulticastDNS } from 'multicast-dns';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { swarmId } from '../../../../shared/domain/ids.ts';
 import { memberService, nearbyService, type MdnsService } from '../../../../src-main/adapters/libp2p/mdns-services.ts';
 import { MdnsDiscovery } from '../../../../src-main/adapters/libp2p/mdns.ts';
+import { fakeInterfaces } from './fake-interfaces.ts';
 
 /** A fake LAN that delivers every packet to every socket, including the sender's. */
 const lan = { sockets: new Set<EventEmitter>(), packets: 0 };
@@ -149,3 +150,37 @@ it('a released version that starts finds a member and is found by it at once', (
   expect(startReleased()).toContain('current');
   expect(current).toContain('released');
 });
+
+it.each([members, nearbyService])(
+  'an answer for $type fits one frame, and has the address of its own link',
+  (service) => {
+    const links = Array.from({ length: 6 }, (_, at) => [
+      `192.168.10${at}.200`,
+      `2001:db8:aaaa:bbb${at}:1111:2222:3333:4444`,
+    ]);
+    fakeInterfaces(Object.fromEntries(links.map((addresses, at) => [`eth${at}`, addresses])));
+    const about = [`name=${'ü'.repeat(60)}`, 'os=darwin', `swarm=${'x'.repeat(60)}`];
+    const record = (host: string) => `dnsaddr=/ip${host.includes(':') ? 6 : 4}/${host}/tcp/41731/p2p/${'Q'.repeat(52)}`;
+    const { encode } = createRequire(import.meta.resolve('multicast-dns'))('dns-packet');
+    const answered: string[] = [];
+    const none = (): void => undefined;
+    const discovery = new MdnsDiscovery(
+      {
+        ...{ service, texts: () => [...about, ...links.flat().map(record)], onTexts: none },
+        logger: { debug: none, info: none, warn: none, error: none },
+      },
+      ({ address }) =>
+        Object.assign(openSocket(), {
+          respond(answers: readonly { data: string }[]) {
+            expect(answers.map(({ data }) => data)).toEqual(expect.arrayContaining([...about, record(address)]));
+            const bytes = encode({ answers }).length;
+            expect([bytes > 1_240, bytes <= 1_440]).toEqual([true, true]);
+            answered.push(address);
+          },
+        }),
+    );
+    running.push(discovery);
+    discovery.start();
+    expect(new Set(answered)).toEqual(new Set(links.flat()));
+  },
+);

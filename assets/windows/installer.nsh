@@ -116,10 +116,12 @@ Var pid
     ${GetOptions} $R0 "/FIREWALL" $R1
     ${IfNot} ${Errors}
     ${OrIf} ${Cmd} `MessageBox MB_YESNO|MB_ICONQUESTION "$(skeinFirewallQuestion)" /SD IDNO IDYES`
-      # One elevated cmd for both rules means one UAC prompt. The full path keeps it from running a netsh in the current folder.
+      # One elevated cmd for all rules means one UAC prompt. The full path keeps it from running a netsh in the current folder.
       StrCpy $R0 "$SYSDIR\netsh.exe advfirewall firewall add rule name=Skein dir=in action=allow"
+      # A firewall prompt that was cancelled earlier has left block rules.
+      StrCpy $R1 '$SYSDIR\netsh.exe advfirewall firewall delete rule name=all dir=in program="$INSTDIR\${SKEIN_PACKAGE}\lib\node.exe"'
       ClearErrors
-      ExecShellWait runas "$SYSDIR\cmd.exe" "/d /c $R0 protocol=TCP localport=41730-41739 & $R0 protocol=UDP localport=5353" SW_HIDE
+      ExecShellWait runas "$SYSDIR\cmd.exe" "/d /c $R1 & $R0 protocol=TCP localport=41730-41739 & $R0 protocol=UDP localport=5353" SW_HIDE
       ${IfNot} ${Errors}
         WriteRegDWORD HKCU "${SKEIN_KEY}" AddedFirewallRules 1
       ${EndIf}

@@ -48,7 +48,13 @@ async function startDesktop(args: readonly string[]): Promise<number> {
   await buildRenderer();
   await buildDesktop();
   const startedAt = performance.now();
-  const child = spawn(electron.value, [root, ...args], { stdio: ['inherit', 'inherit', 'pipe'] });
+  let child;
+  try {
+    child = spawn(electron.value, [root, ...args], { stdio: ['inherit', 'inherit', 'pipe'] });
+  } catch (error) {
+    // Node reports only a few errors as events, and throws the others.
+    return startInBrowser(explainFailedStart(String(error), 1), args);
+  }
   let stderr = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     process.stderr.write(text);

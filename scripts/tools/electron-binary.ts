@@ -46,6 +46,8 @@ export function provideElectron(): Result<string> {
 export function explainFailedStart(stderr: string, exitCode: number): string {
   if (/SUID sandbox helper|No usable sandbox/.test(stderr))
     return 'this system does not allow the sandbox of an Electron that is not installed (on Ubuntu 24.04, use the .deb)';
+  if (stderr.includes('spawn UNKNOWN'))
+    return 'Windows refused to start Electron, as Smart App Control does with unsigned programs';
   if (stderr.includes('Running as root')) return 'Electron does not run as root';
   if (/Missing X server|platform failed to initialize/.test(stderr)) return 'Electron cannot open the display';
   return `Electron did not start (${stderr.trim().split('\n').at(-1) || `exit code ${exitCode}`})`;

@@ -25,6 +25,7 @@ it.each([
   ['[1:FATAL] The SUID sandbox helper binary was found, but is not configured correctly.', 'Ubuntu 24.04'],
   ['[1:ERROR] Missing X server or $DISPLAY', 'display'],
   ['electron: error while loading shared libraries: libnss3.so\n', 'libnss3.so'],
+  ['Error: spawn UNKNOWN', 'Smart App Control'],
   ['', 'exit code 127'],
 ])('a failed start is explained: %s', (stderr, reason) => {
   expect(explainFailedStart(stderr, 127)).toContain(reason);

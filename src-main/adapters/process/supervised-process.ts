@@ -301,6 +301,9 @@ function refuse(command: StartProcessCommand, error: unknown, report: Report): v
     refuseAs('not-found', msg('run.programMissing', { program }));
   } else if (code === 'EACCES' || code === 'EPERM') {
     refuseAs('not-authorised', msg('run.programNotExecutable', { program, reason }));
+  } else if (code === 'UNKNOWN') {
+    // Node has no code for the errors of Windows' application control.
+    refuseAs('internal', msg('run.mayBeBlocked', { program, reason }));
   } else {
     // The command is at fault, not this machine: see `resolveSpawnArguments`.
     const isBadCommand = code === 'ENOEXEC' && process.platform === 'win32';

@@ -5,7 +5,7 @@ import { homedir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { failureError } from '../../../shared/domain/failure.ts';
-import { readUserRegistry } from '../../windows/registry.ts';
+import { readRegistry } from '../../windows/registry.ts';
 import { homeFiles } from '../home-folder.ts';
 import { agentFile, agentLabel, homeOfAgent, withAddedKeys } from '../launch-agent.ts';
 import { nodeEntryPoint } from './node-process.ts';
@@ -166,7 +166,7 @@ function runKey(home: string, env: Environment, flags: readonly string[]): Autos
   const runTool = toolRunner('reg', env);
   return {
     isOn: () => runTool('query', ...value) === null,
-    registeredHome: () => / --home "?(.+?)"? daemon start/.exec(readUserRegistry(key, 'Skein') ?? '')?.[1],
+    registeredHome: () => / --home "?(.+?)"? daemon start/.exec(readRegistry('user', key, 'Skein') ?? '')?.[1],
     async turnOn() {
       if (line.length > runKeyCharsMax) throwIfFailed(`the command line is too long for Windows: ${line}`);
       throwIfFailed(runTool('add', ...value, '/t', 'REG_SZ', '/d', line, '/f'));

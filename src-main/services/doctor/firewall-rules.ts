@@ -46,6 +46,8 @@ export function firewallRules(
       applies: os === 'win32',
       ...(os === 'win32' && { steps: msg('doctor.windowsFirewallSteps', { program: executable }) }),
       commands: [
+        // Cancelling the firewall's prompt creates block rules for the program, and those beat every allow rule.
+        ...(os === 'win32' ? [`netsh advfirewall firewall delete rule name=all dir=in program="${executable}"`] : []),
         ...tcp.map((ports) => `${netsh} protocol=TCP localport=${ports}`),
         `${netsh} protocol=UDP localport=${mdnsPort}`,
       ],

@@ -50,13 +50,15 @@ it('every platform gets a long-term release of Node 24, which began with 24.11',
 describe('the Windows installer', () => {
   const include = join(root, config.nsis.include);
 
-  it('adds the firewall rules that skein doctor prints', () => {
+  it('changes the firewall rules that skein doctor prints', () => {
     const script = readFileSync(include, 'utf8');
     const prefix = /netsh\.exe (advfirewall firewall add [^"]*)"/.exec(script)?.[1];
     const added = [...script.matchAll(/\$R0 (protocol=\w+ localport=[\d-]+)/g)].map(
       ([, rule]) => `netsh ${prefix} ${rule}`,
     );
-    expect(added).toEqual(firewallRules(null, { os: 'win32', executable: '' })[0]?.commands);
+    const deleted = /netsh\.exe (advfirewall firewall delete .*)'/.exec(script)?.[1];
+    const executable = '$INSTDIR\\${SKEIN_PACKAGE}\\lib\\node.exe';
+    expect([`netsh ${deleted}`, ...added]).toEqual(firewallRules(null, { os: 'win32', executable })[0]?.commands);
   });
 
   // electron-builder's whole template needs plugins that it downloads, so this inserts the macros where the template does.

@@ -27,7 +27,7 @@ describe('network diagnostics', () => {
   it.each<[string, Partial<DoctorObservations>, RegExp]>([
     [
       'no network but that of containers',
-      { links: [{ name: 'docker0', address: '172.17.0.1' }] },
+      { links: [{ name: 'docker0', address: '172.17.0.1', isVirtual: true }] },
       /^network bad: .* not connected to a network/,
     ],
     ['a VPN', { links: [...healthy.links, { name: 'wg0', address: '10.9.0.2' }] }, /^network notice: .*wg0/],
@@ -98,5 +98,13 @@ describe('network diagnostics', () => {
       'netsh advfirewall firewall add rule name=Skein dir=in action=allow protocol=TCP localport=4001',
       'netsh advfirewall firewall add rule name=Skein dir=in action=allow protocol=UDP localport=5353',
     ]);
+  });
+
+  it('on Windows first delete the block rules of a cancelled prompt', () => {
+    const system = { os: 'win32', executable: 'C:\\My Apps\\node.exe' };
+    const [rule] = deriveFindings({ ...healthy, system, reached: [] }).flatMap((finding) => finding.rules ?? []);
+    expect(rule?.commands[0]).toBe(
+      'netsh advfirewall firewall delete rule name=all dir=in program="C:\\My Apps\\node.exe"',
+    );
   });
 });

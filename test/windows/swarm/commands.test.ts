@@ -1,5 +1,5 @@
 import { delimiter } from 'node:path/win32';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { windowsNode, windowsPath } from '../wine.ts';
 import { eventually, succeed, useMixedSwarm, writeFiles } from './mixed-swarm.ts';
 
@@ -22,6 +22,20 @@ describe('batch files', () => {
     await writeFiles(swarm.winFolder, tool);
     const printed = await succeed(swarm.onWin('--env', `Path=${pathWithTools()}`, '--', 'tool', ...awkward));
     expect(JSON.parse(printed)).toEqual(awkward);
+  });
+
+  it('are found once an installer has added their folder to the stored Path, without a restart', async () => {
+    await writeFiles(swarm.winFolder, { 'Neu für alle/fresh.cmd': '@echo installed\r\n' });
+    expect((await swarm.onWin('--', 'fresh')).code).not.toBe(0);
+    const folder = windowsPath(`${swarm.winFolder}/Neu für alle`);
+    const value = ['HKCU\\Environment', '/f', '/v', 'Path'];
+    await succeed(
+      swarm.onWin('--', 'reg', 'add', ...value, '/t', 'REG_EXPAND_SZ', '/d', `%SystemRoot%\\none;${folder};`),
+    );
+    onTestFinished(async () => void (await succeed(swarm.onWin('--', 'reg', 'delete', ...value))));
+    await eventually('the new Path', async () => (await swarm.onWin('--', 'cmd', '/c', 'fresh')).code === 0);
+    expect(await succeed(swarm.onWin('--', 'fresh'))).toBe('installed');
+    expect((await succeed(swarm.onWin('--', 'cmd', '/c', 'path'))).match(/C:\\windows\\none/gi)).toHaveLength(1);
   });
 
   it.each(['own.bat', 'own', '.\\own.bat', './own'])(

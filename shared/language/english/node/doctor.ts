@@ -47,7 +47,7 @@ export const doctor = {
   'doctor.oneOffline': '{names} is offline, of the {members} machines of “{name}”.',
   'doctor.severalOffline': '{names} are offline, of the {members} machines of “{name}”.',
   'doctor.windowsFirewallSteps':
-    'In Windows Security > Firewall & network protection > Allow an app through firewall, add “{program}”.',
+    'In Windows Security > Firewall & network protection > Allow an app through firewall, tick “{program}”, or add it. If you cancelled the firewall’s prompt, it stays blocked until then.',
   'doctor.macFirewallSteps':
     'In System Settings > Network > Firewall > Options, allow incoming connections for “{program}”.',
 } as const;

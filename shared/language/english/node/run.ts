@@ -11,6 +11,7 @@ export const run = {
   'run.windowsLineEndings': '{program} has Windows line endings; save it with LF',
   'run.programMissing': 'there is no program {program} on this machine',
   'run.programNotExecutable': '{program} may not be executed here ({reason})',
+  'run.mayBeBlocked': 'cannot start {program} ({reason}). On Windows, Smart App Control may have blocked it',
   'run.cannotStart': 'cannot start {program}: {reason}',
   'run.attachedCommandUnreachable': 'the command that waits for it was unreachable',
   'run.disconnectedTooLong': 'this machine was disconnected from the swarm for too long',

@@ -50,7 +50,7 @@ export const doctor: Record<keyof typeof english, string> = {
   'doctor.oneOffline': 'Von den {members} Rechnern in „{name}“ ist {names} offline.',
   'doctor.severalOffline': 'Von den {members} Rechnern in „{name}“ sind {names} offline.',
   'doctor.windowsFirewallSteps':
-    'Füg unter Windows-Sicherheit > Firewall- & Netzwerkschutz > Zugriff von App durch Firewall zulassen „{program}“ hinzu.',
+    'Setz unter Windows-Sicherheit > Firewall- & Netzwerkschutz > Zugriff von App durch Firewall zulassen den Haken bei „{program}“, oder füg es hinzu. Wenn du die Abfrage der Firewall abgebrochen hast, bleibt es bis dahin blockiert.',
   'doctor.macFirewallSteps':
     'Erlaube unter Systemeinstellungen > Netzwerk > Firewall > Optionen eingehende Verbindungen für „{program}“.',
 };

@@ -13,6 +13,8 @@ export const run: Record<keyof typeof english, string> = {
   'run.windowsLineEndings': '{program} hat Windows-Zeilenenden; speichere die Datei mit LF',
   'run.programMissing': 'auf diesem Rechner gibt es kein Programm {program}',
   'run.programNotExecutable': '{program} darf hier nicht ausgeführt werden ({reason})',
+  'run.mayBeBlocked':
+    '{program} lässt sich nicht starten ({reason}). Unter Windows hat vielleicht die intelligente App-Steuerung es blockiert',
   'run.cannotStart': '{program} lässt sich nicht starten: {reason}',
   'run.attachedCommandUnreachable': 'der Befehl, der darauf wartet, war nicht erreichbar',
   'run.disconnectedTooLong': 'dieser Rechner hatte zu lange keinen Kontakt zum Schwarm',

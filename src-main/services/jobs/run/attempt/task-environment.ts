@@ -68,7 +68,7 @@ export function taskEnvironment(
   folder: Pick<AttemptFolder, 'progress'>,
 ): Readonly<Record<string, string>> {
   const env: Record<string, string> = { ...baseEnvironment };
-  // It grows when a program is found in its usual folder.
+  // It grows when a program is found in its usual folder, or an installer on Windows extends it.
   if (env['PATH'] !== undefined) env['PATH'] = process.env['PATH'] ?? env['PATH'];
   const { cores, memoryBytes, port } = work.spec;
   if (cores !== undefined) for (const name of threadCountVariables) env[name] = String(cores);

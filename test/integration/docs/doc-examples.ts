@@ -21,6 +21,10 @@ const pages = [
 /** Matches one shell command, which continues over quoted or escaped line breaks and ends at a comment. */
 const shellCommand = /^[ \t]*((?:'[^']*'|"[^"]*"|\\[^]|[^'"\\\n#]|(?<=\S)#)*).*$/gm;
 
+/** The README's table of mechanisms has a whole command in each row. */
+const commandsToTry = (page: string, text: string): readonly string[] =>
+  page === 'README.md' ? (text.match(/(?<=\| `)skein [^`]+(?=` +\|)/g) ?? []) : [];
+
 function commandsIn(text: string): readonly string[] {
   const inBlocks = [...text.matchAll(/```sh\n(.*?)```/gs)].flatMap(([, block = '']) =>
     [...block.matchAll(shellCommand)].map(([, command = '']) => command.trim()),
@@ -42,7 +46,9 @@ export const roomScripts: readonly string[] = pages.flatMap(
 
 /** Every other distinct command shown in the README, the user guide and the hand-written reference. */
 export const examples: readonly Example[] = pages
-  .flatMap(({ page, text }) => commandsIn(text.replace(roomSection, '')).map((command) => ({ page, command })))
+  .flatMap(({ page, text }) =>
+    [...commandsIn(text.replace(roomSection, '')), ...commandsToTry(page, text)].map((command) => ({ page, command })),
+  )
   .filter(({ command }, at, all) => all.findIndex((other) => other.command === command) === at);
 
 /** The job files shown in the docs, by the file name in their first line. */

@@ -55,6 +55,7 @@ export const replacements: readonly (readonly [RegExp, string])[] = [
   [/\b(81|JOB)\b/g, '$$JOB'],
   [/ --port \d+/, ''],
   [/\bTASK\b/, '0'],
+  [/undo last$/, 'undo last --yes'],
 ];
 
 /**
@@ -139,6 +140,12 @@ export const setups: readonly Setup[] = [
     after: `skein wait $JOB; on laptop ${acceptAll}`,
   },
   { for: /\b(81|JOB)\b/, before: 'job --wait -- true' },
+  { for: /^skein here .* --apply /, after: 'test -e old/may.log.gz; test ! -e old/may.log' },
+  {
+    for: /^skein undo last/,
+    before: "job --each-file 'old/*.log' --apply --wait -- gzip {file}",
+    after: 'test -e old/may.log; test ! -e old/may.log.gz',
+  },
   { for: /^skein show last/, before: 'job --wait -- true', after: 'grep succeeded "$OUT"' },
   { for: /^skein run .* wc -l /, after: `grep '1 notes/monday.txt' "$OUT"` },
   { for: /--saved thumbs/, before: saveThumbs },
@@ -204,6 +211,7 @@ export const setups: readonly Setup[] = [
     keepsRunning: true,
     after: 'eventually called shrink.sh',
   },
+  { for: /^skein queue put photos a.jpg/, after: 'prints a.jpg skein queue take photos --until-empty -- cat' },
   { for: /^skein queue (show|retry) /, before: 'skein queue put photos holiday.jpg' },
   {
     for: /^skein topic sub --prefix /,
@@ -232,6 +240,12 @@ export const setups: readonly Setup[] = [
   },
 
   // Services
+  { for: /^skein serve clock /, keepsRunning: true, after: 'eventually prints : on laptop skein call clock' },
+  {
+    for: /^skein call clock/,
+    before: 'on laptop skein serve clock -- date & eventually prints clock skein services',
+    after: 'grep : "$OUT"',
+  },
   {
     for: /^skein serve resize /,
     keepsRunning: true,

@@ -21,6 +21,7 @@ const unknownPid = 2 ** 31 - 1;
 let guard: Writable | undefined;
 const guarded = new Set<string>();
 let lastNumber = 0;
+let hasWarned = false;
 
 function startGuard(): Writable | undefined {
   const shell = spawn('/bin/sh', ['-c', script, 'skein-guard', ...process.argv.slice(0, 2)], {
@@ -28,7 +29,12 @@ function startGuard(): Writable | undefined {
     cwd: '/',
     detached: true,
   });
-  shell.on('error', () => undefined).unref();
+  shell.unref();
+  shell.on('error', ({ message }) => {
+    if (!hasWarned)
+      process.stderr.write(`skein: if this process is killed, its command will keep running (${message})\n`);
+    hasWarned = true;
+  });
   // There is no pipe if this process has run out of file descriptors.
   return (shell.stdin as Writable | undefined)?.on('error', () => undefined);
 }

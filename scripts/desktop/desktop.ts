@@ -41,6 +41,8 @@ export interface DesktopWindow {
 export interface DesktopOptions {
   readonly screen?: string;
   readonly hasTray?: boolean;
+  /** For pictures: programs see the home folder as `/home/USER`, in a mount namespace of their own. */
+  readonly user?: string;
 }
 
 /** An Xfce session on an emulated machine. Its user is not root, since Chromium's sandbox refuses that. */
@@ -49,19 +51,21 @@ export class Desktop {
   /** The user's home folder, and the working directory of every command. */
   readonly folder: string;
   readonly #namespace: Namespace;
+  readonly #user: string | undefined;
   readonly #forwarders: Server[] = [];
 
-  private constructor(name: string, folder: string, namespace: Namespace) {
+  private constructor(name: string, folder: string, namespace: Namespace, user: string | undefined) {
     this.name = name;
     this.folder = folder;
     this.#namespace = namespace;
+    this.#user = user;
   }
 
   /** `name` becomes the host name. */
   static async logIn(
     name: string,
     namespace: Namespace,
-    { screen = '1440x900', hasTray = true }: DesktopOptions = {},
+    { screen = '1440x900', hasTray = true, user }: DesktopOptions = {},
   ): Promise<Desktop> {
     const folder = await mkdtemp(join(tmpdir(), `skein-${name}-`));
     const panel = join(folder, '.config/xfce4/xfconf/xfce-perchannel-xml/xfce4-panel.xml');
@@ -70,7 +74,7 @@ export class Desktop {
     for (const made of ['.run', '.local/share', 'Downloads'])
       await mkdir(join(folder, made), { recursive: true, mode: 0o700 });
     await writeFile(join(folder, '.config/user-dirs.dirs'), 'XDG_DOWNLOAD_DIR="$HOME/Downloads"\n');
-    const desktop = new Desktop(name, folder, namespace);
+    const desktop = new Desktop(name, folder, namespace, user);
     desktop.ownFiles();
     desktop.start([
       'Xvfb',
@@ -166,8 +170,9 @@ export class Desktop {
   }
 
   #asUser(argv: readonly string[], variables: Variables): [string, string[]] {
+    const home = this.#user === undefined ? this.folder : `/home/${this.#user}`;
     const environment = {
-      HOME: this.folder,
+      HOME: home,
       USER: 'nobody',
       SHELL: '/bin/sh',
       PATH: '/usr/bin:/bin',
@@ -181,9 +186,11 @@ export class Desktop {
       ...variables,
     };
     const named = ['unshare', '--uts', 'sh', '-c', 'hostname "$0" && exec "$@"', this.name];
+    const bind = 'mount -t tmpfs none /home && mkdir "$0" && mount --bind . "$0" && cd "$0" && exec "$@"';
+    const moved = home === this.folder ? [] : ['unshare', '--mount', 'sh', '-c', bind, home];
     const unprivileged = ['setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups'];
     const env = ['env', '-i', ...Object.entries(environment).map(([name, value]) => `${name}=${value}`)];
-    const [program = '', ...args] = [...this.#namespace.inside, ...named, ...unprivileged, ...env, ...argv];
+    const [program = '', ...args] = [...this.#namespace.inside, ...named, ...moved, ...unprivileged, ...env, ...argv];
     return [program, args];
   }
 }

@@ -55,6 +55,13 @@ export const builtFolder = join(root, 'out');
  */
 export const buildDesktop = (into = builtFolder): Promise<readonly string[]> => buildInto(into, bundles);
 
+/** Builds what the app needs to run from the checkout. The client's types would take seconds. */
+export const buildApp = (): Promise<readonly string[]> =>
+  buildInto(
+    builtFolder,
+    bundles.filter(({ name }) => name !== 'client'),
+  );
+
 /** Builds the CLI, the node process and the client library, and removes the desktop-only bundles from `out/`. */
 export async function buildHeadless(): Promise<void> {
   const isNeeded = ({ file }: Bundle): boolean => /^(cli|node|client)\//.test(file);

@@ -57,6 +57,7 @@ async function tour(laptop: Desktop, page: Page, caption: Caption): Promise<void
   await visit('Locks');
   await clickWithMouse(laptop, page.getByText('printer', { exact: true }));
   await click('Wait for it');
+  await page.getByRole('button', { name: 'Stop waiting' }).waitFor();
   await sleep(2_000);
 
   caption('Unplug the coordinator');
@@ -67,9 +68,14 @@ async function tour(laptop: Desktop, page: Page, caption: Caption): Promise<void
   await page.keyboard.press('Enter');
   await visit('Overview');
   caption('The other two elect a new one, and the job goes on');
+  await page
+    .getByText(/(laptop|old-pc) is the coordinator: after desk /)
+    .first()
+    .waitFor();
   await page.getByText('2 of 3 reachable').waitFor();
   await sleep(2_500);
   await page.goto(job);
+  await page.getByText('3 of 3 online').waitFor();
   caption('Desk returns, and reports what it has done');
   await page.getByText(`all ${fileCount} tasks succeeded`).first().waitFor();
   caption('Every result arrives on the laptop, once');

@@ -12,7 +12,7 @@ import { controlRequest } from '../../src-main/hosts/cli/control-request.ts';
 import { hasDesktop, openInBrowser } from '../../src-main/hosts/cli/open-browser.ts';
 import { parseLaunchOptions } from '../../src-main/hosts/electron/launch/launch-options.ts';
 import { writeSignInRedirectPage } from '../../src-main/hosts/sign-in-redirect-page.ts';
-import { buildDesktop } from '../build/build-desktop.ts';
+import { buildApp } from '../build/build-desktop.ts';
 import { buildRenderer } from '../build/build-renderer.ts';
 import { explainFailedStart, provideElectron } from '../tools/electron-binary.ts';
 
@@ -46,7 +46,7 @@ async function startDesktop(args: readonly string[]): Promise<number> {
   const electron = provideElectron();
   if (!electron.ok) return startInBrowser(english(electron.failure.message), args);
   await buildRenderer();
-  await buildDesktop();
+  await buildApp();
   const startedAt = performance.now();
   let child;
   try {

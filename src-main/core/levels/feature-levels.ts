@@ -96,7 +96,7 @@ export const levelOf = {
   /** Pieces that are sized for particular machines, and that start while their file is still being cut. */
   plannedPieces: 37,
 
-  // Skein 0.7, the next release. New capabilities go here.
+  // Skein 0.7
   /** Results that list what a task changed and deleted. */
   changeReports: 38,
   delayedCopies: 38,
@@ -104,6 +104,8 @@ export const levelOf = {
   manyDhtRecords: 38,
   releaseOneHolder: 38,
   reportFrames: 38,
+
+  // The next release has level 39. New capabilities go here.
 } as const;
 
 /** What the machines at some level can do. */

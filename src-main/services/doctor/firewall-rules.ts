@@ -14,6 +14,21 @@ export function tcpPorts(memberPort: number | null): readonly string[] {
   return [`${first}-${last}`, ...(isCovered ? [] : [String(memberPort)])];
 }
 
+/**
+ * Cancelling the prompt of Windows' firewall creates block rules for the program, which beat every allow rule. netsh cannot delete
+ * only those, and the program may be a Node.js whose allow rules other servers need.
+ */
+function deleteBlockRules(executable: string): string {
+  const pipeline = [
+    `Get-NetFirewallApplicationFilter -Program '${executable.replaceAll("'", "''")}' -ErrorAction SilentlyContinue`,
+    'Get-NetFirewallRule',
+    'Where-Object Action -eq Block',
+    'Where-Object Direction -eq Inbound',
+    'Remove-NetFirewallRule',
+  ];
+  return `powershell -NoProfile -Command "${pipeline.join(' | ')}"`;
+}
+
 /** The commands that let Skein accept connections and mDNS, for each common firewall; this system's come first. */
 export function firewallRules(
   memberPort: number | null,
@@ -46,8 +61,7 @@ export function firewallRules(
       applies: os === 'win32',
       ...(os === 'win32' && { steps: msg('doctor.windowsFirewallSteps', { program: executable }) }),
       commands: [
-        // Cancelling the firewall's prompt creates block rules for the program, and those beat every allow rule.
-        ...(os === 'win32' ? [`netsh advfirewall firewall delete rule name=all dir=in program="${executable}"`] : []),
+        ...(os === 'win32' ? [deleteBlockRules(executable)] : []),
         ...tcp.map((ports) => `${netsh} protocol=TCP localport=${ports}`),
         `${netsh} protocol=UDP localport=${mdnsPort}`,
       ],

@@ -50,15 +50,14 @@ it('every platform gets a long-term release of Node 24, which began with 24.11',
 describe('the Windows installer', () => {
   const include = join(root, config.nsis.include);
 
-  it('changes the firewall rules that skein doctor prints', () => {
+  it('deletes the rules of its own Node, and adds those that skein doctor prints', () => {
     const script = readFileSync(include, 'utf8');
     const prefix = /netsh\.exe (advfirewall firewall add [^"]*)"/.exec(script)?.[1];
     const added = [...script.matchAll(/\$R0 (protocol=\w+ localport=[\d-]+)/g)].map(
       ([, rule]) => `netsh ${prefix} ${rule}`,
     );
-    const deleted = /netsh\.exe (advfirewall firewall delete .*)'/.exec(script)?.[1];
-    const executable = '$INSTDIR\\${SKEIN_PACKAGE}\\lib\\node.exe';
-    expect([`netsh ${deleted}`, ...added]).toEqual(firewallRules(null, { os: 'win32', executable })[0]?.commands);
+    expect(added).toEqual(firewallRules(null, { os: 'win32', executable: '' })[0]?.commands.slice(1));
+    expect(script).toContain('delete rule name=all dir=in program="$INSTDIR\\${SKEIN_PACKAGE}\\lib\\node.exe"');
   });
 
   // electron-builder's whole template needs plugins that it downloads, so this inserts the macros where the template does.

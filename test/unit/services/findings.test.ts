@@ -101,10 +101,10 @@ describe('network diagnostics', () => {
   });
 
   it('on Windows first delete the block rules of a cancelled prompt', () => {
-    const system = { os: 'win32', executable: 'C:\\My Apps\\node.exe' };
+    const system = { os: 'win32', executable: "C:\\O'Neil\\node.exe" };
     const [rule] = deriveFindings({ ...healthy, system, reached: [] }).flatMap((finding) => finding.rules ?? []);
-    expect(rule?.commands[0]).toBe(
-      'netsh advfirewall firewall delete rule name=all dir=in program="C:\\My Apps\\node.exe"',
+    expect(rule?.commands[0]).toMatch(
+      /^powershell .* -Program 'C:\\O''Neil\\node.exe' .*Action -eq Block .* Remove-NetFirewallRule"$/,
     );
   });
 });

@@ -13,8 +13,14 @@ const fileCount = 60;
 /** Shows a line under the picture from now until the next. */
 type Caption = (text: string) => void;
 
-/** Returns the laptop. The desk founds the swarm, and so is its first coordinator. */
-async function setUpSwarm(stage: Stage): Promise<Desktop> {
+interface Machines {
+  readonly laptop: Desktop;
+  /** Ends the desk's outage early. */
+  readonly plugIn: () => Promise<unknown>;
+}
+
+/** The desk founds the swarm, and so is its first coordinator. */
+async function setUpSwarm(stage: Stage): Promise<Machines> {
   const launcher = join(stage.installation, 'resources/skein/skein');
   const start = async (name: string, ...enter: readonly string[]): Promise<Desktop> => {
     const machine = await addMachine(stage, name);
@@ -29,10 +35,10 @@ async function setUpSwarm(stage: Stage): Promise<Desktop> {
   const oldPc = await start('old-pc', 'join', await invite());
   await oldPc.run(launcher, 'lock', 'hold', 'printer', '--until-released');
   await run(laptop, `mkdir logs; for day in $(seq -w ${fileCount}); do seq 1$day 7 1400000 >logs/day-$day.log; done`);
-  return laptop;
+  return { laptop, plugIn: () => desk.run(launcher, 'peer', 'plug') };
 }
 
-async function tour(laptop: Desktop, page: Page, caption: Caption): Promise<void> {
+async function tour({ laptop, plugIn }: Machines, page: Page, caption: Caption): Promise<void> {
   const click = (name: string | RegExp) => clickWithMouse(laptop, page.getByRole('button', { name, exact: true }));
   const visit = (name: string) =>
     clickWithMouse(laptop, page.getByRole('navigation').getByRole('link', { name }).first());
@@ -64,8 +70,7 @@ async function tour(laptop: Desktop, page: Page, caption: Caption): Promise<void
   await visit('Peers');
   await click('desk');
   await click('Pull the plug…');
-  await clickWithMouse(laptop, page.getByRole('dialog').getByText('15 s', { exact: true }));
-  await page.keyboard.press('Enter');
+  await click('Pull the plug');
   await visit('Overview');
   caption('The other two elect a new one, and the job goes on');
   await page
@@ -75,6 +80,8 @@ async function tour(laptop: Desktop, page: Page, caption: Caption): Promise<void
   await page.getByText('2 of 3 reachable').waitFor();
   await sleep(2_500);
   await page.goto(job);
+  await sleep(4_000);
+  await plugIn();
   await page.getByText('3 of 3 online').waitFor();
   caption('Desk returns, and reports what it has done');
   await page.getByText(`all ${fileCount} tasks succeeded`).first().waitFor();
@@ -110,9 +117,9 @@ async function record(desktop: Desktop, action: (caption: Caption) => Promise<vo
 }
 
 export async function recordTour(stage: Stage): Promise<void> {
-  const laptop = await setUpSwarm(stage);
-  const app = await openApp(stage, laptop);
+  const machines = await setUpSwarm(stage);
+  const app = await openApp(stage, machines.laptop);
   await app.sees('3 of 3 online');
   const page = await app.page();
-  await record(laptop, (caption) => tour(laptop, page, caption));
+  await record(machines.laptop, (caption) => tour(machines, page, caption));
 }

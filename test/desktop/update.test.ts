@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { RunningApp } from '../../scripts/desktop/running-app.ts';
 import { installLastRelease } from '../../scripts/install/last-release.ts';
 import { runNode } from '../../scripts/tools/run-tool.ts';
-import { Computer, installation, onLoopback } from './computer.ts';
+import { Computer, installation, onLoopback, packagedExecutable } from './computer.ts';
 
 const packingMsMax = 20 * 60_000;
 const loginEntry = '.config/autostart/net.skein.desktop.desktop';
@@ -75,13 +75,12 @@ test(
 );
 
 test('where the profile was the home, as on macOS, the app takes over, and copies the choices into a new one', async () => {
-  // Like version 0.6, this app has the profile ~/.config/skein.
-  const old = await computer.open();
+  // Another executable counts as another build. Like version 0.6, this one has the profile ~/.config/skein.
+  const old = new RunningApp(computer.desktop, [packagedExecutable, ...onLoopback]);
   await old.sees('Create a swarm');
   await (await old.page()).evaluate("localStorage.setItem('skein.theme', 'dark')");
   await old.press('ctrl+plus');
   await expect.poll(() => computer.read('.config/skein/desktop.json')).toMatch(/"zoomLevel":0?\.?[1-9]/);
-  await sh('printf 0.6 >.config/skein/running-build');
 
   const sameFolder = { XDG_DATA_HOME: join(computer.folder, '.config') };
   const app = await computer.open([], sameFolder);

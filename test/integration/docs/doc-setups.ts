@@ -140,7 +140,7 @@ export const setups: readonly Setup[] = [
     after: `skein wait $JOB; on laptop ${acceptAll}`,
   },
   { for: /\b(81|JOB)\b/, before: 'job --wait -- true' },
-  { for: /^skein here .* --apply /, after: 'test -e old/may.log.gz; test ! -e old/may.log' },
+  { for: /^skein submit .*old.* --apply /, after: 'test -e old/may.log.gz; test ! -e old/may.log' },
   {
     for: /^skein undo last/,
     before: "job --each-file 'old/*.log' --apply --wait -- gzip {file}",

@@ -74,6 +74,15 @@ describe('skein here', () => {
     );
   });
 
+  it('forgets what an earlier command left, as soon as it is no longer ignored', async () => {
+    const { sh } = await folder({ '.gitignore': '*.gz\n*.o\n', 'sub/.skeinignore': 'old\n' });
+    await sh('skein here --on bob -- touch a.gz a.o sub/old');
+    await sh('echo "*.o" > .gitignore; rm sub/.skeinignore');
+    const list = 'find . -type f | sort | xargs';
+    expect(await sh(`skein here --on bob -- sh -c '${list}'`)).toBe('./.gitignore ./a.o');
+    expect(await sh(list)).toBe('./.gitignore');
+  });
+
   it('never writes through a link that an earlier command left', async () => {
     const [{ sh }, outside] = [await folder({ 'd/file': 'project' }), await folder({ file: 'outside' })];
     expect(

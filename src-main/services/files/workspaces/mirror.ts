@@ -57,13 +57,18 @@ export async function updateMirror(
   const parents = parentsOf(before.keys());
   const isKnown = (path: string): boolean => wanted.has(path) || before.has(path) || parents.has(path);
   // A commit or tag that a command made here would change what git answers later.
-  const { found } = await scan(
-    root,
-    options,
-    (path) => isKnown(path) || isKnown(/^(.*\/)?\.git(?=\/)/.exec(path)?.[0] ?? path),
-  );
-  return reconcile(root, wanted, found, options);
+  const isIncluded = (path: string): boolean => isKnown(path) || isKnown(/^(.*\/)?\.git(?=\/)/.exec(path)?.[0] ?? path);
+  const { found, ignored } = await scan(root, options, isIncluded);
+  const mirrored = await reconcile(root, wanted, found, options);
+  const isChangedRule = (path: string): boolean =>
+    decidesIgnoring(path) && found.get(path) !== mirrored.get(path)?.stamp;
+  if (ignored.size === 0 || ![...found.keys(), ...mirrored.keys()].some(isChangedRule)) return mirrored;
+  // The scan followed the old rules. What only they ignored would pass for a result of the next command.
+  const again = await scan(root, options, isIncluded);
+  return reconcile(root, wanted, again.found, { ...options, before: mirrored });
 }
+
+const decidesIgnoring = (path: string): boolean => /(^|\/)\.(git|skein)(ignore)?(\/|$)/.test(path);
 
 /** What a command has left in a folder, as `changesIn` found it. */
 export interface LastUse extends TreeScan {
@@ -85,8 +90,7 @@ export async function revertMirror(
   { shared, own }: Pick<LastUse, 'shared' | 'own'>,
   options: UpdateOptions & { readonly before: Map<string, MirroredEntry> },
 ): Promise<Map<string, MirroredEntry> | null> {
-  if (shared !== last.shared || last.touched.some((path) => /(^|\/)\.(git|skein)(ignore)?(\/|$)/.test(path)))
-    return null;
+  if (shared !== last.shared || last.touched.some(decidesIgnoring)) return null;
   const common = sharedWithParents.get(shared) ?? withParents(shared);
   sharedWithParents.set(shared, common);
   const [items, oldItems] = [withParents(own), withParents(last.own)];

@@ -216,7 +216,10 @@ class Connection:
             body = json.dumps(given, default=_as_json).encode()
             headers = {"authorization": f"Bearer {self.token}", "content-type": "application/json", "content-length": str(len(body))}
             connection.request("POST", f"/api/v1/{procedure}", None, headers)
-            (line.sendall if line.check is None else line.send_checked)(body)
+            if line.check is None:
+                line.sendall(body)
+            else:
+                line.send_checked(body)
             answer = _accepted(connection.getresponse(), line)
         for warning in answer.headers.get_all("skein-warning", []):
             warnings.warn(warning, stacklevel=3)

@@ -45,6 +45,8 @@ const jobs = ['test/integration/{differential,docs,environments,large-work}/**/*
 /** These replace the global timers. In a shared process they would also drive whatever an earlier file has left running. */
 const fakeTimers = [
   'test/unit/adapters/**/{dial-schedule,lease-watchdog,liveness,mdns,membership-sync,pausable-timeout}.test.ts',
+  // It replaces `spawn`, and would find the guard that an earlier file has started.
+  'test/unit/cli/command-guard.test.ts',
   'test/unit/client/silent-node.test.ts',
   'test/unit/services/blob-protocol.test.ts',
 ];

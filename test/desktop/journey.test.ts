@@ -218,9 +218,9 @@ test('the coordinator is replaced under a running job, and Activity says how', a
   // The app would restart a node that was killed.
   process.kill(pid ?? NaN, 'SIGSTOP');
   await viewer.app.visit('Overview');
-  await page
-    .getByText(new RegExp(`is the coordinator: after ${lost} .+ won the Bully election in .+ confirmed it`))
-    .waitFor();
+  // The winner knows the cause only if it noticed the silence before the other machine called the election.
+  const cause = `(after ${lost} .+|in place of ${lost}), it`;
+  await page.getByText(new RegExp(`is the coordinator: ${cause} won the Bully election in .+ confirmed it`)).waitFor();
   process.kill(pid ?? NaN, 'SIGCONT');
   await writeFile(join(viewer.computer.folder, 'go-on'), '');
   await page.goBack();

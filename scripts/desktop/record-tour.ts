@@ -74,7 +74,7 @@ async function tour({ laptop, plugIn }: Machines, page: Page, caption: Caption):
   await visit('Overview');
   caption('The other two elect a new one, and the job goes on');
   await page
-    .getByText(/(laptop|old-pc) is the coordinator: after desk /)
+    .getByText(/(laptop|old-pc) is the coordinator: (after|in place of) desk/)
     .first()
     .waitFor();
   await page.getByText('2 of 3 reachable').waitFor();

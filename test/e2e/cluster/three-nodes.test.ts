@@ -110,7 +110,7 @@ describe('three node processes on loopback', () => {
         .poll(async () => (await overviewOf(node)).activity.find(({ kind }) => kind === 'coordinator')?.text)
         .toMatch(
           new RegExp(
-            `^${after.coordinator?.node.name} is the coordinator: after ${victim.name} .+ won the Bully election in .+ ${confirmer?.name} confirmed it`,
+            `^${after.coordinator?.node.name} is the coordinator: (after ${victim.name} .+|in place of ${victim.name}), it won the Bully election in .+ ${confirmer?.name} confirmed it`,
           ),
         );
     expect(await rival.acquire({ name: 'printer' }).catch(failureOf)).toMatchObject({ code: 'precondition-failed' });

@@ -128,6 +128,8 @@ describe.runIf(process.platform === 'linux')('the desktop app', () => {
 
     const peers = (): Promise<string> => other('peer', 'list');
     const pid = (await computer.nodePid()) ?? NaN;
+    // The sleep notice travels with the load report, which a machine that has just joined may not receive yet.
+    await app.until(peers, (list) => /^laptop .* \d+ %/m.test(list));
     await app.ask('power', 'suspend');
     // The pause is sent after the sleep notice, so once the other machine shows the pause it has received both.
     await app.ask('pickFromTray', 'Pause this machine', 'Until I resume');

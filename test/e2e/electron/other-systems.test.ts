@@ -131,7 +131,7 @@ describe.runIf(process.platform === 'linux')('the desktop app', () => {
     // The sleep notice travels with the load report, which a machine that has just joined may not receive yet.
     await app.until(peers, (list) => /^laptop .* \d+ %/m.test(list));
     await app.ask('power', 'suspend');
-    // The pause is sent after the sleep notice, so once the other machine shows the pause it has received both.
+    // Receipt of the sleep notice cannot be observed, so wait for a pause that is sent after it.
     await app.ask('pickFromTray', 'Pause this machine', 'Until I resume');
     await app.until(peers, (list) => /^laptop .*(paused|no tasks)/m.test(list));
     process.kill(pid, 'SIGSTOP');

@@ -60,15 +60,15 @@ export async function updateMirror(
   const isIncluded = (path: string): boolean => isKnown(path) || isKnown(/^(.*\/)?\.git(?=\/)/.exec(path)?.[0] ?? path);
   const { found, ignored } = await scan(root, options, isIncluded);
   const mirrored = await reconcile(root, wanted, found, options);
-  const isChangedRule = (path: string): boolean =>
-    decidesIgnoring(path) && found.get(path) !== mirrored.get(path)?.stamp;
-  if (ignored.size === 0 || ![...found.keys(), ...mirrored.keys()].some(isChangedRule)) return mirrored;
-  // The scan followed the old rules. What only they ignored would pass for a result of the next command.
+  const isChangedRuleFile = (path: string): boolean =>
+    affectsIgnoreRules(path) && found.get(path) !== mirrored.get(path)?.stamp;
+  if (ignored.size === 0 || ![...found.keys(), ...mirrored.keys()].some(isChangedRuleFile)) return mirrored;
+  // The first scan used the old ignore files. Remove files that are no longer ignored, or they would be returned as results.
   const again = await scan(root, options, isIncluded);
   return reconcile(root, wanted, again.found, { ...options, before: mirrored });
 }
 
-const decidesIgnoring = (path: string): boolean => /(^|\/)\.(git|skein)(ignore)?(\/|$)/.test(path);
+const affectsIgnoreRules = (path: string): boolean => /(^|\/)\.(git|skein)(ignore)?(\/|$)/.test(path);
 
 /** What a command has left in a folder, as `changesIn` found it. */
 export interface LastUse extends TreeScan {
@@ -90,7 +90,7 @@ export async function revertMirror(
   { shared, own }: Pick<LastUse, 'shared' | 'own'>,
   options: UpdateOptions & { readonly before: Map<string, MirroredEntry> },
 ): Promise<Map<string, MirroredEntry> | null> {
-  if (shared !== last.shared || last.touched.some(decidesIgnoring)) return null;
+  if (shared !== last.shared || last.touched.some(affectsIgnoreRules)) return null;
   const common = sharedWithParents.get(shared) ?? withParents(shared);
   sharedWithParents.set(shared, common);
   const [items, oldItems] = [withParents(own), withParents(last.own)];

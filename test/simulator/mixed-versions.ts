@@ -1,7 +1,7 @@
 import type { NodeId } from '../../shared/domain/ids.ts';
 import { lowestLevel, supportedLevel } from '../../src-main/core/levels/feature-levels.ts';
 import type { Random } from '../../src-main/core/machine/random.ts';
-import { level3, level32, level34, level35, level36, level37 } from '../released-levels.ts';
+import { level3, level32, level34, level35, level36, level37, level38 } from '../released-levels.ts';
 import { chance, pick } from './random-streams.ts';
 import type { SimNode } from './sim-node.ts';
 import type { World } from './world.ts';
@@ -27,7 +27,7 @@ export class MixedVersions {
     this.#world = world;
     this.#random = world.forks.named('versions');
     const early = pick(world.forks.named('early release'), [lowestLevel, level3, level32, level34]);
-    const recent = pick(world.forks.named('older release'), [level35, level36, level37]);
+    const recent = pick(world.forks.named('older release'), [level35, level36, level37, level38]);
     this.#olderLevel = pick(world.forks.named('older version'), [early, recent]);
   }
 

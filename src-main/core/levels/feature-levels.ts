@@ -105,7 +105,9 @@ export const levelOf = {
   releaseOneHolder: 38,
   reportFrames: 38,
 
-  // The next release has level 39. New capabilities go here.
+  // Skein 0.8, the next release. New capabilities go here.
+  /** Workspaces drop the ignored files that their submitter has changed or deleted, and can start afresh. */
+  followedFiles: 39,
 } as const;
 
 /** What the machines at some level can do. */

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { chmod, readdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { chmod, readdir, readFile, realpath, rename, stat, utimes, writeFile } from 'node:fs/promises';
+import { join, sep } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually, ClusterProcesses, overviewOf } from '../e2e/cluster/node-processes.ts';
 import { filesIn, lookalikes, plant } from '../user-files.ts';
@@ -76,7 +76,8 @@ it('a home of format 1 opens with its swarm, values, jobs, output and results', 
 const poll = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: 60_000 });
 
 async function replaceInFiles(folder: string, pattern: RegExp, text: string): Promise<void> {
-  for (const path of (await readdir(folder)).map((name) => join(folder, name)))
+  const files = (await readdir(folder, { withFileTypes: true })).filter((entry) => entry.isFile());
+  for (const path of files.map(({ name }) => join(folder, name)))
     await writeFile(path, (await readFile(path, 'utf8')).replaceAll(pattern, text));
 }
 
@@ -84,8 +85,8 @@ async function replaceInFiles(folder: string, pattern: RegExp, text: string): Pr
 async function unpack(release: string, folder: string): Promise<string> {
   execFileSync('tar', ['-xzf', join(import.meta.dirname, `../fixtures/home-${release}.tar.gz`), '-C', folder]);
   const work = join(folder, 'work');
-  const parts = ['submissions', 'plans', 'hooks', '.skein-ledger'].map((part) => join(folder, 'ada', part));
-  for (const part of parts.filter((path) => existsSync(path)))
+  const parts = ['submissions', 'plans', 'hooks', '.skein-ledger', '.skein-undo'];
+  for (const part of parts.map((name) => join(folder, 'ada', name)).filter((path) => existsSync(path)))
     await replaceInFiles(part, /@WORK@/g, JSON.stringify(work).slice(1, -1));
   return work;
 }
@@ -151,7 +152,7 @@ it('a home of Skein 0.3 opens with every kind of copy, and each reaches its dest
   await poll(async () => (await readdir(join(work, 'deferred'))).length).toBe(10_001);
 }, 120_000);
 
-/** Checks what the homes of 0.4 to 0.6 have in common. Each is the only member, paused, with a job that waits. */
+/** Checks what the homes of 0.4 to 0.7 have in common. Each is the only member, paused, with a job that waits. */
 async function expectPermissionsPlansAndMessages(client: SkeinClient, work: string): Promise<void> {
   expect(await client.policy.get()).toMatchObject({ accepts: { from: 'everyone' }, management: true });
   await client.policy.resume();
@@ -177,11 +178,13 @@ it('a home of Skein 0.4 opens with its permissions, plans, messages and hook, an
   expect((await client.tasks.list()).view.jobs.map(({ name }) => name)).not.toContain('gone');
 }, 90_000);
 
+const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
+
 /** A file of the ledger is named after the result folder that it describes, and `unpack` has moved those. */
 async function renameLedgerFiles(ledger: string): Promise<void> {
   for (const path of (await readdir(ledger)).map((name) => join(ledger, name))) {
     const folder = /"folder":"(.*?)"/.exec(await readFile(path, 'utf8'))?.[1] ?? '';
-    await rename(path, join(ledger, `folder-${createHash('sha256').update(folder).digest('hex').slice(0, 32)}`));
+    await rename(path, join(ledger, `folder-${sha256(folder).slice(0, 32)}`));
   }
 }
 
@@ -212,30 +215,159 @@ it('a home of Skein 0.5 opens with all that, its ledger, a saved secret, and a j
 }, 120_000);
 
 // Jobs 1 to 3 have finished: `copies`, `appended`, and one of `skein here`. The first step of the workflow `chain` waits.
-it('a home of Skein 0.6 opens with its workflows, a project, and jobs whose results and appended lines are not repeated', async () => {
-  const work = await unpack('6396d61f', processes.folder);
+it.each([
+  { version: '0.6', release: '6396d61f', weekly: 3 },
+  { version: '0.7', release: '51998f1c', weekly: 900_000_003 },
+])(
+  'a home of Skein $version opens with its workflows, a project, and jobs whose results and appended lines are not repeated',
+  async ({ release, weekly }) => {
+    const work = await unpack(release, processes.folder);
+    await renameLedgerFiles(join(processes.folder, 'ada', '.skein-ledger'));
+    const { home, connection } = await processes.start('ada');
+    const skein = commandLine(home, work);
+    const read = (path: string) => readFile(join(work, path), 'utf8');
+    await expectPermissionsPlansAndMessages(connection.client, work);
+    await poll(() => read('joined')).toBe('ALPHA\nBETA\n');
+    skein(`plan now ${weekly} --wait`);
+    expect((await read('report')).trim()).toBe('1');
+
+    await writeFile(join(work, 'in', 'c.txt'), 'gamma\n');
+    const selector = skein('again 1 --new-only --wait');
+    expect((await connection.client.tasks.show({ selector })).view.job.taskCount).toBe(1);
+    expect(await readdir(join(work, 'copies'))).toEqual(['a.out', 'b.out', 'c.out']);
+    expect(await read('seen.log')).toBe('start\nalpha\nbeta\n');
+    skein('submit --each-file in/*.txt --new-only --wait -- sh -c', 'cat {file} >> seen.log');
+    expect(await read('seen.log')).toBe('start\nalpha\nbeta\ngamma\n');
+
+    expect(skein('logs 3')).toBe('built');
+    await writeFile(join(work, 'project', 'main.txt'), 'edited\n');
+    commandLine(home, join(work, 'project'))('here -- cp main.txt built.txt');
+    expect(await read('project/built.txt')).toBe('edited\n');
+  },
+  120_000,
+);
+
+/** A workspace is named after its submitter and its project's path, which `unpack` has changed. It expires a month after its last use. */
+async function adaptWorkspaces(workspaces: string, work: string): Promise<void> {
+  for (const path of (await readdir(workspaces)).map((name) => join(workspaces, name))) {
+    await replaceInFiles(path, /"usedAt":\d+/g, `"usedAt":${Date.now()}`);
+    const record = await readFile(join(path, 'record.json'), 'utf8');
+    const { name, submitter } = JSON.parse(record) as { name: string; submitter: string };
+    const id = sha256(`${join(work, name)}\0`).slice(0, 16);
+    await rename(path, join(workspaces, `${sha256(`${submitter}/${id}`).slice(0, 20)}-1`));
+  }
+}
+
+async function startSeventhRelease(): Promise<{ readonly home: string; readonly work: string }> {
+  const work = await unpack('51998f1c', await realpath(processes.folder));
   await renameLedgerFiles(join(processes.folder, 'ada', '.skein-ledger'));
+  await adaptWorkspaces(join(processes.folder, 'ada', 'workspaces'), work);
+  // The copies for undo expire a week after their log was last written.
+  const logs = join(processes.folder, 'ada', '.skein-undo');
+  for (const name of await readdir(logs)) await utimes(join(logs, name), new Date(), new Date());
   const { home, connection } = await processes.start('ada');
-  const skein = commandLine(home, work);
-  const read = (path: string) => readFile(join(work, path), 'utf8');
-  await expectPermissionsPlansAndMessages(connection.client, work);
-  await poll(() => read('joined')).toBe('ALPHA\nBETA\n');
-  skein('plan now 3 --wait');
-  expect((await read('report')).trim()).toBe('1');
+  await poll(async () => (await connection.client.tasks.list()).view.jobs.length).toBe(13);
+  return { home, work };
+}
 
-  await writeFile(join(work, 'in', 'c.txt'), 'gamma\n');
-  const selector = skein('again 1 --new-only --wait');
-  expect((await connection.client.tasks.show({ selector })).view.job.taskCount).toBe(1);
-  expect(await readdir(join(work, 'copies'))).toEqual(['a.out', 'b.out', 'c.out']);
-  expect(await read('seen.log')).toBe('start\nalpha\nbeta\n');
-  skein('submit --each-file in/*.txt --new-only --wait -- sh -c', 'cat {file} >> seen.log');
-  expect(await read('seen.log')).toBe('start\nalpha\nbeta\ngamma\n');
+/** The text of each file below `folder`, and null for each folder. */
+async function contentsOf(folder: string): Promise<Record<string, string | null>> {
+  const contents: Record<string, string | null> = {};
+  for (const name of await readdir(folder, { recursive: true })) {
+    const path = join(folder, name);
+    contents[name.replaceAll(sep, '/')] = (await stat(path)).isDirectory() ? null : await readFile(path, 'utf8');
+  }
+  return contents;
+}
 
-  expect(skein('logs 3')).toBe('built');
-  await writeFile(join(work, 'project', 'main.txt'), 'edited\n');
-  commandLine(home, join(work, 'project'))('here -- cp main.txt built.txt');
-  expect(await read('project/built.txt')).toBe('edited\n');
-}, 120_000);
+const originals = { 'edit.txt': 'old\n', 'gone.txt': 'gone\n' };
+const lines = { 'a.txt': 'alpha\n', 'b.txt': 'beta\n' };
+
+// Each job ran in a folder of its own. `found` is how 0.7 left that folder, if not as `applied`.
+it.each([
+  {
+    what: 'an edit, deletions and a renamed folder',
+    job: 4,
+    folder: 'applied',
+    undone: {
+      ...originals,
+      drafts: null,
+      'drafts/one.txt': 'one\n',
+      'drafts/two.txt': 'two\n',
+      'twin-1.txt': 'twin\n',
+      'twin-2.txt': 'twin\n',
+    },
+    applied: { 'edit.txt': 'new\n', final: null, 'final/one.txt': 'one\n', 'final/two.txt': 'two\n' },
+  },
+  {
+    what: 'an edit and a deletion that were held back',
+    job: 5,
+    folder: 'held',
+    found: { ...originals, 'edit (from job 5).txt': 'new\n' },
+    undone: originals,
+    applied: { 'edit.txt': 'new\n' },
+  },
+  {
+    what: 'a job that was already undone',
+    job: 6,
+    folder: 'undone',
+    found: originals,
+    undone: originals,
+    applied: { 'edit.txt': 'new\n', 'made.txt': 'made\n' },
+  },
+  {
+    what: 'a result that set an earlier one aside',
+    job: 8,
+    folder: 'rerun',
+    undone: { 'in.txt': 'text\n', 'out.txt': 'text\n' },
+    applied: { 'in.txt': 'text\n', 'out.txt': 'TEXT\n', 'out (from job 7).txt': 'text\n' },
+  },
+  {
+    what: 'appended lines',
+    job: 9,
+    folder: 'appended',
+    undone: { ...lines, 'all.log': 'start\n' },
+    applied: { ...lines, 'all.log': 'start\nalpha\nbeta\n' },
+  },
+])(
+  'in a home of Skein 0.7, undo and apply work again and again for $what',
+  async ({ job, folder, undone, applied, found = applied }) => {
+    const { home, work } = await startSeventhRelease();
+    const skein = commandLine(home, work);
+    const contents = () => contentsOf(join(work, folder));
+    expect(await contents()).toEqual(found);
+    for (const round of ['first', 'second']) {
+      skein(`undo ${job} --yes`);
+      expect(await contents(), `the ${round} undo`).toEqual(undone);
+      skein(`apply ${job}`);
+      expect(await contents(), `the ${round} apply`).toEqual(applied);
+    }
+  },
+  90_000,
+);
+
+it('in a home of Skein 0.7, apply carries out what was held back or undone, without an undo before it', async () => {
+  const { home, work } = await startSeventhRelease();
+  for (const job of [5, 6]) commandLine(home, work)(`apply ${job}`);
+  expect(await contentsOf(join(work, 'held'))).toEqual({ 'edit.txt': 'new\n' });
+  expect(await contentsOf(join(work, 'undone'))).toEqual({ 'edit.txt': 'new\n', 'made.txt': 'made\n' });
+}, 90_000);
+
+// The repository ignores deps/ and out/. Its set-up writes the time, so a second run would show in the output.
+it('a home of Skein 0.7 keeps its records in the hash table, and a workspace whose set-up does not run again', async () => {
+  const { home, work } = await startSeventhRelease();
+  const project = join(work, 'repository');
+  const skein = commandLine(home, project);
+  expect([skein('dht get menu'), skein('dht get motto')]).toEqual(['soup, then pie', 'Grüße']);
+
+  const built = () => readFile(join(project, 'out', 'built.txt'), 'utf8');
+  const [setUpAt] = (await built()).split('\n');
+  await writeFile(join(project, 'main.txt'), 'edited\n');
+  skein('resume');
+  const setup = 'mkdir -p deps; date +%s%N > deps/stamp';
+  skein('here --output out/built.txt --setup', setup, '--', 'sh', '-c', 'cat deps/stamp main.txt > out/built.txt');
+  expect(await built()).toBe(`${setUpAt}\nedited\n`);
+}, 90_000);
 
 it.each([
   ['format-1', 'home', []],
@@ -244,6 +376,7 @@ it.each([
   ['d7492182', 'ada', ['left/1798728304715/mail/letter.txt', 'left/1798728304715/plans/house.txt']],
   ['5993bd88', 'ada', []],
   ['6396d61f', 'ada', []],
+  ['51998f1c', 'ada', []],
 ])(
   'in the home %s, an update and an uninstall tell every file of Skein from the user’s',
   async (release, name, moved) => {

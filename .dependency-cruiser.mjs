@@ -68,7 +68,7 @@ const modules = {
     '^src-main/adapters/libp2p/',
     [...domain, '^src-main/(ports|core/machine|store|formats|swarm)/', libp2pFamily],
   ],
-  'adapters-disk': ['^src-main/adapters/disk/', [...domain, '^src-main/(ports|core/machine|os)/']],
+  'adapters-disk': ['^src-main/adapters/disk/', [...domain, ...windows, '^src-main/(ports|core/machine|os)/']],
   'adapters-process': [
     '^src-main/adapters/process/',
     [...domain, ...windows, '^src-main/(ports|core/machine|os)/', npm('node-pty')],
@@ -225,6 +225,8 @@ const subfolderOrders = {
     'ledger',
     'task-folders',
     'workspaces',
+    'history',
+    'writer',
     'changes',
     'results',
     'copies',
@@ -365,6 +367,26 @@ export default {
       comment: 'declare a record in formats/records.ts instead',
       from: { pathNot: '^(src-main/store|test)/' },
       to: { path: '^src-main/store/atomic-file\\.ts$' },
+    },
+    {
+      name: 'one-writer-of-users-folders',
+      severity: 'error',
+      comment: 'hand steps to FolderWriter, and read with paths/read-only-fs.ts',
+      from: {
+        path: '^src-main/services/files/(history|changes|results)/',
+        // These keep folders of their own: in the home, and for pieces that wait to be joined.
+        pathNot: '/(undo-store|tail-store|piece-results)\\.ts$',
+      },
+      to: {
+        path: ['^(node:)?fs(/promises)?$', '^src-main/os/(single-files|own-folders|extended-attributes|libc)\\.ts$'],
+      },
+    },
+    {
+      name: 'writer-has-one-entrance',
+      severity: 'error',
+      comment: 'its phases are safe only in the order in which FolderWriter runs them',
+      from: { path: '^src-main/', pathNot: '^src-main/services/files/writer/' },
+      to: { path: '^src-main/services/files/writer/', pathNot: '/(folder-writer|steps|create-folder)\\.ts$' },
     },
     {
       name: 'nothing-imports-tests',

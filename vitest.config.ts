@@ -17,7 +17,7 @@ const slow = { ...limits, testTimeout: 180_000, hookTimeout: 180_000 };
 
 /** Unit tests that take more than about five seconds. `npm test` leaves them out. */
 const heavy = [
-  'test/simulator/**/*.test.ts',
+  'test/{simulator,folder-model}/**/*.test.ts',
   'test/properties/{cut-records,membership,state-machine,work-folder-reuse}.test.ts',
   'test/unit/adapters/**/{crash-states,departures,optimised-noise,outside-files,pieces}.test.ts',
   'test/unit/cli/{autostart-service,daemon}.test.ts',

@@ -6,6 +6,7 @@ import { projects } from './test-suites.ts';
 
 const filesBySubject = {
   'lost data': [
+    'folder-model/folder-model',
     'unit/adapters/disk/crash-states',
     'unit/adapters/disk/outside-files',
     'integration/disk-journal',

@@ -58,6 +58,8 @@ export type ResultSelection = z.infer<typeof resultSelectionSchema>;
 
 const changeRequestSchema = z.object({
   selector,
+  /** The caller's absolute path. If the job's folder has been renamed, it is looked for here and in the folders above. */
+  cwd: z.optional(z.string()),
   /** Only reports what would be done. */ dryRun: z.optional(z.boolean()),
 });
 
@@ -69,8 +71,8 @@ export const changeActions = ['create', 'replace', 'delete', 'rename'] as const;
 const changeReportSchema = z.object({
   job: z.number(),
   folder: z.string(),
-  /** What was done, by path within the folder. The path of a folder ends with a slash. */
-  files: z.array(z.object({ path: z.string(), action: z.enum(changeActions) })),
+  /** What was done, by path within the folder. The path of a folder ends with a slash. A rename has the new path in `to`. */
+  files: z.array(z.object({ path: z.string(), action: z.enum(changeActions), to: z.optional(z.string()) })),
   fileCount: z.number(),
   /** What was left as it is. `reason` is a code such as `changed` or `expired`. */
   left: z.array(z.object({ path: z.string(), reason: z.string(), why: textSchema })),
@@ -112,8 +114,8 @@ export const results = {
   fetch: procedure.input(z.object({ selector })).output(z.object({ job: z.number(), tasks: z.number() })),
   /** Carries out the edits, renames and deletions of a finished job of this machine, or takes back `undo`. Safe to repeat. */
   apply: procedure.input(changeRequestSchema).output(changeReportSchema),
-  /** Puts the folder of a finished job of this machine back as it was, except for files that have changed since. Safe to repeat. */
-  undo: procedure.input(changeRequestSchema).output(changeReportSchema),
+  /** Puts the folder of a finished job of this machine back as it was, except for files that have changed since. Safe to repeat. Without `selector`, each call takes back the latest change in `cwd` that is still in effect. */
+  undo: procedure.input(z.extend(changeRequestSchema, { selector: z.optional(selector) })).output(changeReportSchema),
   /** Opens the folder with a job's results in this machine's file manager. */
   reveal: procedure.input(z.object({ selector })).output(z.object({})),
   /** Returns a ticket for `resultPath` that works without authentication for a few minutes. */

@@ -2,6 +2,7 @@ import { unwrapResult } from '../../shared/domain/failure.ts';
 import { openContentStore } from '../adapters/disk/file-content-store.ts';
 import { openSpaceReserve } from '../adapters/disk/space-reserve.ts';
 import type { Identity } from '../adapters/libp2p/identity.ts';
+import { copyWithFinderTags } from '../adapters/process/copy-file.ts';
 import { cloneFile } from '../adapters/process/clone-file.ts';
 import { flushFileSystem } from '../adapters/process/flush-file-system.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
@@ -12,7 +13,7 @@ import type { ChangeNotifier } from '../services/common/live-view.ts';
 import { BlobQuota } from '../services/disk/blob-quota.ts';
 import { DiskMonitor } from '../services/disk/disk-monitor.ts';
 import { Retention } from '../services/disk/retention.ts';
-import { UndoStore } from '../services/files/changes/undo-store.ts';
+import { UndoStore } from '../services/files/history/undo-store.ts';
 import { CopyStore } from '../services/files/copies/copy-store.ts';
 import { chooseWorkspacesFolder } from '../services/files/workspaces/workspaces-folder.ts';
 import { Workspaces } from '../services/files/workspaces/workspaces.ts';
@@ -53,6 +54,7 @@ export async function openStorage(options: StorageOptions): Promise<Storage> {
       flushFileSystem,
       identity.id,
       cloneFile,
+      copyWithFinderTags,
     ),
   );
   const retention = new Retention({

@@ -2,20 +2,32 @@
 import * as z from 'zod/mini';
 import { count, hashField, validElements } from './fields.ts';
 
+const ownerSchema = z.object({ uid: count, gid: count });
+
+/** The optional fields are known of what was found in the folder, and not of results. */
 const fileVersionSchema = z.object({
   type: z.literal('file'),
-  /** As if the file were a blob of its own. A copy of it has this name. */
+  /** As if the file were a blob of its own. The name of a copy begins with it. */
   hash: hashField,
   bytes: count,
   mode: count,
   modifiedMs: z.nullable(z.number()),
+  owner: z.optional(ownerSchema),
+  createdMs: z.optional(z.number()),
 });
 export type FileVersion = z.infer<typeof fileVersionSchema>;
 
 const versionSchema = z.discriminatedUnion('type', [
   fileVersionSchema,
   z.object({ type: z.literal('link'), target: z.string() }),
-  z.object({ type: z.literal('folder'), mode: count }),
+  z.object({
+    type: z.literal('folder'),
+    mode: count,
+    modifiedMs: z.optional(z.nullable(z.number())),
+    owner: z.optional(ownerSchema),
+    specialBits: z.optional(count),
+    attributes: z.optional(z.record(z.string(), z.string())),
+  }),
 ]);
 /** The content of a path at one time. Null stands for nothing. */
 export type Version = z.infer<typeof versionSchema>;
@@ -27,9 +39,29 @@ const ofTask = { task: count, path: z.string() };
 export const addedTextSchema = z.object({ bytes: count, digest: z.string(), head: z.string() });
 export type AddedText = z.infer<typeof addedTextSchema>;
 
+/** An input whose content its task has returned under another path. `mode` and `modifiedMs` are there if the command changed them. */
+const moveSchema = z.object({
+  from: z.string(),
+  to: z.string(),
+  given: fileVersionSchema,
+  /** The input that the task had at `to`. */
+  replaces: z.optional(versionSchema),
+  isShared: z.boolean(),
+  mode: z.optional(count),
+  modifiedMs: z.optional(z.number()),
+});
+export type Move = z.infer<typeof moveSchema>;
+
 /** Paths are relative to the folder. A line is written before the change that it describes, which may then not have happened. */
 export const changeLineSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('folder'), path: z.string() }),
+  z.object({ kind: z.literal('folder'), path: z.string(), createdMs: z.optional(z.number()) }),
+  z.object({ kind: z.literal('workdir'), path: z.string() }),
+  /** Files that the job has left alone, by which its folder can be recognised if nothing else of it is there. */
+  z.object({ kind: z.literal('landmarks'), files: z.array(z.object({ path: z.string(), bytes: count })) }),
+  /** When the following changes were made. */
+  z.object({ kind: z.literal('time'), at: z.number() }),
+  /** The change in the latest line about this path has not happened. */
+  z.object({ kind: z.literal('skipped'), path: z.string() }),
   /** What a task's results were made from; without `task`, what those of every task were. */
   z.object({ kind: z.literal('sources'), task: z.optional(count), paths: z.array(z.string()) }),
   z.object({
@@ -66,8 +98,18 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
     kind: z.literal('deleted'),
     task: count,
     files: z.array(
-      z.object({ path: z.string(), given: versionSchema, isFromHere: z.boolean(), isShared: z.boolean() }),
+      z.object({
+        path: z.string(),
+        given: versionSchema,
+        isFromHere: z.boolean(),
+        isShared: z.boolean(),
+        /** The file has no successor, and the command names this folder, to which it may have been moved on the worker. */
+        outsideFolder: z.optional(z.string()),
+      }),
     ),
+    /** These results of the `attempt` have not been written. */
+    moves: z.optional(z.array(moveSchema)),
+    attempt: z.optional(z.string()),
     /** A result without a version was appended. */
     results: z.array(z.object({ path: z.string(), version: z.optional(versionSchema) })),
     withheld: z.array(z.string()),
@@ -77,6 +119,9 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('collided'), ...ofTask, attempt: z.string(), isConflict: z.boolean() }),
   z.object({ kind: z.literal('withheld'), paths: z.array(z.string()), isIgnored: z.boolean() }),
   z.object({ kind: z.literal('respelled'), path: z.string(), to: z.string() }),
+  /** The moves of these tasks have been carried out, or their results were written instead. */
+  z.object({ kind: z.literal('arrived'), tasks: z.array(count) }),
+  z.object({ kind: z.literal('undo'), hasEnded: z.boolean() }),
   z.object({ kind: z.literal('undone'), path: z.string(), from: orNothing }),
   /** For a job that has left the job log. */
   z.object({ kind: z.literal('succeeded') }),
@@ -84,6 +129,21 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
 ]);
 export type ChangeLine = z.infer<typeof changeLineSchema>;
 export type LineOf<Kind extends ChangeLine['kind']> = Extract<ChangeLine, { kind: Kind }>;
+
+/** Files that have the temporary name `at` on their way. Paths are relative to the folder. */
+export const parkedFilesSchema = z.object({
+  folder: z.string(),
+  files: z.array(
+    z.object({
+      from: z.string(),
+      to: z.string(),
+      at: z.string(),
+      /** Absent if the file is on its way back, in an undo. */
+      original: z.optional(z.object({ task: count, version: versionSchema })),
+    }),
+  ),
+});
+export type ParkedFiles = z.infer<typeof parkedFilesSchema>;
 
 /** Why `apply` or `undo` leaves a path as it is. */
 export const leftReasons = [
@@ -100,6 +160,9 @@ export const leftReasons = [
   'not-kept',
   'expired',
   'unwritable',
+  'twins',
+  'moved-outside',
+  'renamed',
 ] as const;
 export type LeftReason = (typeof leftReasons)[number];
 
@@ -109,6 +172,9 @@ export const changeNoticeSchema = z.object({
     'to-edit',
     'to-delete',
     'deleted',
+    'renamed',
+    'replaced',
+    'not-written',
     'not-deleted',
     'not-edited',
     'unseen',

@@ -50,6 +50,8 @@ export const submissionRecordSchema = z.object({
   sentFrom: ifValid(z.object({ folder: z.string(), except: z.array(z.tuple([z.string(), z.string()])) })),
   /** Whether the tasks' edits, renames and deletions are carried out in the folder. */
   apply: optionalFlag,
+  /** A folder that the command names, outside the one that was sent. */
+  outsideFolder: ifValid(z.string()),
   /** Whether earlier results were too large to be sent with the project. */
   resultsStayed: optionalFlag,
   /** The files of a project that `newOnly` does not compare, because they are items or results. */

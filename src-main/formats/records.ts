@@ -29,6 +29,7 @@ import { encodeMessage, explained } from './request-type.ts';
 import { tailSchema, tailMessageBytesMax, leftoverPaths } from './tails.ts';
 import { restoreMessages } from './texts.ts';
 import { managementChangeSchema } from '../../shared/contract/management.ts';
+import { parkedFilesSchema } from './change-log.ts';
 
 const stampsByPath = z.array(z.tuple([z.string(), z.string()]));
 
@@ -199,6 +200,13 @@ const machineRecords = {
     format: json(z.object({ installed: stampsByPath, setUp: z.optional(stampsByPath) })),
     bytesMax: 256 * MiB,
     ifDamaged: 'ignore',
+  }),
+  parkedFiles: defineRecord({
+    file: '.skein-undo/*.parked',
+    about: 'files of yours that have a temporary name while they swap names, so that they are put back after a crash',
+    format: json(parkedFilesSchema),
+    bytesMax: 256 * MiB,
+    ifDamaged: 'refuse',
   }),
   workspaceIndex: defineRecord({
     file: 'workspaces/*/index.json',

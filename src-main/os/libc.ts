@@ -1,6 +1,7 @@
 /** Bindings for the Linux libc functions that Node does not expose. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { toFsPath } from './fs-path.ts';
 import { programFolder } from './program-files.ts';
 
 interface Call {
@@ -38,6 +39,7 @@ const prototypes = {
   llistxattr: 'void *path, void *names, size_t bytes',
   lgetxattr: 'void *path, void *name, void *value, size_t bytes',
   lsetxattr: 'void *path, void *name, void *value, size_t bytes, int flags',
+  renameat2: 'int fromFolder, void *from, int toFolder, void *to, unsigned int flags',
 } as const;
 
 export type Libc = Readonly<Record<keyof typeof prototypes, Call>>;
@@ -52,6 +54,9 @@ export const WNOHANG = 1;
 export const WNOTHREAD = 0x20_00_00_00;
 export const PR_SET_CHILD_SUBREAPER = 36;
 export const PRIO_PGRP = 1;
+export const AT_FDCWD = -100;
+export const RENAME_NOREPLACE = 1;
+export const RENAME_EXCHANGE = 2;
 /** A buffer size larger than any libc structure used here. */
 export const structureBytes = 1_024;
 
@@ -61,9 +66,29 @@ export function loadLibc(): Libc | null {
   try {
     const load = createRequire(join(programFolder(import.meta.dirname), 'main.js'));
     const library = (load(`@koromix/koffi-linux-${process.arch}`) as Koffi).load(null);
-    const calls = Object.entries(prototypes).map(([name, values]) => [name, library.func(`int ${name}(${values})`)]);
+    const calls = Object.entries(prototypes).map(([name, values]) => [name, bind(library, name, values)]);
     return Object.fromEntries(calls) as Libc;
   } catch {
     return null;
   }
 }
+
+function bind(library: ReturnType<Koffi['load']>, name: string, values: string): unknown {
+  try {
+    return library.func(`int ${name}(${values})`);
+  } catch (error) {
+    // musl has had it only since 1.2.6. Its callers cope with a failure, since not every file system supports it either.
+    if (name === 'renameat2') return () => -1;
+    throw error;
+  }
+}
+
+let shared: Libc | null | undefined;
+
+/** `loadLibc`, once for each thread. */
+export function sharedLibc(): Libc | null {
+  if (shared === undefined) shared = loadLibc();
+  return shared;
+}
+
+export const toCPath = (path: string): Buffer => Buffer.concat([Buffer.from(toFsPath(path)), Buffer.of(0)]);

@@ -115,7 +115,11 @@ const anywhere = [
   temporary,
   folder(/\.skein-(downloads|moved)/, 'all'),
   folder(/\.skein-ledger/, record(/(folder|command|recent|disk)-[0-9a-f]{32}/)),
-  folder(/\.skein-undo/, [file(/\d+-[0-9a-f]{12}/), folder(/\d+-[0-9a-f]{12}\.copies/, 'all')]),
+  folder(/\.skein-undo/, [
+    file(/\d+-[0-9a-f]{12}/),
+    folder(/\d+-[0-9a-f]{12}\.copies/, 'all'),
+    ...record(/\d+-[0-9a-f]{12}\.parked/),
+  ]),
   // A transfer that is arriving in the downloads folder, and pieces that are joined in a result folder.
   folder(/\.skein-([0-9a-fA-F-]{36}|job-\d+\.\d+-[0-9a-f]{8})/, 'all'),
   // The desktop app's permanent copy of the node, and the workspaces in the user's cache.

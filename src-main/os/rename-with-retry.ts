@@ -30,23 +30,29 @@ export async function renameWithRetry(
 
 /** The synchronous `renameWithRetry`, for worker threads, which may block. */
 export function renameWithRetrySync(from: string | Buffer, to: string | Buffer): void {
+  retryWhileInUse(to, () => renameSync(from, to));
+}
+
+/** Repeats an `attempt` to replace `target` for as long as `renameWithRetry` would. Blocks the thread. */
+export function retryWhileInUse<Value>(target: string | Buffer | null, attempt: () => Value): Value {
   for (const pauseMs of process.platform === 'win32' ? retryDelaysMs : []) {
     try {
-      return renameSync(from, to);
+      return attempt();
     } catch (error) {
-      prepareRetry(error, to);
+      prepareRetry(error, target);
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
     }
   }
-  renameSync(from, to);
+  return attempt();
 }
 
 /**
  * Rethrows errors that a retry cannot fix, and makes the target writable: unlike POSIX systems, Windows refuses to
  * replace a read-only file.
  */
-function prepareRetry(error: unknown, to: string | Buffer): void {
+function prepareRetry(error: unknown, to: string | Buffer | null): void {
   if (!['EACCES', 'EBUSY', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  if (to === null) return;
   try {
     const target = lstatSync(to);
     if (target.isFile() && (target.mode & 0o200) === 0) chmodSync(to, target.mode | 0o200);

@@ -1,11 +1,13 @@
 /** Deletes and renames that cannot affect the contents of a folder. Those that can are in `own-folders.ts`. */
 import { randomBytes } from 'node:crypto';
-import { lstatSync, renameSync, rmdirSync, rmSync } from 'node:fs';
-import { lstat, rename, rm, rmdir, readdir, open } from 'node:fs/promises';
+import { lstatSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { lstat, rm, rmdir, open } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { assert } from '../../shared/assert.ts';
 import { toFsPath } from './fs-path.ts';
 import { renameWithRetry, renameWithRetrySync } from './rename-with-retry.ts';
+
+export { retryWhileInUse } from './rename-with-retry.ts';
 
 type Path = string | Buffer;
 
@@ -16,12 +18,13 @@ export const removeFileSync = (path: Path): void => rmSync(path, { force: true }
 export const removeEmptyFolder = (path: Path): Promise<void> => rmdir(path);
 export const removeEmptyFolderSync = (path: Path): void => rmdirSync(path);
 
-/** With `retry`, waits on Windows until other programs have closed the file. */
-export async function renameFile(from: Path, to: Path, { retry = false } = {}): Promise<void> {
+/** On Windows, waits until other programs have closed the file. */
+export async function renameFile(from: Path, to: Path): Promise<void> {
   if ((await lstat(from)).isDirectory()) throw isFolder(from);
-  await (retry ? renameWithRetry : rename)(from, to);
+  await renameWithRetry(from, to);
 }
 
+/** With `retry`, waits like `renameFile`. The main thread must not. */
 export function renameFileSync(from: Path, to: Path, { retry = false } = {}): void {
   if (lstatSync(from).isDirectory()) throw isFolder(from);
   (retry ? renameWithRetrySync : renameSync)(from, to);
@@ -31,14 +34,14 @@ const isFolder = (path: Path): Error =>
   Object.assign(new Error(`EISDIR: ${path.toString()}`), { code: 'EISDIR', path: path.toString() });
 
 /** Changes the letter case of a file's or folder's name on a disk that ignores it. Nothing moves. */
-export async function respell(from: string, to: string): Promise<void> {
+export function respellSync(from: string, to: string): void {
   assert(from.normalize().toLowerCase() === to.normalize().toLowerCase(), 'only the spelling differs');
-  await rename(toFsPath(from), toFsPath(to));
-  if ((await readdir(toFsPath(dirname(to)))).includes(basename(to))) return;
+  renameWithRetrySync(toFsPath(from), toFsPath(to));
+  if (readdirSync(toFsPath(dirname(to))).includes(basename(to))) return;
   // Linux takes both names for the same file, and does nothing.
   const between = `${to}.${randomBytes(4).toString('hex')}`;
-  await rename(toFsPath(from), toFsPath(between));
-  await rename(toFsPath(between), toFsPath(to));
+  renameWithRetrySync(toFsPath(from), toFsPath(between));
+  renameWithRetrySync(toFsPath(between), toFsPath(to));
 }
 
 /** Syncs a folder's entries. Windows has no such call; its file systems journal names themselves. */

@@ -3,6 +3,7 @@ import type { FileStamp } from '../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../shared/domain/task.ts';
 import type { FileStatReader } from './file-stats.ts';
+import type { UserFiles } from './user-files.ts';
 
 /** Files up to this size are packed into one blob with others. */
 export const packedFileBytesMax = 64 * 1_024;
@@ -88,6 +89,11 @@ export interface PlacedPart extends Pick<PlacingOptions, 'needsFolder'> {
   readonly modifiedMs: number | null;
 }
 
+/** A part of a blob, or all of a large one, that will be renamed from `temporary` to `to`. */
+export interface ExtractedFile extends Pick<PlacedPart, 'at' | 'bytes' | 'to'> {
+  readonly temporary: string;
+}
+
 /** A file outside the store, or a part of it, to be used as a blob where it is. */
 export interface FileToReference extends FileToStore {
   /** The blob is the file's first `headerBytes`, followed by its bytes from `start` up to `end`. */
@@ -146,6 +152,7 @@ export interface IncomingBlob extends PiecedBlob {
  */
 export interface ContentStore {
   readonly statReader: FileStatReader;
+  readonly userFiles: UserFiles;
   /** A blob that only ever had `task-input` pins is a cached copy, which no record of this machine needs. */
   hold(purpose?: 'task-input'): BlobPin;
   /**
@@ -199,6 +206,11 @@ export interface ContentStore {
   place(file: StoredFile, path: string, options: PlacingOptions): Promise<Result<null>>;
   /** Like `place` for several small files of one blob, in a fifth of the time. Each file is either complete or absent. */
   placeTogether(hash: ContentHash, files: readonly PlacedPart[]): Promise<Result<null>>;
+  /**
+   * Writes private files under their temporary names, and reads the blob only once. They need not be synced, and may be left
+   * behind on a failure. See `PlacingOptions` for `kept`.
+   */
+  extract(hash: ContentHash, files: readonly ExtractedFile[], kept?: PlacingOptions['kept']): Promise<Result<null>>;
   /**
    * Reports that the files made from these blobs are in place and recorded, so the blobs will not be requested again
    * after a crash.

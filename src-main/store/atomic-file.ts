@@ -34,7 +34,7 @@ const nodeFileSystem: SmallFileSystem = {
       close: () => handle.close(),
     };
   },
-  rename: (from, to) => renameFile(from, to, { retry: true }),
+  rename: renameFile,
   remove: (path) => removeFile(path),
   syncFolder,
 };

@@ -28,6 +28,7 @@ const kernel32 = {
   IsProcessInJob: ['int', 'intptr_t process, intptr_t job, void *answer'],
   K32GetProcessMemoryInfo: ['int', 'intptr_t process, void *counters, uint32_t bytes'],
   LocalFree: ['intptr_t', 'uint64_t address'],
+  MoveFileExW: ['int', 'const char16_t *from, const char16_t *to, uint32_t flags'],
   OpenJobObjectW: ['intptr_t', 'uint32_t access, int inherit, const char16_t *name'],
   OpenProcess: ['intptr_t', 'uint32_t access, int inherit, uint32_t pid'],
   Process32FirstW: ['int', 'intptr_t snapshot, void *entry'],

@@ -12,6 +12,9 @@ export function errorCode(error: unknown): string {
   return '';
 }
 
+export const errorPath = (error: unknown): string | null =>
+  error instanceof Error && 'path' in error && typeof error.path === 'string' && error.path !== '' ? error.path : null;
+
 /** Whether the error means that the disk is full or a quota is exceeded. */
 export const isDiskFull = (error: unknown): boolean => fullCodes.has(errorCode(error));
 

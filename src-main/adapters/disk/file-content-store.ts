@@ -1,6 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { chmod, mkdir, stat, utimes } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { fail, ok, type Result } from '../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
@@ -10,6 +10,7 @@ import {
   movedFileBytesMin,
   type BlobPin,
   type ContentStore,
+  type ExtractedFile,
   type FileFingerprints,
   type FileToReference,
   type FileToStore,
@@ -25,14 +26,15 @@ import {
 } from '../../ports/content-store.ts';
 import type { CloneFile } from '../../ports/file-clone.ts';
 import type { FlushFileSystem } from '../../ports/file-system-flush.ts';
-import { absentBlob, damagedBlob, unexpectedBlob } from './blobs/blob-failures.ts';
+import type { CopyFile, UserFiles } from '../../ports/user-files.ts';
+import { BlobOutput } from './blobs/blob-output.ts';
+import { absentBlob, unexpectedBlob } from './blobs/blob-failures.ts';
 import { FileReferences } from './blobs/file-references.ts';
 import { MovedInputs } from './blobs/moved-inputs.ts';
 import { PartialDownloads, isResumable } from './blobs/partial-downloads.ts';
 import {
   readFileChunks,
   writeAndHash,
-  copyBlobOut,
   syncFileData,
   fileMatchesHash,
   blobStoreFailure,
@@ -48,7 +50,6 @@ import {
   type EvictionFilter,
   listIncoming,
 } from './blobs/blob-listing.ts';
-import { toFileTime } from './blobs/file-time.ts';
 import { BlobHolds } from './blobs/blob-holds.ts';
 import { BulkFlush } from './blobs/bulk-flush.ts';
 import { FileHashCache } from './blobs/file-hash-cache.ts';
@@ -57,17 +58,14 @@ import { stageFiles, stagingBytes, type StagingStore } from './blobs/staging.ts'
 import { ThreadedStat } from './blobs/threaded-stat.ts';
 import { FileWorkerPool } from './blobs/file-worker-pool.ts';
 import { unpackEntries } from './blobs/unpacking.ts';
-import { placingFailure, diskFailure, unreadableFailure } from './disk-failure.ts';
+import { diskFailure, errorPath, unreadableFailure } from './disk-failure.ts';
+import { copyWithNode, ThreadedUserFiles } from './user-files/threaded-user-files.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
-import { toFsPath } from '../../os/fs-path.ts';
-import { removeFile, renameFile, renameFileSync, syncFolder } from '../../os/single-files.ts';
+import { removeFile, renameFileSync } from '../../os/single-files.ts';
 
 const temporaryFolder = 'incoming';
 /** Suffix of the file next to a large blob that holds the digests of its pieces. */
 const digestsEnding = '.pieces';
-
-/** With fewer files, flushing them one by one is just as fast. */
-const bulkFlushFilesMin = 50;
 
 /** Matches the size of Node's thread pool for file operations. */
 const lookupConcurrency = 4;
@@ -89,6 +87,7 @@ export async function openContentStore(
   flushAll: FlushFileSystem | null = null,
   owner: string = dir,
   clone: CloneFile = () => Promise.resolve(false),
+  copy: CopyFile = copyWithNode,
 ): Promise<Result<ContentStore>> {
   try {
     const incoming = join(dir, temporaryFolder);
@@ -104,7 +103,7 @@ export async function openContentStore(
       bytes += entry.bytes;
       if (entry.bytes > pieceBytes) large.set(entry.hash, entry.bytes);
     }
-    return ok(new FileContentStore(dir, bytes, { owner, ensureSpace, departures, flushAll, clone, large }));
+    return ok(new FileContentStore(dir, bytes, { owner, ensureSpace, departures, flushAll, clone, copy, large }));
   } catch (error) {
     return { ok: false, failure: diskFailure(error, msg('disk.openingStore'), dir) };
   }
@@ -118,13 +117,13 @@ interface StoreParts {
   readonly ensureSpace: EnsureSpace;
   readonly departures: HardLinkExports;
   readonly clone: CloneFile;
+  readonly copy: CopyFile;
   readonly flushAll: FlushFileSystem | null;
 }
 
 /** Stores each blob at `<first two hex digits>/<hash>`. A file's modification time records when the blob was last used. */
 class FileContentStore implements ContentStore {
   readonly #dir: string;
-  readonly #owner: string;
   #bytes: number;
   readonly #holds = new BlobHolds();
   /** Serialises commits per hash, so that a blob that arrives twice at once is counted once. */
@@ -138,7 +137,8 @@ class FileContentStore implements ContentStore {
   readonly reuseTaskFolder: ContentStore['reuseTaskFolder'] = batchPerTick((passings) =>
     this.#pool.run({ type: 'pass-on', passings }).catch(() => passings.map(() => 'nothing')),
   );
-  readonly #flush: BulkFlush;
+  readonly userFiles: UserFiles;
+  readonly #output: BlobOutput;
   /** Large blobs that were verified on arrival since the node started. */
   readonly #verified = new Set<ContentHash>();
   /** The sizes of the blobs that have pieces. */
@@ -164,11 +164,26 @@ class FileContentStore implements ContentStore {
     removed: (blob) => this.#removed(blob),
   });
 
-  constructor(dir: string, bytes: number, { owner, ensureSpace, departures, flushAll, clone, large }: StoreParts) {
+  constructor(
+    dir: string,
+    bytes: number,
+    { owner, ensureSpace, departures, flushAll, clone, copy, large }: StoreParts,
+  ) {
     this.#large = large;
     this.#clone = clone;
-    this.#owner = owner;
-    this.#flush = new BulkFlush(flushAll);
+    const flush = new BulkFlush(flushAll);
+    this.userFiles = new ThreadedUserFiles(this.#pool, flush, copy);
+    this.#output = new BlobOutput({
+      owner,
+      clone,
+      digestsEnding,
+      workers: this.#pool,
+      flush,
+      references: this.#references,
+      pathOf: async (hash) => (await this.pathOf(hash)) ?? departures.pathOf(hash),
+      isVerified: (hash) => this.#verified.has(hash),
+      exportByLink: (file, to, kept) => this.#exportByLink(file, to, kept),
+    });
     this.#dir = dir;
     this.#bytes = bytes;
     this.#ensureSpace = ensureSpace;
@@ -319,64 +334,20 @@ class FileContentStore implements ContentStore {
     }
   }
 
-  async place(
-    file: StoredFile,
-    path: string,
-    { mode, modifiedMs, kept, needsFolder }: PlacingOptions,
-  ): Promise<Result<null>> {
-    const { hash, at, bytes } = file;
-    if (bytes <= pieceBytes) return this.placeTogether(hash, [{ at, bytes, to: path, mode, modifiedMs, needsFolder }]);
-    const stored = (await this.pathOf(hash)) ?? this.#exports.pathOf(hash) ?? this.#references.get(hash);
-    if (stored === null) return absentBlob(hash);
-    const temporary = this.#temporaryBeside(path);
-    try {
-      if (needsFolder !== true) await mkdir(toFsPath(dirname(path)), { recursive: true });
-      // A crash may have left a temporary file that is hard-linked to the store.
-      await removeFile(toFsPath(temporary));
-      if (typeof stored !== 'string') await this.#references.takeOut(stored, temporary);
-      else if (
-        !(await this.#exportByLink(file, temporary, kept)) &&
-        !(await copyBlobOut(stored, file.hash, temporary, {
-          clone: this.#clone,
-          workers: this.#pool,
-          digestsEnding,
-          isChecked: this.#verified.has(file.hash),
-        }))
-      ) {
-        await removeFile(toFsPath(temporary));
-        return damagedBlob(file.hash);
-      }
-      if (modifiedMs !== null) await utimes(toFsPath(temporary), toFileTime(modifiedMs), toFileTime(modifiedMs));
-      await chmod(toFsPath(temporary), mode);
-      await renameFile(toFsPath(temporary), toFsPath(path), { retry: true });
-      await syncFolder(dirname(path));
-      return ok(null);
-    } catch (error) {
-      await removeFile(toFsPath(temporary));
-      return { ok: false, failure: placingFailure(error, path) };
-    }
+  place(file: StoredFile, path: string, options: PlacingOptions): Promise<Result<null>> {
+    return this.#output.place(file, path, options);
   }
 
-  async placeTogether(hash: ContentHash, files: readonly PlacedPart[]): Promise<Result<null>> {
-    const source = (await this.pathOf(hash)) ?? this.#exports.pathOf(hash);
-    if (source === null) return absentBlob(hash);
-    const placed = files.map((file) => ({ ...file, temporary: this.#temporaryBeside(file.to) }));
-    const folder = dirname(files[0]?.to ?? this.#dir);
-    const isBulkFlush = files.length >= bulkFlushFilesMin && this.#flush.isWorthTrying(folder);
-    try {
-      const order = { source, hash, files: placed };
-      if (!(await this.#pool.run({ type: 'take-out', ...order, flush: !isBulkFlush }))) return damagedBlob(hash);
-      if (isBulkFlush)
-        await this.#pool.run({ type: 'name', files: placed, flush: !(await this.#flush.tryFlush(folder)) });
-      return ok(null);
-    } catch (error) {
-      for (const { temporary } of placed) await removeFile(toFsPath(temporary));
-      return { ok: false, failure: placingFailure(error, errorPath(error) ?? files[0]?.to ?? hash) };
-    }
+  placeTogether(hash: ContentHash, files: readonly PlacedPart[]): Promise<Result<null>> {
+    return this.#output.placeTogether(hash, files);
+  }
+
+  extract(hash: ContentHash, files: readonly ExtractedFile[], kept?: PlacingOptions['kept']): Promise<Result<null>> {
+    return this.#output.extract(hash, files, kept);
   }
 
   /** Moves a blob that is no longer needed to `to` by hard link. Returns false if the blob must be copied instead. */
-  async #exportByLink({ hash, bytes }: StoredFile, to: string, kept: PlacingOptions['kept']): Promise<boolean> {
+  async #exportByLink({ hash, bytes }: StoredBlob, to: string, kept: PlacingOptions['kept']): Promise<boolean> {
     // A blob not verified since the node started has to be read anyway, so it is copied.
     if (kept === undefined || bytes < movedFileBytesMin || !this.#verified.has(hash)) return false;
     return this.#holds.deferReleases(async () => {
@@ -518,15 +489,6 @@ class FileContentStore implements ContentStore {
     return join(this.#dir, temporaryFolder, randomBytes(12).toString('hex'));
   }
 
-  /**
-   * A temporary path in the target's folder. It is deterministic, so placing the file again removes what a crash left
-   * behind.
-   */
-  #temporaryBeside(path: string): string {
-    const mark = createHash('sha256').update(`${this.#owner}\0${path}`).digest('hex').slice(0, 12);
-    return join(dirname(path), `.${basename(path).slice(0, 40)}.${mark}.tmp`);
-  }
-
   /** Runs `work`, which writes `bytes` bytes, once there is space for them and for all other pending writes. */
   async #withSpace<Value>(bytes: number, work: () => Promise<Value>): Promise<Value> {
     this.#incomingBytes += bytes;
@@ -577,6 +539,3 @@ class FileContentStore implements ContentStore {
     });
   }
 }
-
-const errorPath = (error: unknown): string | null =>
-  error instanceof Error && 'path' in error && typeof error.path === 'string' && error.path !== '' ? error.path : null;

@@ -63,7 +63,7 @@ export const realFileSystem: JournalFileSystem = {
   list: (folder) => readdir(folder),
   read: (path) => readFile(path),
   open: openFile,
-  rename: (from, to) => renameFile(from, to, { retry: true }),
+  rename: renameFile,
   remove: unlink,
   syncFolder,
 };

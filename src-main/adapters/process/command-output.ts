@@ -1,11 +1,10 @@
 import { execFile } from 'node:child_process';
 
-const timeoutMs = 10_000;
-
 /** Runs a system command and returns its stdout; null if the command is missing or fails. */
 export const readCommandOutput = (
   argv: readonly [string, ...string[]],
   path = process.env['PATH'],
+  timeoutMs = 10_000,
 ): Promise<string | null> =>
   new Promise((resolve) => {
     const [program, ...args] = argv;

@@ -45,13 +45,27 @@ export interface FileFacts {
   /** The task returned the file under a name that differs only in letter case, which this disk ignores. */
   readonly isRespelled?: boolean;
   readonly isFolderInUse?: boolean;
+  /** Another task deleted a file with the same content, and neither made anything of its own. */
+  readonly isTwin?: boolean;
+  /** The file has no successor, and the command names a folder outside the one that was sent. */
+  readonly mayHaveLeft?: boolean;
+  /** The user has run `skein apply`. */
+  readonly isConfirmed?: boolean;
 }
 
 /** Why a result is saved beside the file that has its name. */
 export type BesideReason = 'setting' | 'input-gone' | 'old-lines' | 'in-use' | 'sibling' | 'existing';
 /** Why a file stays although its task deleted it. */
 export type KeepReason =
-  'task-failed' | 'not-from-here' | 'changed' | 'in-use' | 'results-missing' | 'still-needed' | 'not-empty';
+  | 'task-failed'
+  | 'not-from-here'
+  | 'changed'
+  | 'in-use'
+  | 'results-missing'
+  | 'still-needed'
+  | 'twins'
+  | 'moved-outside'
+  | 'not-empty';
 
 export type Fate =
   | { readonly action: 'none' | 'write' | 'append' | 'replace' | 'set-aside' | 'delete' | 'rename' | 'discard' }
@@ -132,8 +146,8 @@ export const resultRules: readonly Rule[] = [
     fate: beside('existing'),
   },
   {
-    when: 'the file has changed since the job was submitted, not by an earlier run, and the job has no `--output`',
-    holds: (f) => f.isRecent && f.isUnnamed && f.producer !== 'earlier-run',
+    when: 'you have saved the file since the job was submitted, or another job has and this one has no `--output`',
+    holds: (f) => f.isRecent && (f.producer === undefined || (f.isUnnamed && f.producer !== 'earlier-run')),
     fate: beside('existing'),
   },
   {
@@ -199,6 +213,16 @@ export const deletionRules: readonly Rule[] = [
     when: 'other tasks were given the file too, and the job has not succeeded',
     holds: (f) => f.isStillNeeded,
     fate: keep('still-needed'),
+  },
+  {
+    when: 'another task deleted a file with the same content, neither returned anything, and you have not run `skein apply`',
+    holds: (f) => f.isTwin && !f.isConfirmed,
+    fate: keep('twins'),
+  },
+  {
+    when: 'the command names a folder outside the one that was sent, no result has the file’s content or its name with another ending, and you have not run `skein apply`',
+    holds: (f) => f.mayHaveLeft && !f.isConfirmed,
+    fate: keep('moved-outside'),
   },
   { when: 'it is a folder that is not empty here', holds: (f) => f.isFolderInUse, fate: keep('not-empty') },
   { when: 'otherwise', holds: () => true, fate: act('delete') },

@@ -5,7 +5,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { DiskSpace } from '../../ports/space-reserve.ts';
-import type { UndoStore } from '../files/changes/undo-store.ts';
+import type { UndoStore } from '../files/history/undo-store.ts';
 import { retainAllWantedBlobs, classifyRetainedBlobs, type RetentionReasons } from './retained-blobs.ts';
 import { formatRetentionReasons } from './format-retention-reasons.ts';
 import type { CopyStore } from '../files/copies/copy-store.ts';

@@ -1,7 +1,7 @@
 import { byteAmount } from '../../../shared/domain/byte-sizes.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import { undoDays } from '../files/changes/undo-store.ts';
+import { undoDays } from '../files/history/undo-store.ts';
 
 /** Retained bytes by reason, with the number of jobs they belong to. */
 export interface RetainedBytes {

@@ -86,7 +86,7 @@ export async function findRetentionReasons(
     // Without a record the outputs' destination is lost, so they stay in the store for as long as the job is known.
     const waiting: ResultList[] = record === null && job !== null ? [...outputListsOf(tasks(), job)] : [];
     for (const list of record?.listBlobs ?? []) lists.add(list);
-    for (const name of record?.waiting.names() ?? []) {
+    for (const name of [...(record?.waiting.names() ?? []), ...(record?.postponed ?? [])]) {
       if (manifest === except?.manifest && name === except.name) continue;
       const list = isDiscarded(tasks(), job, name) ? null : await records.listOf(manifest, name);
       if (list === null) continue;

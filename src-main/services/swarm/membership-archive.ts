@@ -39,7 +39,7 @@ export async function archiveMembership(home: SwarmHome, at: number, { withKey =
   const target = join(home.folder('left'), String(at));
   const archiveFile = async (name: string): Promise<void> => {
     await mkdir(target, { recursive: true, mode: 0o700 });
-    await renameFile(join(home.root, name), join(target, name), { retry: true });
+    await renameFile(join(home.root, name), join(target, name));
   };
   try {
     for (const entry of filesAmong(swarmEntries))

@@ -139,7 +139,7 @@ describe('several tasks that change one file', slow, () => {
 
 describe('what tasks cannot see', slow, () => {
   it.each([
-    [`sh -c 'cmp a.txt b.txt && rm {file}'`, /deleted files with the same content.*a\.txt, b\.txt/],
+    [`sh -c 'cmp a.txt b.txt && rm {file}'`, /kept here: a\.txt, b\.txt.*deleted files with the same content/],
     [`sh -c '[ -s t.csv ] || echo name >> t.csv; echo {file} >> t.csv'`, /began with the same line.*t\.csv/],
   ])('is said after %s', async (command, notice) => {
     const { said } = await workIn({ 'a.txt': 'same', 'b.txt': 'same', 't.csv': '' });

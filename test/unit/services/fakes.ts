@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { UndoStore } from '../../../src-main/services/files/changes/undo-store.ts';
+import { UndoStore } from '../../../src-main/services/files/history/undo-store.ts';
 import type { BlobProvidersOptions } from '../../../src-main/services/files/transfer/blob-providers.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
 import { LinkScheduler } from '../../../src-main/services/files/transfer/link-scheduler.ts';

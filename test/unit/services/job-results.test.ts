@@ -227,8 +227,8 @@ describe('results', () => {
   });
 
   it('do not bring back a folder that is renamed while they are written, and stay owed', async () => {
-    const [inner, place] = [join(folder, 'new', 'inner'), store.place.bind(store)];
-    vi.spyOn(store, 'place').mockImplementationOnce((...args) =>
+    const [inner, place] = [join(folder, 'new', 'inner'), store.extract.bind(store)];
+    vi.spyOn(store, 'extract').mockImplementationOnce((...args) =>
       rename(inner, `${inner}.away`).then(() => place(...args)),
     );
     const job = await deliver([[await file('a.txt', 'a')]], { folder: inner, existing: folder, delivered: 0 });

@@ -11,8 +11,9 @@ import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { KeyedMutex } from '../../../src-main/services/common/concurrency.ts';
 import { ResultFolder } from '../../../src-main/services/files/results/result-folder.ts';
 import { stagedFile } from '../../../src-main/formats/staged-entries.ts';
-import { JobChangeLog, TaskChanges } from '../../../src-main/services/files/results/task-changes.ts';
-import { nothingRetained, undoStoreIn } from './fakes.ts';
+import { JobChangeLog } from '../../../src-main/services/files/results/job-change-log.ts';
+import { TaskChanges } from '../../../src-main/services/files/results/task-changes.ts';
+import { undoStoreIn } from './fakes.ts';
 
 describe('results', () => {
   let root: string;
@@ -37,10 +38,14 @@ describe('results', () => {
     ...{ isUnnamed: false, submittedAt: Infinity, umask: 0o022 },
     given: () => undefined,
     isSentFrom: () => false,
-    producerOf: async () => null,
+    givenVersion: () => undefined,
+    producersOf: async () => new Map(),
     changes: new TaskChanges({
-      job: await JobChangeLog.open(undoStoreIn(root, store).logOf(jobId(7), contentHash('7'.repeat(64)), folder)),
-      ...{ store, task: 0, attempt: '0#1', linkedInputs: [], hashed: new Map() },
+      job: await JobChangeLog.open(
+        undoStoreIn(root, store).logOf(jobId(7), contentHash('7'.repeat(64)), folder),
+        store,
+      ),
+      ...{ apply: false, task: 0, attempt: '0#1', linkedInputs: [], hashed: new Map() },
       sources: () => ({ paths: [], isShared: true }),
       onNotable: async () => undefined,
     }),
@@ -49,7 +54,7 @@ describe('results', () => {
   it('that no pattern named never become configuration files in the home folder of the user', async () => {
     vi.stubEnv(process.platform === 'win32' ? 'USERPROFILE' : 'HOME', folder);
     const results = new ResultFolder(folder, {
-      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'linux', kept: nothingRetained },
+      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'linux' },
       ...{ ...(await firstResults()), isUnnamed: true },
     });
     const paths = ['.profile', '.ssh/config', 'Library/agent', 'plain', 'sub/.done'];
@@ -66,7 +71,7 @@ describe('results', () => {
     const common = { type: 'file', hash, bytes: 20, mode: 0o644, modifiedMs: null } as const;
     await writeFile(join(folder, '5'), 'mine');
     const results = new ResultFolder(folder, {
-      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: false, platform: 'linux', kept: nothingRetained },
+      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: false, platform: 'linux' },
       ...(await firstResults()),
     });
     await results.place(
@@ -89,7 +94,7 @@ describe('results', () => {
       ];
       const place = async (from: string) => {
         const results = new ResultFolder(folder, {
-          ...{ store, mutex: new KeyedMutex(), from, overwrite: false, platform: 'linux', kept: nothingRetained },
+          ...{ store, mutex: new KeyedMutex(), from, overwrite: false, platform: 'linux' },
           ...(await firstResults()),
         });
         await results.place(entries, null);
@@ -113,7 +118,7 @@ describe('results', () => {
     ];
     for (let time = 0; time < 2; time++) {
       const windows = new ResultFolder(folder, {
-        ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'win32', kept: nothingRetained },
+        ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'win32' },
         ...(await firstResults()),
       });
       await windows.place(entries, null);

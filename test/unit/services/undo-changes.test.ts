@@ -5,33 +5,32 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { contentHash, jobId } from '../../../shared/domain/ids.ts';
 import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
-import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
-import type { FileVersion, Version } from '../../../src-main/formats/change-log.ts';
+import type { Version } from '../../../src-main/formats/change-log.ts';
 import type { ContentStore } from '../../../src-main/ports/content-store.ts';
 import { KeyedMutex } from '../../../src-main/services/common/concurrency.ts';
 import { applyChanges } from '../../../src-main/services/files/changes/apply-changes.ts';
-import { FolderEditor } from '../../../src-main/services/files/changes/folder-editor.ts';
-import { FolderHistory } from '../../../src-main/services/files/changes/folder-history.ts';
+import { ChangeRun } from '../../../src-main/services/files/changes/change-run.ts';
+import { FolderHistory } from '../../../src-main/services/files/history/folder-history.ts';
 import { undoChanges } from '../../../src-main/services/files/changes/undo-changes.ts';
-import { describeText, readVersion, statsAt } from '../../../src-main/services/files/changes/versions.ts';
+import { readPaths } from '../../../src-main/services/files/history/read-paths.ts';
+import { describeText } from '../../../src-main/services/files/history/versions.ts';
+import { FolderWriter } from '../../../src-main/services/files/writer/folder-writer.ts';
 import { undoStoreIn } from './fakes.ts';
 
-/** Counts the calls that change a disk. From the `crashAt`th on they do nothing, as if the process had died. */
-const disk = vi.hoisted(() => ({ writes: 0, crashAt: Infinity }));
-vi.mock('node:fs/promises', async (original) => {
-  const real = await original<Record<string, (...args: unknown[]) => Promise<unknown>>>();
-  const dying =
-    (call: (...args: unknown[]) => Promise<unknown>) =>
-    (...args: unknown[]) =>
-      ++disk.writes >= disk.crashAt ? Promise.reject(new Error('crash')) : call(...args);
-  const names = ['rename', 'link', 'copyFile', 'rm', 'rmdir', 'mkdir', 'chmod', 'utimes'];
-  const open = async (...args: unknown[]) => {
-    const file = (await real['open']!(...args)) as Record<string, (...args: unknown[]) => Promise<unknown>>;
-    for (const name of ['appendFile', 'truncate']) file[name] = dying(file[name]!.bind(file));
-    return file;
-  };
-  return { ...real, ...Object.fromEntries(names.map((name) => [name, dying(real[name]!)])), open };
-});
+/** Counts the operations that change a disk. From the `crashAt`th on they fail, as if the process had died. */
+const disk = { writes: 0, crashAt: Infinity };
+
+function crashWhenTold({ userFiles }: ContentStore): void {
+  const perform = userFiles.perform.bind(userFiles);
+  vi.spyOn(userFiles, 'perform').mockImplementation(async (operations) => {
+    const results = [];
+    for (const operation of operations) {
+      if (++disk.writes >= disk.crashAt) throw new Error('crash');
+      results.push(...(await perform([operation])));
+    }
+    return results;
+  });
+}
 
 const before = { 'edited.txt': 'old', 'gone/a.txt': 'a', 'log.txt': 'one\n', 'held.txt': 'given' };
 const delivered = {
@@ -51,6 +50,7 @@ let copies = 0;
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'skein-undo-'));
   store = unwrapResult(await openContentStore(join(root, 'store')));
+  crashWhenTold(store);
 });
 
 afterEach(() => rm(root, { recursive: true, force: true }));
@@ -64,55 +64,51 @@ async function deliveredJob() {
     await mkdir(dirname(path), { recursive: true });
     await rm(path, { force: true });
     await writeFile(path, text);
-    return (await readVersion(store, path, await statsAt(path)))!;
+    return (await readPaths(store.userFiles, [path]))[0]!.version!;
   };
   const given: Record<string, Version> = {};
   for (const [name, text] of Object.entries(before)) given[name] = await put(name, text);
   const log = undoStoreIn(home, store).logOf(jobId(7), manifest, folder);
-  await log.keep(join(folder, 'edited.txt'), given['edited.txt'] as FileVersion);
+  await new FolderWriter(log, store).copies.compose([{ path: join(folder, 'edited.txt'), at: 0, bytes: 3 }], 0o644);
   const [made, edit, task] = [await put('made/a.txt', 'a'), await put('held (from job 7).txt', 'edit'), 0];
   await put('log.txt', 'one\ntwo\n');
   const { isLines: _, ...text } = await describeText({ path: join(folder, 'log.txt'), at: 4, bytes: 4 });
   const deleted = (path: string, version: Version) => ({ path, given: version, isFromHere: true, isShared: false });
-  await log.add(
-    [
-      { kind: 'placed', task, path: 'edited.txt', before: given['edited.txt']!, after: await put('edited.txt', 'new') },
-      { kind: 'placed', task, path: 'made', before: null, after: { type: 'folder', mode: 0o755 } },
-      { kind: 'placed', task, path: 'made/a.txt', before: null, after: made },
-      { kind: 'appended', task, path: 'log.txt', offset: 4, text, before: given['log.txt'] },
-      {
-        kind: 'edited',
-        task,
-        path: 'held.txt',
-        given: given['held.txt']!,
-        after: edit,
-        beside: 'held (from job 7).txt',
-        isAppend: false,
-      },
-      { kind: 'placed', task, path: 'held (from job 7).txt', before: null, after: edit },
-      {
-        ...{ kind: 'deleted', task, withheld: [], hasFailed: false },
-        files: [deleted('gone/a.txt', given['gone/a.txt']!), deleted('gone', { type: 'folder', mode: 0o755 })],
-        results: [{ path: 'made/a.txt', version: made }],
-      },
-    ],
-    true,
-  );
+  await log.add([
+    { kind: 'placed', task, path: 'edited.txt', before: given['edited.txt']!, after: await put('edited.txt', 'new') },
+    { kind: 'placed', task, path: 'made', before: null, after: { type: 'folder', mode: 0o755 } },
+    { kind: 'placed', task, path: 'made/a.txt', before: null, after: made },
+    { kind: 'appended', task, path: 'log.txt', offset: 4, text, before: given['log.txt'] },
+    {
+      kind: 'edited',
+      task,
+      path: 'held.txt',
+      given: given['held.txt']!,
+      after: edit,
+      beside: 'held (from job 7).txt',
+      isAppend: false,
+    },
+    { kind: 'placed', task, path: 'held (from job 7).txt', before: null, after: edit },
+    {
+      ...{ kind: 'deleted', task, withheld: [], hasFailed: false },
+      files: [deleted('gone/a.txt', given['gone/a.txt']!), deleted('gone', { type: 'folder', mode: 0o755 })],
+      results: [{ path: 'made/a.txt', version: made }],
+    },
+  ]);
   return {
     home,
     /** Opens everything anew, as after a restart. */
     async run(action: 'apply' | 'undo') {
       const opened = undoStoreIn(home, store).logOf(jobId(7), manifest, folder);
-      const editor = new FolderEditor(opened, await FolderHistory.of(opened), {
-        clock: systemClock,
+      const run = new ChangeRun(opened, await FolderHistory.of(opened), {
         store,
         mutex: new KeyedMutex(),
         isPreview: false,
       });
       await (action === 'undo'
-        ? undoChanges(editor, store)
-        : applyChanges(editor, { hasJobSucceeded: true, redoes: true, isPreview: false }));
-      return editor.report;
+        ? undoChanges(run)
+        : applyChanges(run, { hasJobSucceeded: async () => true, isRequested: true }));
+      return run.report;
     },
     async files() {
       const entries = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((entry) =>

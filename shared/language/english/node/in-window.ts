@@ -190,7 +190,13 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
     'Not sent, because a link leads out of this folder: {names}. To send it, enter it under --input.',
   'changes.toEdit': 'Changed by the command, but not here yet: {names}.',
   'changes.toDelete': 'Deleted by the command, but kept here: {names}.',
-  'changes.deleted': 'Deleted here too: {names}.',
+  'changes.toUndo': 'This can be undone.',
+  'changes.notWritten': 'Some changes could not be made here: {names}. <t>{why}</t> Apply finishes them.',
+  'changes.becauseTwins':
+    'Different tasks deleted files with the same content, each without seeing that the others did. Apply deletes them all the same.',
+  'changes.becauseMovedOutside':
+    'The command names {causes}, so it may have moved them there on the other machine. Apply deletes them all the same.',
+  'changes.findFolder': 'If the folder is on another disk, connect that. If it was renamed or moved, put it back.',
   'changes.unseen': 'Replaced, although the command was not given your version: {names}.',
   'changes.ignored': 'Ignored files changed and stayed on the other machine: {names}.',
   'changes.unnamed': 'Changed by the command, but not returned, because they are not named as results: {names}.',

@@ -74,7 +74,22 @@ export const results = {
   'results.appendedBeside': '{path} was not sent, so it was kept; the new lines are in {other}.',
   'changes.toEdit': 'Changed by the command, but not here: {names}. To change them: skein apply {job}',
   'changes.toDelete': 'Deleted by the command, but kept here: {names}. To delete them: skein apply {job}',
-  'changes.deleted': 'Deleted here too: {names}. To take the job back: skein undo {job}',
+  'changes.deleted': 'Deleted here too: {names}.',
+  'changes.renamed': 'Renamed here too ({count}): {names}.',
+  'changes.replaced': 'Replaced here ({count}): {names}.',
+  'changes.toUndo': 'To take the job back: skein undo {job}',
+  'changes.notWritten': 'Some changes could not be made here: {names}. {why} To finish: skein apply {job}',
+  'changes.becauseTwins':
+    'Different tasks deleted files with the same content, each without seeing that the others did. To delete them all the same: skein apply {job}',
+  'changes.becauseMovedOutside':
+    'The command names {causes}, so it may have moved them there on the other machine. To delete them all the same: skein apply {job}',
+  'changes.becauseRenamed': 'It was renamed to {causes}, which has changed since or is gone.',
+  'changes.folderNotFound': 'The files of job {job} are not in {folder}, so nothing was changed.',
+  'changes.findFolder':
+    'If the folder is on another disk, connect that. If it was renamed or moved, run this inside it.',
+  'changes.nothingToUndo': 'No job has made a change in {folder} that is left to undo.',
+  'changes.needsJobOrFolder': 'Undo needs a job or a folder.',
+  'results.keepsChanging': '{path} keeps changing while its result is written.',
   'changes.notDeleted': 'Deleted by the command, but kept here: {names}. {why}',
   'changes.notEdited': 'Changed by the command, but not here: {names}. {why}',
   'changes.unseen':

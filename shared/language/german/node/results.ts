@@ -81,6 +81,21 @@ export const results: Record<keyof typeof english, string> = {
   'changes.toEdit': 'Vom Befehl geändert, hier aber noch nicht: {names}.',
   'changes.toDelete': 'Vom Befehl gelöscht, hier aber behalten: {names}.',
   'changes.deleted': 'Auch hier gelöscht: {names}.',
+  'changes.renamed': 'Auch hier umbenannt ({count}): {names}.',
+  'changes.replaced': 'Hier ersetzt ({count}): {names}.',
+  'changes.toUndo': 'Das lässt sich rückgängig machen.',
+  'changes.notWritten': 'Einige Änderungen waren hier nicht möglich: {names}. <t>{why}</t> „Übernehmen“ holt sie nach.',
+  'changes.becauseTwins':
+    'Verschiedene Aufgaben haben Dateien mit demselben Inhalt gelöscht, ohne voneinander zu wissen. „Übernehmen“ löscht sie trotzdem.',
+  'changes.becauseMovedOutside':
+    'Der Befehl nennt {causes} und hat sie vielleicht auf dem anderen Rechner dorthin verschoben. „Übernehmen“ löscht sie trotzdem.',
+  'changes.becauseRenamed': 'Sie wurde in {causes} umbenannt und ist inzwischen geändert oder nicht mehr da.',
+  'changes.folderNotFound': 'Die Dateien von Auftrag {job} sind nicht in {folder}; deshalb wurde nichts geändert.',
+  'changes.findFolder':
+    'Liegt der Ordner auf einem anderen Laufwerk, schließe es an. Wurde er umbenannt oder verschoben, lege ihn zurück.',
+  'changes.nothingToUndo': 'In {folder} gibt es keine Änderung eines Auftrags mehr, die sich rückgängig machen lässt.',
+  'changes.needsJobOrFolder': 'Zum Rückgängigmachen braucht es einen Auftrag oder einen Ordner.',
+  'results.keepsChanging': '{path} ändert sich laufend, während das Ergebnis geschrieben wird.',
   'changes.notDeleted': 'Vom Befehl gelöscht, hier aber behalten: {names}. <t>{why}</t>',
   'changes.notEdited': 'Vom Befehl geändert, hier aber nicht: {names}. <t>{why}</t>',
   'changes.unseen': 'Ersetzt, obwohl der Befehl deine Fassung nicht bekommen hat: {names}.',

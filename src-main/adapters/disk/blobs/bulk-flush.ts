@@ -2,6 +2,8 @@ import { stat } from 'node:fs/promises';
 import { hasRawBytes } from '../../../../shared/domain/file-name-encoding.ts';
 import type { FlushFileSystem } from '../../../ports/file-system-flush.ts';
 
+/** With fewer files, flushing them one by one is just as fast. */
+const filesMin = 50;
 /** How long to wait after a failed flush before trying again. */
 const backoffMs = 5_000;
 
@@ -18,8 +20,8 @@ export class BulkFlush {
   }
 
   /** A folder name that is not valid UTF-8 cannot be passed as a command argument. */
-  isWorthTrying(folder: string): boolean {
-    return this.#flush !== null && Date.now() >= this.#backoffUntil && !hasRawBytes(folder);
+  isWorthTrying(folder: string, fileCount: number): boolean {
+    return fileCount >= filesMin && this.#flush !== null && Date.now() >= this.#backoffUntil && !hasRawBytes(folder);
   }
 
   /** Returns false if the caller must flush each file separately. */

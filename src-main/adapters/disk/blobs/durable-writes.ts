@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import {
   chmodSync,
   closeSync,
+  existsSync,
   fchmodSync,
   fdatasyncSync,
   fsyncSync,
@@ -16,7 +17,12 @@ import {
 import { dirname } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { toFileTime } from './file-time.ts';
-import type { CommitBlobRequest, RenameFilesRequest, ExtractFilesRequest } from './file-worker-messages.ts';
+import type {
+  CommitBlobRequest,
+  RenameFilesRequest,
+  ExtractFilesRequest,
+  SyncRequest,
+} from './file-worker-messages.ts';
 import { removeFileSync, renameFileSync } from '../../../os/single-files.ts';
 
 /** Moves a complete file to its path in the store. Returns the size of the file it replaced, or 0. */
@@ -38,8 +44,8 @@ export function commitBlob({ from, content, to, digests }: CommitBlobRequest): n
 export function extractFiles({ source, hash, files, flush }: ExtractFilesRequest): boolean {
   const content = readFileSync(source);
   if (createHash('sha256').update(content).digest('hex') !== hash) return false;
-  for (const { at, bytes, to, temporary, mode, modifiedMs, needsFolder } of files) {
-    if (needsFolder !== true) mkdirSync(toFsPath(dirname(to)), { recursive: true });
+  for (const { at, bytes, temporary, mode, modifiedMs, needsFolder } of files) {
+    if (needsFolder !== true) mkdirSync(toFsPath(dirname(temporary)), { recursive: true });
     const file = createFresh(toFsPath(temporary));
     try {
       writeFileSync(file, content.subarray(at, at + bytes));
@@ -50,7 +56,6 @@ export function extractFiles({ source, hash, files, flush }: ExtractFilesRequest
       closeSync(file);
     }
   }
-  if (flush) renameDurably({ files, flush: false });
   return true;
 }
 
@@ -69,6 +74,14 @@ export function renameDurably({ files, flush }: Omit<RenameFilesRequest, 'type'>
   if (flush) for (const { temporary } of files) syncPath(temporary, 'r', fsyncSync);
   for (const { temporary, to } of files) renameFileSync(toFsPath(temporary), toFsPath(to), { retry: true });
   for (const folder of new Set(files.map(({ to }) => dirname(to)))) flushFolder(folder);
+  return null;
+}
+
+export function syncAll({ files, folders }: SyncRequest): null {
+  // Windows syncs only a file that is open for writing.
+  for (const file of files) syncPath(file, 'r+', fsyncSync);
+  // The user may have removed or renamed a folder meanwhile.
+  for (const folder of folders) if (existsSync(toFsPath(folder))) flushFolder(folder);
   return null;
 }
 

@@ -1,9 +1,11 @@
+import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type {
   FileFingerprints,
   FolderHandoverResult,
   FolderHandover,
   PlacedPart,
 } from '../../../ports/content-store.ts';
+import type { FileOperation, OperationResult, PathStat } from '../../../ports/user-files.ts';
 
 /** A request to a file worker thread. */
 export type FileWorkerRequest =
@@ -17,7 +19,22 @@ export type FileWorkerRequest =
   | DigestRequest
   | CommitBlobRequest
   | ExtractFilesRequest
-  | RenameFilesRequest;
+  | RenameFilesRequest
+  | SyncRequest
+  | UserFilesRequest;
+
+/** See the methods of `UserFiles`. */
+export type UserFilesRequest =
+  | { readonly type: 'inspect'; readonly paths: readonly string[] }
+  | { readonly type: 'find-databases'; readonly paths: readonly string[] }
+  | { readonly type: 'hash-files'; readonly files: readonly { readonly path: string; readonly bytes: number }[] }
+  | { readonly type: 'perform'; readonly operations: readonly FileOperation[] };
+
+export interface SyncRequest {
+  readonly type: 'sync';
+  readonly files: readonly string[];
+  readonly folders: readonly string[];
+}
 
 /** Hashes bytes in shared memory: copying them would take longer than hashing them. */
 export interface DigestRequest {
@@ -90,7 +107,7 @@ export interface ExtractFilesRequest {
   readonly source: string;
   readonly hash: string;
   readonly files: readonly (PlacedPart & PendingRename)[];
-  /** Whether to flush each file and rename it to its final name straight away. */
+  /** Whether to flush each file. */
   readonly flush: boolean;
 }
 
@@ -148,6 +165,11 @@ export interface FileWorkerResults {
   /** False if the blob does not match its hash. */
   readonly 'take-out': boolean;
   readonly name: null;
+  readonly sync: null;
+  readonly inspect: readonly (PathStat | null | undefined)[];
+  readonly 'find-databases': readonly boolean[];
+  readonly 'hash-files': readonly (ContentHash | null)[];
+  readonly perform: readonly OperationResult[];
   /** A SHA-256 digest. */
   readonly digest: Uint8Array;
 }

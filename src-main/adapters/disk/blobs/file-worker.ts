@@ -12,11 +12,9 @@ import {
   mkdirSync,
   openSync,
   readFileSync,
-  readSync,
   statSync,
   symlinkSync,
   utimesSync,
-  writeSync,
   readdirSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
@@ -33,7 +31,11 @@ import {
   waitForNextTick,
   resetTaskFolderMode,
 } from './change-marks.ts';
-import { commitBlob, renameDurably, extractFiles } from './durable-writes.ts';
+import { performOperation } from '../user-files/file-operations.ts';
+import { hashFile, inspectPath } from '../user-files/inspect-paths.ts';
+import { isOpenDatabase } from '../user-files/open-databases.ts';
+import { copyRange, writeAll } from './copy-range.ts';
+import { commitBlob, renameDurably, extractFiles, syncAll } from './durable-writes.ts';
 import type {
   PackResult,
   ReadBlobRequest,
@@ -51,34 +53,57 @@ parentPort?.on('message', ({ id, order: request }: { id: number; order: FileWork
   parentPort?.postMessage(handleRequest(id, request));
 });
 
-function handleRequest(id: number, request: FileWorkerRequest): FileWorkerReply {
+export function handleRequest(id: number, request: FileWorkerRequest): FileWorkerReply {
   try {
-    switch (request.type) {
-      case 'look':
-        return { id, ok: true, value: statAsRows(request.paths) };
-      case 'list':
-        return { id, ok: true, value: list(request) };
-      case 'read':
-        return { id, ok: true, value: read(request) };
-      case 'pack':
-        return { id, ok: true, value: pack(request.paths, request.into) };
-      case 'unpack':
-        return { id, ok: true, value: unpack(request) };
-      case 'strip':
-        return { id, ok: true, value: removeChangedFiles(request.folder, request.marks) };
-      case 'pass-on':
-        return { id, ok: true, value: request.passings.map(reuseTaskFolder) };
-      case 'keep':
-        return { id, ok: true, value: commitBlob(request) };
-      case 'take-out':
-        return { id, ok: true, value: extractFiles(request) };
-      case 'name':
-        return { id, ok: true, value: renameDurably(request) };
-      case 'digest':
-        return { id, ok: true, value: createHash('sha256').update(request.bytes).digest() };
-    }
+    return { id, ok: true, value: answer(request) };
   } catch (error) {
     return { id, ok: false, error: serializeError(error) };
+  }
+}
+
+function answer(request: FileWorkerRequest): FileWorkerResults[FileWorkerRequest['type']] {
+  switch (request.type) {
+    case 'look':
+      return statAsRows(request.paths);
+    case 'list':
+      return list(request);
+    case 'read':
+      return read(request);
+    case 'pack':
+      return pack(request.paths, request.into);
+    case 'unpack':
+      return unpack(request);
+    case 'strip':
+      return removeChangedFiles(request.folder, request.marks);
+    case 'pass-on':
+      return request.passings.map(reuseTaskFolder);
+    case 'keep':
+      return commitBlob(request);
+    case 'take-out':
+      return extractFiles(request);
+    case 'name':
+      return renameDurably(request);
+    case 'sync':
+      return syncAll(request);
+    case 'digest':
+      return createHash('sha256').update(request.bytes).digest();
+    case 'inspect':
+      return request.paths.map((path) => unlessUnreadable(() => inspectPath(path)));
+    case 'find-databases':
+      return request.paths.map(isOpenDatabase);
+    case 'hash-files':
+      return request.files.map(({ path, bytes }) => unlessUnreadable(() => hashFile(path, bytes)) ?? null);
+    case 'perform':
+      return request.operations.map(performOperation);
+  }
+}
+
+/** One unreadable file must not fail the others of its request. */
+function unlessUnreadable<Value>(reading: () => Value): Value | undefined {
+  try {
+    return reading();
+  } catch {
+    return undefined;
   }
 }
 
@@ -167,21 +192,6 @@ function writeFile(
   } finally {
     closeSync(file);
   }
-}
-
-const buffer = Buffer.allocUnsafeSlow(1_024 * 1_024);
-
-function copyRange(source: number, file: number, { at, bytes, path }: FileEntry): void {
-  for (let done = 0; done < bytes;) {
-    const count = readSync(source, buffer, 0, Math.min(buffer.length, bytes - done), at + done);
-    if (count === 0) throw Object.assign(new Error('its stored bytes end too early'), { code: 'EIO', path });
-    writeAll(file, buffer.subarray(0, count));
-    done += count;
-  }
-}
-
-function writeAll(file: number, bytes: Uint8Array): void {
-  for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at);
 }
 
 function serializeError(error: unknown): FileWorkerError {

@@ -2,6 +2,7 @@ import { constants } from 'node:fs';
 import { copyFile, link, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { contentHash, type ContentHash } from '../../../../shared/domain/ids.ts';
+import { mayPassOnAccessList } from '../../../os/extended-attributes.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { listIncoming } from './blob-listing.ts';
 import { removeFile, removeFileSync, renameFile, renameFileSync } from '../../../os/single-files.ts';
@@ -35,13 +36,13 @@ export class HardLinkExports {
 
   /**
    * Hard-links the stored blob to `to` and removes it from the store. Returns false, with nothing changed, if linking
-   * is not possible, if the target folder is setgid (a new file would get another group), or if `canRemove` refuses at
+   * is not possible, if a new file there would get a group or access rules from its folder, or if `canRemove` refuses at
    * the last moment.
    */
   async begin(hash: ContentHash, to: string, canRemove: () => boolean): Promise<boolean> {
     const stored = this.#paths.of(hash);
     const waiting = this.#pendingPath(hash);
-    if (this.#pending.has(hash) || (await hasSetGroupId(dirname(to)))) return false;
+    if (this.#pending.has(hash) || (await passesOnRules(dirname(to)))) return false;
     const linked = await link(stored, toFsPath(to)).then(
       () => true,
       () => false,
@@ -105,5 +106,5 @@ export class HardLinkExports {
   }
 }
 
-const hasSetGroupId = async (folder: string): Promise<boolean> =>
-  ((await stat(toFsPath(folder))).mode & setGroupBit) !== 0;
+const passesOnRules = async (folder: string): Promise<boolean> =>
+  mayPassOnAccessList(folder) || ((await stat(toFsPath(folder))).mode & setGroupBit) !== 0;

@@ -80,7 +80,7 @@ function readNames(folder: string): string[] {
 const pathsOf = (folder: string, names: readonly string[]): readonly string[] =>
   names.map((name) => `${folder}/${name}`);
 
-function kindOf(found: Stats): FileStat['type'] {
+export function kindOf(found: Stats): FileStat['type'] {
   if (found.isFile()) return 'file';
   if (found.isDirectory()) return 'folder';
   return found.isSymbolicLink() ? 'link' : 'other';

@@ -37,25 +37,32 @@ export function addChangeCommands(program: Command, run: ActionFactory): void {
     );
   program
     .command('undo')
-    .argument('<job>', 'job id, or “last”')
+    .argument('[job]', 'job id, or “last”; by default the job that last changed this folder, and then the one before')
     .summary('put a job’s folder back as it was')
     .description(
       'put back what a job replaced or deleted, and remove what it created, within seven days (exit code 1 if a file had to stay as it is)',
     )
     .option('--dry-run', 'list what would be done')
     .option('-y, --yes', 'do not ask for confirmation')
-    .action(run((context, flags: ChangeFlags, selector: string) => change(context, 'undo', selector, flags)));
+    .action(
+      run((context, flags: ChangeFlags, selector: string | undefined) => change(context, 'undo', selector, flags)),
+    );
 }
 
 async function change(
   context: CliContext,
   action: Action,
-  asked: string,
+  selector: string | undefined,
   { yes = false, dryRun = false }: ChangeFlags,
 ): Promise<number> {
   const { client } = await context.node();
   const asks = !yes && !dryRun;
-  const preview = asks ? await client.results[action]({ selector: asked, dryRun: true }) : null;
+  const { cwd } = context.world;
+  const request = (job: string | undefined, isDryRun: boolean): Promise<ChangeReportView> =>
+    action === 'apply' && job !== undefined
+      ? client.results.apply({ selector: job, cwd, dryRun: isDryRun })
+      : client.results.undo({ selector: job, cwd, dryRun: isDryRun });
+  const preview = asks ? await request(selector, true) : null;
   if (preview !== null && preview.fileCount > 0) {
     print(context, action, preview, context.note);
     requireTerminal(context, `To go ahead: skein undo ${preview.job} --yes`);
@@ -63,7 +70,7 @@ async function change(
       throw usage('nothing was changed', `See the job: skein show ${preview.job}`);
   }
   // Meanwhile, “last” may have become another job.
-  const report = await client.results[action]({ selector: String(preview?.job ?? asked), dryRun });
+  const report = await request(preview === null ? selector : String(preview.job), dryRun);
   const { job, fileCount, leftCount } = report;
   if (!context.outJson(action === 'apply' ? 'Applied' : 'Undone', report)) {
     print(context, action, asks ? { ...report, files: [], fileCount: 0 } : report, context.out);
@@ -83,7 +90,8 @@ function print(
   out: (line: string) => void,
 ): void {
   if (fileCount > 0) context.note(`In ${folder}:`);
-  for (const file of files.slice(0, linesMax)) out(`  ${verbs[action][file.action].padEnd(7)} ${file.path}`);
+  for (const file of files.slice(0, linesMax))
+    out(`  ${verbs[action][file.action].padEnd(7)} ${file.path}${file.to === undefined ? '' : ` → ${file.to}`}`);
   if (fileCount > linesMax) out(`  … and ${fileCount - linesMax} more`);
   for (const { path, why } of left.slice(0, linesMax))
     context.note(context.paint('warn', `Left as it is: ${path}. ${why}`));

@@ -23,7 +23,7 @@ export async function saveFile(
   const partial = join(dirname(filePath), `skein-${randomUUID()}.part`);
   try {
     await pipeline(content, createWriteStream(partial, { flags: 'wx', flush: true }));
-    await renameFile(partial, filePath, { retry: true });
+    await renameFile(partial, filePath);
   } finally {
     await removeFile(partial);
   }

@@ -2,8 +2,11 @@
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { ChangeNotice } from '../../../formats/change-log.ts';
 import { isInGitFolder } from '../workspaces/scan-tree.ts';
-import type { FolderEditor } from './folder-editor.ts';
-import type { FolderHistory, PathHistory } from './folder-history.ts';
+import type { PathHistory } from '../history/folder-history.ts';
+import { isSameVersion } from '../history/versions.ts';
+import { movesIn } from './apply-moves.ts';
+import type { ChangeRun } from './change-run.ts';
+import type { LeftPath } from './change-report.ts';
 
 const namesMax = 5;
 
@@ -17,39 +20,54 @@ export const noticesOf = (
 };
 
 /** What the user should know after `applyChanges`, or after a preview of it. */
-export function summarize({ history, report: { done, left } }: FolderEditor, isPreview: boolean): ChangeNotice[] {
+export function summarize({ history, report, isPreview }: ChangeRun): ChangeNotice[] {
+  const pathsWhere = (test: (path: PathHistory) => boolean): string[] =>
+    [...history.paths].flatMap(([name, path]) => (test(path) ? name : []));
   const deletions = new Set([...history.deletions.values()].flatMap(({ files }) => files.map(({ path }) => path)));
-  const deleted = done.flatMap(({ name, action }) =>
-    deletions.has(name) && (isPreview || action === 'delete') ? name : [],
-  );
+  const deleted = report.done.filter(({ name, action }) => deletions.has(name) && (isPreview || action === 'delete'));
+  const edited = isPreview ? report.done.filter(({ name }) => history.edits.has(name)) : [];
   const conflicts = new Set(history.collisions.flatMap(({ path, isConflict }) => (isConflict ? path : [])));
   const same = history.collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
-  const kept = Map.groupBy(
-    left.filter(({ name, reason }) => reason !== 'conflict' || !conflicts.has(name)),
-    ({ name, reason }) => `${deletions.has(name)} ${reason}`,
+  const moveTargets = new Set(movesIn(history).map(({ to }) => to));
+  const kindOfLeft = ({ name, reason }: LeftPath): ChangeNotice['kind'] => {
+    if (deletions.has(name)) return 'not-deleted';
+    return moveTargets.has(name) && reason !== 'changed' ? 'not-written' : 'not-edited';
+  };
+  const left = Map.groupBy(
+    report.left.filter(({ name, reason }) => reason !== 'conflict' || !conflicts.has(name)),
+    (path) => `${kindOfLeft(path)} ${path.reason}`,
   );
   return [
     ...noticesOf('conflict', conflicts),
     ...noticesOf('same', same),
     ...noticesOf(
       'unseen',
-      [...history.paths].flatMap(([name, { note }]) => (note === 'unseen' ? name : [])),
+      pathsWhere(({ note }) => note === 'unseen'),
     ),
-    ...noticesOf('to-edit', isPreview ? done.flatMap(({ name }) => (history.edits.has(name) ? name : [])) : []),
-    ...noticesOf(isPreview ? 'to-delete' : 'deleted', deleted),
-    ...[...kept.values()].flatMap((group) => {
-      const [{ name = '', reason, causes = [] } = {}] = group;
+    ...noticesOf(
+      'to-edit',
+      edited.map(({ name }) => name),
+    ),
+    ...noticesOf('replaced', isPreview ? [] : pathsWhere(isReplaced)),
+    ...noticesOf(
+      'renamed',
+      pathsWhere(({ movedTo, isApplied }) => movedTo !== undefined && isApplied),
+    ),
+    ...noticesOf(
+      isPreview ? 'to-delete' : 'deleted',
+      deleted.map(({ name }) => name),
+    ),
+    ...[...left.values()].flatMap((group) => {
+      const [first] = group;
+      if (first === undefined) return [];
+      const { reason, causes = [] } = first;
       return noticesOf(
-        deletions.has(name) ? 'not-deleted' : 'not-edited',
-        group.map((each) => each.name),
+        kindOfLeft(first),
+        group.map(({ name }) => name),
         { reason, causes: [...causes] },
       );
     }),
-    ...noticesOf('twins', deletedTwins(history, new Set(deleted))),
-    ...noticesOf(
-      'header',
-      [...history.paths].flatMap(([name, path]) => (hasRepeatedHeader(path) ? name : [])),
-    ),
+    ...noticesOf('header', pathsWhere(hasRepeatedHeader)),
     ...noticesOf(
       'ignored',
       [...history.withheld.ignored].filter((name) => !isInGitFolder(name)),
@@ -58,19 +76,10 @@ export function summarize({ history, report: { done, left } }: FolderEditor, isP
   ];
 }
 
-/** Files with the same content that different tasks have deleted without making anything of them. Each may have relied on another's. */
-function deletedTwins({ deletions }: FolderHistory, deleted: ReadonlySet<string>): readonly string[] {
-  const files = [...deletions.values()].flatMap(({ task, files: all, results }) =>
-    all.flatMap(({ path, given, isShared }) =>
-      isShared && results.length === 0 && given.type === 'file' && given.bytes > 0 && deleted.has(path)
-        ? { task, path, hash: given.hash }
-        : [],
-    ),
-  );
-  const differ = <Value>(values: readonly Value[]): boolean => new Set(values).size > 1;
-  return [...Map.groupBy(files, ({ hash }) => hash).values()]
-    .filter((twins) => differ(twins.map(({ task }) => task)) && differ(twins.map(({ path }) => path)))
-    .flatMap((twins) => twins.map(({ path }) => path));
+/** Whether other content has taken the place of a file of the user's. */
+function isReplaced({ original, results, movedTo }: PathHistory): boolean {
+  const result = results.at(-1) ?? null;
+  return original !== null && result !== null && movedTo === undefined && !isSameVersion(original, result);
 }
 
 /** Whether all tasks began their different lines in a new file with the same one. */

@@ -1,55 +1,46 @@
 /** When `--new-only` runs a task again, the rows that it appended last time give way to its new ones. */
-import { readFile, stat } from 'node:fs/promises';
 import type { AddedText } from '../../../formats/change-log.ts';
 import type { AppendedTexts } from '../../../formats/ledger.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import type { ContentStore } from '../../../ports/content-store.ts';
-import type { FolderEditor } from './folder-editor.ts';
+import { digestOfText, newline } from '../history/versions.ts';
+import { readFile, stat } from '../paths/read-only-fs.ts';
+import type { ChangeRun } from './change-run.ts';
+import { type LineMaker, stepTo } from './change-steps.ts';
 import { isJobsVersion } from './undo-changes.ts';
-import { digestOfText, newline } from './versions.ts';
 
 /** A larger file is no table that people keep by appending, and would take too much memory. */
 const fileBytesMax = 256 * 1_024 ** 2;
 
 /** Removes each of these texts once from the part of its file that the job has not written. Returns the files that had any. */
-export async function removeSupersededLines(
-  editor: FolderEditor,
-  texts: AppendedTexts,
-  store: ContentStore,
-): Promise<readonly string[]> {
+export async function removeSupersededLines(run: ChangeRun, texts: AppendedTexts): Promise<readonly string[]> {
   const changed: string[] = [];
-  for (const [name, old] of Map.groupBy(texts, ({ path }) => path)) {
-    const history = editor.history.paths.get(name);
-    const [start] = history?.appends.keys() ?? [];
-    const now = await editor.look(name);
-    if (
-      history === undefined ||
-      start === undefined ||
-      now.version?.type !== 'file' ||
-      now.version.bytes > fileBytesMax
-    )
-      continue;
-    const path = editor.log.pathOf(name);
-    const kept = rangesWithout(await readFile(toFsPath(path)), start, old).map((range) => ({ path, ...range }));
-    if (kept.length === 1) continue;
-    const { original, task } = history;
-    const continues = await isJobsVersion(editor, now, history, store);
-    // Undo can no longer get the original by cutting off the end.
-    if (
-      continues &&
-      original?.type === 'file' &&
-      history.results.length === 0 &&
-      !(await editor.log.keep(path, original))
-    )
-      continue;
-    const to = await editor.log.compose(kept, now.version.mode);
-    if (to === null) continue;
-    await editor.run([
-      { from: now, to, line: { kind: 'placed', task, path: name, before: now.version, after: to, continues } },
-    ]);
-    if (await editor.has(name, to)) changed.push(name);
-  }
+  await run.untilSettled(async () => {
+    for (const [name, old] of Map.groupBy(texts, ({ path }) => path))
+      if (await removeFrom(run, name, old)) changed.push(name);
+  });
   return changed;
+}
+
+async function removeFrom(run: ChangeRun, name: string, texts: readonly AddedText[]): Promise<boolean> {
+  const history = run.history.paths.get(name);
+  const [start] = history?.appends.keys() ?? [];
+  if (history === undefined || start === undefined) return false;
+  await run.read([name]);
+  const now = run.at(name);
+  if (now.version?.type !== 'file' || now.version.bytes > fileBytesMax) return false;
+  const path = run.log.pathOf(name);
+  const kept = rangesWithout(await readFile(toFsPath(path)), start, texts).map((range) => ({ path, ...range }));
+  if (kept.length === 1) return false;
+  const { copies } = run.writer;
+  const { original, task, results } = history;
+  const continues = await isJobsVersion(run, name, history);
+  // Undo can no longer get the original by cutting off the end.
+  const needsOriginal = continues && original?.type === 'file' && results.length === 0;
+  if (needsOriginal && (await copies.compose([{ path, at: 0, bytes: original.bytes }], original.mode)) === null)
+    return false;
+  const to = await copies.compose(kept, now.version.mode);
+  const line: LineMaker = (_, before, after) => ({ kind: 'placed', task, path: name, before, after, continues });
+  return to !== null && (await run.take([stepTo(name, now, to, line)])).size > 0;
 }
 
 /** The parts of `file` that remain if each text is cut out where it first begins a line before `end`. */

@@ -1,101 +1,163 @@
 /** Puts a folder back as it was before a job. Each step looks at what is there, so repeating it after a crash finishes the work. */
 import { compareText } from '../../../../shared/domain/ids.ts';
-import type { ContentStore } from '../../../ports/content-store.ts';
-import { forEachConcurrently } from '../../common/concurrency.ts';
-import type { PathHistory } from './folder-history.ts';
-import { byDepth, concurrentReads, isAt, type FolderEditor, type Current, type Step } from './folder-editor.ts';
-import { describeText, isSameVersion, modeOf } from './versions.ts';
+import type { LeftReason, Version } from '../../../formats/change-log.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import type { PathHistory } from '../history/folder-history.ts';
+import { describeText, hasSameMetadata, isSameVersion } from '../history/versions.ts';
+import type { Step } from '../writer/steps.ts';
+import type { ChangeRun } from './change-run.ts';
+import { byDepth, closeFolders, stepTo, undoLine } from './change-steps.ts';
+import { type FileMove, moveFiles, orderMoves } from './move-files.ts';
+import { withSources } from './only-copies.ts';
 
-export async function undoChanges(editor: FolderEditor, store: ContentStore): Promise<void> {
-  const { history } = editor;
-  await editor.removeLeftovers();
+/** Another try may get further with these. */
+const passingReasons: ReadonlySet<LeftReason> = new Set(['unwritable', 'no-room']);
 
-  const steps: Step[] = [];
-  await forEachConcurrently([...history.paths], concurrentReads, async ([name, path]) => {
-    const { original, results, movedTo } = path;
-    const now = await editor.look(name, [...results, original]);
-    if (isAt(now, original) && !hasJobsMode(now, path)) return;
-    if (!(await isJobsVersion(editor, now, path, store))) return editor.leave(name, 'changed');
-    // A file that was only appended to begins with its original.
-    const source = movedTo ?? name;
-    steps.push({ from: now, to: original, source, line: { kind: 'undone', path: name, from: now.version } });
-  });
-  steps.sort((one, other) => compareText(one.from.name, other.from.name));
-  await editor.run(steps.filter(({ to }) => to?.type === 'folder'));
-  await editor.run(steps.filter(({ to }) => to !== null && to.type !== 'folder'));
-
-  for (const [name, to] of [...history.respellings].reverse()) await editor.respell(to, name);
-
-  const removals = steps.filter(({ to }) => to === null);
-  await editor.run(
-    await withSources(
-      editor,
-      removals.filter(({ from }) => from.version?.type !== 'folder'),
-    ),
-  );
-  for (const level of byDepth(
-    removals.filter(({ from }) => from.version?.type === 'folder'),
-    ({ from }) => from.name,
-  )) {
-    const areEmpty = await Promise.all(level.map(({ from }) => editor.isEmpty(from.name)));
-    await editor.run(level.filter((_, at) => areEmpty[at]));
-  }
+export async function undoChanges(run: ChangeRun): Promise<void> {
+  const logProgress = (hasEnded: boolean) => run.isPreview || succeeds(run.log.add([{ kind: 'undo', hasEnded }]));
+  await logProgress(false);
+  await run.untilSettled(() => undoOnce(run));
+  if (!run.report.left.some(({ reason }) => passingReasons.has(reason))) await logProgress(true);
 }
 
-/** Whether the job changed only the permissions, and they are still the job's. */
-function hasJobsMode({ version }: Current, { original, results }: PathHistory): boolean {
-  const result = results.at(-1) ?? null;
-  return isSameVersion(result, original) && modeOf(result) !== modeOf(original) && modeOf(version) === modeOf(result);
+async function undoOnce(run: ChangeRun): Promise<void> {
+  const paths = [...run.history.paths].sort(([one], [other]) => compareText(one, other));
+  const isFolderPath = ({ original }: PathHistory): boolean => original?.type === 'folder';
+  const folders = await run.take(
+    await stepsBack(
+      run,
+      paths.filter(([, path]) => isFolderPath(path)),
+    ),
+  );
+  const stuck = await moveBack(run, paths);
+
+  const steps = await stepsBack(
+    run,
+    paths.filter(([name, path]) => !isFolderPath(path) && !stuck.has(name)),
+  );
+  await run.take(steps.filter(({ type }) => type !== 'delete'));
+  for (const [name, spelling] of [...run.history.respellings].reverse()) await run.respell(spelling, name);
+
+  const removals = steps.filter((step) => step.type === 'delete');
+  const removedFiles = removals.filter(({ expected }) => expected.version?.type !== 'folder');
+  const removedFolders = removals.filter(({ expected }) => expected.version?.type === 'folder');
+  await run.take(await withSources(run, removedFiles));
+  for (const level of byDepth(removedFolders, ({ name }) => name)) {
+    const areEmpty = await Promise.all(level.map(({ name }) => run.isEmpty(name)));
+    await run.take(level.filter((_, at) => areEmpty[at]));
+  }
+  await closeFolders(run, folders);
+  for (const [name, { hasEarlierLines }] of paths) if (hasEarlierLines) run.report.leave(name, 'conflict');
+}
+
+type Paths = readonly (readonly [string, PathHistory])[];
+
+const versionsIn =
+  ({ history }: ChangeRun) =>
+  (name: string): readonly (Version | null)[] => {
+    const { original = null, results = [] } = history.paths.get(name) ?? {};
+    return [original, ...results];
+  };
+
+/** The steps for those paths that are as the job has left them. */
+async function stepsBack(run: ChangeRun, paths: Paths): Promise<readonly Step[]> {
+  await run.read(
+    paths.map(([name]) => name),
+    versionsIn(run),
+  );
+  const moveSources = run.history.moveSources();
+  const steps: Step[] = [];
+  for (const [name, path] of paths) {
+    const { original, movedTo } = path;
+    if (run.has(name, original) && !hasJobsMetadata(run.at(name).version, path)) continue;
+    const wasVacated = (movedTo !== undefined || moveSources.has(name)) && run.has(name, null);
+    // A file that was only appended to begins with its original.
+    if (wasVacated || (await isJobsVersion(run, name, path)))
+      steps.push(stepTo(name, run.at(name), original, undoLine, name));
+    else run.report.leave(name, 'changed');
+  }
+  return steps;
+}
+
+/** Renames the files that the job has moved. Returns the paths that need no further step, or can get none. */
+async function moveBack(run: ChangeRun, paths: Paths): Promise<ReadonlySet<string>> {
+  const moved = paths.flatMap(([name, path]) => (path.movedTo === undefined ? [] : { name, path, at: path.movedTo }));
+  const ends = moved.flatMap(({ name, at }) => [name, at]);
+  await run.read(ends, versionsIn(run), { isOnlyMoved: true });
+  const away = moved.filter(({ name, path }) => !run.has(name, path.original));
+  const movable = away.filter(({ path, at }) => run.has(at, path.original));
+  const holdsMovedFile = new Set(movable.map(({ at }) => at));
+  // What a move replaces must be known for certain.
+  await run.read(movable.flatMap(({ name }) => (holdsMovedFile.has(name) ? [] : name)));
+  const moves: FileMove[] = [];
+  for (const { name, path, at } of movable) {
+    const mayReplace = !holdsMovedFile.has(name) && (await isJobsVersion(run, name, path));
+    moves.push({ from: at, to: name, metadata: metadataBack(run, at, path), mayReplace, line: undoLine });
+  }
+  await moveFiles(run, orderMoves(run, moves));
+
+  await run.read(ends, versionsIn(run), { isOnlyMoved: true });
+  const settled = new Set<string>();
+  const reported = new Set(run.report.left.map(({ name }) => name));
+  const leave = (name: string, reason: LeftReason, cause?: string): void => {
+    if (!reported.has(name)) run.report.leave(name, reason, cause === undefined ? undefined : [cause]);
+    reported.add(name);
+    settled.add(name);
+  };
+  for (const { name, path, at } of moved) {
+    if (run.has(name, path.original)) settled.add(name);
+    else if (run.has(at, path.original)) {
+      // The file is still under its new name, and there is no other copy of it.
+      leave(at, 'source-gone', name);
+      if (run.has(name, null)) settled.add(name);
+      else leave(name, 'changed');
+    } else if (path.original?.type === 'file') {
+      const [copy] = await run.writer.pathsOfCopies([{ name, version: path.original }]);
+      if (copy === undefined) leave(name, 'renamed', at);
+    }
+  }
+  return settled;
+}
+
+/** Takes back the changes of the mode and the time that the job has made, and leaves the user's. */
+function metadataBack(run: ChangeRun, at: string, { original }: PathHistory): FileMove['metadata'] {
+  const now = run.at(at).version;
+  const arrived = run.history.paths.get(at)?.results.find((version) => isSameVersion(version, original));
+  if (now?.type !== 'file' || original?.type !== 'file' || arrived?.type !== 'file') return {};
+  const { mode, modifiedMs } = original;
+  const hasJobsTime = Math.abs((now.modifiedMs ?? 0) - (arrived.modifiedMs ?? 0)) < 1;
+  return {
+    ...(arrived.mode !== mode && now.mode === arrived.mode && { mode }),
+    ...(arrived.modifiedMs !== modifiedMs && modifiedMs !== null && hasJobsTime && { modifiedMs }),
+  };
+}
+
+/** Whether the job changed only the permissions or the time, and they are still the job's. */
+function hasJobsMetadata(now: Version | null, { original, results }: PathHistory): boolean {
+  const isJobs = results.some((result) => isSameVersion(result, original) && hasSameMetadata(now, result));
+  return isJobs && !hasSameMetadata(now, original);
 }
 
 /** Whether a path is as the job has left it. A file that the job appended to must end with exactly its lines. */
 export async function isJobsVersion(
-  { log }: FolderEditor,
-  now: Current,
+  run: ChangeRun,
+  name: string,
   { original, results, appends }: PathHistory,
-  store: ContentStore,
 ): Promise<boolean> {
-  if (results.some((version) => isAt(now, version))) return true;
-  const [path, base] = [log.pathOf(now.name), results.at(-1) ?? original];
+  if (results.some((version) => run.has(name, version))) return true;
+  const path = run.log.pathOf(name);
+  const now = run.at(name).version;
+  const base = results.at(-1) ?? original;
   let [end] = appends.keys();
-  if (now.version?.type !== 'file' || end === undefined) return false;
-  if (base?.type === 'file' && (base.bytes !== end || (await store.hashOf(path, end)) !== base.hash)) return false;
+  if (now?.type !== 'file' || end === undefined) return false;
+  if (base?.type === 'file') {
+    const [hash] = await run.store.userFiles.hash([{ path, bytes: end }]);
+    if (base.bytes !== end || hash !== base.hash) return false;
+  }
   for (const [at, { bytes, digest }] of appends) {
-    if (at !== end || (await describeText({ path, at, bytes })).digest !== digest) return false;
+    const text = at === end ? await describeText({ path, at, bytes }).catch(() => null) : null;
+    if (text?.digest !== digest) return false;
     end += bytes;
   }
-  return end === now.version.bytes;
-}
-
-/** Leaves out the results that may be all that is left of a file. */
-async function withSources(editor: FolderEditor, removals: readonly Step[]): Promise<readonly Step[]> {
-  const { paths, sources } = editor.history;
-  const lost = new Map<number, string[]>();
-  const movedAside = new Map<string, string>();
-  for (const [name, { task, original, results, movedTo }] of paths) {
-    const isRemoved = original?.type === 'file' && (movedTo !== undefined || results.includes(null));
-    if (!isRemoved || (await editor.has(name, original))) continue;
-    if (movedTo !== undefined) movedAside.set(movedTo, name);
-    else if (lost.get(task)?.push(name) === undefined) lost.set(task, [name]);
-  }
-  const gone = new Map<readonly string[], readonly string[]>();
-  const safe: Step[] = [];
-  for (const step of removals) {
-    const { name } = step.from;
-    const task = paths.get(name)?.task ?? 0;
-    const given = sources.get(task) ?? sources.get(undefined) ?? [];
-    if (!gone.has(given)) gone.set(given, await missingAmong(editor, given));
-    const causes = [movedAside.get(name) ?? [], lost.get(task) ?? [], gone.get(given) ?? []].find(
-      (names) => names.length > 0,
-    );
-    if (causes === undefined) safe.push(step);
-    else editor.leave(name, 'source-gone', [causes].flat().slice(0, 5));
-  }
-  return safe;
-}
-
-async function missingAmong(editor: FolderEditor, names: readonly string[]): Promise<readonly string[]> {
-  const missing: string[] = [];
-  await forEachConcurrently(names, concurrentReads, async (name) => (await editor.exists(name)) || missing.push(name));
-  return missing.sort();
+  return end === now.bytes;
 }

@@ -1,5 +1,8 @@
 import { dirname, join } from 'node:path';
 import { inBatches } from '../../../../shared/domain/collections.ts';
+import type { SizeAndTime } from '../../../../shared/domain/file-stamp.ts';
+import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import { pieceBytes } from '../../../core/machine/limits.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { KeyedLog } from '../../../store/keyed-log.ts';
@@ -22,6 +25,8 @@ export const otherNamesOf = ({ run, task, entry }: TaskResult): readonly string[
  * which case they may be on record already.
  */
 type Arrival = 'plain' | 'conflict' | 'earlier';
+
+type FileWithHash = SizeAndTime & { readonly hash: ContentHash | undefined };
 
 /** The part of the ledger that knows which files in the user's folders are results. Methods throw on disk errors. */
 export class PlacedFiles {
@@ -60,16 +65,27 @@ export class PlacedFiles {
     return found;
   }
 
-  /** The newest result that has the content of the file at `path`. */
-  async producerOf(path: string): Promise<PlacedResult | null> {
-    for (const result of (await this.at([path])).get(path) ?? []) {
-      if (await isSameFile(path, result.entry, this.#store)) return result;
-      // Size and time must suffice for a result without a hash. One that takes over its name only renames it.
-      const [file] =
-        result.isPacked === true && result.entry.modifiedMs !== null ? await this.#store.statReader.stat([path]) : [];
-      if (file?.type === 'file' && isUnmodifiedResult(result, file)) return result;
+  /** For each file, the newest result that has its content. A small file comes with its hash. */
+  async producersOf(files: ReadonlyMap<string, FileWithHash>): Promise<ReadonlyMap<string, PlacedResult>> {
+    const producers = new Map<string, PlacedResult>();
+    if (files.size === 0) return producers;
+    for (const [path, results] of await this.at(files.keys())) {
+      const file = files.get(path);
+      for (const result of results)
+        if (file !== undefined && !producers.has(path) && (await this.#hasContentOf(result, path, file)))
+          producers.set(path, result);
     }
-    return null;
+    return producers;
+  }
+
+  async #hasContentOf(result: PlacedResult, path: string, file: FileWithHash): Promise<boolean> {
+    const { entry, isPacked } = result;
+    if (entry.bytes !== file.bytes) return false;
+    if (entry.hash === file.hash) return true;
+    // Release 0.1 gave large files another kind of hash.
+    if (isPacked !== true) return entry.bytes > pieceBytes && isSameFile(path, entry, this.#store);
+    // Size and time must suffice for a result without a hash. One that takes over its name only renames it.
+    return (entry.modifiedMs !== null && isUnmodifiedResult(result, file)) || isSameFile(path, entry, this.#store);
   }
 
   /** Takes results of one run. */

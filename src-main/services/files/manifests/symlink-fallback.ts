@@ -59,14 +59,17 @@ export function copyLinkTargets<Entry extends StagedEntry | SelectedEntry>(
 
 const isIn = (path: string, folder: string): boolean => folder === '.' || path.startsWith(`${folder}/`);
 
-/** Returns the entries to write below `folder`: unchanged, unless they include symlinks and none can be created there. */
+/**
+ * Returns the entries to write below `folder`: unchanged, unless they include symlinks and none can be created there. That is tried with
+ * a link named after `key`, so that another try with the same key removes what a crash has left.
+ */
 export async function withLinkFallback(
   entries: readonly StagedEntry[],
   folder: string,
-  { needsFolder = false } = {},
+  { needsFolder = false, key = randomUUID() }: { needsFolder?: boolean; key?: string } = {},
 ): Promise<{ readonly entries: readonly StagedEntry[]; readonly remarks: readonly Text[] }> {
   const links = entries.filter((entry) => entry.type === 'link');
-  if (links.length === 0 || (await canCreateLinks(folder, needsFolder))) return { entries, remarks: [] };
+  if (links.length === 0 || (await canCreateLinks(folder, needsFolder, key))) return { entries, remarks: [] };
   // Links go last, so that the entry limit only ever drops copies.
   const ordered = [...entries.filter((entry) => entry.type !== 'link'), ...links];
   const copied = copyLinkTargets(ordered, entries.length + tasksPerJobMax);
@@ -84,10 +87,11 @@ export async function withLinkFallback(
  * Windows allows symlinks only in Developer Mode or for administrators, and FAT never does. Other errors are left to
  * the code that writes the files.
  */
-async function canCreateLinks(folder: string, needsFolder: boolean): Promise<boolean> {
-  const probe = toFsPath(join(folder, `.skein-${randomUUID()}`));
+async function canCreateLinks(folder: string, needsFolder: boolean, key: string): Promise<boolean> {
+  const probe = toFsPath(join(folder, `.skein-${key}.tmp`));
   try {
     if (!needsFolder) await mkdir(toFsPath(folder), { recursive: true });
+    await removeFile(probe);
     await symlink('target', probe, 'file');
     // Wine reports success and creates nothing.
     await lstat(probe);

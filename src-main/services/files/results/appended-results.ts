@@ -1,20 +1,13 @@
-/** Adds the lines that a task appended to a file to the user's own, exactly once. */
-import { constants } from 'node:fs';
-import { open } from 'node:fs/promises';
+/** Finds the lines that a task appended to a file, so that they are added to the user's own exactly once. */
 import { posix } from 'node:path';
-import { failureError, type FailureError } from '../../../../shared/domain/failure.ts';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
-import { msg } from '../../../../shared/language/msg.ts';
 import type { AddedText } from '../../../formats/change-log.ts';
 import type { AppendedFiles } from '../../../formats/job-records.ts';
 import type { AppendedTexts } from '../../../formats/ledger.ts';
-import { toFsPath } from '../../../os/fs-path.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { PlacedResult } from '../ledger/runs.ts';
 import { isSameContent, sameBytes } from '../manifests/compare-files.ts';
 import { compileGlobMatcher } from '../paths/glob-matcher.ts';
-
-const chunkBytes = 1_024 ** 2;
 
 type Rule = 'merged' | 'kept' | null;
 
@@ -81,35 +74,18 @@ export async function addedPart(result: StagedFile, sent: StagedFile, store: Con
   return isExtended ? { ...result, at: result.at + sent.bytes, bytes: result.bytes - sent.bytes } : null;
 }
 
-/** Appends in place, so that other writers and `tail -f` go on. Throws on file system errors. */
-export async function appendOnce(
+/** How much of `part` an earlier try has already added to the file at `path`, which has `size` bytes. */
+export async function appendedBytes(
   part: StagedFile,
-  to: string,
+  path: string,
+  size: number,
   journal: AppendJournal,
   store: ContentStore,
-): Promise<void> {
-  const { O_WRONLY, O_APPEND, O_CREAT, O_NOFOLLOW } = constants;
-  await using target = await open(toFsPath(to), O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW, part.mode);
-  if (part.bytes === 0) return;
-  const blob = await store.pathOf(part.hash);
-  const lost = (): FailureError => failureError('not-found', msg('results.manifestGone'));
-  if (blob === null) throw lost();
-  const { size } = await target.stat();
+): Promise<number> {
   const offset = journal.offsetOf(part.path) ?? size;
-  let done = Math.min(part.bytes, size - offset);
-  if (done <= 0 || !(await sameBytes({ path: to, at: offset }, { path: blob, at: part.at }, done))) {
-    done = 0;
-    await journal.record(part.path, size);
-  }
-  await using source = await open(toFsPath(blob));
-  while (done < part.bytes) {
-    const chunk = Buffer.allocUnsafe(Math.min(chunkBytes, part.bytes - done));
-    const { bytesRead } = await source.read(chunk, 0, chunk.length, part.at + done);
-    if (bytesRead === 0) throw lost();
-    await target.appendFile(chunk.subarray(0, bytesRead));
-    done += bytesRead;
-  }
-  await target.datasync();
+  const bytes = Math.min(part.bytes, size - offset);
+  const blob = bytes > 0 ? await store.pathOf(part.hash) : null;
+  return blob !== null && (await sameBytes({ path, at: offset }, { path: blob, at: part.at }, bytes)) ? bytes : 0;
 }
 
 export const withAppendMarks = (

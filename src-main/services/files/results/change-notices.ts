@@ -1,10 +1,10 @@
 /** The sentences about what a job has changed in its folder, and what it has not. */
 import { flagsFor, formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
-import type { Text } from '../../../../shared/language/message.ts';
+import { sentences, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
-import type { LeftReason, Settlement } from '../../../formats/change-log.ts';
-import { undoDays } from '../changes/undo-store.ts';
+import type { ChangeNotice, LeftReason, Settlement } from '../../../formats/change-log.ts';
+import { undoDays } from '../history/undo-store.ts';
 
 const reasons = {
   changed: 'changes.becauseChanged',
@@ -20,12 +20,18 @@ const reasons = {
   'not-kept': 'changes.becauseNotKept',
   expired: 'changes.becauseExpired',
   unwritable: 'changes.becauseUnwritable',
+  twins: 'changes.becauseTwins',
+  'moved-outside': 'changes.becauseMovedOutside',
+  renamed: 'changes.becauseRenamed',
 } as const;
 
-const sentences = {
+const messages = {
   'to-edit': 'changes.toEdit',
   'to-delete': 'changes.toDelete',
   deleted: 'changes.deleted',
+  renamed: 'changes.renamed',
+  replaced: 'changes.replaced',
+  'not-written': 'changes.notWritten',
   'not-deleted': 'changes.notDeleted',
   'not-edited': 'changes.notEdited',
   unseen: 'changes.unseen',
@@ -38,17 +44,28 @@ const sentences = {
   header: 'changes.header',
 } as const;
 
-export const describeLeft = (reason: LeftReason, causes: readonly string[] = []): Text =>
-  msg(reasons[reason], { causes: formatNameList(causes), days: undoDays });
+const undoable: ReadonlySet<ChangeNotice['kind']> = new Set(['replaced', 'renamed', 'deleted']);
+
+export const describeLeft = (job: JobId, reason: LeftReason, causes: readonly string[] = []): Text =>
+  msg(reasons[reason], { job, causes: formatNameList(causes), days: undoDays });
+
+export const describeNotice = (job: JobId, { kind, names, count, reason = 'changed', causes }: ChangeNotice): Text =>
+  msg(messages[kind], {
+    job,
+    count,
+    names: formatNameList(names, count),
+    why: describeLeft(job, reason, causes),
+    flags: flagsFor('--output', names),
+  });
 
 export function describeChanges(job: JobId, { notices = [], isUndone }: Partial<Settlement> = {}): readonly Text[] {
   if (isUndone === true) return [msg('changes.undone', { job })];
-  return notices.map(({ kind, names, count, reason = 'changed', causes }) =>
-    msg(sentences[kind], {
-      job,
-      names: formatNameList(names, count),
-      why: describeLeft(reason, causes),
-      flags: flagsFor('--output', names),
-    }),
-  );
+  const lastUndoable = notices.findLast(({ kind }) => undoable.has(kind));
+  // Results that could not be written are the job's error instead.
+  return notices
+    .filter(({ kind }) => kind !== 'not-written')
+    .map((notice) => {
+      const text = describeNotice(job, notice);
+      return notice === lastUndoable ? sentences(text, msg('changes.toUndo', { job })) : text;
+    });
 }

@@ -8,10 +8,16 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { MembershipSet } from '../../../swarm/membership-set.ts';
 import { nodeRef, parseJobSelector } from '../../common/name-resolution.ts';
-import { undoDays } from '../changes/undo-store.ts';
+import { undoDays } from '../history/undo-store.ts';
 import { describeLeft } from './change-notices.ts';
 import type { ChangeAction } from './folder-changes.ts';
 import type { JobResultsDependencies } from './job-results.ts';
+
+interface ChangeRequestInput {
+  readonly selector?: string | undefined;
+  readonly cwd?: string | undefined;
+  readonly dryRun?: boolean | undefined;
+}
 
 export async function changeFolder(
   {
@@ -23,14 +29,11 @@ export async function changeFolder(
     clock,
   }: JobResultsDependencies & { readonly membership: MembershipSet; readonly clock: Clock },
   action: ChangeAction,
-  { selector, dryRun = false }: { readonly selector: string; readonly dryRun?: boolean | undefined },
+  request: ChangeRequestInput,
 ): Promise<Unrendered<ChangeReportView>> {
-  const state = replica.state();
-  // The copies outlive the job's place in the list.
-  const id = /^\d+$/.test(selector)
-    ? jobId(Number(selector))
-    : wholeJob(parseJobSelector(state, self, selector), selector);
-  const job = state.tasks.job(id);
+  const { cwd, dryRun = false } = request;
+  const id = await selectedJob({ self, replica, delivery }, request);
+  const job = replica.state().tasks.job(id);
   if (job !== null && job.submitter !== self) {
     const { name } = nodeRef(membership, job.submitter);
     throw failureError('precondition-failed', msg('results.goToSubmitter', { id, name }), msg('changes.runThere'));
@@ -50,7 +53,7 @@ export async function changeFolder(
       msg('changes.notFetched', { job: id }),
       msg('changes.fetchFirst', { job: id }),
     );
-  const outcome = await delivery.change(id, job, action, dryRun);
+  const outcome = await delivery.change(id, job, { action, isPreview: dryRun, cwd });
   if (outcome === null) {
     const record = job && (await submissions.read(job.manifest));
     // Releases up to 0.6 kept no log.
@@ -65,18 +68,34 @@ export async function changeFolder(
   return {
     job: id,
     folder,
-    files: done
-      .slice(0, reportedFilesMax)
-      .map(({ name, action: what, isFolder }) => ({ path: readableName(name) + (isFolder ? '/' : ''), action: what })),
+    files: done.slice(0, reportedFilesMax).map(({ name, action: what, isFolder, newName }) => ({
+      path: readableName(name) + (isFolder ? '/' : ''),
+      action: what,
+      ...(newName !== undefined && { to: readableName(newName) }),
+    })),
     fileCount: done.length,
     left: left
       .slice(0, reportedFilesMax)
-      .map(({ name, reason, causes }) => ({ path: readableName(name), reason, why: describeLeft(reason, causes) })),
+      .map(({ name, reason, causes }) => ({ path: readableName(name), reason, why: describeLeft(id, reason, causes) })),
     leftCount: left.length,
   };
 }
 
-function wholeJob({ job, index }: ReturnType<typeof parseJobSelector>, selector: string): JobId {
+async function selectedJob(
+  { self, replica, delivery }: Pick<JobResultsDependencies, 'self' | 'replica' | 'delivery'>,
+  { selector, cwd }: ChangeRequestInput,
+): Promise<JobId> {
+  if (selector === undefined) {
+    if (cwd === undefined)
+      throw usageError(msg('changes.needsJobOrFolder'), msg('changes.nameTheJob', { job: 'last' }));
+    const latest = await delivery.latestChangeIn(cwd);
+    if (latest !== null) return latest;
+    const message = msg('changes.nothingToUndo', { folder: readableName(cwd) });
+    throw failureError('not-found', message, msg('changes.keptFor', { days: undoDays }));
+  }
+  // The copies outlive the job's place in the list.
+  if (/^\d+$/.test(selector)) return jobId(Number(selector));
+  const { job, index } = parseJobSelector(replica.state(), self, selector);
   if (index !== null) throw usageError(msg('changes.wholeJobsOnly', { selector }), msg('changes.nameTheJob', { job }));
   return job;
 }

@@ -1,8 +1,9 @@
 import { isDeferred } from '../../../../shared/domain/created-files.ts';
-import { FailureError } from '../../../../shared/domain/failure.ts';
+import { FailureError, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import { parseAttemptName } from '../../../core/delivery/attempt-map.ts';
 import type { PlacementOutcome, ResultLocation } from '../../../core/delivery/messages.ts';
 import { priorityOf, type Task } from '../../../core/tasks/job.ts';
 import { filesOf, totalFileBytes } from '../../../formats/staged-entries.ts';
@@ -15,8 +16,9 @@ import { expireSoon } from '../../common/retention-periods.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { readOutputList } from '../manifests/manifest-codec.ts';
 import { runsWindows } from '../manifests/windows-modes.ts';
+import { createFolder } from '../writer/create-folder.ts';
 import { taskEndedBy } from './attempt-names.ts';
-import { absenceOf, createFolder, freeBytesAt, knownPartOf } from './destination.ts';
+import { absenceOf, freeBytesAt, knownPartOf } from './destination.ts';
 import { FolderChanges } from './folder-changes.ts';
 import { hasRecord, isExpected, isForgotten, type DeliveryProblem, type OwnJob } from './own-job.ts';
 import { PieceResults, type PieceResultsOptions } from './piece-results.ts';
@@ -58,7 +60,7 @@ export class DeliveryIo {
     this.#stopping = stopping;
     this.pieces = new PieceResults(options, onJoined);
     this.placer = new ResultPlacer(options);
-    this.changes = new FolderChanges(options, this.placer.locks);
+    this.changes = new FolderChanges(options, this.placer, (...postponed) => this.#placePostponed(...postponed));
   }
 
   /** A lost record is replaced when results arrive. An unreadable one is waited for, since only it tells what has been delivered. */
@@ -161,6 +163,19 @@ export class DeliveryIo {
     if (!attempt.failed) await this.pieces.discard(job, task.index);
     await succeeds(expireSoon(store, placed.contents));
     return { type: 'placed' };
+  }
+
+  async #placePostponed(job: ResultsJob, name: string, paths: ReadonlySet<string>): Promise<void> {
+    const { records, replica } = this.#options;
+    const { manifest } = job;
+    const { index } = parseAttemptName(name);
+    const list = await records.listOf(manifest, name);
+    if (list === null) throw failureError('not-found', msg('results.manifestGone'));
+    const worker = replica.state().tasks.task(job.id, index)?.attempts.at(-1)?.node;
+    const isFromWindows = worker !== undefined && runsWindows(replica.state(), worker);
+    await this.#prepareFolder(job);
+    const task = { index, name, failed: false, list, isFromWindows };
+    await records.recordRemarks(manifest, await this.placer.placePostponed(job, task, paths));
   }
 
   async #prepareFolder({ manifest, record }: ResultsJob): Promise<void> {

@@ -8,7 +8,7 @@ import { msg } from '../../../../shared/language/msg.ts';
 import type { Job, Task } from '../../../core/tasks/job.ts';
 import type { TaskTableView } from '../../../core/tasks/task-table.ts';
 import { mayHaveResults } from './attempt-names.ts';
-import { describeChanges } from './change-notices.ts';
+import { describeChanges, describeNotice } from './change-notices.ts';
 import { needsSettling } from './folder-changes.ts';
 import type { DeliveryProblem, OwnJob } from './own-job.ts';
 import { remarksMax } from './result-notices.ts';
@@ -58,6 +58,11 @@ function unrejectedConflict(job: Job | null, record: OwnJob['record']): Text | u
   return conflict && msg('changes.taskConflicts', { names: formatNameList(conflict.names, conflict.count) });
 }
 
+function unwrittenResults({ id, record }: Pick<OwnJob, 'id' | 'record'>): Text | undefined {
+  const notice = record?.settlement?.notices.find(({ kind }) => kind === 'not-written');
+  return notice && describeNotice(id, notice);
+}
+
 export function describeDelivery(
   { id, spec, record, machine, waits }: OwnJob,
   deferred: readonly Task[],
@@ -70,7 +75,7 @@ export function describeDelivery(
     (machine.reasonFor('no-space') ?? machine.reasonFor('unwritable'))?.reason ??
     (machine.results.count('lost') > 0
       ? msg('results.lostWithMachine')
-      : (unrejectedConflict(logged, record) ?? waits));
+      : (unrejectedConflict(logged, record) ?? unwrittenResults({ id, record }) ?? waits));
   if (spec.createdFiles === true && delivered + pending + deferred.length === 0 && error === '') return null;
   return {
     delivered,

@@ -1,6 +1,5 @@
 /** The folder that a job's results go to, which Skein creates at most once. */
-import { mkdir, stat, statfs } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { CheckedSubmission } from '../../../../shared/contract/submission.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -8,8 +7,7 @@ import { toFsPath } from '../../../os/fs-path.ts';
 import { existingPartOf, isMissing } from '../paths/existence.ts';
 import { isMountPoint } from '../paths/mount-points.ts';
 import type { SubmissionHistory } from './submission-records.ts';
-
-const ownUmask = process.umask();
+import { statfs } from '../paths/read-only-fs.ts';
 
 /** What has to be there before results are written. */
 export type Destination = Pick<SubmissionHistory, 'mount' | 'existing'>;
@@ -30,17 +28,6 @@ export async function whyAbsent({ mount, existing: known }: Destination) {
     return { reason: msg('results.diskAway', { path: readableName(mount) }), hint: msg('files.reconnectDisk') };
   if (known === undefined || !(await isMissing(known))) return null;
   return { reason: msg('results.folderAway', { path: readableName(known) }), hint: msg('results.restoreFolder') };
-}
-
-/** Creates the missing levels of a folder below `known`. Throws on file system errors. */
-export async function createFolder(path: string, umask = ownUmask, known?: string): Promise<void> {
-  if (path === known || path === dirname(path)) return;
-  const isThere = async (): Promise<boolean> => (await stat(toFsPath(path)).catch(() => null))?.isDirectory() === true;
-  if (await isThere()) return;
-  await createFolder(dirname(path), umask, known);
-  await mkdir(toFsPath(path), 0o777 & ~umask).catch(async (error: unknown) => {
-    if (!(await isThere())) throw error;
-  });
 }
 
 export const freeBytesAt = async (folder: string): Promise<number> =>

@@ -1,17 +1,18 @@
-/** Looks at a result and at the file that has its name, for the rules in `core/delivery/file-fate.ts`. */
-import type { Stats } from 'node:fs';
-import { isAsWritten, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
+/** Looks at results and at the files that have their names, for the rules in `core/delivery/file-fate.ts`. */
 import type { StagedEntry, StagedFile, StagedLink } from '../../../../shared/domain/task.ts';
 import type { FileFacts } from '../../../core/delivery/file-fate.ts';
-import type { Version } from '../../../formats/change-log.ts';
+import { pieceBytes } from '../../../core/machine/limits.ts';
+import type { AddedText, Version } from '../../../formats/change-log.ts';
 import type { AppendedFiles } from '../../../formats/job-records.ts';
-import { type ContentStore, packedFileBytesMax } from '../../../ports/content-store.ts';
-import { describeText, readVersion, statsAt, entryVersion } from '../changes/versions.ts';
-import { readLinkTarget } from '../inputs/folder-walk.ts';
-import { ownHashes } from '../ledger/own-hashes.ts';
-import { isSameContent, isSameFile } from '../manifests/compare-files.ts';
-import { isOpenDatabase } from '../paths/open-databases.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import type { PathStat } from '../../../ports/user-files.ts';
+import { type Found, foundOf } from '../history/read-paths.ts';
+import { describeText, isSameVersion } from '../history/versions.ts';
+import { isSameFile } from '../manifests/compare-files.ts';
+import { lstat } from '../paths/read-only-fs.ts';
+import { toFsPath } from '../../../os/fs-path.ts';
 import { type AppendJournal, addedPart, appendRuleFor } from './appended-results.ts';
+import type { LocatedResult } from './result-paths.ts';
 import type { TaskChanges } from './task-changes.ts';
 
 /** The unedited result that a path holds. */
@@ -28,10 +29,7 @@ export interface ResultPolicy {
   readonly store: ContentStore;
   readonly overwrite: boolean;
   readonly apply?: boolean;
-  /**
-   * Whether the worker chose the paths, because no pattern named them. Such results never land in configuration files, and
-   * replace an input only in a project or with `apply`.
-   */
+  /** Whether the worker chose the paths, because no pattern named them. Such results replace an input only in a project or with `apply`. */
   readonly isUnnamed: boolean;
   /** Present if the folder is a project, whose files are replaced unless the user has changed them meanwhile. */
   readonly project?: { readonly namedOutputs: ReadonlySet<string>; readonly resultsStayed?: boolean } | undefined;
@@ -49,98 +47,149 @@ export interface ResultPolicy {
   readonly submittedAt: number;
   readonly changes: TaskChanges;
   /** The input that the task had at this path. */
-  given(path: string): StagedEntry | undefined;
-  producerOf(path: string): Promise<Producer | null>;
+  given(name: string): StagedEntry | undefined;
+  /** The same with a hash of its own. */
+  givenVersion(name: string): Version | undefined;
+  /** By path, for those of the files that are results. */
+  producersOf(files: ReadonlyMap<string, Found>): Promise<ReadonlyMap<string, Producer>>;
 }
 
-export interface Spot {
-  /** The entry's path, sanitised for this platform. */
-  readonly held: string;
-  readonly wanted: string;
-  /** Whether another result of the same task maps to this path; the two differ only on other platforms. */
-  readonly isNameTaken: boolean;
-  readonly isHomeSetting: boolean;
-}
-
-export interface Findings {
+export interface Findings extends LocatedResult {
   readonly facts: FileFacts;
-  readonly found: Stats | null;
-  readonly given: StagedEntry | undefined;
-  readonly producer: Producer | null;
-  /** The lines that the task added to its input, whether or not they are merged. */
-  readonly added: (StagedFile & { readonly text: Awaited<ReturnType<typeof describeText>> }) | null;
+  /** A large file has no version if its size rules out that it is the result or the input. */
+  readonly found: Found;
+  readonly producer: Producer | undefined;
+  /** The lines that the task added to its input, if they can be added here. */
+  readonly added: AddedPart | null;
   readonly isGivenVersion: boolean;
 }
 
-export async function examine(entry: StagedFile | StagedLink, spot: Spot, policy: ResultPolicy): Promise<Findings> {
-  const { store, changes, appends, project, state } = policy;
-  const { wanted } = spot;
-  const [given, found] = [policy.given(entry.path), await statsAt(wanted)];
-  const sibling = changes.siblingAt(wanted);
-  const isGivenVersion = given !== undefined && (await holdsGiven(wanted, found, given, policy));
-  const isReturned = found !== null && (await holds(wanted, entry, store));
-  const producer = found?.isFile() === true && !(isGivenVersion && isReturned) ? await policy.producerOf(wanted) : null;
-  const returned = await kindOfResult(entry, given, store);
+export type AddedPart = StagedFile & { readonly text: AddedText & { readonly isLines: boolean } };
+
+/** Throws on file system errors. */
+export async function examine(results: readonly LocatedResult[], policy: ResultPolicy): Promise<readonly Findings[]> {
+  const found = await findAtPaths(results, policy);
+  const files = new Map([...found].filter(([, { stat }]) => stat?.type === 'file'));
+  const [producers, areOpen] = await Promise.all([
+    policy.producersOf(files),
+    policy.store.userFiles.areOpenDatabases([...files.keys()]),
+  ]);
+  const databases = new Set([...files.keys()].filter((_, index) => areOpen[index]));
+  const findings: Findings[] = [];
+  for (const result of results) {
+    const { path } = result;
+    const here = found.get(path) ?? { stat: null, version: null };
+    findings.push(await findingsOf(result, here, producers.get(path), databases.has(path), policy));
+  }
+  return findings;
+}
+
+async function findAtPaths(results: readonly LocatedResult[], policy: ResultPolicy): Promise<Map<string, Found>> {
+  const { userFiles } = policy.store;
+  const stats = await userFiles.inspect(results.map(({ path }) => path));
+  const toHash: { path: string; bytes: number }[] = [];
+  for (const [index, { entry, path }] of results.entries()) {
+    const stat = stats[index];
+    // This throws the error that explains it.
+    if (stat === undefined) await lstat(toFsPath(path));
+    const sizes = [entry, policy.given(entry.path)].map((each) => (each?.type === 'file' ? each.bytes : null));
+    if (stat?.type === 'file' && (stat.bytes <= pieceBytes || sizes.includes(stat.bytes)))
+      toHash.push({ path, bytes: stat.bytes });
+  }
+  const hashes = await userFiles.hash(toHash);
+  const hashByPath = new Map(toHash.map(({ path }, index) => [path, hashes[index] ?? undefined]));
+  return new Map(
+    results.map(({ path }, index) => {
+      const stat = stats[index] ?? null;
+      return [path, { stat, version: foundOf(stat, hashByPath.get(path)).version }];
+    }),
+  );
+}
+
+async function findingsOf(
+  result: LocatedResult,
+  found: Found,
+  producer: Producer | undefined,
+  isOpenDatabase: boolean,
+  policy: ResultPolicy,
+): Promise<Findings> {
+  const { changes, appends, project, state } = policy;
+  const { entry, path } = result;
+  const { stat = null } = found;
+  const given = policy.given(entry.path);
+  const givenVersion = policy.givenVersion(entry.path);
+  const isGivenVersion = given !== undefined && (await holds(path, found, given, givenVersion, policy.store));
+  const isReturned = await holds(path, found, entry, changes.versionOf(entry), policy.store);
+  // A copy by hard link counts as a change too.
+  const isRecent = stat !== null && stat.changedMs > policy.submittedAt && !changes.isAsJobLeftIt(path, found);
+  const sibling = changes.siblingAt(path);
+  const returned = kindOfResult(entry, changes.versionOf(entry), givenVersion);
   const rule = returned === 'cached' ? null : appendRuleFor(appends?.files, entry.path);
-  const added = entry.type === 'file' && appends !== undefined ? await addedText(entry, given, rule, store) : null;
-  const isMerged = rule !== null || (appends?.byBytes(entry.path) === true && sibling !== 'wrote' && found !== null);
+  const isMerged = rule !== null || (appends?.byBytes(entry.path) === true && sibling !== 'wrote' && stat !== null);
+  const added = isMerged ? await addedText(entry, policy) : null;
+  const relation = isGivenVersion && isReturned ? undefined : producer?.relation;
+  const isNamed = project?.namedOutputs.has(entry.path) === true;
   const facts: FileFacts = {
     returned,
-    here:
-      found === null
-        ? 'nothing'
-        : isReturned
-          ? 'returned'
-          : isGivenVersion
-            ? 'given'
-            : found.isDirectory()
-              ? 'folder'
-              : 'other',
-    producer: sibling === null ? producer?.relation : 'sibling',
-    // A copy by hard link counts as a change too.
-    isRecent: found !== null && found.ctimeMs > policy.submittedAt && !changes.isWritten(wanted),
-    isFromHere: policy.heldInputs === true && given?.type === 'file' && entry.type === 'file',
+    here: kindOfPath(stat, isReturned, isGivenVersion),
+    producer: sibling !== null && !isRecent ? 'sibling' : relation,
+    isRecent,
+    isFromHere:
+      policy.heldInputs === true &&
+      given?.type === 'file' &&
+      entry.type === 'file' &&
+      !changes.isWrittenByThisTask(path),
     applies: policy.apply === true,
     overwrites: policy.overwrite,
     editsInputs:
       !policy.isUnnamed || project !== undefined || (state !== undefined && entry.path.startsWith(`${state}/`)),
     isUnnamed: policy.isUnnamed,
-    isExpected:
-      given === undefined &&
-      project !== undefined &&
-      (project.namedOutputs.has(entry.path) ||
-        (project.resultsStayed === true && producer?.relation === 'earlier-run')),
-    isAppend: added !== null && isMerged && found?.isFile() !== false,
-    lacksOldLines:
-      rule !== null && found !== null && (await lacksOldLines(entry, wanted, found, { given, producer, store })),
+    isExpected: given === undefined && (isNamed || (project?.resultsStayed === true && relation === 'earlier-run')),
+    isAppend: added !== null && (stat === null || stat.type === 'file'),
+    lacksOldLines: rule !== null && stat !== null && (await lacksOldLines(result, stat, relation, policy)),
     mayBeHistory: policy.hasUnknownLogs === true && given === undefined && entry.path.endsWith('.log'),
-    isHomeSetting: spot.isHomeSetting,
-    isOpenDatabase: found !== null && (await isOpenDatabase(wanted)),
-    isNameTaken: spot.isNameTaken,
+    isHomeSetting: result.isHomeSetting,
+    isOpenDatabase,
+    isNameTaken: result.isNameTaken,
   };
-  return { facts, found, given, producer, added, isGivenVersion };
+  return { ...result, facts, found, producer, added, isGivenVersion };
 }
 
-async function kindOfResult(
-  entry: StagedFile | StagedLink,
-  given: StagedEntry | undefined,
-  store: ContentStore,
-): Promise<FileFacts['returned']> {
+function kindOfPath(stat: PathStat | null, isReturned: boolean, isGivenVersion: boolean): FileFacts['here'] {
+  if (stat === null) return 'nothing';
+  if (isReturned) return 'returned';
+  if (isGivenVersion) return 'given';
+  return stat.type === 'folder' ? 'folder' : 'other';
+}
+
+function kindOfResult(entry: StagedFile | StagedLink, returned: Version, given?: Version): FileFacts['returned'] {
   if (entry.type === 'file' && entry.leftover !== undefined)
     return entry.leftover === 'untouched' ? 'cached' : 'extended';
   if (given === undefined) return 'created';
-  return entry.type === 'file' && given.type === 'file' && (await isSameContent(entry, given, store))
-    ? 'unchanged'
-    : 'edited';
+  return entry.type === 'file' && isSameVersion(returned, given) ? 'unchanged' : 'edited';
+}
+
+/** Whether a path has the content of a file or link. Release 0.1 gave large files another kind of hash. */
+export async function holds(
+  path: string,
+  { stat, version }: Found,
+  entry: StagedEntry,
+  entryVersion: Version | undefined,
+  store: ContentStore,
+): Promise<boolean> {
+  if (entry.type === 'folder') return false;
+  if (entryVersion !== undefined && isSameVersion(version, entryVersion)) return true;
+  return (
+    entry.type === 'file' && entry.bytes > pieceBytes && stat?.bytes === entry.bytes && isSameFile(path, entry, store)
+  );
 }
 
 /** Without a rule from the command's text, only whole lines at the end of a file that was not empty count. */
-async function addedText(
-  entry: StagedFile,
-  given: StagedEntry | undefined,
-  rule: ReturnType<typeof appendRuleFor>,
-  store: ContentStore,
-): Promise<Findings['added']> {
+export async function addedText(entry: StagedEntry, policy: ResultPolicy): Promise<AddedPart | null> {
+  const { store, appends } = policy;
+  if (entry.type !== 'file' || appends === undefined) return null;
+  const given = policy.given(entry.path);
+  const rule = entry.leftover === 'untouched' ? null : appendRuleFor(appends.files, entry.path);
   if (rule === null && (given?.type !== 'file' || given.bytes === 0 || entry.bytes <= given.bytes)) return null;
   const part = given?.type === 'file' ? await addedPart(entry, given, store) : rule === 'merged' ? entry : null;
   if (part === null) return null;
@@ -152,64 +201,18 @@ async function addedText(
 
 /** Whether the task appended to a file that it was not sent, so that its result lacks the user's lines. */
 async function lacksOldLines(
-  entry: StagedEntry,
-  wanted: string,
-  found: Stats,
-  { given, producer, store }: Pick<Findings, 'given' | 'producer'> & { readonly store: ContentStore },
+  { entry, path }: LocatedResult,
+  stat: PathStat,
+  producer: FileFacts['producer'],
+  policy: ResultPolicy,
 ): Promise<boolean> {
   if (entry.type !== 'file') return false;
-  if (found.isSymbolicLink()) return true;
-  if (given !== undefined || producer?.relation === 'this-task') return false;
+  if (stat.type === 'link') return true;
+  if (policy.given(entry.path) !== undefined || producer === 'this-task') return false;
   // A workspace may still have them from an earlier command.
   return (
     entry.leftover !== 'extended' ||
-    found.size > entry.bytes ||
-    !(await isSameFile(wanted, { ...entry, bytes: found.size }, store))
+    stat.bytes > entry.bytes ||
+    !(await isSameFile(path, { ...entry, bytes: stat.bytes }, policy.store))
   );
-}
-
-/** Whether a path has the entry's content. */
-export async function holds(path: string, entry: StagedEntry, store: ContentStore): Promise<boolean> {
-  if (entry.type === 'file') return isSameFile(path, entry, store);
-  return entry.type === 'link' && (await readLinkTarget(path).catch(() => null)) === entry.target;
-}
-
-/** A small input may have left the store. Its times then show that it is unchanged. */
-async function holdsGiven(
-  path: string,
-  found: Stats | null,
-  given: StagedEntry,
-  { store, submittedAt }: Pick<ResultPolicy, 'store' | 'submittedAt'>,
-): Promise<boolean> {
-  if (found === null) return false;
-  if (await holds(path, given, store)) return true;
-  return given.type === 'file' && isAsSubmitted(found, given, submittedAt) && !(await store.has(given.hash));
-}
-
-const isAsSubmitted = (found: Stats, given: StagedFile, submittedAt: number): boolean =>
-  found.isFile() &&
-  given.modifiedMs !== null &&
-  isAsWritten(stampOfStats(found), given) &&
-  found.ctimeMs <= submittedAt;
-
-/** The versions of inputs that were read from these paths, with hashes of their own. */
-export async function givenVersions(
-  inputs: readonly { readonly given: StagedEntry; readonly path: string }[],
-  { store, submittedAt }: Pick<ResultPolicy, 'store' | 'submittedAt'>,
-): Promise<readonly Version[]> {
-  const hashed = await ownHashes(
-    store,
-    inputs.map(({ given }) => given),
-  );
-  const versions: Version[] = [];
-  for (const { given, path } of inputs) {
-    const isPacked = given.type === 'file' && given.bytes <= packedFileBytesMax && !hashed.has(given);
-    const found = isPacked ? await statsAt(path) : null;
-    const read =
-      isPacked && found !== null && isAsSubmitted(found, given, submittedAt)
-        ? await readVersion(store, path, found)
-        : null;
-    versions.push(read ?? entryVersion(hashed.get(given) ?? given));
-  }
-  return versions;
 }

@@ -1,4 +1,6 @@
 /** What follows the delivery of a job's results: its deletions and its summary, and later `apply` and `undo`. */
+import { failureError } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -6,29 +8,32 @@ import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { Job } from '../../../core/tasks/job.ts';
 import type { ChangeNotice, Settlement } from '../../../formats/change-log.ts';
 import type { AppendedTexts } from '../../../formats/ledger.ts';
-import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { applyChanges } from '../changes/apply-changes.ts';
-import { FolderHistory } from '../changes/folder-history.ts';
-import type { ChangeLog } from '../changes/change-log.ts';
-import { type ChangeReport, FolderEditor } from '../changes/folder-editor.ts';
+import { applyChanges, type ApplyOptions } from '../changes/apply-changes.ts';
+import type { ChangeReport } from '../changes/change-report.ts';
+import { ChangeRun } from '../changes/change-run.ts';
+import { latestChangeIn } from '../changes/latest-change.ts';
+import { locateFolder } from '../changes/recognise-folder.ts';
 import { noticesOf, summarize } from '../changes/summarize-changes.ts';
 import { removeSupersededLines } from '../changes/superseded-lines.ts';
 import { undoChanges } from '../changes/undo-changes.ts';
-import type { UndoStore } from '../changes/undo-store.ts';
+import type { ChangeLog } from '../history/change-log.ts';
+import { FolderHistory } from '../history/folder-history.ts';
+import type { UndoStore } from '../history/undo-store.ts';
 import { realFolder } from '../paths/real-path.ts';
+import { FolderWriter } from '../writer/folder-writer.ts';
 import { appendRuleFor } from './appended-results.ts';
 import { taskEndedBy } from './attempt-names.ts';
+import { absenceOf } from './destination.ts';
 import { rejectResults } from './reject-results.ts';
-import type { ResultsJob } from './result-placer.ts';
+import type { ResultPlacer, ResultsJob } from './result-placer.ts';
 import type { SubmissionRecords, SubmissionHistory } from './submission-records.ts';
 
 export interface FolderChangesOptions {
-  readonly clock: Clock;
   readonly store: ContentStore;
   readonly records: SubmissionRecords;
   readonly replica: Replica;
@@ -38,9 +43,19 @@ export interface FolderChangesOptions {
 
 export type ChangeAction = 'apply' | 'undo';
 
-export interface ChangeOutcome extends ChangeReport {
+export interface ChangeRequest {
+  readonly action: ChangeAction;
+  readonly isPreview: boolean;
+  /** Where the user is. The job's folder may have become this one, or one above it. */
+  readonly cwd?: string | undefined;
+}
+
+export interface ChangeOutcome extends Pick<ChangeReport, 'done' | 'left'> {
   readonly folder: string;
 }
+
+/** Writes the results of a job's attempt that delivery has postponed. */
+type PlacePostponed = (job: ResultsJob, attempt: string, paths: ReadonlySet<string>) => Promise<void>;
 
 /** A retry or a late result needs another settlement. */
 export const progressOf = ({ counts }: Job, { delivered }: SubmissionHistory): string =>
@@ -51,84 +66,131 @@ export const needsSettling = (job: Job, record: SubmissionHistory): boolean =>
 
 export class FolderChanges {
   readonly #options: FolderChangesOptions;
-  readonly #paths: KeyedMutex;
+  readonly #placer: Pick<ResultPlacer, 'locks' | 'forget'>;
+  readonly #placePostponed: PlacePostponed;
   readonly #jobs = new KeyedMutex();
 
-  /** `paths` are the locks that delivery takes. */
-  constructor(options: FolderChangesOptions, paths: KeyedMutex) {
+  constructor(
+    options: FolderChangesOptions,
+    placer: Pick<ResultPlacer, 'locks' | 'forget'>,
+    placePostponed: PlacePostponed,
+  ) {
     this.#options = options;
-    this.#paths = paths;
+    this.#placer = placer;
+    this.#placePostponed = placePostponed;
   }
 
-  /** Call when the job has ended and its results are delivered. With `--apply`, this deletes files and fails the tasks that conflict. */
-  settle({ id, manifest, record }: ResultsJob): Promise<void> {
-    const { replica, records, store, logger } = this.#options;
-    const current = (): Job | null => replica.state().tasks.job(id);
+  /** Puts back the files that a crash has left under temporary names. */
+  async recover(): Promise<void> {
+    const { undo, store } = this.#options;
+    for (const log of await undo.withParkedFiles())
+      await this.#jobs.run(String(log.job), () => new FolderWriter(log, store).recover([]));
+  }
+
+  /** Call when the job has ended and its results are delivered. With `--apply`, this moves and deletes files, and fails the tasks that conflict. */
+  settle(own: ResultsJob): Promise<void> {
+    const { replica, records, logger } = this.#options;
+    const { id, manifest, record } = own;
     return this.#jobs.run(String(id), async () => {
-      const job = current();
+      const job = replica.state().tasks.job(id);
       if (job === null || !needsSettling(job, record)) return;
-      let [notices, progress] = [new Array<ChangeNotice>(), progressOf(job, record)];
-      try {
-        const log = await this.#logOf(job, record);
-        const editor = await this.#editorFor(log, false);
-        const superseded = await removeSupersededLines(editor, this.#superseded(id, record), store);
-        if (record.apply === true && (await this.#rejectConflicts(id, editor.history)))
-          progress = progressOf(current() ?? job, record);
-        notices = [
-          ...noticesOf('superseded', superseded),
-          ...(await this.#apply(current() ?? job, log, record.apply !== true)),
-        ];
-      } catch (error) {
+      const settling = { progress: progressOf(job, record) };
+      const notices = await this.#settle(own, job, settling).catch((error: unknown): readonly ChangeNotice[] => {
         logger.warn('could not carry out the changes of a job', { job: id, reason: String(error) });
-        notices = [{ kind: 'not-edited', names: [record.folder], count: 1, reason: 'unwritable' }];
-      }
-      await records.recordSettled(manifest, { progress, notices });
+        return noticesOf(record.apply === true ? 'not-written' : 'not-edited', [record.folder], {
+          reason: 'unwritable',
+        });
+      });
+      await records.recordSettled(manifest, { progress: settling.progress, notices: [...notices] });
     });
   }
 
-  /** `job` is null if it is no longer listed. Returns null if nothing is on record. Throws on disk errors. */
-  run(id: JobId, job: Job | null, action: ChangeAction, isPreview: boolean): Promise<ChangeOutcome | null> {
-    const { records, undo, store } = this.#options;
+  /** `job` is null if it is no longer listed. Returns null if nothing is on record. Throws if the folder is gone, and on disk errors. */
+  run(id: JobId, job: Job | null, { action, isPreview, cwd }: ChangeRequest): Promise<ChangeOutcome | null> {
+    const { records, undo, replica } = this.#options;
     return this.#jobs.run(String(id), async () => {
       const record = job && (await records.read(job.manifest));
-      const log = job && record ? await this.#logOf(job, record) : await undo.find(id);
-      const editor = log && (await this.#editorFor(log, isPreview));
-      if (editor === null || editor.history.isEmpty) return null;
-      const settled = (settlement: Omit<Settlement, 'progress'>): Promise<void> | null =>
-        job && record && !isPreview
-          ? records.recordSettled(job.manifest, { ...settlement, progress: progressOf(job, record) })
-          : null;
+      const own = job && record && { ...job, record };
+      const log = own ? await this.#logOf(own) : (await undo.list()).find((stored) => stored.job === id)?.log;
+      const history = log && (await FolderHistory.of(log));
+      if (log === undefined || history === undefined || history.isEmpty) return null;
+      const run = this.#runOn(await this.#locate(log, history, cwd), history, isPreview);
+      const recordSettled = async (settlement: Omit<Settlement, 'progress'>): Promise<void> => {
+        if (!own || isPreview) return;
+        const progress = progressOf(replica.state().tasks.job(id) ?? own, own.record);
+        await records.recordSettled(own.manifest, { ...settlement, progress });
+      };
       if (action === 'undo') {
-        await settled({ notices: [], isUndone: true });
-        await undoChanges(editor, store);
+        await recordSettled({ notices: [], isUndone: true });
+        await undoChanges(run);
       } else {
-        const hasJobSucceeded = job === null ? editor.history.hasSucceeded : hasSucceeded(job);
-        await applyChanges(editor, { hasJobSucceeded, redoes: true, isPreview });
-        await settled({ notices: summarize(editor, false) });
+        await applyChanges(run, {
+          isRequested: true,
+          hasJobSucceeded: (history) => Promise.resolve(job === null ? history.hasSucceeded : hasSucceeded(job)),
+          writeResults: own && run.log.folder === log.folder ? this.#resultWriter(own) : undefined,
+        });
+        await recordSettled({ notices: summarize(run) });
       }
-      return { ...editor.report, folder: editor.log.folder };
+      return { done: run.report.done, left: run.report.left, folder: run.log.folder };
     });
   }
 
-  async #apply(job: Job, log: ChangeLog, isPreview: boolean): Promise<readonly ChangeNotice[]> {
-    const editor = await this.#editorFor(log, isPreview);
-    const hasJobSucceeded = hasSucceeded(job);
-    if (hasJobSucceeded && editor.history.deletions.size > 0) await succeeds(log.add([{ kind: 'succeeded' }], false));
-    await applyChanges(editor, { hasJobSucceeded, redoes: false, isPreview });
-    return summarize(editor, isPreview);
+  /** See `latestChangeIn`. */
+  async latestIn(cwd: string): Promise<JobId | null> {
+    const { undo, store } = this.#options;
+    return latestChangeIn(await realFolder(cwd), undo, store);
   }
 
-  async #logOf({ id, manifest }: Job, { folder }: SubmissionHistory): Promise<ChangeLog> {
-    return this.#options.undo.logOf(id, manifest, await realFolder(folder));
-  }
-
-  async #editorFor(log: ChangeLog, isPreview: boolean): Promise<FolderEditor> {
-    return new FolderEditor(log, await FolderHistory.of(log), {
-      store: this.#options.store,
-      clock: this.#options.clock,
-      mutex: this.#paths,
-      isPreview,
+  /** `settling.progress` follows the tasks that this rejects. */
+  async #settle(own: ResultsJob, job: Job, settling: { progress: string }): Promise<readonly ChangeNotice[]> {
+    const { id, record } = own;
+    const current = (): Job => this.#options.replica.state().tasks.job(id) ?? job;
+    await requirePresent(record);
+    const log = await this.#logOf(own);
+    const history = await FolderHistory.of(log);
+    const texts = this.#superseded(id, record);
+    const superseded = texts.length === 0 ? [] : await removeSupersededLines(this.#runOn(log, history, false), texts);
+    const run = this.#runOn(log, history, record.apply !== true);
+    await applyChanges(run, {
+      isRequested: false,
+      hasJobSucceeded: async ({ collisions }) => {
+        if (record.apply === true && (await this.#rejectConflicts(id, collisions)))
+          settling.progress = progressOf(current(), record);
+        return hasSucceeded(current());
+      },
+      writeResults: this.#resultWriter(own),
     });
+    if (hasSucceeded(current()) && run.history.deletions.size > 0) await succeeds(log.add([{ kind: 'succeeded' }]));
+    return [...noticesOf('superseded', superseded), ...summarize(run)];
+  }
+
+  #resultWriter(own: ResultsJob): ApplyOptions['writeResults'] {
+    let isStale = true;
+    return ({ attempt = '' }, paths) => {
+      // The moves have added to the log since delivery read it.
+      if (isStale) this.#placer.forget(own.record);
+      isStale = false;
+      return this.#placePostponed(own, attempt, paths);
+    };
+  }
+
+  async #logOf({ id, manifest, record }: ResultsJob): Promise<ChangeLog> {
+    return this.#options.undo.logOf(id, manifest, await realFolder(record.folder));
+  }
+
+  #runOn(log: ChangeLog, history: FolderHistory, isPreview: boolean): ChangeRun {
+    return new ChangeRun(log, history, { store: this.#options.store, mutex: this.#placer.locks, isPreview });
+  }
+
+  /** The log for the place where the job's folder is now. Throws if it is nowhere to be found. */
+  async #locate(log: ChangeLog, history: FolderHistory, cwd?: string) {
+    const located = await locateFolder(log, history, this.#options.store, cwd && (await realFolder(cwd)));
+    if (located === null) {
+      const folder = readableName(history.folder?.path ?? log.folder);
+      const message = msg('changes.folderNotFound', { job: log.job, folder });
+      throw failureError('precondition-failed', message, msg('changes.findFolder'));
+    }
+    return located;
   }
 
   /** The earlier lines of the tasks that have added new ones to the same file. */
@@ -146,7 +208,7 @@ export class FolderChanges {
   }
 
   /** Returns whether any task has failed by it. */
-  async #rejectConflicts(id: JobId, { collisions }: FolderHistory): Promise<boolean> {
+  async #rejectConflicts(id: JobId, collisions: FolderHistory['collisions']): Promise<boolean> {
     const { replica } = this.#options;
     const conflicts = collisions.filter(({ isConflict }) => isConflict);
     const tasks = [...new Set(conflicts.map(({ attempt }) => attempt))]
@@ -161,3 +223,8 @@ export class FolderChanges {
 }
 
 const hasSucceeded = ({ counts, taskCount }: Job): boolean => counts.succeeded === taskCount;
+
+async function requirePresent(record: SubmissionHistory): Promise<void> {
+  const absence = await absenceOf(record);
+  if (absence !== null) throw failureError('precondition-failed', absence.reason, absence.hint);
+}

@@ -11,7 +11,11 @@ const exceptions = new WeakMap<SubmissionHistory, ReadonlyMap<string, string>>()
 type BySource = ReadonlyMap<string, readonly StagedEntry[]>;
 const sharedBySource = new WeakMap<ReadonlyMap<string, StagedEntry>, BySource>();
 
+type BySize = ReadonlyMap<number, readonly StagedEntry[]>;
+const sharedBySize = new WeakMap<ReadonlyMap<string, StagedEntry>, BySize>();
+
 export class GivenFiles {
+  #ownBySize: BySize | undefined;
   #ownBySource: BySource | undefined;
   readonly #shared: ReadonlyMap<string, StagedEntry>;
   readonly #own: ReadonlyMap<string, StagedEntry>;
@@ -31,6 +35,15 @@ export class GivenFiles {
 
   get bytes(): number {
     return totalFileBytes([...new Map([...this.#shared, ...this.#own]).values()]);
+  }
+
+  ofSize(bytes: number): readonly StagedEntry[] {
+    const bySize = (entries: ReadonlyMap<string, StagedEntry>): BySize =>
+      Map.groupBy(filesOf([...entries.values()]), (file) => file.bytes);
+    const shared = sharedBySize.get(this.#shared) ?? bySize(this.#shared);
+    sharedBySize.set(this.#shared, shared);
+    this.#ownBySize ??= bySize(this.#own);
+    return [...(shared.get(bytes) ?? []), ...(this.#ownBySize.get(bytes) ?? [])];
   }
 
   isOwn(name: string): boolean {

@@ -1,5 +1,3 @@
-import { constants, type Stats } from 'node:fs';
-import { lstat, open, type FileHandle } from 'node:fs/promises';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import type { ResultFile, ResultPage, ResultRef } from '../../../../shared/contract/results.ts';
 import { FailureError, fallbackOnFailure, failureError } from '../../../../shared/domain/failure.ts';
@@ -19,6 +17,7 @@ import { formatProducer } from '../ledger/runs.ts';
 import { readOutputList } from '../manifests/manifest-codec.ts';
 import { sanitizePath } from '../manifests/portable-paths.ts';
 import { conflictName } from '../paths/name-suffix.ts';
+import { type FileHandle, lstat, openForReading, type Stats } from '../paths/read-only-fs.ts';
 import { realPath } from '../paths/real-path.ts';
 import type { ResultDelivery } from './result-delivery.ts';
 import type { SubmissionHistory, SubmissionRecords } from './submission-records.ts';
@@ -193,7 +192,7 @@ export async function resolveWithinResults(results: JobResults, place: string): 
 export async function openResultFile(results: JobResults, place: string): Promise<OpenResultHandle> {
   const real = await resolveWithinResults(results, place);
   try {
-    const file = await open(toFsPath(real), constants.O_RDONLY | constants.O_NOFOLLOW);
+    const file = await openForReading(toFsPath(real));
     const found = await file.stat();
     if (found.isFile()) return { file, found };
     await file.close();

@@ -1,11 +1,11 @@
-import { lstat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { SelectedEntry } from '../inputs/folder-walk.ts';
 import { pathWithin } from '../paths/path-matching.ts';
 import { realFolder, realPath } from '../paths/real-path.ts';
-import { homeConfiguration, repository } from './result-folder.ts';
+import { homeConfiguration, repository } from './result-paths.ts';
+import { lstat } from '../paths/read-only-fs.ts';
 
 const isLink = async (path: string): Promise<boolean> =>
   (await lstat(toFsPath(path)).catch(() => null))?.isSymbolicLink() === true;

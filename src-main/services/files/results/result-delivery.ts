@@ -74,6 +74,7 @@ export class ResultDelivery {
 
   start(): void {
     this.#unsubscribe = this.#options.replica.onJobEvent((event) => this.#onEvent(event));
+    this.#track(null, this.#io.changes.recover());
     this.#scan();
   }
 
@@ -148,12 +149,17 @@ export class ResultDelivery {
 
   /** Carries out or takes back what a job has changed in its folder. See `FolderChanges.run`. */
   async change(...asked: Parameters<FolderChanges['run']>): ReturnType<FolderChanges['run']> {
-    const [id, , , isPreview] = asked;
+    const [id, , { isPreview }] = asked;
     const outcome = await this.#io.changes.run(...asked);
     if (isPreview) return outcome;
     this.#options.delivered?.(id);
     this.#options.changed();
     return outcome;
+  }
+
+  /** The job that has last changed this folder, and has not been undone. */
+  latestChangeIn(folder: string): Promise<JobId | null> {
+    return this.#io.changes.latestIn(folder);
   }
 
   /** Gives up the undelivered results of a deleted job. */
@@ -271,7 +277,7 @@ export class ResultDelivery {
     }
   }
 
-  #track(job: JobId, work: Promise<void>): void {
+  #track(job: JobId | null, work: Promise<void>): void {
     const running: Promise<void> = work
       .catch((error: unknown) =>
         this.#options.logger.error('unexpected error while delivering results', { job, reason: String(error) }),

@@ -1,13 +1,11 @@
 import { dirname, join } from 'node:path';
-import { lineageSchema } from '../../../../shared/contract/submission.ts';
-import type { ReusedTasks } from '../../../../shared/contract/workflow.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { outputPatterns } from '../../../../shared/domain/created-files.ts';
 import { failureError } from '../../../../shared/domain/failure.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { ContentHash, JobId, WallTime } from '../../../../shared/domain/ids.ts';
-import type { JobManifest, JobSpec, StagedEntry, TaskItem, StagedFile } from '../../../../shared/domain/task.ts';
+import type { JobManifest, JobSpec, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
 import { english, phrase, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Run } from '../../../formats/ledger.ts';
@@ -16,11 +14,11 @@ import type { ContentStore, RetainedBlobs } from '../../../ports/content-store.t
 import type { Logger } from '../../../ports/logger.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
 import { succeeds } from '../../common/succeeds.ts';
-import type { UndoStore } from '../changes/undo-store.ts';
+import type { UndoStore } from '../history/undo-store.ts';
+import { isSameVersion } from '../history/versions.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import { withOwnHashes } from '../ledger/own-hashes.ts';
-import { formatProducer, placedResults, runOf, type PlacedResult, hashOfArgv } from '../ledger/runs.ts';
-import { isSameContent } from '../manifests/compare-files.ts';
+import { formatProducer, placedResults, runOf, type PlacedResult } from '../ledger/runs.ts';
 import { taskItemAt } from '../manifests/long-list.ts';
 import { type ResultList, readDifference } from '../manifests/manifest-codec.ts';
 import type { ManifestStore } from '../manifests/manifest-store.ts';
@@ -29,14 +27,15 @@ import { withPosixModes } from '../manifests/windows-modes.ts';
 import { realPath } from '../paths/real-path.ts';
 import { splitFileOf } from '../pieces/file-format.ts';
 import { isInGitFolder } from '../workspaces/scan-tree.ts';
-import { absentLines } from './absent-lines.ts';
 import { withAppendMarks } from './appended-results.ts';
-import type { Producer } from './file-facts.ts';
 import { longJobFolderName, taskFolderNames } from './per-task-folders.ts';
 import { partitionRequestedOutputs, editedInputsOf } from './requested-outputs.ts';
 import { ResultFolder, type ResultSource } from './result-folder.ts';
 import type { SubmissionHistory, SubmissionRecords } from './submission-records.ts';
-import { JobChangeLog, TaskChanges } from './task-changes.ts';
+import { JobChangeLog } from './job-change-log.ts';
+import { Producers } from './producers.ts';
+import { TaskChanges } from './task-changes.ts';
+import { TaskDifference } from './task-difference.ts';
 import { GivenFiles } from './given-files.ts';
 
 const ownUmask = process.umask();
@@ -51,14 +50,28 @@ export interface ResultsJob {
   readonly record: SubmissionHistory;
 }
 
-interface EndedTask {
+export interface EndedTask {
   readonly index: number;
   /** The name of its deciding attempt. */
   readonly name: string;
   readonly failed: boolean;
   readonly list: ResultList;
   readonly isFromWindows: boolean;
-  readonly kept: () => Promise<RetainedBlobs>;
+  readonly kept?: () => Promise<RetainedBlobs>;
+}
+
+/** What is known about a task's results before any is placed. */
+interface Delivery {
+  readonly entries: readonly StagedEntry[];
+  /** The subfolder for them, if they have one of their own. */
+  readonly own: string | null;
+  readonly run: Run;
+  readonly item: TaskItem;
+  readonly given: GivenFiles;
+  readonly results: readonly PlacedResult[];
+  readonly changes: TaskChanges;
+  readonly difference: TaskDifference;
+  readonly source: ResultSource;
 }
 
 export interface PlacedResults {
@@ -87,7 +100,7 @@ export class ResultPlacer {
   readonly #changeLogs = new WeakMap<SubmissionHistory, Promise<JobChangeLog>>();
   readonly #manifests: ManifestStore;
   readonly #records: SubmissionRecords;
-  readonly #reused = new WeakMap<SubmissionHistory, ReusedTasks>();
+  readonly #producers: Producers;
   readonly #folders = new WeakMap<JobManifest, readonly string[]>();
 
   constructor({ store, records, manifests, ledger, undo, logger }: ResultPlacerOptions) {
@@ -97,50 +110,118 @@ export class ResultPlacer {
     this.#records = records;
     this.#ledger = ledger;
     this.#logger = logger;
+    this.#producers = new Producers(ledger, records);
   }
 
   /** Throws on disk or store errors. */
   async place(job: ResultsJob, task: EndedTask): Promise<PlacedResults> {
     const { record, spec } = job;
+    const delivery = await this.#prepare(job, task);
+    const { entries, own, difference, changes, source, results } = delivery;
+    const folder = new ResultFolder(record.folder, source);
+    if (entries.length > 0 || own === null) await folder.place(entries, own, difference.movable);
+    const isReported = await changes.report(difference.lines(folder, spec.workdir !== undefined));
+    const isPostponed =
+      isReported &&
+      folder.postponed.size > 0 &&
+      (await succeeds(this.#records.recordPostponed(job.manifest, task.name)));
+    if (!isPostponed && folder.postponed.size > 0) await folder.place(resultsAt(entries, folder.postponed), own);
+    if (record.superseded !== undefined && folder.appended.size > 0)
+      await succeeds(this.#records.recordHasChanges(job.manifest));
+    // Delivery frees space in the home, so it must not depend on any. What is missing is added when the job has ended.
+    await this.#ledger.files
+      .add(withAppendMarks(results, record), folder.remarks.length === 0 ? 'plain' : 'conflict')
+      .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
+    const deleted = difference.deleted.map(({ path }) => path);
+    const unreported =
+      isReported || deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
+    const isPartial = task.failed && !record.isProject && entries.length > 0;
+    const producer = formatProducer({ job: job.id, taskCount: job.taskCount }, task.index);
+    const inputBytes = splitFileOf(record.splits, task.index)?.source.bytes;
+    return {
+      contents: filesOf(entries).map((file) => file.hash),
+      remarks: [
+        ...(isPartial ? [msg('results.partialOutput', { task: producer, folder: own ?? '' })] : []),
+        ...folder.remarks,
+        ...(await this.#editedElsewhere(job, task, delivery, folder.appended)),
+        ...unreported,
+        ...(record.expectSmaller === true ? largerThanInput(entries, inputBytes ?? delivery.given.bytes) : []),
+      ],
+    };
+  }
+
+  /** Writes results that `place` has postponed, because their inputs could not be moved after all. Throws like `place`. */
+  async placePostponed(job: ResultsJob, task: EndedTask, paths: ReadonlySet<string>): Promise<readonly Text[]> {
+    const { entries, own, source } = await this.#prepare(job, task);
+    const folder = new ResultFolder(job.record.folder, source);
+    await folder.place(resultsAt(entries, paths), own);
+    return folder.remarks;
+  }
+
+  async #prepare(job: ResultsJob, task: EndedTask): Promise<Delivery> {
+    const { record, spec } = job;
+    const store = this.#store;
     const manifest = await this.#manifests.read(job.manifest);
     const item = manifest === null ? undefined : taskItemAt(manifest, task.index);
     if (manifest === null || item === undefined) throw failureError('not-found', msg('results.manifestGone'));
     // The list comes from the worker, and may name files that nobody asked for.
-    const difference = partitionRequestedOutputs(
-      await readDifference(this.#store, task.list),
+    const listed = await readDifference(store, task.list);
+    const requested = partitionRequestedOutputs(
+      listed,
       outputPatterns(spec),
       item,
       editedInputsOf(manifest, item),
     ).asked;
-    const asked = presentEntries(difference).filter(({ path }) => spec.workdir === undefined || !isInGitFolder(path));
-    const absent = difference.filter(isAbsent);
-    if (asked.length + absent.length === 0 && record.splits !== undefined) return { contents: [], remarks: [] };
-    const entries = task.isFromWindows ? await withPosixModes(asked, this.#store) : asked;
-    const from = formatProducer({ job: job.id, taskCount: job.taskCount }, task.index);
+    const present = presentEntries(requested).filter(({ path }) => spec.workdir === undefined || !isInGitFolder(path));
+    const entries = task.isFromWindows ? await withPosixModes(present, store) : present;
     const own = await this.ownFolder(job, task);
     const run = await runOf(job, record);
-    const given = new GivenFiles(
-      record,
-      manifest,
-      item,
-      await this.#records.parts.inputsOf(job.manifest, task.index, item),
-    );
-    const results = await withOwnHashes(this.#store, placedResults({ run, spec, manifest }, task.index, own, entries));
-    const files = filesOf(entries);
+    const inputs = await this.#records.parts.inputsOf(job.manifest, task.index, item);
+    const given = new GivenFiles(record, manifest, item, inputs);
+    const results = await withOwnHashes(store, placedResults({ run, spec, manifest }, task.index, own, entries));
     const changes = new TaskChanges({
-      ...{ store: this.#store, task: task.index, attempt: task.name, linkedInputs: record.linkedInputs ?? [] },
       job: await this.#changeLogOf(job, run.folder),
-      hashed: new Map(files.map((file, at) => [file, results[at]?.entry ?? file])),
+      task: task.index,
+      attempt: task.name,
+      apply: record.apply === true,
+      linkedInputs: record.linkedInputs ?? [],
+      hashed: new Map(filesOf(entries).map((file, at) => [file, results[at]?.entry ?? file])),
       sources: () => given.sources(),
+      kept: task.kept,
       onNotable: () => this.#records.recordHasChanges(job.manifest),
     });
-    const named = spec.workdir === undefined ? null : partitionRequestedOutputs(asked, spec.outputs, item).asked;
+    const difference = await TaskDifference.of({
+      store,
+      job,
+      task,
+      own,
+      given,
+      entries,
+      folder: run.folder,
+      umask: record.umask ?? ownUmask,
+      absent: requested.filter(isAbsent),
+      versionOf: (entry) => changes.versionOf(entry),
+    });
+    const parts = { entries, own, run, item, given, results, changes, difference };
+    return { ...parts, source: await this.#sourceOf(job, task, parts) };
+  }
+
+  async #sourceOf(job: ResultsJob, task: EndedTask, delivery: Omit<Delivery, 'source'>): Promise<ResultSource> {
+    const { record, spec, taskCount } = job;
+    const { entries, own, item, given, changes, difference } = delivery;
     const apply = record.apply === true && !task.failed;
-    const deleted = absent.flatMap(({ type, path }) => (type === 'deleted' ? path : []));
-    const source: ResultSource = {
+    const named = spec.workdir === undefined ? null : partitionRequestedOutputs(entries, spec.outputs, item).asked;
+    const mergesLines = (apply || named !== null) && (taskCount > 1 || record.isSingle === false);
+    const appends: ResultSource['appends'] = {
+      files: record.appended,
+      byBytes: (path) => mergesLines && !given.isOwn(path),
+      offsetOf: (path) => record.appendOffsets.of(task.index, path),
+      record: (path, offset, text) => this.#records.recordAppend(job.manifest, task.index, path, offset, text),
+    };
+    return {
       store: this.#store,
       mutex: this.locks,
-      from: english(from),
+      from: english(formatProducer({ job: job.id, taskCount }, task.index)),
       overwrite: record.overwrite === true,
       apply,
       isUnnamed: spec.createdFiles === true,
@@ -150,78 +231,45 @@ export class ResultPlacer {
           : { namedOutputs: new Set(named.map(({ path }) => path)), resultsStayed: record.resultsStayed === true },
       heldInputs: own === null && record.heldInputs === true && spec.state === undefined,
       linkedInputs: new Map(record.linkedInputs),
-      state: job.taskCount === 1 ? spec.state : undefined,
+      state: taskCount === 1 ? spec.state : undefined,
       submittedAt: record.submittedAt ?? Infinity,
       umask: record.umask ?? ownUmask,
       platform: process.platform,
-      kept: task.kept,
       hasUnknownLogs: spec.outputs.length === 0 && !spec.argv.some((word) => word.includes('.log')),
       // A retry would add the lines of a failed task again.
-      appends:
-        task.failed && own !== null
-          ? undefined
-          : {
-              files: record.appended,
-              byBytes: (path) =>
-                (apply || named !== null) && (job.taskCount > 1 || record.isSingle === false) && !given.isOwn(path),
-              offsetOf: (path) => record.appendOffsets.of(task.index, path),
-              record: (path, offset, text) => this.#records.recordAppend(job.manifest, task.index, path, offset, text),
-            },
+      appends: task.failed && own !== null ? undefined : appends,
       changes,
-      given: (path) => given.get(path),
+      ownModes: difference.ownModes,
+      renamedFolders: await difference.renamedFolders(),
+      given: (name) => difference.given(name),
+      givenVersion: (name) => difference.givenVersion(name),
       isSentFrom: (name, path) => given.sourceOf(name) === path,
-      producerOf: async (path) => {
-        const result = await this.#ledger.files.producerOf(path);
-        const relation = result && (await this.#relationOf(result, { job, run, item, index: task.index }));
-        return (
-          relation && {
-            name: english(formatProducer(result.run, result.task)),
-            relation,
-            // What stayed here for its size may have grown from run to run.
-            isRepeatable: result.run.command === run.command && !(record.resultsStayed === true && result.wasInput),
-          }
-        );
-      },
+      producersOf: (files) => this.#producers.of(files, { job, run: delivery.run, item, index: task.index }),
     };
-    const folder = new ResultFolder(record.folder, source);
-    if (entries.length > 0 || own === null) await folder.place(entries, own);
-    const isReported = await changes.report(
-      await absentLines(
-        { job, run, task, given, changes, absent, entries, appended: folder.appended, isProject: named !== null },
-        this.#store,
-      ),
-    );
-    const unreported =
-      isReported || deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
-    if (record.superseded !== undefined && folder.appended.size > 0)
-      await succeeds(this.#records.recordHasChanges(job.manifest));
-    // Delivery frees space in the home, so it must not depend on any. What is missing is added when the job has ended.
-    await this.#ledger.files
-      .add(withAppendMarks(results, record), folder.remarks.length === 0 ? 'plain' : 'conflict')
-      .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
-    const larger =
-      record.expectSmaller === true
-        ? largerThanInput(entries, splitFileOf(record.splits, task.index)?.source.bytes ?? given.bytes)
-        : [];
+  }
+
+  /** Names the edits of inputs that were read from another path than the one at which they arrive. */
+  async #editedElsewhere(
+    { record }: ResultsJob,
+    task: EndedTask,
+    { entries, own, run, given, changes, difference }: Delivery,
+    appended: ReadonlySet<StagedEntry>,
+  ): Promise<readonly Text[]> {
     // The user of `--into` or `--split` expects the originals to stay.
-    const isApart = record.splits !== undefined || (record.sentFrom?.folder !== run.folder && !apply);
-    const elsewhere =
-      task.failed || isApart
-        ? []
-        : await editedElsewhere(
-            files.filter((file) => !folder.appended.has(file)),
-            given,
-            join(run.folder, own ?? ''),
-            this.#store,
-          );
-    const where =
-      task.failed && !record.isProject && entries.length > 0
-        ? [msg('results.partialOutput', { task: from, folder: own ?? '' })]
-        : [];
-    return {
-      contents: files.map((file) => file.hash),
-      remarks: [...where, ...folder.remarks, ...elsewhere, ...unreported, ...larger],
-    };
+    const isApart = record.splits !== undefined || (record.sentFrom?.folder !== run.folder && record.apply !== true);
+    if (task.failed || isApart) return [];
+    const remarks: Text[] = [];
+    for (const file of filesOf(entries).filter((each) => !appended.has(each))) {
+      const input = difference.givenVersion(file.path);
+      const source = given.sourceOf(file.path);
+      const path = join(run.folder, own ?? '', file.path);
+      if (input?.type !== 'file' || source === null || source === path) continue;
+      if (!isSameVersion(input, changes.versionOf(file)) && (await realPath(dirname(path))) !== dirname(source))
+        remarks.push(
+          msg('results.editedElsewhere', { path: readableName(source), folder: readableName(dirname(path)) }),
+        );
+    }
+    return remarks;
   }
 
   /** Frees what the deliveries of a job have shared. They read it from disk again if there are more. */
@@ -229,41 +277,12 @@ export class ResultPlacer {
     this.#changeLogs.delete(record);
   }
 
-  #changeLogOf({ id, manifest, record }: ResultsJob, folder: string): Promise<JobChangeLog> {
-    const opening = this.#changeLogs.get(record) ?? JobChangeLog.open(this.#undo.logOf(id, manifest, folder));
+  #changeLogOf({ id, manifest, record, spec }: ResultsJob, folder: string): Promise<JobChangeLog> {
+    const opening =
+      this.#changeLogs.get(record) ??
+      JobChangeLog.open(this.#undo.logOf(id, manifest, folder), this.#store, spec.workdir);
     this.#changeLogs.set(record, opening);
     return opening;
-  }
-
-  /** How the task that made `result` stands to the one that is being delivered. */
-  async #relationOf(
-    result: PlacedResult,
-    { job, run, item, index }: { job: ResultsJob; run: Run; item: TaskItem; index: number },
-  ): Promise<Producer['relation']> {
-    if (result.run.id === run.id) return result.task === index ? 'this-task' : 'sibling';
-    const isSameTask = result.run.command === run.command && result.argv === hashOfArgv(job.spec, item);
-    // With `newOnly`, the tasks that were left out count as the job's own. A corrected row takes the place of the old one, whereas a
-    // file's result may outlive that file.
-    const isLeftOut =
-      job.record.newOnly === true &&
-      job.record.overwrite === true &&
-      job.spec.createdFiles === true &&
-      result.run.command === run.command &&
-      !isSameTask;
-    if (isLeftOut && (item.file !== undefined || (await this.#isReused(job, result)))) return 'sibling';
-    // The steps of overlapping runs are submitted in any order.
-    const [theirs, ours] = [result.run.workflowStartedAt, run.workflowStartedAt];
-    if (theirs !== undefined && ours !== undefined && theirs !== ours && result.run.name === run.name)
-      return theirs > ours ? 'later-run' : 'earlier-run';
-    if (result.run.command === run.command && result.run.submittedAt > run.submittedAt) return 'later-run';
-    return isSameTask ? 'earlier-run' : 'other-job';
-  }
-
-  async #isReused({ manifest, record }: ResultsJob, { run, task }: PlacedResult): Promise<boolean> {
-    const reused =
-      this.#reused.get(record) ?? lineageSchema.safeParse(await this.#records.readRequest(manifest)).data?.reused ?? [];
-    this.#reused.set(record, reused);
-    return reused.some((each) => each.run === run.id && each.tasks?.includes(task) !== false);
   }
 
   /** Returns the subfolder for a task's results; null if they go directly into the job's folder. */
@@ -305,20 +324,5 @@ const largerThanInput = (results: readonly StagedEntry[], original: number): rea
       }),
     );
 
-/** Names the edits of inputs that were read from another path than the one at which they arrive. */
-async function editedElsewhere(
-  files: readonly StagedFile[],
-  given: GivenFiles,
-  folder: string,
-  store: ContentStore,
-): Promise<readonly Text[]> {
-  const remarks: Text[] = [];
-  for (const file of files) {
-    const [input, source, path] = [given.get(file.path), given.sourceOf(file.path), join(folder, file.path)];
-    if (input?.type !== 'file' || source === null || source === path || (await isSameContent(file, input, store)))
-      continue;
-    if ((await realPath(dirname(path))) !== dirname(source))
-      remarks.push(msg('results.editedElsewhere', { path: readableName(source), folder: readableName(dirname(path)) }));
-  }
-  return remarks;
-}
+const resultsAt = (entries: readonly StagedEntry[], paths: ReadonlySet<string>): readonly StagedEntry[] =>
+  entries.filter(({ path }) => paths.has(path));

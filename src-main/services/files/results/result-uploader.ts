@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import { isDeferred } from '../../../../shared/domain/created-files.ts';
 import { FailureError, unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import { contentHash, type ContentHash, type JobId, type NodeId } from '../../../../shared/domain/ids.ts';
@@ -31,6 +30,7 @@ import {
 import { malformed, type Exchange } from '../../common/exchange.ts';
 import { storedAttemptNumber } from './attempt-names.ts';
 import type { SubmissionRecords } from './submission-records.ts';
+import { createReadStream } from '../paths/read-only-fs.ts';
 
 /** Outputs up to this size are sent inline with the offer: requesting them costs more than sending them needlessly. */
 export const inlineResultBytesMax = 32 * 1_024;

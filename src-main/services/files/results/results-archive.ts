@@ -1,4 +1,3 @@
-import { readlink } from 'node:fs/promises';
 import { makeZip } from 'client-zip';
 import { nameToBytes, readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { FailureError } from '../../../../shared/domain/failure.ts';
@@ -6,6 +5,7 @@ import { english, phrase, type Text } from '../../../../shared/language/message.
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { openResultFile, resolveWithinResults, type JobResults } from './job-results.ts';
+import { readlink } from '../paths/read-only-fs.ts';
 
 const linkMode = 0o120_777;
 const chunkBytes = 256 * 1_024;

@@ -1,5 +1,3 @@
-import { constants } from 'node:fs';
-import { access, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
 import { makeFailure, type Failure } from '../../../../shared/domain/failure.ts';
@@ -7,6 +5,7 @@ import { joined, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import { privacyHint } from '../../../os/privacy-hint.ts';
+import { access, constants, stat } from '../paths/read-only-fs.ts';
 
 const otherFolderHint = msg('results.chooseOtherFolder');
 

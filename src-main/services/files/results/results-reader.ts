@@ -1,4 +1,3 @@
-import type { FileHandle } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { ResultPage, ResultRef } from '../../../../shared/contract/results.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -6,6 +5,7 @@ import { failureError } from '../../../../shared/domain/failure.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { createResultsArchive } from './results-archive.ts';
 import { openResultFile, type JobResults } from './job-results.ts';
+import type { FileHandle } from '../paths/read-only-fs.ts';
 
 export type ResultName = Pick<ResultRef, 'task' | 'path'>;
 

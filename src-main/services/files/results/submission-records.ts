@@ -34,6 +34,8 @@ export interface SubmissionHistory extends SubmissionRecord {
   readonly delivered: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
   /** Attempts that are received and not delivered. */
   readonly waiting: Pick<AttemptNumberMap, 'has' | 'names' | 'size'>;
+  /** Delivered attempts with results that are written only if their inputs cannot be moved, when the job has ended. */
+  readonly postponed: ReadonlySet<string>;
   /** The result lists that are stored as blobs. */
   readonly listBlobs: readonly ContentHash[];
   /** Attempts for which a message was sent to the `resultsTo` queue. */
@@ -77,6 +79,7 @@ interface LiveHistory extends SubmissionRecord {
   readonly received: AttemptNumberMap;
   readonly delivered: AttemptNumberMap;
   readonly waiting: AttemptNumberMap;
+  readonly postponed: Set<string>;
   readonly listBlobs: ContentHash[];
   readonly published: Set<string>;
   readonly joined: Set<string>;
@@ -101,6 +104,7 @@ const publishedPrefix = 'told ';
 const spilledPrefix = 'spilled ';
 const cutPrefix = 'cut ';
 const absentPrefix = 'absent ';
+const postponedPrefix = 'postponed ';
 const settledPrefix = 'settled ';
 
 /** One file per submission of this machine, named by its manifest hash: the record, followed by one line per event. */
@@ -238,11 +242,16 @@ export class SubmissionRecords {
     if ((await this.#historyOf(manifest))?.hasChanges !== true) await this.#record(manifest, 'has-changes', true);
   }
 
+  /** Not synced: it precedes the attempt's `delivered` line. */
+  recordPostponed(manifest: ContentHash, name: string): Promise<void> {
+    return this.#record(manifest, postponedPrefix + name, false);
+  }
+
   /** Holds in memory even if it cannot be written, so that nobody waits for it. */
   async recordSettled(manifest: ContentHash, settlement: Settlement): Promise<void> {
     await succeeds(this.#append(manifest, settledPrefix + JSON.stringify(settlement), true));
     const history = await this.#historyOf(manifest);
-    if (history !== null) history.settlement = settlement;
+    if (history !== null) setSettlement(history, settlement);
   }
 
   recordAbsent(manifest: ContentHash, absent: AbsentInput | null): Promise<void> {
@@ -361,6 +370,7 @@ const newHistory = (record: SubmissionRecord): LiveHistory => ({
     received: new AttemptNumberMap(),
     delivered: new AttemptNumberMap(),
     waiting: new AttemptNumberMap(),
+    postponed: new Set(),
     listBlobs: [],
     published: new Set(),
     joined: new Set(),
@@ -385,6 +395,11 @@ function addReceived(history: LiveHistory, at: number, name: string, list: Resul
   history.received.set(name, at);
   if (!history.delivered.has(name)) history.waiting.set(name);
   if (typeof list === 'string' && history.listsResults !== true) history.listBlobs.push(list);
+}
+
+function setSettlement(history: LiveHistory, settlement: Settlement | undefined): void {
+  history.settlement = settlement;
+  if (settlement?.notices.some(({ kind }) => kind === 'not-written') !== true) history.postponed.clear();
 }
 
 function applyEvent(history: LiveHistory, at: number, event: string): void {
@@ -412,7 +427,8 @@ function applyEvent(history: LiveHistory, at: number, event: string): void {
       history.appendOffsets.addText(Number(adder), text);
   if (event === 'has-changes') history.hasChanges = true;
   if (event.startsWith(settledPrefix))
-    history.settlement = settlementSchema.safeParse(parseJson(event.slice(settledPrefix.length))).data;
+    setSettlement(history, settlementSchema.safeParse(parseJson(event.slice(settledPrefix.length))).data);
+  if (event.startsWith(postponedPrefix)) history.postponed.add(event.slice(postponedPrefix.length));
   if (event.startsWith(absentPrefix))
     history.absent = absentInputSchema.safeParse(parseJson(event.slice(absentPrefix.length))).data;
   const cut = event.startsWith(cutPrefix)

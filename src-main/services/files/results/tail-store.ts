@@ -1,4 +1,3 @@
-import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
@@ -9,6 +8,7 @@ import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
 import { KeyedMutex } from '../../common/concurrency.ts';
 import type { Tail } from '../../../formats/tails.ts';
 import { removeTree } from '../../../os/own-folders.ts';
+import { stat } from '../paths/read-only-fs.ts';
 
 /** Limit on the tails stored for one job. Further ones are read from the workers that ran the tasks. */
 const jobBytesMax = 1_024 ** 3;

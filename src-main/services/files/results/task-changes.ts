@@ -1,72 +1,36 @@
-/** Writes what delivering one task's results does to the folder into the job's change log. */
+/** Makes the steps that deliver one task's results, with their lines for the job's change log, and hands them to the writer. */
 import { sep } from 'node:path';
-import type { StagedEntry, StagedFile, StagedLink } from '../../../../shared/domain/task.ts';
+import { FailureError } from '../../../../shared/domain/failure.ts';
+import type { StagedEntry, StagedFile } from '../../../../shared/domain/task.ts';
 import type { AddedText, ChangeLine, LineOf, Version } from '../../../formats/change-log.ts';
-import type { ContentStore } from '../../../ports/content-store.ts';
+import type { PlacingOptions } from '../../../ports/content-store.ts';
 import { succeeds } from '../../common/succeeds.ts';
-import type { ChangeLog } from '../changes/change-log.ts';
-import { isSameVersion, entryVersion } from '../changes/versions.ts';
-import { pathKey } from '../ledger/runs.ts';
-
-/** Bounds the memory of a job with a million tasks. Later files are told from the user's own by their times. */
-const writersMax = 200_000;
-
-/** What the deliveries of one job share. */
-export class JobChangeLog {
-  readonly log: ChangeLog;
-  /** The task that first wrote each path, and whether all have only appended to it. */
-  readonly #writers = new Map<string, { readonly task: number; readonly isAppend: boolean }>();
-  hasSharedSources = false;
-
-  private constructor(log: ChangeLog) {
-    this.log = log;
-  }
-
-  /** A log that cannot be read counts as empty. */
-  static async open(log: ChangeLog): Promise<JobChangeLog> {
-    const opened = new JobChangeLog(log);
-    const read = async (): Promise<void> => {
-      for await (const line of log.read()) opened.note(line);
-    };
-    await succeeds(read());
-    return opened;
-  }
-
-  writerOf(name: string): { readonly task: number; readonly isAppend: boolean } | undefined {
-    return this.#writers.get(pathKey(name));
-  }
-
-  note(line: ChangeLine): void {
-    if (line.kind === 'sources' && line.task === undefined) this.hasSharedSources = true;
-    if ((line.kind !== 'placed' && line.kind !== 'appended') || this.#writers.size >= writersMax) return;
-    if (this.writerOf(line.path) === undefined)
-      this.#writers.set(pathKey(line.path), { task: line.task, isAppend: line.kind === 'appended' });
-  }
-}
+import type { Found } from '../history/read-paths.ts';
+import { entryVersion, isSameVersion } from '../history/versions.ts';
+import type { Outcomes } from '../writer/folder-writer.ts';
+import type { AppendStep, Content, CreateStep, RenameStep, ReplaceStep, Step } from '../writer/steps.ts';
+import type { JobChangeLog } from './job-change-log.ts';
 
 interface TaskChangesOptions {
   readonly job: JobChangeLog;
-  readonly store: ContentStore;
   readonly task: number;
   readonly attempt: string;
+  /** Whether the job has `--apply`, so that nothing is replaced without a copy. */
+  readonly apply: boolean;
   readonly linkedInputs: readonly (readonly [string, string])[];
   /** The results with hashes of their own. */
   readonly hashed: ReadonlyMap<StagedEntry, StagedFile>;
   /** The absolute paths of the files that the results are made from, and whether all tasks have these. */
   readonly sources: () => { readonly paths: readonly string[]; readonly isShared: boolean };
+  readonly kept?: PlacingOptions['kept'];
   /** Called before a line that the job's summary may have to mention. */
   readonly onNotable: () => Promise<void>;
 }
 
-/** A file that a result is about to replace. */
-export interface Replacement {
-  readonly entry: StagedFile | StagedLink;
-  readonly path: string;
-  readonly before: Version;
-  readonly note?: 'unseen' | 'rerun' | undefined;
-}
+export const contentOf = (entry: StagedEntry): Content =>
+  entry.type === 'file' ? { type: 'blob', file: entry } : { type: 'copy' };
 
-/** Delivery frees space in the home, so it must not depend on any: no method throws if the log cannot be written. */
+/** Delivery frees space in the home, so it must not depend on any: unless `--apply` replaces a file, its steps go ahead unlogged. */
 export class TaskChanges {
   readonly #options: TaskChangesOptions;
   #hasSources = false;
@@ -83,15 +47,21 @@ export class TaskChanges {
   siblingAt(path: string): 'appended' | 'wrote' | null {
     const { job, task } = this.#options;
     const writer = job.writerOf(this.nameOf(path));
-    return writer === undefined || (writer.task === task && !writer.isAppend)
-      ? null
-      : writer.isAppend
-        ? 'appended'
-        : 'wrote';
+    if (writer?.isAppend === true) return 'appended';
+    return writer === undefined || writer.task === task ? null : 'wrote';
   }
 
+  /** Whether any task of the job has written this path. */
   isWritten(path: string): boolean {
     return this.#options.job.writerOf(this.nameOf(path)) !== undefined;
+  }
+
+  isWrittenByThisTask(path: string): boolean {
+    return this.#options.job.writerOf(this.nameOf(path))?.task === this.#options.task;
+  }
+
+  isAsJobLeftIt(path: string, found: Found): boolean {
+    return this.#options.job.isAsLeft(this.nameOf(path), found);
   }
 
   /** Undo follows no link, so a result in a linked folder is logged at its real place. */
@@ -100,94 +70,96 @@ export class TaskChanges {
     return this.#options.job.log.nameOf(target + path.slice(link.length));
   };
 
-  /** Not synced: if a power cut loses the line, undo merely leaves the file. */
-  async creating(created: readonly { readonly path: string; readonly after: Version }[]): Promise<void> {
-    if (created.length === 0) return;
-    const lines = created.map(({ path, after }) => this.#placed(path, null, after));
-    await this.#add(
-      [...(created.some(({ after }) => after.type !== 'folder') ? this.#sources() : []), ...lines],
-      false,
-    );
+  creating(path: string, to: Version, content: Content = { type: 'copy' }): CreateStep {
+    const lines = [...(to.type === 'folder' ? [] : this.#sources()), this.#placed(path, null, to)];
+    return { type: 'create', name: this.nameOf(path), to, content, lines, isUndoOptional: true };
   }
 
-  /** Keeps the files, and returns those for which there is no room. `goesAhead` selects those of them that are replaced anyway. */
-  async replacing(
-    all: readonly Replacement[],
-    goesAhead: (replacement: Replacement) => boolean,
-  ): Promise<ReadonlySet<Replacement>> {
-    const { log } = this.#options.job;
-    const unkept = new Set<Replacement>();
+  /** See the `note` of a line in `formats/change-log.ts`. */
+  replacing(path: string, expected: Found, to: Version, content: Content, note?: 'unseen' | 'rerun'): ReplaceStep {
+    const { apply } = this.#options;
+    const isRepeatable = note === 'rerun' && !apply;
+    const line = { ...this.#placed(path, expected.version, to), note: note === 'rerun' && apply ? undefined : note };
+    const isUndoOptional = !apply || isSameVersion(expected.version, to);
+    const name = this.nameOf(path);
+    return { type: 'replace', name, expected, to, content, lines: [line], isRepeatable, isUndoOptional };
+  }
+
+  /** An earlier result makes way. */
+  settingAside(path: string, expected: Found, aside: string): RenameStep {
+    const newName = this.nameOf(aside);
+    const lines = [
+      { ...this.#placed(path, expected.version, null), movedTo: newName },
+      this.#placed(aside, null, expected.version),
+    ];
+    return { type: 'rename', name: this.nameOf(path), newName, expected, metadata: {}, lines, isUndoOptional: true };
+  }
+
+  /** `logged` is absent if the append continues one that a crash has interrupted. */
+  appending(
+    path: string,
+    step: Pick<AppendStep, 'part' | 'createMode' | 'metadata'>,
+    logged?: { readonly offset: number; readonly text: AddedText; readonly before: Version | null | undefined },
+  ): AppendStep {
+    const name = this.nameOf(path);
     const lines: ChangeLine[] = [];
-    for (const replacement of all) {
-      const { entry, path, before, note } = replacement;
-      const after = this.versionOf(entry);
-      const needsCopy = before.type === 'file' && note !== 'rerun' && !isSameVersion(before, after);
-      if (needsCopy && !(await log.keep(path, before).catch(() => false))) unkept.add(replacement);
-      if (!unkept.has(replacement) || goesAhead(replacement))
-        lines.push({ ...this.#placed(path, before, after), note: unkept.has(replacement) ? 'no-room' : note });
+    if (logged !== undefined) {
+      const { offset, before } = logged;
+      const { bytes, digest, head } = logged.text;
+      if (before === null) lines.push(...this.#sources());
+      lines.push({
+        kind: 'appended',
+        task: this.#options.task,
+        path: name,
+        offset,
+        text: { bytes, digest, head },
+        before,
+      });
     }
-    const needKeeping = all.filter(
-      ({ entry, before, note }) => note !== 'rerun' && !isSameVersion(before, this.versionOf(entry)),
-    );
-    const isLogged = await this.#add(
-      lines,
-      needKeeping.length > 0,
-      all.some(({ note }) => note === 'unseen'),
-    );
-    return isLogged ? unkept : new Set(needKeeping);
+    return { ...step, type: 'append', name, lines, isUndoOptional: true };
   }
 
-  async changingMode(folder: string, from: number, to: number): Promise<void> {
-    if (from !== to)
-      await this.#add([this.#placed(folder, { type: 'folder', mode: from }, { type: 'folder', mode: to })], false);
-  }
-
-  /** An earlier result is about to make way for `entry`. */
-  async settingAside(entry: StagedEntry, path: string, aside: string, before: Version): Promise<void> {
-    const moved = { ...this.#placed(path, before, this.versionOf(entry)), movedTo: this.nameOf(aside) };
-    await this.#add([this.#placed(aside, null, before), moved], true);
-  }
-
-  async appending(path: string, offset: number, text: AddedText, before: Version | null | undefined): Promise<void> {
-    const { bytes, digest, head } = text;
-    const line = {
-      kind: 'appended',
-      task: this.#options.task,
-      path: this.nameOf(path),
-      offset,
-      text: { bytes, digest, head },
-      before,
-    } as const;
-    // Into an empty file, each task may write a header.
-    await this.#add([...(before === null ? this.#sources() : []), line], false, offset === 0);
-  }
-
-  /** An edit of an input is about to be saved beside it. Its copy lets `apply` do without that file. */
-  async holdingBack(
+  /** An edit of an input is saved `beside` it. */
+  heldBack(
     entry: StagedEntry,
     { path, beside, given, isAppend }: { path: string; beside: string; given: Version; isAppend: boolean },
-  ): Promise<void> {
-    const { job, task } = this.#options;
+  ): LineOf<'edited'> {
+    const { task } = this.#options;
     const after = this.versionOf(entry);
-    if (entry.type === 'file' && after.type === 'file') await succeeds(job.log.keepResult(entry, after));
-    await this.#add(
-      [{ kind: 'edited', task, path: this.nameOf(path), given, after, beside: this.nameOf(beside), isAppend }],
-      false,
-      true,
-    );
+    return { kind: 'edited', task, path: this.nameOf(path), given, after, beside: this.nameOf(beside), isAppend };
   }
 
-  async collided(path: string, isConflict: boolean): Promise<void> {
+  collided(path: string, isConflict: boolean): LineOf<'collided'> {
     const { task, attempt } = this.#options;
-    await this.#add([{ kind: 'collided', task, path: this.nameOf(path), attempt, isConflict }], false, true);
+    return { kind: 'collided', task, path: this.nameOf(path), attempt, isConflict };
+  }
+
+  /** Throws a FailureError if a step fails, once the others have been taken. */
+  async take(steps: readonly Step[]): Promise<Outcomes> {
+    const { job, kept, onNotable } = this.#options;
+    if (steps.length === 0) return new Map();
+    if (steps.some(({ lines }) => lines.some((line) => this.#isNotable(line)))) await succeeds(onNotable());
+    // The copy of an edit that is held back lets `apply` do without the file beside the input.
+    await job.writer.copies.keepResults(steps.flatMap(heldBackContent));
+    const outcomes = await job.take(steps, kept);
+    for (const outcome of outcomes.values()) if (outcome.type === 'failed') throw new FailureError(outcome.failure);
+    return outcomes;
   }
 
   /** Returns whether the lines were written. */
-  report(lines: readonly LineOf<'deleted' | 'withheld'>[]): Promise<boolean> {
-    return this.#add(lines, true, true);
+  async report(lines: readonly LineOf<'deleted' | 'withheld'>[]): Promise<boolean> {
+    const { job, onNotable } = this.#options;
+    return lines.length === 0 || ((await succeeds(onNotable())) && succeeds(job.log.add(lines, { sync: true })));
   }
 
-  #placed(path: string, before: Version | null, after: Version): LineOf<'placed'> {
+  #isNotable(line: ChangeLine): boolean {
+    if (line.kind === 'placed') return line.note === 'unseen' || (this.#options.apply && line.before !== null);
+    // Into an empty file, each task may write a header.
+    if (line.kind === 'appended') return line.offset === 0;
+    return line.kind === 'edited' || line.kind === 'collided';
+  }
+
+  #placed(path: string, before: Version | null, after: Version | null): LineOf<'placed'> {
     return { kind: 'placed', task: this.#options.task, path: this.nameOf(path), before, after };
   }
 
@@ -199,11 +171,9 @@ export class TaskChanges {
     job.hasSharedSources = isShared;
     return paths.length === 0 ? [] : [{ kind: 'sources', ...(!isShared && { task }), paths: paths.map(this.nameOf) }];
   }
+}
 
-  async #add(lines: readonly ChangeLine[], mustStay: boolean, isNotable = false): Promise<boolean> {
-    const { job, onNotable } = this.#options;
-    for (const line of lines) job.note(line);
-    if (isNotable && lines.length > 0 && !(await succeeds(onNotable()))) return false;
-    return succeeds(job.log.add(lines, mustStay));
-  }
+function heldBackContent(step: Step) {
+  if (!('content' in step) || step.content.type !== 'blob' || step.to.type !== 'file') return [];
+  return step.lines.some(({ kind }) => kind === 'edited') ? [{ file: step.content.file, version: step.to }] : [];
 }

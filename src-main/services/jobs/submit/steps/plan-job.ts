@@ -16,7 +16,7 @@ import { resolveMember } from '../../../common/name-resolution.ts';
 import { refuseTogether } from '../../../common/refuse-together.ts';
 import { readPackageRequest, type PackageRequest } from '../../../environments/package-request.ts';
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
-import { isOpenDatabase } from '../../../files/paths/open-databases.ts';
+import type { UserFiles } from '../../../../ports/user-files.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import { checkWebhook } from '../../hooks/job-hooks.ts';
 import { blameMissingDisk } from '../check/missing-disks.ts';
@@ -187,8 +187,8 @@ const finishPlan = (
   { submission }: Resolved,
   plan: SubmissionPlan,
 ): Promise<SubmissionPlan> =>
-  withSecretWarnings(withJobDependencies(peer, submission, inBatches(plan, submission)), submission).then(
-    withDatabaseWarning,
+  withSecretWarnings(withJobDependencies(peer, submission, inBatches(plan, submission)), submission).then((planned) =>
+    withDatabaseWarning(planned, peer.store.userFiles),
   );
 
 function checkFeatureLevels(peer: SubmissionPlanDependencies, { submission }: Resolved, plan: SubmissionPlan): void {
@@ -248,10 +248,10 @@ function requireLevel(peer: SubmissionPlanDependencies, what: Text, level: numbe
 }
 
 /** Warns of databases whose copy may lack their latest changes. Only the usual names are looked at, since each costs system calls. */
-async function withDatabaseWarning(plan: SubmissionPlan): Promise<SubmissionPlan> {
-  const open: string[] = [];
-  for (const { path, absolute } of filesOfPlan(plan))
-    if (/\.(db|sqlite)3?$/i.test(path) && (await isOpenDatabase(absolute))) open.push(path);
+async function withDatabaseWarning(plan: SubmissionPlan, files: UserFiles): Promise<SubmissionPlan> {
+  const databases = [...filesOfPlan(plan)].filter(({ path }) => /\.(db|sqlite)3?$/i.test(path));
+  const areOpen = await files.areOpenDatabases(databases.map(({ absolute }) => absolute));
+  const open = databases.filter((_, index) => areOpen[index]).map(({ path }) => path);
   return open.length === 0
     ? plan
     : {

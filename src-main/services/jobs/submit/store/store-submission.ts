@@ -16,6 +16,7 @@ import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { needsFolderPerTask } from '../plan/task-values.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
 import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
+import { outsideFolderOf } from './outside-folder.ts';
 
 type StoreDependencies = Parameters<typeof storePlan>[1] & ResultsPeer & { readonly jobUploads: JobUploads };
 
@@ -51,6 +52,7 @@ export async function storeSubmission(
       linkedInputs: await linkedInputs(plan.sources.cwd, plan.sources.inputs, plan.shared),
       sentFrom: await sourcesOfInputs(plan),
       apply: plan.apply,
+      outsideFolder: await outsideFolderOf(plan),
       resultsStayed: plan.projectList?.resultsStayed,
       uncompared: plan.projectList?.uncompared?.slice(),
       superseded: plan.superseded?.length ? plan.superseded.map(([task, texts]) => [task, texts]) : undefined,

@@ -1,13 +1,9 @@
-/** Reads and compares the versions of files. */
+/** Compares the versions of files, and describes text that was appended to them. */
 import { createHash, hash } from 'node:crypto';
-import { type Stats, createReadStream } from 'node:fs';
-import { lstat } from 'node:fs/promises';
-import { isAsWritten, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import type { StagedEntry } from '../../../../shared/domain/task.ts';
-import type { AddedText, FileVersion, Version } from '../../../formats/change-log.ts';
+import type { AddedText, Version } from '../../../formats/change-log.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import type { ContentStore } from '../../../ports/content-store.ts';
-import { readLinkTarget } from '../inputs/folder-walk.ts';
+import { createReadStream } from '../paths/read-only-fs.ts';
 
 export const isSameVersion = (one: Version | null, other: Version | null): boolean => {
   if (one?.type === 'file') return other?.type === 'file' && one.hash === other.hash;
@@ -19,33 +15,6 @@ export function entryVersion(entry: StagedEntry): Version {
   if (entry.type === 'link') return { type: 'link', target: entry.target };
   if (entry.type === 'folder') return { type: 'folder', mode: entry.mode };
   return { type: 'file', hash: entry.hash, bytes: entry.bytes, mode: entry.mode, modifiedMs: entry.modifiedMs };
-}
-
-/** Null if nothing is there, also if a file is where the path has a folder. */
-export const statsAt = (path: string): Promise<Stats | null> =>
-  lstat(toFsPath(path)).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return null;
-    throw error;
-  });
-
-/** What is at `path`. A file with the size and time of one of the `assumed` versions is not read. Throws on file system errors. */
-export async function readVersion(
-  store: Pick<ContentStore, 'hashOf'>,
-  path: string,
-  found: Stats | null,
-  assumed: readonly (Version | null)[] = [],
-): Promise<Version | null> {
-  if (found === null) return null;
-  if (found.isSymbolicLink()) return { type: 'link', target: await readLinkTarget(path) };
-  const mode = found.mode & 0o777;
-  // A socket or a pipe must not be opened, and is as little Skein's to remove as a folder that is not empty.
-  if (!found.isFile()) return { type: 'folder', mode };
-  const known = assumed.find(
-    (version): version is FileVersion =>
-      version?.type === 'file' && version.modifiedMs !== null && isAsWritten(stampOfStats(found), version),
-  );
-  const hash = known?.hash ?? (await store.hashOf(path, found.size));
-  return { type: 'file', hash, bytes: found.size, mode, modifiedMs: found.mtimeMs };
 }
 
 export interface ByteRange {
@@ -85,3 +54,10 @@ export const newline = 10;
 
 export const modeOf = (version: Version | null): number | undefined =>
   version?.type === 'link' ? undefined : version?.mode;
+
+/** Whether two versions also have the same permissions and, if they are files, the same time. Setting a time rounds it. */
+export function hasSameMetadata(one: Version | null, other: Version | null): boolean {
+  if (one?.type !== 'file' || other?.type !== 'file') return modeOf(one) === modeOf(other);
+  const isTimeUnknown = one.modifiedMs === null || other.modifiedMs === null;
+  return one.mode === other.mode && (isTimeUnknown || Math.abs((one.modifiedMs ?? 0) - (other.modifiedMs ?? 0)) < 1);
+}

@@ -1,13 +1,15 @@
 /** The folder with the change logs of this machine's jobs and their copies. It is not part of the blob store, so no other machine can ask for it. */
+import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
-import { lineLogs } from '../../../formats/records.ts';
+import { lineLogs, records } from '../../../formats/records.ts';
 import { listOwn, removeTree } from '../../../os/own-folders.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { LineLog } from '../../../store/line-log.ts';
+import { listKeys, StoredRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { runIdOf } from '../ledger/runs.ts';
 import { ChangeLog } from './change-log.ts';
@@ -16,6 +18,14 @@ export const undoDays = 7;
 const keptMs = undoDays * 24 * 3_600_000;
 const sweepMs = 3_600_000;
 const copiesSuffix = '.copies';
+const isLogName = (name: string): boolean => /^\d+-[0-9a-f]+$/.test(name);
+
+/** A log that is on disk. Its folder is not known until it has been read. */
+export interface StoredLog {
+  readonly job: JobId;
+  readonly log: ChangeLog;
+  readonly writtenAt: number;
+}
 
 export interface UndoStoreOptions {
   readonly home: string;
@@ -51,16 +61,25 @@ export class UndoStore {
     return this.#open(`${job}-${runIdOf(manifest)}`, folder);
   }
 
-  /** The latest log with this job number, for a job that is no longer listed. */
-  async find(job: JobId): Promise<ChangeLog | null> {
-    const names = (await listOwn(this.#folder)).filter(
-      (name) => name.startsWith(`${job}-`) && !name.endsWith(copiesSuffix),
-    );
-    const [latest] = (await this.#oldestFirst(names)).slice(-1);
-    if (latest === undefined) return null;
-    for await (const line of this.#open(latest.name, '').read())
-      if (line.kind === 'folder') return this.#open(latest.name, line.path);
-    return null;
+  /** The latest log of each job number. */
+  async list(): Promise<readonly StoredLog[]> {
+    const latest = new Map<JobId, StoredLog>();
+    for (const { name, usedAt } of await this.#oldestFirst((await listOwn(this.#folder)).filter(isLogName))) {
+      const log = this.#open(name, '');
+      latest.set(log.job, { job: log.job, log, writtenAt: usedAt });
+    }
+    return [...latest.values()];
+  }
+
+  /** The logs that have files parked under temporary names. */
+  async withParkedFiles(): Promise<readonly ChangeLog[]> {
+    const logs: ChangeLog[] = [];
+    for (const name of await listKeys(this.#folder, records.parkedFiles)) {
+      const log = this.#open(name, '');
+      const parked = await log.parked.read();
+      if (parked !== null) logs.push(log.at(parked.folder));
+    }
+    return logs;
   }
 
   /**
@@ -73,7 +92,7 @@ export class UndoStore {
     await this.evict(this.#bytes - limitBytes());
     if (Math.abs(clock.wall() - this.#sweptAt) < sweepMs) return;
     this.#sweptAt = clock.wall();
-    const logs = (await listOwn(this.#folder)).filter((name) => !name.endsWith(copiesSuffix));
+    const logs = (await listOwn(this.#folder)).filter(isLogName);
     for (const { name, usedAt } of await this.#oldestFirst([...new Set([...logs, ...this.#sizes.keys()])])) {
       if (clock.wall() - usedAt < keptMs) return;
       await (this.#sizes.has(name) ? this.#expire(name) : removeFile(join(this.#folder, name)));
@@ -89,22 +108,32 @@ export class UndoStore {
   }
 
   #open(name: string, folder: string): ChangeLog {
-    const { store, limitBytes, makeRoom } = this.#options;
+    const { store, clock } = this.#options;
     return new ChangeLog(folder, {
-      store,
+      clock,
+      files: store.userFiles,
       lines: new LineLog(lineLogs.changes, this.#folder, name),
-      copies: join(this.#folder, name + copiesSuffix),
-      // A new copy never displaces an older one, which may be all that is left of a file.
-      reserve: async (bytes, written) => {
-        await this.#measure();
-        if (this.#bytes + bytes > limitBytes()) return false;
-        this.#count(name, bytes);
-        const hasRoom = await makeRoom(written).catch(() => false);
-        if (!hasRoom) this.#count(name, -bytes);
-        return hasRoom;
+      parked: new StoredRecord(records.parkedFiles, this.#folder, { key: name }),
+      copies: {
+        path: join(this.#folder, name + copiesSuffix),
+        reserve: (bytes, written) => this.#reserve(name, bytes, written),
+        // Until the copies are measured, none is counted.
+        release: (bytes) => void this.#measured?.then(() => this.#count(name, -bytes)),
       },
-      release: (bytes) => this.#count(name, -bytes),
     });
+  }
+
+  /** A new copy never displaces an older one, which may be all that is left of a file. */
+  async #reserve(name: string, bytes: number, written: number): Promise<boolean> {
+    const { limitBytes, makeRoom } = this.#options;
+    await this.#measure();
+    if (this.#bytes + bytes > limitBytes()) return false;
+    this.#count(name, bytes);
+    const hasRoom =
+      (await makeRoom(written).catch(() => false)) &&
+      (await succeeds(mkdir(join(this.#folder, name + copiesSuffix), { recursive: true, mode: 0o700 })));
+    if (!hasRoom) this.#count(name, -bytes);
+    return hasRoom;
   }
 
   #count(name: string, bytes: number): void {

@@ -1,0 +1,214 @@
+/**
+ * Carries out the operations of `ports/user-files.ts`. It blocks, and so runs in the file worker.
+ *
+ * Another program may save a file between its check and its rename. So whatever a rename has taken away is checked again, and put
+ * back if it is not the expected file.
+ */
+import {
+  chmodSync,
+  closeSync,
+  constants,
+  fdatasyncSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  symlinkSync,
+  truncateSync,
+} from 'node:fs';
+import { toFsPath } from '../../../os/fs-path.ts';
+import {
+  removeEmptyFolderSync,
+  removeFileSync,
+  renameFileSync,
+  respellSync,
+  retryWhileInUse,
+} from '../../../os/single-files.ts';
+import type { FileOperation, Metadata, OperationResult } from '../../../ports/user-files.ts';
+import { copyRange } from '../blobs/copy-range.ts';
+import { errorCode, isDiskFull, placingFailure } from '../disk-failure.ts';
+import { exchange, renameIfFree } from './atomic-renames.ts';
+import { inspectPath, isCheckedFile, statIfExpected } from './inspect-paths.ts';
+import { inheritedMetadata, setMetadata } from './metadata.ts';
+
+type Operation<Type extends FileOperation['type']> = Extract<FileOperation, { type: Type }>;
+
+const done: OperationResult = { type: 'done' };
+const changed: OperationResult = { type: 'changed' };
+
+export function performOperation(operation: FileOperation): OperationResult {
+  try {
+    return dispatch(operation);
+  } catch (error) {
+    return { type: 'failed', failure: placingFailure(error, operation.path) };
+  }
+}
+
+function dispatch(operation: FileOperation): OperationResult {
+  const path = toFsPath(operation.path);
+  switch (operation.type) {
+    case 'hard-link':
+      return hardLink(operation);
+    case 'symlink':
+      removeFileSync(path);
+      symlinkSync(toFsPath(operation.target), path);
+      return done;
+    case 'finish':
+      return update(operation.path, mergeMetadata(inheritedMetadata(operation.like), operation.metadata));
+    case 'trim':
+      chmodSync(path, 0o600);
+      truncateSync(path, operation.bytes);
+      return done;
+    case 'discard':
+      removeFileSync(path);
+      return done;
+    case 'create':
+      return retryWhileInUse(null, () => create(operation));
+    case 'replace':
+      return retryWhileInUse(path, () => replace(operation));
+    case 'delete':
+      return retryWhileInUse(null, () => deleteFile(operation));
+    case 'rename':
+      return retryWhileInUse(null, () => rename(operation));
+    case 'respell':
+      respellSync(operation.path, operation.to);
+      return done;
+    case 'adjust':
+      return adjust(operation);
+    case 'append':
+      return unlessError(['EEXIST', 'ENOENT', 'ELOOP', 'EISDIR'], () => append(operation));
+    case 'make-folder':
+      return unlessError(['EEXIST'], () => {
+        mkdirSync(path, operation.mode);
+        return update(operation.path, operation.metadata);
+      });
+    case 'delete-folder':
+      return unlessError(['ENOTEMPTY', 'EEXIST', 'ENOTDIR', 'ENOENT'], () => {
+        removeEmptyFolderSync(path);
+        return done;
+      });
+  }
+}
+
+const mergeMetadata = (inherited: Metadata, own: Metadata): Metadata => ({
+  ...own,
+  owner: own.owner ?? inherited.owner,
+  attributes: inherited.attributes,
+});
+
+/** These errors mean that the path is not as expected. */
+function unlessError(codes: readonly string[], attempt: () => OperationResult): OperationResult {
+  try {
+    return attempt();
+  } catch (error) {
+    if (codes.includes(errorCode(error))) return changed;
+    throw error;
+  }
+}
+
+function update(path: string, metadata: Metadata): OperationResult {
+  const now = inspectPath(path);
+  if (now === null) return changed;
+  setMetadata(path, now, metadata);
+  return done;
+}
+
+function hardLink({ path, source, expected }: Operation<'hard-link'>): OperationResult {
+  removeFileSync(toFsPath(path));
+  const checked = expected === undefined ? inspectPath(source) : statIfExpected(source, expected);
+  if (checked?.hardLinks !== 1) return changed;
+  linkSync(toFsPath(source), toFsPath(path));
+  if (expected === undefined) return done;
+  const stat = inspectPath(path);
+  if (stat !== null && isCheckedFile(path, checked, expected)) return { type: 'done', stat };
+  removeFileSync(toFsPath(path));
+  return changed;
+}
+
+const create = ({ path, temporary, isParked = false }: Operation<'create'>): OperationResult =>
+  renameIfFree(temporary, path, { mayLink: !isParked }) ? done : changed;
+
+function replace({ path, temporary, expected }: Operation<'replace'>): OperationResult {
+  const replacement = inspectPath(temporary);
+  const checked = statIfExpected(path, expected);
+  if (checked === null || checked.type === 'folder') return changed;
+  if (!exchange(temporary, path)) {
+    renameFileSync(toFsPath(temporary), toFsPath(path));
+    return done;
+  }
+  if (isCheckedFile(temporary, checked, expected)) return discardOld(temporary);
+  // If the user has saved the file once more, that version stays.
+  if (inspectPath(path)?.inode === replacement?.inode) renameFileSync(toFsPath(temporary), toFsPath(path));
+  return changed;
+}
+
+function deleteFile({ path, temporary, expected }: Operation<'delete'>): OperationResult {
+  const checked = statIfExpected(path, expected);
+  if (checked === null) return changed;
+  try {
+    renameFileSync(toFsPath(path), toFsPath(temporary));
+  } catch (error) {
+    // A full disk may have no room for another name.
+    if (!isDiskFull(error)) throw error;
+    removeFileSync(toFsPath(path));
+    return done;
+  }
+  if (isCheckedFile(temporary, checked, expected)) return discardOld(temporary);
+  renameIfFree(temporary, path);
+  return changed;
+}
+
+function discardOld(temporary: string): OperationResult {
+  try {
+    removeFileSync(toFsPath(temporary));
+  } catch {
+    // The change has been made, and must be reported as such. The next run removes the temporary file.
+  }
+  return done;
+}
+
+/** The metadata changes first: after a crash, a file that has arrived is taken to be finished. */
+function rename({ path, to, expected, metadata }: Operation<'rename'>): OperationResult {
+  const before = statIfExpected(path, expected);
+  if (before === null) return changed;
+  setMetadata(path, before, metadata);
+  const checked = Object.keys(metadata).length === 0 ? before : (inspectPath(path) ?? before);
+  let hasMoved = false;
+  try {
+    hasMoved = renameIfFree(path, to);
+    if (hasMoved && !isCheckedFile(to, checked, expected)) hasMoved = !renameIfFree(to, path);
+    return hasMoved ? done : changed;
+  } finally {
+    const isUnchanged = !hasMoved && checked !== before && isCheckedFile(path, checked, expected);
+    if (isUnchanged) setMetadata(path, checked, { mode: before.mode, modifiedMs: before.modifiedMs });
+  }
+}
+
+function adjust({ path, expected, metadata, bytes }: Operation<'adjust'>): OperationResult {
+  if (statIfExpected(path, expected) === null) return changed;
+  if (bytes !== undefined) truncateSync(toFsPath(path), bytes);
+  return update(path, metadata);
+}
+
+/** Appends in place, so that other writers and `tail -f` go on. */
+function append({ path, source, at, bytes, createMode, metadata }: Operation<'append'>): OperationResult {
+  const { O_WRONLY, O_APPEND, O_CREAT, O_EXCL, O_NOFOLLOW = 0 } = constants;
+  const creating = createMode === undefined ? 0 : O_CREAT | O_EXCL;
+  const file = openSync(toFsPath(path), O_WRONLY | O_APPEND | O_NOFOLLOW | creating, createMode);
+  try {
+    if (bytes > 0) appendFrom(source, file, { at, bytes, path });
+    fdatasyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+  update(path, metadata);
+  return done;
+}
+
+function appendFrom(source: string, file: number, range: Parameters<typeof copyRange>[2]): void {
+  const blob = openSync(source, 'r');
+  try {
+    copyRange(blob, file, range);
+  } finally {
+    closeSync(blob);
+  }
+}

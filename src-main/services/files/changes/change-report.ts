@@ -1,0 +1,53 @@
+import type { LeftReason } from '../../../formats/change-log.ts';
+import type { Step } from '../writer/steps.ts';
+
+export interface DoneChange {
+  readonly name: string;
+  readonly action: 'create' | 'replace' | 'delete' | 'rename';
+  readonly isFolder: boolean;
+  readonly newName?: string;
+}
+
+export interface LeftPath {
+  readonly name: string;
+  readonly reason: LeftReason;
+  /** The paths that the reason is about. */
+  readonly causes?: readonly string[];
+}
+
+const causesMax = 5;
+
+/** What a run of `apply` or `undo` has done, and what it has left as it is. */
+export class ChangeReport {
+  readonly done: DoneChange[] = [];
+  readonly left: LeftPath[] = [];
+
+  addDone(step: Step): void {
+    const { name } = step;
+    switch (step.type) {
+      case 'rename':
+      case 'respell':
+        this.done.push({ name, action: 'rename', isFolder: false, newName: step.newName });
+        return;
+      case 'delete':
+        this.done.push({ name, action: 'delete', isFolder: step.expected.version?.type === 'folder' });
+        return;
+      case 'append':
+        this.done.push({ name, action: 'replace', isFolder: false });
+        return;
+      default:
+        this.done.push({ name, action: step.type, isFolder: step.to.type === 'folder' });
+    }
+  }
+
+  leave(name: string, reason: LeftReason, causes?: readonly string[]): void {
+    this.left.push({ name, reason, ...(causes && { causes: causes.slice(0, causesMax) }) });
+  }
+
+  /** Forgets why these paths were left, because they are tried in another way. */
+  forget(names: ReadonlySet<string>): void {
+    const others = this.left.filter(({ name }) => !names.has(name));
+    this.left.length = 0;
+    for (const path of others) this.left.push(path);
+  }
+}

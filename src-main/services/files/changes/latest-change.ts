@@ -1,0 +1,39 @@
+/** Finds the job that `skein undo` takes back if it is given none. */
+import type { JobId } from '../../../../shared/domain/ids.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import type { ChangeLog } from '../history/change-log.ts';
+import { FolderHistory } from '../history/folder-history.ts';
+import type { UndoStore } from '../history/undo-store.ts';
+import { hasSameMetadata, isSameVersion } from '../history/versions.ts';
+import { pathWithin } from '../paths/path-matching.ts';
+import { locateFolder } from './recognise-folder.ts';
+
+/** The job whose undo was interrupted, or else the one that has last changed the real path `cwd`. Null if there is none. */
+export async function latestChangeIn(cwd: string, undo: UndoStore, store: ContentStore): Promise<JobId | null> {
+  let latest: { job: JobId; isInterrupted: boolean; at: number } | null = null;
+  for (const { job, log, writtenAt } of await undo.list()) {
+    const history = await FolderHistory.of(log);
+    if (history.undo === 'ended' || changedPaths(history).length === 0) continue;
+    const isInterrupted = history.undo === 'started';
+    const at = isInterrupted ? writtenAt : (history.changedAt ?? writtenAt);
+    const isLater = latest === null || (isInterrupted === latest.isInterrupted ? at >= latest.at : isInterrupted);
+    const located = isLater ? await locateFolder(log, history, store, cwd) : null;
+    if (located !== null && concerns(cwd, located, history)) latest = { job, isInterrupted, at };
+  }
+  return latest?.job ?? null;
+}
+
+/** A job may have returned only files that were there already. */
+function changedPaths({ paths, respellings }: FolderHistory): readonly string[] {
+  const changed = [...paths].filter(
+    ([, { original, results, appends }]) =>
+      appends.size > 0 ||
+      results.some((result) => !isSameVersion(result, original) || !hasSameMetadata(result, original)),
+  );
+  return [...changed.map(([name]) => name), ...respellings.keys()];
+}
+
+/** Whether the job ran in `cwd`, or has changed something in it. */
+const concerns = (cwd: string, log: ChangeLog, history: FolderHistory): boolean =>
+  log.pathOf(history.workdir) === cwd ||
+  changedPaths(history).some((name) => pathWithin(cwd, log.pathOf(name)) !== null);

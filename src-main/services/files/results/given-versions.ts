@@ -1,0 +1,41 @@
+import { isAsWritten } from '../../../../shared/domain/file-stamp.ts';
+import type { StagedEntry } from '../../../../shared/domain/task.ts';
+import type { Version } from '../../../formats/change-log.ts';
+import { type ContentStore, packedFileBytesMax } from '../../../ports/content-store.ts';
+import { readPaths } from '../history/read-paths.ts';
+import { entryVersion } from '../history/versions.ts';
+import { ownHashes } from '../ledger/own-hashes.ts';
+
+interface InputOrigin {
+  readonly store: ContentStore;
+  readonly submittedAt: number;
+  /** Where an input would be in the results folder. */
+  readonly pathOf: (name: string) => string;
+}
+
+/**
+ * The versions of inputs by name, with hashes of their own. The blob of a small input may have left the store. The user's file then
+ * stands in for it, if its times show that it is unchanged.
+ */
+export async function givenVersions(
+  inputs: readonly StagedEntry[],
+  { store, submittedAt, pathOf }: InputOrigin,
+): Promise<ReadonlyMap<string, Version>> {
+  const hashed = await ownHashes(store, inputs);
+  const versions = new Map(inputs.map((input) => [input.path, entryVersion(hashed.get(input) ?? input)]));
+  const evicted = inputs.flatMap((input) =>
+    input.type === 'file' && input.bytes <= packedFileBytesMax && !hashed.has(input) ? input : [],
+  );
+  const found = await readPaths(
+    store.userFiles,
+    evicted.map(({ path }) => pathOf(path)),
+  );
+  for (const [index, input] of evicted.entries()) {
+    const { stat, version } = found[index] ?? {};
+    const isAsSubmitted =
+      stat && input.modifiedMs !== null && isAsWritten(stat, input) && stat.changedMs <= submittedAt;
+    if (isAsSubmitted && version?.type === 'file')
+      versions.set(input.path, entryVersion({ ...input, hash: version.hash }));
+  }
+  return versions;
+}

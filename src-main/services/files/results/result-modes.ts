@@ -1,0 +1,21 @@
+/** The permissions of results, as close as possible to what the same command would have left locally. */
+import type { StagedEntry, StagedFile, StagedFolder } from '../../../../shared/domain/task.ts';
+
+interface ModeOrigin {
+  readonly umask: number;
+  /** The permission bits of what is here now. */
+  readonly replaced: number | null;
+  /** The input that the task had at this path. */
+  readonly given: StagedEntry | undefined;
+}
+
+export function resultMode({ type, mode }: StagedFile | StagedFolder, { umask, replaced, given }: ModeOrigin): number {
+  if (replaced === null) return mode & ~umask;
+  // Unless the task has changed the permissions, those that the file has now stay.
+  if (given?.type === type && given.mode === mode) return replaced;
+  // The task received the file with the old bits, so any difference is the process's own chmod.
+  if (given !== undefined) return mode & (~umask | replaced);
+  // Overwriting a file keeps its permissions, but a result that the process made private stays private.
+  const executable = mode & 0o111 & (replaced >> 2);
+  return ((replaced & 0o666) | executable) & ((mode & 0o077) === 0 ? 0o700 : 0o777);
+}

@@ -1,0 +1,222 @@
+/** What one task has done to the files that it was given: which it has deleted, renamed or withheld. None of that happens at delivery. */
+import { join, posix } from 'node:path';
+import type { AbsentEntry, StagedEntry } from '../../../../shared/domain/task.ts';
+import type { LineOf, Move, Version } from '../../../formats/change-log.ts';
+import { filesOf } from '../../../formats/staged-entries.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import { areSameFiles, readPaths } from '../history/read-paths.ts';
+import { entryVersion } from '../history/versions.ts';
+import { foldName } from '../manifests/portable-paths.ts';
+import { findRenames, type Renames } from './find-moves.ts';
+import type { GivenFiles } from './given-files.ts';
+import { givenVersions } from './given-versions.ts';
+import type { SubmissionHistory } from './submission-records.ts';
+
+interface DifferenceOptions {
+  readonly store: ContentStore;
+  readonly job: { readonly taskCount: number; readonly record: SubmissionHistory };
+  readonly task: {
+    readonly index: number;
+    readonly name: string;
+    readonly failed: boolean;
+    readonly isFromWindows: boolean;
+  };
+  /** The real path of the results folder, and the subfolder that the task's results go to. */
+  readonly folder: string;
+  readonly own: string | null;
+  readonly umask: number;
+  readonly given: GivenFiles;
+  readonly entries: readonly StagedEntry[];
+  readonly absent: readonly AbsentEntry[];
+  readonly versionOf: (entry: StagedEntry) => Version;
+}
+
+const noRenames: Renames = { moves: [], folders: new Map(), ownModes: new Set() };
+
+export class TaskDifference {
+  /** The inputs that the task has deleted. The worker chooses the list, so only what the task was given counts. */
+  readonly deleted: readonly StagedEntry[];
+  readonly #options: DifferenceOptions;
+  #versions: ReadonlyMap<string, Version> = new Map();
+  #renames = noRenames;
+  /** The deleted inputs that are the same file here as a result whose name differs in letter case, by that name. */
+  #respelled: ReadonlyMap<string, StagedEntry> = new Map();
+
+  private constructor(options: DifferenceOptions) {
+    const { absent, given } = options;
+    this.#options = options;
+    this.deleted = absent.flatMap(({ type, path }) => (type === 'deleted' ? (given.get(path) ?? []) : []));
+  }
+
+  static async of(options: DifferenceOptions): Promise<TaskDifference> {
+    const { store, job, task, folder, own, given, entries } = options;
+    const difference = new TaskDifference(options);
+    const returned = entries.flatMap(({ path }) => given.get(path) ?? []);
+    const aliases = difference.deleted.flatMap(({ path }) => given.aliasesOf(path));
+    const mayMove = job.record.apply === true && !task.failed && own === null;
+    const lookalikes = mayMove ? difference.#lookalikes([...difference.deleted, ...returned]) : [];
+    difference.#versions = await givenVersions(
+      [...new Set([...difference.deleted, ...returned, ...aliases, ...lookalikes])],
+      {
+        store,
+        submittedAt: job.record.submittedAt ?? Infinity,
+        pathOf: (name) => join(folder, name),
+      },
+    );
+    if (own === null) difference.#respelled = await difference.#findRespelled();
+    if (mayMove) difference.#renames = difference.#findRenames();
+    return difference;
+  }
+
+  /** The input that the task had at this path. */
+  given(name: string): StagedEntry | undefined {
+    return this.#options.given.get(name) ?? this.#respelled.get(name);
+  }
+
+  /** The version of an input that the task has deleted or returned. */
+  givenVersion(name: string): Version | undefined {
+    return this.#versions.get(this.#respelled.get(name)?.path ?? name);
+  }
+
+  get ownModes(): ReadonlySet<string> {
+    return this.#renames.ownModes;
+  }
+
+  /** The results that an input could be moved to. Whoever gets a message about a task's results expects them to be there. */
+  get movable(): ReadonlySet<string> {
+    const moves = this.#options.job.record.resultsTo === undefined ? this.#renames.moves : [];
+    return new Set(
+      moves.filter(({ from, to }) => this.#isFromHere(from) && !this.#respelled.has(to)).map(({ to }) => to),
+    );
+  }
+
+  /** The folders here that the task has renamed, by their new names. */
+  async renamedFolders(): Promise<ReadonlyMap<string, Version>> {
+    const { store, folder } = this.#options;
+    const renamed = [...this.#renames.folders].filter(([, from]) => this.#isFromHere(from));
+    const found = await readPaths(
+      store.userFiles,
+      renamed.map(([, from]) => join(folder, from)),
+    );
+    const versions = new Map<string, Version>();
+    for (const [index, [to]] of renamed.entries()) {
+      const { stat, version } = found[index] ?? {};
+      if (stat?.type === 'folder' && version) versions.set(to, version);
+    }
+    return versions;
+  }
+
+  /** The lines for the change log, once delivery has `appended` some results and `postponed` others. */
+  lines(
+    { appended, postponed }: { readonly appended: ReadonlySet<StagedEntry>; readonly postponed: ReadonlySet<string> },
+    isProject: boolean,
+  ): readonly LineOf<'deleted' | 'withheld'>[] {
+    const { job, task, given, absent, entries, versionOf } = this.#options;
+    if (task.failed && job.record.isProject !== true) return [];
+    const withheld = absent.flatMap(({ type, path }) => (type === 'withheld' ? path : []));
+    const mentioned = isProject ? withheld : withheld.filter((path) => given.get(path) !== undefined);
+    const lines: LineOf<'deleted' | 'withheld'>[] =
+      mentioned.length === 0 ? [] : [{ kind: 'withheld', paths: mentioned, isIgnored: isProject }];
+    const moves: Move[] = this.#renames.moves
+      .filter(({ to }) => postponed.has(to))
+      .map((move) => ({ ...move, isShared: this.#isShared(move.from) }));
+    if (this.deleted.length + moves.length === 0) return lines;
+    const results = entries.map((entry) => ({
+      path: entry.path,
+      ...(!appended.has(entry) && { version: versionOf(entry) }),
+    }));
+    lines.push({
+      kind: 'deleted',
+      task: task.index,
+      files: this.#deletedFiles(),
+      results: [...results, ...this.#unchangedAliases()],
+      withheld,
+      hasFailed: task.failed,
+      ...(moves.length > 0 && { moves, attempt: task.name }),
+    });
+    return lines;
+  }
+
+  #deletedFiles(): LineOf<'deleted'>['files'] {
+    const { outsideFolder } = this.#options.job.record;
+    const hasSuccessor = outsideFolder === undefined ? () => true : this.#successorTest();
+    return this.deleted.map((entry) => {
+      const given = this.#versions.get(entry.path) ?? entryVersion(entry);
+      return {
+        path: entry.path,
+        given,
+        isFromHere: this.#isFromHere(entry.path),
+        isShared: this.#isShared(entry.path),
+        ...(given.type === 'file' && !hasSuccessor(entry.path, given.hash) && { outsideFolder }),
+      };
+    });
+  }
+
+  /** A file's successor has its content, or its name with another ending. */
+  #successorTest(): (name: string, hash: string) => boolean {
+    const { entries, versionOf } = this.#options;
+    const hashes = new Set<string>();
+    const stems = new Set<string>();
+    for (const file of filesOf(entries)) {
+      const version = versionOf(file);
+      if (version.type === 'file') hashes.add(version.hash);
+      stems.add(posix.parse(file.path).name);
+    }
+    return (name, hash) => hashes.has(hash) || stems.has(posix.parse(name).name) || stems.has(posix.basename(name));
+  }
+
+  /** The task may have moved a file onto its own second name, which then looks unchanged. */
+  #unchangedAliases(): LineOf<'deleted'>['results'] {
+    const { given, entries } = this.#options;
+    const changed = new Set([...this.deleted, ...entries].map(({ path }) => path));
+    return this.deleted
+      .flatMap(({ path }) => given.aliasesOf(path))
+      .filter(({ path }) => !changed.has(path))
+      .map(({ path }) => ({ path, version: this.#versions.get(path) }));
+  }
+
+  /** The inputs from which a result may have been copied, if it looks like one of `changed`. */
+  #lookalikes(changed: readonly StagedEntry[]): readonly StagedEntry[] {
+    const { given, entries } = this.#options;
+    const resultsBySize = Map.groupBy(filesOf(entries), ({ bytes }) => bytes);
+    const mayHaveMoved = filesOf(changed).filter(({ path, bytes }) =>
+      resultsBySize.get(bytes)?.some((result) => result.path !== path),
+    );
+    return [...new Set(mayHaveMoved.map(({ bytes }) => bytes))].flatMap((bytes) => given.ofSize(bytes));
+  }
+
+  async #findRespelled(): Promise<ReadonlyMap<string, StagedEntry>> {
+    const { store, folder, entries, given } = this.#options;
+    const deleted = new Map(filesOf(this.deleted).map((input) => [foldName(input.path), input]));
+    const pairs = filesOf(entries).flatMap(({ path }) => {
+      const input = given.get(path) === undefined ? deleted.get(foldName(path)) : undefined;
+      return input === undefined ? [] : { path, input };
+    });
+    const areOne = await areSameFiles(
+      store.userFiles,
+      pairs.map(({ path, input }) => [join(folder, path), join(folder, input.path)]),
+    );
+    return new Map(pairs.filter((_, index) => areOne[index]).map(({ path, input }) => [path, input]));
+  }
+
+  #findRenames(): Renames {
+    const { entries, versionOf, task, umask } = this.#options;
+    const written = entries.filter((entry) => entry.type !== 'file' || entry.leftover === undefined);
+    return findRenames({
+      given: this.#versions,
+      returned: new Map(written.map((entry) => [entry.path, versionOf(entry)])),
+      deleted: new Set(this.deleted.map(({ path }) => path)),
+      hasModes: !task.isFromWindows,
+      umask,
+    });
+  }
+
+  #isFromHere(name: string): boolean {
+    const { job, given, folder } = this.#options;
+    return job.record.splits === undefined && given.sourceOf(name) === join(folder, name);
+  }
+
+  #isShared(name: string): boolean {
+    return this.#options.job.taskCount > 1 && this.#options.given.isShared(name);
+  }
+}

@@ -1,0 +1,175 @@
+/**
+ * The only code that changes a job's folder. Delivery, `apply` and `undo` decide on steps, and this carries them out in batches:
+ *
+ * 1. The old versions are kept, and the steps are logged.
+ * 2. The new files are written under temporary names, and synced together.
+ * 3. Each path is compared with what its step expects and changed, in one synchronous operation of the file worker.
+ *
+ * So a crash leaves each path in its old or its new state, and a file that the user saves meanwhile is not touched.
+ */
+import { dirname } from 'node:path';
+import { inBatches } from '../../../../shared/domain/collections.ts';
+import { makeFailure } from '../../../../shared/domain/failure.ts';
+import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import type { ChangeLine } from '../../../formats/change-log.ts';
+import type { ContentStore, PlacingOptions } from '../../../ports/content-store.ts';
+import { succeeds } from '../../common/succeeds.ts';
+import type { ChangeLog } from '../history/change-log.ts';
+import { describesStep } from '../history/folder-history.ts';
+import { lostFileOf, newFileOf, pendingStep, type PendingStep, stillOpen, temporaryFor } from './batch.ts';
+import { Copies } from './copies.ts';
+import { finalOperation } from './final-operation.ts';
+import { findSources, type WantedFile } from './find-sources.ts';
+import { putBackParkedFiles, rotateFiles } from './parked-files.ts';
+import { stageFiles } from './stage-files.ts';
+import type { Outcome, RenameStep, Step } from './steps.ts';
+
+/** A batch needs space for all its new files beside the old ones, so it ends at this many steps or bytes. */
+const batchSteps = 2_048;
+const batchBytes = 64 * 1_024 ** 2;
+
+export type Outcomes = ReadonlyMap<Step, Outcome>;
+
+/** Callers keep other jobs away from the paths of their steps. */
+export class FolderWriter {
+  readonly copies: Copies;
+  readonly #log: ChangeLog;
+  readonly #store: ContentStore;
+
+  constructor(log: ChangeLog, store: ContentStore) {
+    this.#log = log;
+    this.#store = store;
+    this.copies = new Copies(log, store);
+  }
+
+  /** Takes the steps in order. See `PlacingOptions` for `kept`. Throws a FailureError if a changed folder cannot be synced. */
+  async run(steps: readonly Step[], kept?: PlacingOptions['kept']): Promise<Outcomes> {
+    const outcomes = new Map<Step, Outcome>();
+    const all = steps.map((step) => pendingStep(this.#log, step));
+    for (const batch of inBatches(all, batchBytes, weightOf)) {
+      await this.#findSources(batch);
+      await this.#keepOldFiles(batch);
+      const logged = await this.#logSteps(batch);
+      await stageFiles(batch, this.#store, kept);
+      await this.#commit(batch);
+      await this.#takeBack(batch, logged);
+      await this.#syncFolders(batch);
+      await this.#discardRestoredCopies(batch);
+      for (const { step, outcome = { type: 'changed' } as const } of batch) outcomes.set(step, outcome);
+    }
+    return outcomes;
+  }
+
+  /** Renames files that take each other's names. Each cycle is carried out as a whole, or not at all. */
+  rotate(cycles: readonly (readonly RenameStep[])[]): Promise<Outcomes> {
+    return rotateFiles(cycles, this.#log, this.#store.userFiles);
+  }
+
+  /** What `run` would answer if the folder did not change and the disks had room. */
+  async preview(steps: readonly Step[]): Promise<Outcomes> {
+    const all = steps.map((step) => pendingStep(this.#log, step));
+    await this.#findSources(all, { trustsCopies: true });
+    return new Map(all.map(({ step, outcome }) => [step, outcome ?? { type: 'done' }]));
+  }
+
+  /** Puts back the files that a crash has left parked, and removes the temporary files for these names. */
+  async recover(names: readonly string[]): Promise<void> {
+    const files = this.#store.userFiles;
+    await putBackParkedFiles(this.#log, files);
+    await files.perform(names.map((name) => ({ type: 'discard', path: temporaryFor(this.#log, name) })));
+  }
+
+  /** The paths of the copies of these versions; undefined where there is none. */
+  async pathsOfCopies(wanted: readonly WantedFile[]): Promise<readonly (string | undefined)[]> {
+    const sources = await findSources(wanted, { log: this.#log, copies: this.copies, files: this.#store.userFiles });
+    return sources.map((source) => source?.path);
+  }
+
+  async #findSources(batch: readonly PendingStep[], { trustsCopies = false } = {}): Promise<void> {
+    const restored: (WantedFile & { readonly pending: PendingStep })[] = [];
+    for (const pending of batch) {
+      const { step } = pending;
+      const version = newFileOf(pending);
+      if (step.type === 'append' && step.part.bytes > 0) await this.#findBlob(pending, step.part.hash);
+      else if (version !== null && 'content' in step && step.content.type === 'copy')
+        restored.push({ pending, name: step.name, version, fallback: step.content.fallback });
+    }
+    const options = { log: this.#log, copies: this.copies, files: this.#store.userFiles, trustsCopies };
+    const sources = await findSources(restored, options);
+    for (const [index, { pending }] of restored.entries()) {
+      const source = sources[index];
+      if (source === undefined) pending.outcome = { type: 'expired' };
+      else pending.source = source;
+    }
+  }
+
+  async #findBlob(pending: PendingStep, hash: ContentHash): Promise<void> {
+    const path = await this.#store.pathOf(hash);
+    if (path !== null) pending.source = { kind: 'copy', path, bytes: 0 };
+    else pending.outcome = { type: 'failed', failure: makeFailure('not-found', msg('results.manifestGone')) };
+  }
+
+  async #keepOldFiles(batch: readonly PendingStep[]): Promise<void> {
+    for (const pending of stillOpen(await this.copies.keepOldFiles(stillOpen(batch)))) loseUndo(pending);
+  }
+
+  /** Returns the steps whose lines were written. */
+  async #logSteps(batch: readonly PendingStep[]): Promise<readonly PendingStep[]> {
+    const steps = stillOpen(batch);
+    // If a power cut loses the line of a new file, undo merely leaves that file.
+    const sync = steps.some(({ step, copy }) => copy !== undefined || step.isUndoOptional !== true);
+    if (await succeeds(this.#log.add(steps.flatMap(linesOf), { sync }))) return steps;
+    steps.forEach(loseUndo);
+    return [];
+  }
+
+  async #commit(batch: readonly PendingStep[]): Promise<void> {
+    const steps = stillOpen(batch);
+    const results = await this.#store.userFiles.perform(steps.map((pending) => finalOperation(pending, this.#log)));
+    for (const [index, pending] of steps.entries()) {
+      const result = results[index];
+      pending.outcome = result?.type === 'done' ? { type: 'done', lacksCopy: pending.lacksCopy === true } : result;
+    }
+  }
+
+  /** Removes the traces of the steps that were not taken. */
+  async #takeBack(batch: readonly PendingStep[], logged: readonly PendingStep[]): Promise<void> {
+    const untaken = batch.filter(isUntaken);
+    await this.#store.userFiles.perform(untaken.map(({ temporary }) => ({ type: 'discard', path: temporary })));
+    await this.copies.discard(untaken.flatMap(({ copy }) => copy ?? []));
+    const lines = logged.filter(isUntaken).flatMap(({ step }) => step.lines.filter(describesStep));
+    await succeeds(this.#log.add(lines.map(({ path }) => ({ kind: 'skipped', path }))));
+  }
+
+  async #syncFolders(batch: readonly PendingStep[]): Promise<void> {
+    const folders = new Set<string>();
+    for (const { step, path, outcome } of batch) {
+      // A new folder is synced with its first file.
+      if (outcome?.type !== 'done' || ('to' in step && step.to.type === 'folder')) continue;
+      folders.add(dirname(path));
+      if (step.type === 'rename') folders.add(dirname(this.#log.pathOf(step.newName)));
+    }
+    await this.#store.userFiles.sync({ folders: [...folders] });
+  }
+
+  /** An original that is back in the folder would follow the user's next edits. It is kept anew if it is removed again. */
+  async #discardRestoredCopies(batch: readonly PendingStep[]): Promise<void> {
+    const restored = batch.filter(({ outcome }) => outcome?.type === 'done');
+    await this.copies.discard(restored.flatMap(({ source }) => (source?.kind === 'original' ? source : [])));
+  }
+}
+
+const weightOf = (pending: PendingStep): number => Math.max(batchBytes / batchSteps, newFileOf(pending)?.bytes ?? 0);
+
+/** An append that has failed may have written a part of its lines. */
+const isUntaken = ({ step, outcome }: PendingStep): boolean =>
+  outcome?.type !== 'done' && !(step.type === 'append' && outcome?.type === 'failed');
+
+function loseUndo(pending: PendingStep): void {
+  if (pending.step.isUndoOptional === true) pending.lacksCopy = lostFileOf(pending) !== null;
+  else pending.outcome = { type: 'no-room' };
+}
+
+const linesOf = ({ step, lacksCopy }: PendingStep): readonly ChangeLine[] =>
+  step.lines.map((line) => (lacksCopy === true && line.kind === 'placed' ? { ...line, note: 'no-room' } : line));

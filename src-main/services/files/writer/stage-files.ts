@@ -1,0 +1,99 @@
+/** Writes the new files and links of a batch under their temporary names, so that only renames remain. */
+import { toFailure } from '../../../../shared/domain/failure.ts';
+import type { StagedFile } from '../../../../shared/domain/task.ts';
+import type { FileVersion } from '../../../formats/change-log.ts';
+import type { ContentStore, PlacingOptions } from '../../../ports/content-store.ts';
+import type { FileOperation, UserFiles } from '../../../ports/user-files.ts';
+import { forEachConcurrently } from '../../common/concurrency.ts';
+import { changesOnlyMetadata, isCutInPlace, newFileOf, type PendingStep, prepareEach, stillOpen } from './batch.ts';
+
+const concurrentBlobs = 4;
+
+export async function stageFiles(
+  batch: readonly PendingStep[],
+  store: ContentStore,
+  kept: PlacingOptions['kept'],
+): Promise<void> {
+  const files = store.userFiles;
+  const steps = stillOpen(batch).filter((pending) => newFileOf(pending) !== null && !isCutInPlace(pending));
+  await extractBlobs(steps, store, kept);
+  const linked = await linkOriginals(steps, files);
+  const written = steps.filter((pending) => !linked.has(pending));
+  for (const pending of written) await copySource(pending, files);
+  // The files are synced while they are still private and writable.
+  await files.sync({ files: stillOpen(written).map(({ temporary }) => temporary) }).catch((error: unknown) => {
+    for (const pending of stillOpen(written)) pending.outcome = { type: 'failed', failure: toFailure(error) };
+  });
+  await prepareEach(files, stillOpen(steps), (pending) => finishing(pending, linked.has(pending)));
+  await makeLinks(stillOpen(batch), files);
+}
+
+async function extractBlobs(
+  steps: readonly PendingStep[],
+  store: ContentStore,
+  kept: PlacingOptions['kept'],
+): Promise<void> {
+  const fromBlobs = steps.flatMap((pending): { pending: PendingStep; file: StagedFile }[] => {
+    const { step } = pending;
+    return 'content' in step && step.content.type === 'blob' ? [{ pending, file: step.content.file }] : [];
+  });
+  await forEachConcurrently(
+    [...Map.groupBy(fromBlobs, ({ file }) => file.hash)],
+    concurrentBlobs,
+    async ([hash, group]) => {
+      const parts = group.map(({ pending, file }) => ({
+        at: file.at,
+        bytes: file.bytes,
+        to: pending.path,
+        temporary: pending.temporary,
+      }));
+      const extracted = await store.extract(hash, parts, kept);
+      if (!extracted.ok)
+        for (const { pending } of group) pending.outcome = { type: 'failed', failure: extracted.failure };
+    },
+  );
+}
+
+/** Returns the steps that get the user's original file back. The others are on another disk by now, and get a copy of it. */
+async function linkOriginals(steps: readonly PendingStep[], files: UserFiles): Promise<ReadonlySet<PendingStep>> {
+  const originals = steps.flatMap((pending) => {
+    const { source, temporary } = pending;
+    const isWhole = source?.kind === 'original' && source.bytes === newFileOf(pending)?.bytes;
+    return isWhole ? { pending, operation: { type: 'hard-link', path: temporary, source: source.path } as const } : [];
+  });
+  const results = await files.perform(originals.map(({ operation }) => operation));
+  return new Set(originals.filter((_, index) => results[index]?.type === 'done').map(({ pending }) => pending));
+}
+
+async function copySource(pending: PendingStep, files: UserFiles): Promise<void> {
+  const { source, temporary: path } = pending;
+  const version = newFileOf(pending);
+  if (source === undefined || version === null) return;
+  const copied = await files.copy(source.path, path);
+  if (copied.type !== 'done') pending.outcome = copied;
+  await prepareEach(files, stillOpen([pending]), () => ({ type: 'trim', path, bytes: version.bytes }));
+  if (source.kind !== 'in-folder' || pending.outcome !== undefined) return;
+  // The user may have saved that file while it was copied.
+  const [hash] = await files.hash([{ path, bytes: version.bytes }]);
+  if (hash !== version.hash) pending.outcome = { type: 'changed' };
+}
+
+/** A file takes over the owner and the attributes of the one that it replaces. If it has been in the folder before, its own prevail. */
+function finishing(pending: PendingStep, isOriginal: boolean): FileOperation {
+  const { step, source, path, temporary } = pending;
+  const { mode, modifiedMs, owner, createdMs }: Partial<FileVersion> = newFileOf(pending) ?? {};
+  const own = source === undefined ? [] : [isOriginal ? temporary : source.path];
+  const replaced = step.type === 'replace' ? [path] : [];
+  const like = owner === undefined ? [...own, ...replaced] : [...replaced, ...own];
+  return { type: 'finish', path: temporary, like, metadata: { mode, modifiedMs, owner, createdMs } };
+}
+
+async function makeLinks(steps: readonly PendingStep[], files: UserFiles): Promise<void> {
+  const targetOf = ({ step }: PendingStep): string => ('to' in step && step.to.type === 'link' ? step.to.target : '');
+  const links = steps.filter((pending) => targetOf(pending) !== '' && !changesOnlyMetadata(pending));
+  await prepareEach(files, links, (pending) => ({
+    type: 'symlink',
+    path: pending.temporary,
+    target: targetOf(pending),
+  }));
+}

@@ -1,0 +1,30 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { mutants } from './mutants.ts';
+
+const seeds = 500;
+
+/** The model replaces the file system's functions, and so needs a process of its own. */
+function runModel(...args: string[]) {
+  const script = join(import.meta.dirname, 'run.ts');
+  const { stdout, stderr } = spawnSync(process.execPath, [script, '--seeds', String(seeds), ...args], {
+    encoding: 'utf8',
+  });
+  const report = stdout.trim().split('\n').at(-1) ?? '';
+  expect(report, stderr).toMatch(/^\{/);
+  return { ...(JSON.parse(report) as { broken: unknown; unreached: string[] }), transcript: stdout };
+}
+
+// It imitates the other systems on top of Linux's attributes and renames.
+describe.runIf(process.platform === 'linux')('the model of a user’s folder', () => {
+  it('keeps its invariants, and reaches every rule of fateOf', () => {
+    const { broken, unreached, transcript } = runModel();
+    expect(broken, transcript).toBeNull();
+    expect(unreached).toEqual([]);
+  });
+
+  it.each(Object.keys(mutants))('catches a writer that %s', (mutant) => {
+    expect(runModel('--mutant', mutant).broken).not.toBeNull();
+  });
+});

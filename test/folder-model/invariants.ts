@@ -1,0 +1,148 @@
+/** F1 to F4 of docs/invariants.md. Each check throws if its invariant is broken. */
+import assert from 'node:assert/strict';
+import type { ChangeOutcome } from '../../src-main/services/files/results/folder-changes.ts';
+import { disk } from './faulty-disk.ts';
+import { afterRunning } from './generated-jobs.ts';
+import type { SubmittedJob, Submitter } from './submitter.ts';
+import { differingNames, isBelow, isSameEntry, textsIn, type Tree, type TreeEntry, userLinesIn } from './tree.ts';
+import type { User } from './user.ts';
+
+type Summary = Awaited<ReturnType<Submitter['summaryOf']>>;
+
+const fold = (name: string): string => (disk.kind.ignoresCase ? name.toLowerCase() : name);
+
+const isRelated = (one: string, other: string): boolean =>
+  fold(one) === fold(other) || isBelow(fold(one), fold(other)) || isBelow(fold(other), fold(one));
+
+export const touchedSince = (user: User, action: number): string[] =>
+  [...user.touched].flatMap(([name, at]) => (at > action ? name : []));
+
+/** F1. `before` is the folder before Skein acted, and `submitted` the number of the user's last action before the job. */
+export function checkNothingLost(
+  user: User,
+  { before, after, copies }: Record<'before' | 'after' | 'copies', Tree>,
+  { submitted, started, mayLackCopies }: { submitted: number; started: number; mayLackCopies: boolean },
+): void {
+  const earlier = userLinesIn(textsIn(before));
+  const present = userLinesIn(textsIn(after));
+  const kept = userLinesIn(textsIn(copies));
+  for (const [line, savedAt] of user.lines) {
+    if (present.has(line) || !(earlier.has(line) || savedAt > started)) continue;
+    assert(savedAt <= submitted, `F1: “${line}” was saved after the job was submitted, and has left the folder`);
+    assert(kept.has(line) || mayLackCopies, `F1: “${line}” has left the folder, and there is no copy`);
+  }
+}
+
+export function checkTidy(after: Tree): void {
+  const inodes = new Map<number | undefined, string>();
+  for (const [name, { inode }] of after) {
+    assert(!name.includes('.skein-'), `${name} is left behind`);
+    assert(!inodes.has(inode), `F3: ${name} and ${inodes.get(inode)} are one file`);
+    inodes.set(inode, name);
+  }
+}
+
+/** The lists of a notice end after five names. */
+function isNamed(name: string, { notices, remarks }: Summary): boolean {
+  const problems = notices.filter(({ kind }) => !['replaced', 'renamed', 'deleted'].includes(kind));
+  if (problems.some(({ names, count }) => count > names.length || names.some((each) => isRelated(each, name))))
+    return true;
+  return remarks.some((remark) => name.split('/').some((part) => fold(remark).includes(fold(part))));
+}
+
+/** F2, for a job with `--apply` that has succeeded undisturbed. */
+export function checkLocalResult(job: SubmittedJob, before: Tree, after: Tree, summary: Summary): void {
+  const { tasks, sharedInputs } = job.generated;
+  const sent = new Set([...sharedInputs, ...tasks.flatMap(({ ownInputs }) => ownInputs)]);
+  const local = afterRunning(
+    before,
+    tasks.flatMap(({ operations }) => operations),
+  );
+  const wasNotSent = (name: string): boolean =>
+    [...before.keys()].some((each) => isRelated(each, name) && !sent.has(each));
+  const unsent = new Set([...before].flatMap(([name, { inode }]) => (sent.has(name) ? [] : [inode])));
+  // Tasks append in the order in which they end.
+  const sorted = (entry?: TreeEntry) => entry && { ...entry, text: entry.text.split('\n').sort().join() };
+  for (const name of differingNames(local, after, (one, other) => isSameEntry(sorted(one), sorted(other)))) {
+    const wanted = local.get(name);
+    // A command cannot move, delete or take the permissions from a file that it was not given.
+    const isFolderForOtherTask =
+      tasks.length > 1 &&
+      [...local].some(
+        ([each, { type }]) => type === 'folder' && before.get(each)?.type === 'file' && isRelated(each, name),
+      );
+    const isBeyondTask = isFolderForOtherTask || wasNotSent(name) || unsent.has(wanted?.inode);
+    const isOneName =
+      disk.kind.ignoresCase && [...local.keys()].some((each) => each !== name && fold(each) === fold(name));
+    assert(
+      isBeyondTask || isOneName || isNamed(name, summary),
+      `F2: ${name} is not as after the local run, and is not named`,
+    );
+  }
+  if (summary.remarks.length > 0 || summary.notices.some(({ kind }) => kind.startsWith('not-'))) return;
+  for (const [name, entry] of local) {
+    const now = after.get(name);
+    if (isPlainRename(name, entry, before, local) && sent.has(atob(entry.tag!)) && now?.text === entry.text)
+      assert.equal(now.inode, entry.inode, `F2: ${name} was written anew instead of being moved`);
+  }
+}
+
+/** A file of unique content that has got a new name, and whose old one is free. */
+function isPlainRename(name: string, entry: TreeEntry, before: Tree, local: Tree): boolean {
+  const [oldName] = [...before].find(([, { inode }]) => inode === entry.inode) ?? [];
+  const isUnique = (tree: Tree): boolean => textsIn(tree).filter((text) => text === entry.text).length === 1;
+  if (entry.type !== 'file' || entry.tag === undefined || oldName !== atob(entry.tag) || entry.text === '')
+    return false;
+  const hasOtherSpelling = (one: string, tree: Tree) =>
+    [...tree.keys()].some((each) => each !== one && fold(each) === fold(one));
+  if (hasOtherSpelling(oldName, local) || hasOtherSpelling(name, before)) return false;
+  const isUnedited = before.get(oldName)?.text === entry.text;
+  return isUnedited && !local.has(oldName) && !before.has(name) && isUnique(before) && isUnique(local);
+}
+
+/** F4, for a job whose exit code is 0: each result is in its place and each deletion has happened, or the summary says otherwise. */
+export function checkNothingHidden(job: SubmittedJob, after: Tree, summary: Summary, touched: readonly string[]): void {
+  const folded = new Map([...after].map(([name, entry]) => [fold(name), entry]));
+  const { apply, overwrite, form } = job.generated;
+  for (const difference of job.differences)
+    for (const [name, entry] of difference) {
+      if (touched.some((each) => isRelated(each, name)) || isNamed(name, summary)) continue;
+      // An input from another folder that was merely touched is no result.
+      if (entry?.text === `elsewhere ${name}\n`) continue;
+      const now = folded.get(fold(name));
+      const others = job.differences.flatMap((each) => [...each].filter(([other]) => fold(other) === fold(name)));
+      // Without `--apply`, `--output` and `--overwrite` let the last task win.
+      if (others.length > 1 && (entry === null || (!apply && overwrite && form === 'named'))) continue;
+      if (entry === null) assert(now === undefined, `F4: the deletion of ${name} is neither done nor named`);
+      else assert(hasContent(now, entry), `F4: the result ${name} is neither here nor named`);
+    }
+}
+
+/** Lines that were appended may be among those of other tasks. */
+const hasContent = (now: TreeEntry | undefined, { type, text }: TreeEntry): boolean =>
+  now?.type === type && text.split('\n').every((line) => line.startsWith('elsewhere') || now.text.includes(line));
+
+/** F3: every path that the user has not touched is as it was, or the report names it. */
+export function checkRestored(
+  before: Tree,
+  after: Tree,
+  outcome: ChangeOutcome | null,
+  touched: readonly string[],
+  checksSpelling: boolean,
+): void {
+  const folded = (tree: Tree): Tree =>
+    checksSpelling ? tree : new Map([...tree].map(([name, entry]) => [fold(name), entry]));
+  const named = (outcome?.left ?? []).flatMap(({ name, causes = [] }) => [name, ...causes]);
+  const isSameFile = (one?: TreeEntry, other?: TreeEntry): boolean =>
+    isSameEntry(one, other) &&
+    (one?.tag === undefined || one.tag === other?.tag) &&
+    (one?.type !== 'file' || Math.abs(one.modifiedMs - other!.modifiedMs) < 1);
+  for (const name of differingNames(folded(before), folded(after), touched.length === 0 ? isSameFile : isSameEntry))
+    assert(
+      [...touched, ...named].some((each) => isRelated(each, name) || isSavedBeside(name, after)),
+      `F3: ${name} is not as it was, and is not named: ${JSON.stringify([before.get(name), after.get(name)])}`,
+    );
+}
+
+/** A file in a swap is saved beside its old name if something takes its new one. */
+const isSavedBeside = (name: string, after: Tree): boolean => after.has(name) && /\(from job [\d, ]+\)/.test(name);

@@ -1,0 +1,47 @@
+/**
+ * Runs the model of a user's folder: `node test/folder-model/run.ts [--from N] [--seeds N] [--mutant NAME]`. It prints the transcript
+ * of the first seed that breaks an invariant, and as its last line a report in JSON.
+ */
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { installMutant } from './mutants.ts';
+
+const { values } = parseArgs({
+  options: {
+    from: { type: 'string', default: '1' },
+    seeds: { type: 'string', default: '200' },
+    mutant: { type: 'string' },
+  },
+});
+if (values.mutant !== undefined) installMutant(values.mutant);
+process.umask(0o022);
+
+// These are imported only now, so that the mutant is in them.
+const { interceptDisk, realFs } = await import('./faulty-disk.ts');
+const { Scenario } = await import('./scenario.ts');
+const { deletionRules, resultRules } = await import('../../src-main/core/delivery/file-fate.ts');
+
+const unreached = new Set([...resultRules, ...deletionRules]);
+for (const rule of unreached) {
+  const { holds } = rule;
+  // The first rule that holds decides, so a later one is not even asked.
+  Object.assign(rule, { holds: (facts: never) => holds(facts) === true && (unreached.delete(rule) || true) });
+}
+
+const base = realFs.realpathSync(realFs.mkdtempSync(join(tmpdir(), 'skein-folder-model-')));
+await interceptDisk();
+let broken: { seed: number; message: string } | null = null;
+for (let seed = Number(values.from); seed < Number(values.from) + Number(values.seeds) && broken === null; seed++) {
+  const root = join(base, String(seed));
+  realFs.mkdirSync(root);
+  const scenario = new Scenario(seed, root);
+  await scenario.run().catch((error: Error) => {
+    console.log(`${scenario.transcript.join('\n')}\n${error.stack}`);
+    broken = { seed, message: error.message.split('\n')[0] ?? '' };
+  });
+  realFs.rmSync(root, { recursive: true, force: true });
+}
+realFs.rmSync(base, { recursive: true, force: true });
+console.log(JSON.stringify({ broken, unreached: [...unreached].map(({ when }) => when) }));
+process.exitCode = broken === null ? 0 : 1;

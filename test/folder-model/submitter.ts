@@ -1,0 +1,259 @@
+/** The parts of a node that decide about a job's files and write them, as they ship. Only the job log and the workers are imitated. */
+import { hash } from 'node:crypto';
+import { join } from 'node:path';
+import { ok, unwrapResult } from '../../shared/domain/failure.ts';
+import { contentHash, jobId, wallTime } from '../../shared/domain/ids.ts';
+import type { JobManifest, JobSpec, ResultEntry, StagedEntry } from '../../shared/domain/task.ts';
+import { english } from '../../shared/language/message.ts';
+import { openContentStore } from '../../src-main/adapters/disk/file-content-store.ts';
+import { systemClock } from '../../src-main/adapters/system/system-clock.ts';
+import type { Job } from '../../src-main/core/tasks/job.ts';
+import type { ContentStore } from '../../src-main/ports/content-store.ts';
+import { UndoStore } from '../../src-main/services/files/history/undo-store.ts';
+import { openLedger } from '../../src-main/services/files/ledger/ledger.ts';
+import { describeChanges } from '../../src-main/services/files/results/change-notices.ts';
+import { type ChangeAction, FolderChanges } from '../../src-main/services/files/results/folder-changes.ts';
+import { ResultPlacer, type ResultsJob } from '../../src-main/services/files/results/result-placer.ts';
+import { SubmissionRecords } from '../../src-main/services/files/results/submission-records.ts';
+import { disk } from './faulty-disk.ts';
+import { afterRunning, type GeneratedJob } from './generated-jobs.ts';
+import { differingNames, isSameEntry, type Tree, type TreeEntry } from './tree.ts';
+
+interface LoggedTask {
+  readonly index: number;
+  readonly attempts: readonly { readonly number: number; readonly state: string }[];
+  state: string;
+}
+
+export interface SubmittedJob extends Omit<ResultsJob, 'record'> {
+  readonly generated: GeneratedJob;
+  readonly files: JobManifest;
+  readonly tasks: readonly LoggedTask[];
+  /** What each task has returned, with null for what it has deleted. */
+  readonly differences: readonly ReadonlyMap<string, TreeEntry | null>[];
+  readonly remarks: string[];
+}
+
+const logger = { debug() {}, info() {}, warn() {}, error() {} };
+
+export class Submitter {
+  /** For copies. */
+  roomBytes = Infinity;
+  readonly #home: string;
+  readonly #folder: string;
+  /** The job log outlives a crash. */
+  readonly #jobs = new Map<number, SubmittedJob>();
+  #node!: Awaited<ReturnType<Submitter['open']>>;
+
+  constructor(home: string, folder: string) {
+    this.#home = home;
+    this.#folder = folder;
+  }
+
+  /** Forgets everything that is not on disk. */
+  async start(): Promise<void> {
+    this.#node = await this.open();
+    await this.#node.changes.recover();
+  }
+
+  async stop(): Promise<void> {
+    await this.#node.ledger.close().catch(() => undefined);
+  }
+
+  async open() {
+    const home = this.#home;
+    const store = unwrapResult(await openContentStore(join(home, 'content')));
+    const records = new SubmissionRecords(join(home, 'submissions'));
+    const clock = systemClock;
+    const ledger = openLedger({ home, store, clock, logger });
+    const makeRoom = async (bytes: number) => bytes === 0 || !disk.isHomeFull;
+    const undo = new UndoStore({ home, store, clock, logger, makeRoom, limitBytes: () => this.roomBytes });
+    const manifests = {
+      read: async (wanted: string) => this.#all().find(({ manifest }) => manifest === wanted)?.files,
+    };
+    const placer = new ResultPlacer({ store, records, ledger, undo, logger, manifests: manifests as never });
+    const options = { store, records, undo, logger, replica: this.#replica() };
+    const changes = new FolderChanges(options, placer, async (job, name, paths) => {
+      const task = await this.#endedTask(job, Number.parseInt(name));
+      this.#jobs.get(job.id)!.remarks.push(...english(await placer.placePostponed(job, task, paths)));
+    });
+    return { store, records, ledger, placer, changes };
+  }
+
+  /** Runs the job's tasks on copies of `folder`, and stores their results. */
+  async submit(generated: GeneratedJob, folder: Tree, submittedAt: number): Promise<SubmittedJob> {
+    const { store, records } = this.#node;
+    const { form, tasks, sharedInputs, apply, overwrite, isSentFromElsewhere } = generated;
+    const id = jobId(this.#jobs.size + 1);
+    const inputAt = (name: string): TreeEntry => {
+      const entry = folder.get(name)!;
+      return isSentFromElsewhere && entry.type === 'file' ? { ...entry, text: `elsewhere ${name}\n` } : entry;
+    };
+    const subtree = (names: readonly string[]): Tree => new Map(names.map((name) => [name, inputAt(name)]));
+    const differences = tasks.map(({ ownInputs, operations }) => {
+      const given = subtree([...sharedInputs, ...ownInputs]);
+      const left = afterRunning(given, operations);
+      const changed = differingNames(
+        given,
+        left,
+        (one, other) => isSameEntry(one, other) && one?.modifiedMs === other?.modifiedMs,
+      );
+      return new Map(changed.sort().map((name) => [name, left.get(name) ?? null]));
+    });
+    const items = [];
+    for (const [index, { ownInputs }] of tasks.entries())
+      items.push({ index, inputs: await stage(subtree(ownInputs), store), file: ownInputs[0] });
+    const returned = differences.flatMap((difference) => [...difference].filter(([, entry]) => entry !== null));
+    const named = returned
+      .filter(([, entry]) => form === 'named' || entry?.leftover !== undefined)
+      .map(([name]) => name);
+    const spec = {
+      name: generated.command,
+      argv: [generated.command],
+      env: {},
+      outputs: [...new Set(named)],
+      ...(form !== 'named' && { createdFiles: true }),
+      ...(form === 'project' && { workdir: '' }),
+    } as unknown as JobSpec;
+    const job: SubmittedJob = {
+      id,
+      spec,
+      generated,
+      differences,
+      taskCount: tasks.length,
+      submittedAt: wallTime(Math.floor(submittedAt)),
+      manifest: contentHash(hash('sha256', String(id))),
+      files: {
+        version: 1,
+        submission: '',
+        shared: await stage(subtree(sharedInputs), store),
+        items,
+        returnsEdits: apply,
+      },
+      tasks: tasks.map(({ hasFailed }, index) => {
+        const state = hasFailed ? 'failed' : 'succeeded';
+        return { index, state, attempts: [{ number: 1, state }] };
+      }),
+      remarks: [],
+    };
+    this.#jobs.set(id, job);
+    await records.write(job.manifest, {
+      folder: this.#folder,
+      existing: this.#folder,
+      perTask: false,
+      apply,
+      overwrite,
+      submittedAt,
+      umask: 0o022,
+      heldInputs: !isSentFromElsewhere,
+      sentFrom: { folder: isSentFromElsewhere ? '/elsewhere' : this.#folder, except: [] },
+      isSingle: tasks.length === 1,
+      isProject: form === 'project' && tasks.length === 1,
+      outsideFolder: generated.namesOutsideFolder ? '/archive' : undefined,
+      appended: {
+        merged: [...generated.appendsTo].filter(() => tasks.length > 1),
+        kept: [...generated.appendsTo],
+        replaced: [],
+        read: [],
+      },
+    });
+    for (const [index, difference] of differences.entries()) {
+      const present: Tree = new Map(
+        [...difference].flatMap(([name, entry]) => (entry === null ? [] : [[name, entry]])),
+      );
+      const deleted = [...difference].flatMap(([path, entry]) =>
+        entry === null ? ({ type: 'deleted', path } as const) : [],
+      );
+      const list: ResultEntry[] = [...(await stage(present, store)), ...deleted];
+      await records.recordReceived(job.manifest, `${index}#1`, { list, remarks: [] });
+    }
+    return job;
+  }
+
+  /** With `isRepeated`, as if the record that the results are delivered had been lost. */
+  async deliver(job: SubmittedJob, index: number, { isRepeated = false } = {}): Promise<void> {
+    const own = await this.#withRecord(job);
+    if (own.record.delivered.has(`${index}#1`) && !isRepeated) return;
+    const { remarks } = await this.#node.placer.place(own, await this.#endedTask(own, index));
+    if (disk.hasCrashed) return;
+    job.remarks.push(...english(remarks));
+    await this.#node.records.recordDelivered(job.manifest, `${index}#1`);
+  }
+
+  /** Another attempt of a task, whose results have other content. */
+  async receiveAgain(job: SubmittedJob, index: number, results: Tree): Promise<void> {
+    const list = await stage(results, this.#node.store);
+    await this.#node.records.recordReceived(job.manifest, `${index}#1`, { list, remarks: [] });
+  }
+
+  async settle(job: SubmittedJob): Promise<void> {
+    const own = await this.#withRecord(job);
+    this.#node.placer.forget(own.record);
+    await this.#node.changes.settle(own);
+  }
+
+  /** What the user is told, and whether the exit code is 0. */
+  async summaryOf(job: SubmittedJob) {
+    const { settlement } = (await this.#withRecord(job)).record;
+    const notices = settlement?.notices ?? [];
+    const hasError = notices.some(({ kind }) => kind === 'not-written' || (kind === 'conflict' && job.generated.apply));
+    return {
+      notices,
+      remarks: job.remarks,
+      text: [...job.remarks, ...english(describeChanges(job.id, settlement))].join('\n'),
+      isSuccess: !hasError && job.tasks.every(({ state }) => state === 'succeeded'),
+    };
+  }
+
+  change(job: SubmittedJob, action: ChangeAction, isPreview = false) {
+    return this.#node.changes.run(job.id, this.#logged(job.id), { action, isPreview, cwd: this.#folder });
+  }
+
+  latestChange(): Promise<number | null> {
+    return this.#node.changes.latestIn(this.#folder);
+  }
+
+  async #withRecord(job: SubmittedJob): Promise<ResultsJob> {
+    return { ...job, record: (await this.#node.records.read(job.manifest))! };
+  }
+
+  async #endedTask({ id, manifest }: ResultsJob, index: number) {
+    const name = `${index}#1`;
+    const list = (await this.#node.records.listOf(manifest, name))!;
+    return { index, name, list, failed: this.#jobs.get(id)!.generated.tasks[index]!.hasFailed, isFromWindows: false };
+  }
+
+  #all(): SubmittedJob[] {
+    return [...this.#jobs.values()];
+  }
+
+  #logged(id: number): Job {
+    const job = this.#jobs.get(id)!;
+    const counts = { succeeded: job.tasks.filter(({ state }) => state === 'succeeded').length };
+    return { ...job, counts, endedAt: 1 } as unknown as Job;
+  }
+
+  #replica() {
+    const tasks = {
+      job: (id: number) => this.#logged(id),
+      task: (id: number, index: number) => this.#jobs.get(id)?.tasks[index] ?? null,
+    };
+    const reject = async ({ job, attempts }: { job: number; attempts: { index: number }[] }) => {
+      for (const { index } of disk.hasCrashed ? [] : attempts) tasks.task(job, index)!.state = 'failed';
+      return ok(null);
+    };
+    return { state: () => ({ tasks }), propose: reject } as never;
+  }
+}
+
+/** Packs the files into one blob. */
+async function stage(tree: Tree, store: ContentStore): Promise<StagedEntry[]> {
+  const texts = [...tree.values()].map(({ type, text }) => (type === 'file' ? text : ''));
+  const pack = unwrapResult(await store.putBytes(Buffer.from(texts.join(''), 'latin1')));
+  return [...tree].map(([path, { type, text, mode, modifiedMs, leftover }], index): StagedEntry => {
+    if (type === 'link') return { type, path, target: text };
+    if (type === 'folder') return { type, path, mode, modifiedMs };
+    const at = texts.slice(0, index).join('').length;
+    return { type, path, mode, modifiedMs, leftover, hash: pack.hash, at, bytes: text.length };
+  });
+}

@@ -1,0 +1,95 @@
+/** The person who works in the folder while Skein does. */
+import { posix } from 'node:path';
+import type { Random } from '../../src-main/core/machine/random.ts';
+import { chance, pick } from '../simulator/random-streams.ts';
+import { realFs as fs, spelled, tick } from './faulty-disk.ts';
+import { filesIn, readTree, textsIn, userLinesIn, writeEntry } from './tree.ts';
+
+export const longAgo = 1_600_000_000_000;
+
+export class User {
+  /** The lines that the user has written and not removed, each with the number of the action that saved it. */
+  readonly lines = new Map<string, number>();
+  /** By name, the number of the last action on it. */
+  readonly touched = new Map<string, number>();
+  actions = 0;
+  readonly #folder: string;
+  readonly #random: Random;
+  readonly #record: (event: string) => void;
+
+  constructor(folder: string, random: Random, record: (event: string) => void) {
+    this.#folder = folder;
+    this.#random = random;
+    this.#record = record;
+  }
+
+  fillFolder(): void {
+    const add = (name: string, type: 'file' | 'folder', text: string, modes: readonly number[]): void => {
+      const mode = pick(this.#random, modes);
+      const modifiedMs = longAgo + 1_000 * this.actions++;
+      writeEntry(this.#folder, name, { type, text, mode, modifiedMs, tag: btoa(name) });
+    };
+    const fileModes = [0o644, 0o644, 0o600, 0o664, 0o755];
+    for (const name of ['docs', 'docs/old', 'photos']) add(name, 'folder', '', [0o755, 0o770, 0o700]);
+    for (const name of ['a.txt', 'b.txt', 'c.txt', 'run.log', 'docs/d.txt', 'docs/old/e.txt', 'photos/f.txt'])
+      add(name, 'file', this.#newLine(), fileModes);
+    const twin = this.#newLine();
+    for (const name of ['twin.txt', 'photos/twin.txt']) add(name, 'file', twin, fileModes);
+    if (chance(this.#random, 0.5)) add('docs/empty.txt', 'file', '', fileModes);
+    if (chance(this.#random, 0.2)) add('data.db', 'file', `SQLite format 3\0${this.#newLine()}`, fileModes);
+    if (fs.existsSync(`${this.#folder}/data.db`)) add('data.db-wal', 'file', this.#newLine(), fileModes);
+  }
+
+  /** Prefers the `likely` paths, which Skein is about to use. A file's time can be kept only if Skein has not just checked it. */
+  act(likely: readonly string[], { mayKeepTime = true } = {}): void {
+    const before = readTree(this.#folder);
+    const wanted = likely.flatMap((path) => (path.startsWith(`${this.#folder}/`) ? this.#nameOf(spelled(path)) : []));
+    const isOwn = (name: string): boolean => !name.includes('.skein-') && before.get(name)?.type !== 'folder';
+    const candidates = [wanted.filter(isOwn), filesIn(before).filter(isOwn), ['note.txt']].filter(
+      ({ length }) => length,
+    );
+    const name = pick(this.#random, candidates[chance(this.#random, 0.85) ? 0 : 1] ?? candidates[0]!);
+    if (before.get(posix.dirname(name))?.type !== 'folder' && name.includes('/')) return;
+    const ways = ['save', 'save', 'write in place', 'delete', 'rename', ...(mayKeepTime ? ['keep the time'] : [])];
+    const way = before.get(name)?.type === 'file' ? pick(this.#random, ways) : 'save';
+    this.actions++;
+    this.touched.set(name, this.actions);
+    this.#record(`user: ${way} ${name}`);
+    this.#carryOut(way, name);
+    const left = userLinesIn(textsIn(readTree(this.#folder)));
+    // Of a line that was in several files, the user may have removed the one that counted.
+    for (const line of userLinesIn([before.get(name)?.text ?? '']))
+      if (way !== 'rename' || !left.has(line)) this.lines.delete(line);
+  }
+
+  #carryOut(way: string, name: string): void {
+    const path = posix.join(this.#folder, name);
+    const draft = `${this.#folder}.draft`;
+    fs.writeFileSync(draft, '');
+    tick(draft);
+    if (way === 'delete') return fs.unlinkSync(path);
+    if (way === 'rename') {
+      this.touched.set(`moved-${this.actions}.txt`, this.actions);
+      return fs.renameSync(path, posix.join(this.#folder, `moved-${this.actions}.txt`));
+    }
+    const line = this.#newLine();
+    if (way === 'save') {
+      fs.writeFileSync(draft, line);
+      return fs.renameSync(draft, path);
+    }
+    const { size, mtimeMs } = fs.statSync(path);
+    fs.writeFileSync(path, way === 'keep the time' ? line.padEnd(size, '\n') : line);
+    if (way === 'keep the time') fs.utimesSync(path, mtimeMs / 1_000, mtimeMs / 1_000);
+  }
+
+  #nameOf(path: string): string {
+    return path.slice(this.#folder.length + 1);
+  }
+
+  /** All are equally long, so that a size never tells them apart. */
+  #newLine(): string {
+    const line = `user ${1_000 + this.actions++}`;
+    this.lines.set(line, this.actions);
+    return `${line}\n`;
+  }
+}

@@ -28,6 +28,6 @@ export const fileFatesPage = (): string =>
     '## A file that the task returned',
     tableOf(resultRules),
     '## An input that the task deleted or renamed',
-    'This happens when the job has ended, with `--apply`, or later with `skein apply`. A rename is a new file and a deletion.',
+    'This happens when the job has ended, with `--apply`, or later with `skein apply`. With `--apply`, a [renamed file](../undo.md#renames) is moved where these rules would delete it.',
     tableOf(deletionRules),
   );

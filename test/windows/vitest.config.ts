@@ -13,7 +13,7 @@ const portable = [
     'bulk-connections',
     'queues',
   ],
-  ...['sending', 'services', 'topics', 'wake-on-lan'],
+  ...['sending', 'services', 'topics', 'user-file-operations', 'wake-on-lan'],
 ];
 
 /** The few tests in the portable files that do need POSIX. */

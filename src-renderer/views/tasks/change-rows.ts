@@ -13,6 +13,8 @@ export interface ChangeRow {
 const tones = { delete: 'bad', replace: 'warn', rename: 'warn', create: 'good' } as const;
 const opposites = { create: 'delete', delete: 'create', replace: 'replace', rename: 'rename' } as const;
 
+const withNewName = (path: string, to: string | undefined): string => (to === undefined ? path : `${path} → ${to}`);
+
 const leftRows = ({ left }: ChangeReportView): ChangeRow[] =>
   left.map(({ path, why }) => ({ path, word: t('jobs.changeLeft'), tone: 'quiet', note: why }));
 
@@ -41,8 +43,10 @@ export function changeRows({
     note,
   });
   return merged(
-    undo.files.map(({ path, action }) => row(path, opposites[action], '')),
-    apply.files.map(({ path, action }) => row(path, action, t('jobs.notApplied'))),
+    undo.files.map(({ path, action, to }) =>
+      row(to === undefined ? path : withNewName(to, path), opposites[action], ''),
+    ),
+    apply.files.map(({ path, action, to }) => row(withNewName(path, to), action, t('jobs.notApplied'))),
     leftRows(undo),
     leftRows(apply),
   );
@@ -51,8 +55,8 @@ export function changeRows({
 /** What a dry run says it would do. */
 export const plannedRows = (report: ChangeReportView, by: 'apply' | 'undo'): readonly ChangeRow[] =>
   merged(
-    report.files.map(({ path, action }) => ({
-      path,
+    report.files.map(({ path, action, to }) => ({
+      path: withNewName(path, to),
       word: t('jobs.changePlanned', { action: by === 'undo' && action !== 'delete' ? 'restore' : action }),
       tone: tones[action],
       note: '',

@@ -1,0 +1,101 @@
+import { describe, expect, it } from 'vitest';
+import { household } from './household.ts';
+
+const { folder } = household(['ada', 'bob'], { slots: 2 });
+const slow = { timeout: 120_000 };
+
+async function workIn(files: Record<string, string>) {
+  const { sh } = await folder(Object.fromEntries(Object.entries(files).map(([path, text]) => [`work/${path}`, text])));
+  return {
+    sh: (script: string) => sh(`cd work; ${script}`),
+    said: (command: string, where = 'work') => sh(`cd ${where}; set +ex; skein ${command} 2>&1; echo "exit $?"`),
+    outside: sh,
+  };
+}
+
+const rights = "find . -mindepth 1 -printf '%P %m %G %i\\n' | sort";
+const filesOnly = (listing: string) => listing.replace(/^(team\S*) (2\d+ \d+) \d+$/gm, '$1 $2');
+
+describe('a rename with --apply', slow, () => {
+  it('moves the files themselves, keeps the folder’s rights, and leaves what was not sent', async () => {
+    const { sh, said } = await workIn({ 'team/a': 'a', 'team/b': 'b', 'team/c.tmp': 'c', '.gitignore': '*.tmp\n' });
+    await sh('chmod 2770 team; chmod 660 team/a');
+    const before = await sh(rights);
+    const inodes = await sh('stat -c %i team/a team/b');
+    expect(await said('here --apply -- mv team new')).toMatch(
+      /Renamed here too \(2\).*skein undo \d+.*kept here: team\./s,
+    );
+    expect(await sh('stat -c %i new/a new/b')).toBe(inodes);
+    expect(await sh('stat -c %a new new/a; ls team')).toBe('2770\n660\nc.tmp');
+    expect(await said('undo --yes')).toContain('rename  new/a → team/a');
+    expect(filesOnly(await sh(rights))).toBe(filesOnly(before));
+  });
+
+  it('swaps and shifts large files without room for a copy, again and again', async () => {
+    const { sh } = await workIn({ a: 'a', b: 'b', c: 'c', d: 'd' });
+    await sh('for name in *; do head -c 5000000 /dev/zero >> $name; done; touch -d 2020-01-01 *; skein keep 1M');
+    const heads = 'for name in *; do printf "$name=%s " $(head -c 1 $name); done';
+    try {
+      await sh(`skein here --apply -- sh -c 'mv a t; mv b a; mv t b; mv d e; mv c d'`);
+      for (let round = 0; round < 2; round++) {
+        expect(await sh(heads)).toBe('a=b b=a d=c e=d');
+        expect(await sh(`skein undo last --yes > /dev/null; ${heads}`)).toBe('a=a b=b c=c d=d');
+        await sh('skein apply last');
+      }
+    } finally {
+      await sh('skein keep auto');
+    }
+  });
+
+  it('is written as a new file if another task of the project has failed', async () => {
+    const { sh, said } = await workIn({ 'a.in': 'a', 'b.in': 'b' });
+    const command = `here --apply --each-file '*.in' -- sh -c 'test {stem} = a && mv {file} {stem}.out'`;
+    expect(await said(command)).toMatch(/kept here: a\.in\. Other tasks/);
+    expect(await sh('cat a.in a.out')).toBe('aa');
+  });
+});
+
+describe('a deletion that is doubtful', slow, () => {
+  it('waits for skein apply if the command names another folder, unless the file has a successor', async () => {
+    const { sh, said } = await workIn({ 'a.pdf': 'a', 'b.log': 'b' });
+    const told = await said(`here --apply -- sh -c 'rm a.pdf; gzip b.log; ls /usr/share > /dev/null'`);
+    expect(told).toMatch(/kept here: a\.pdf\. The command names \/usr\/share.*skein apply \d+/);
+    expect(await sh('ls')).toBe('a.pdf\nb.log.gz');
+    expect(await sh('skein apply last > /dev/null; ls')).toBe('b.log.gz');
+  });
+
+  it('is not one if the command only has a pattern or a program that begins with a slash', async () => {
+    const { sh } = await workIn({ a: 'a', b: 'b' });
+    expect(await sh(`skein here --apply -- sh -c 'sed -i /x/d b; /bin/rm a 2> /dev/null'; ls`)).toBe('b');
+  });
+});
+
+describe('undo', slow, () => {
+  it('without a job goes back through the changes of the current folder', async () => {
+    const { sh, said, outside } = await workIn({ a: '0', 'sub/b': 'b' });
+    expect(await said(`here --apply -- sh -c 'printf 01 > a'`)).toMatch(
+      /Replaced here \(1\): a\. To take the job back/,
+    );
+    await sh(`skein here -- sh -c 'echo 2 >> a'; skein here -- cat a`);
+    await outside('mkdir other; cd other; skein run -- touch elsewhere');
+    expect(await said('undo --yes', 'work/sub')).toMatch(/No job has made a change in .*sub.*exit [1-9]/s);
+    expect(await sh('skein undo --yes > /dev/null; cat a')).toBe('01');
+    expect(await sh('skein undo --yes > /dev/null; cat a; ls ../other')).toBe('0elsewhere');
+  });
+
+  it('finds a renamed folder from within, and makes no new one', async () => {
+    const { said, outside } = await workIn({ 'a.log': 'a' });
+    await outside('cd work; skein here --apply -- gzip a.log; cd ..; mv work old');
+    expect(await said('undo last --yes', '.')).toMatch(/are not in .*work, so nothing was changed.*exit [1-9]/s);
+    await outside('sleep 0.1; mkdir work');
+    expect(await said('undo last --yes')).toMatch(/are not in .*work.*exit [1-9]/s);
+    expect(await outside('cd old; skein undo --yes > /dev/null; ls . ../work')).toBe('.:\na.log\n\n../work:');
+    expect(await outside('cd /; skein apply last > /dev/null; cd - > /dev/null; ls old')).toBe('a.log.gz');
+  });
+
+  it('works in a restored backup, also if the job has only deleted', async () => {
+    const { sh, outside } = await workIn({ a: 'a', kept: 'kept' });
+    await outside('cd work; skein here --apply -- rm a; cd ..; cp -r work backup; rm -r work; mv backup work');
+    expect(await sh('skein undo last --yes > /dev/null; cat a')).toBe('a');
+  });
+});

@@ -60,8 +60,8 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('landmarks'), files: z.array(z.object({ path: z.string(), bytes: count })) }),
   /** When the following changes were made. */
   z.object({ kind: z.literal('time'), at: z.number() }),
-  /** The change in the latest line about this path has not happened. */
-  z.object({ kind: z.literal('skipped'), path: z.string() }),
+  /** The change in the latest line about this path has not happened, not counting the `later` ones that have. */
+  z.object({ kind: z.literal('skipped'), path: z.string(), later: z.optional(count) }),
   /** What a task's results were made from; without `task`, what those of every task were. */
   z.object({ kind: z.literal('sources'), task: z.optional(count), paths: z.array(z.string()) }),
   z.object({
@@ -121,7 +121,8 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('respelled'), path: z.string(), to: z.string() }),
   /** The moves of these tasks have been carried out, or their results were written instead. */
   z.object({ kind: z.literal('arrived'), tasks: z.array(count) }),
-  z.object({ kind: z.literal('undo'), hasEnded: z.boolean() }),
+  /** An undo is `unfinished` if another try may get further. */
+  z.object({ kind: z.literal('undo'), state: z.enum(['started', 'unfinished', 'ended']) }),
   z.object({ kind: z.literal('undone'), path: z.string(), from: orNothing }),
   /** For a job that has left the job log. */
   z.object({ kind: z.literal('succeeded') }),

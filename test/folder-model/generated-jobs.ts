@@ -120,7 +120,7 @@ export class JobGenerator {
       () => [respell(file())],
       () => {
         const [from, to] = [file(), fresh()];
-        return [rename(from, to), this.#chance(0.5) ? chmod(to, 0o700) : this.#touch(to)];
+        return [rename(from, to), this.#chance(0.5) ? chmod(to, this.#pick([0o700, 0o644])) : this.#touch(to)];
       },
     ];
     const alone: (() => Operation[])[] = [

@@ -45,9 +45,13 @@ export function checkTidy(after: Tree): void {
 /** The lists of a notice end after five names. */
 function isNamed(name: string, { notices, remarks }: Summary): boolean {
   const problems = notices.filter(({ kind }) => !['replaced', 'renamed', 'deleted'].includes(kind));
-  if (problems.some(({ names, count }) => count > names.length || names.some((each) => isRelated(each, name))))
-    return true;
-  return remarks.some((remark) => name.split('/').some((part) => fold(remark).includes(fold(part))));
+  const isListed = ({ names, count }: (typeof problems)[number]): boolean =>
+    names.some((each) => isRelated(each, name)) || (count > names.length && name > names.at(-1)!);
+  const isRemarked = (remark: string): boolean => {
+    const parts = remark.includes('is in the way') ? name.split('/') : name.split('/').slice(-1);
+    return parts.some((part) => fold(remark).includes(fold(part)));
+  };
+  return problems.some(isListed) || remarks.some(isRemarked);
 }
 
 /** F2, for a job with `--apply` that has succeeded undisturbed. */

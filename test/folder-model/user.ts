@@ -50,6 +50,7 @@ export class User {
     );
     const name = pick(this.#random, candidates[chance(this.#random, 0.85) ? 0 : 1] ?? candidates[0]!);
     if (before.get(posix.dirname(name))?.type !== 'folder' && name.includes('/')) return;
+    if (name.includes('/') && mayKeepTime && chance(this.#random, 0.1)) return this.#renameFolder(posix.dirname(name));
     const ways = ['save', 'save', 'write in place', 'delete', 'rename', ...(mayKeepTime ? ['keep the time'] : [])];
     const way = before.get(name)?.type === 'file' ? pick(this.#random, ways) : 'save';
     this.actions++;
@@ -60,6 +61,15 @@ export class User {
     // Of a line that was in several files, the user may have removed the one that counted.
     for (const line of userLinesIn([before.get(name)?.text ?? '']))
       if (way !== 'rename' || !left.has(line)) this.lines.delete(line);
+  }
+
+  #renameFolder(name: string): void {
+    // Skein's temporary files would move along, out of its sight.
+    if ([...readTree(this.#folder, name).keys()].some((each) => each.includes('.skein-'))) return;
+    const newName = `moved-${++this.actions}`;
+    for (const each of [name, newName]) this.touched.set(each, this.actions);
+    this.#record(`user: rename the folder ${name}`);
+    fs.renameSync(posix.join(this.#folder, name), posix.join(this.#folder, newName));
   }
 
   #carryOut(way: string, name: string): void {

@@ -290,8 +290,8 @@ export class TransferInbox {
     const [small, large] = [store.hold(), store.hold()];
     for (const { hash, bytes } of files) (bytes > pieceBytes ? large : small).keep([hash]);
     try {
-      // Only very large files are moved out of the store. The others take their space twice.
-      const copied = files.filter(({ bytes }) => bytes < movedFileBytesMin);
+      // Only very large files are moved or cloned out of the store, and none on Windows. The others take their space twice.
+      const copied = files.filter(({ bytes }) => bytes < movedFileBytesMin || process.platform === 'win32');
       const placed = await this.#reservations.use([...files, ...copied], async (arrived): Promise<PlacedDownloads> => {
         await fetch(hashes, arrived);
         const usable = isFromWindows ? await withPosixModes(entries, store) : entries;

@@ -47,6 +47,12 @@ describe('a rename with --apply', slow, () => {
     }
   });
 
+  it('keeps the permissions that the command has set, whatever the umask', async () => {
+    const { sh } = await workIn({ a: 'a', b: 'b' });
+    await sh(`umask 077; skein here --apply -- sh -c 'chmod 664 a b; mv b c'`);
+    expect(await sh('stat -c %a a c')).toBe('664\n664');
+  });
+
   it('is written as a new file if another task of the project has failed', async () => {
     const { sh, said } = await workIn({ 'a.in': 'a', 'b.in': 'b' });
     const command = `here --apply --each-file '*.in' -- sh -c 'test {stem} = a && mv {file} {stem}.out'`;
@@ -62,6 +68,11 @@ describe('a deletion that is doubtful', slow, () => {
     expect(told).toMatch(/kept here: a\.pdf\. The command names \/usr\/share.*skein apply \d+/);
     expect(await sh('ls')).toBe('a.pdf\nb.log.gz');
     expect(await sh('skein apply last > /dev/null; ls')).toBe('b.log.gz');
+  });
+
+  it('is also one if that folder does not exist here', async () => {
+    const { said } = await workIn({ 'a.pdf': 'a' });
+    expect(await said(`run --apply -- sh -c 'rm a.pdf; test ! -d /archive'`)).toContain('The command names /archive');
   });
 
   it('is not one if the command only has a pattern or a program that begins with a slash', async () => {
@@ -91,6 +102,15 @@ describe('undo', slow, () => {
     expect(await said('undo last --yes')).toMatch(/are not in .*work.*exit [1-9]/s);
     expect(await outside('cd old; skein undo --yes > /dev/null; ls . ../work')).toBe('.:\na.log\n\n../work:');
     expect(await outside('cd /; skein apply last > /dev/null; cd - > /dev/null; ls old')).toBe('a.log.gz');
+  });
+
+  it('does not take another folder for the job’s because one file is the same', async () => {
+    const { said, outside } = await workIn({ notes: 'n', main: 'm' });
+    await outside(`cd work; skein here --apply -- sh -c 'rm notes; echo new > main; echo MIT > LICENSE'`);
+    await outside('mv work old; mkdir other; cp -p old/LICENSE other');
+    expect(await said('undo --yes', 'other')).toMatch(/No job has made a change/);
+    expect(await said('undo last --yes', 'other')).toMatch(/nothing was changed/);
+    expect(await outside('ls other; cd old; skein undo --yes > /dev/null; ls')).toBe('LICENSE\nmain\nnotes');
   });
 
   it('works in a restored backup, also if the job has only deleted', async () => {

@@ -2,15 +2,16 @@
 import { chmodSync, lchownSync, utimesSync } from 'node:fs';
 import { readAttributes, writeAttributes } from '../../../os/extended-attributes.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import type { Metadata, Owner, PathStat } from '../../../ports/user-files.ts';
+import type { Attributes, Metadata, Owner, PathStat } from '../../../ports/user-files.ts';
 import { toFileTime } from '../blobs/file-time.ts';
 import { inspectPath } from './inspect-paths.ts';
 
 /** Leaves alone what is already right, since only the owner of a file may change it. */
 export function setMetadata(path: string, now: PathStat, wanted: Metadata): void {
-  const { owner, attributes = {}, modifiedMs = null, createdMs } = wanted;
+  const { owner, modifiedMs = null, createdMs } = wanted;
   const currentMode = now.mode | now.specialBits;
   const mode = (wanted.mode ?? now.mode) | (wanted.specialBits ?? now.specialBits);
+  const attributes = missingAttributes(path, wanted.attributes ?? {});
   const hasAttributes = Object.keys(attributes).length > 0;
   if (hasAttributes) {
     chmodSync(toFsPath(path), currentMode | 0o200);
@@ -34,6 +35,11 @@ export function inheritedMetadata(sources: readonly string[]): Metadata {
       inherited = { owner: stat.owner, attributes: { ...inherited.attributes, ...readAttributes(source) } };
   }
   return inherited;
+}
+
+function missingAttributes(path: string, wanted: Attributes): Attributes {
+  const present = Object.keys(wanted).length === 0 ? {} : readAttributes(path);
+  return Object.fromEntries(Object.entries(wanted).filter(([name, value]) => present[name] !== value));
 }
 
 function setTime(path: string, ms: number): void {

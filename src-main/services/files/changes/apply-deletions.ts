@@ -1,11 +1,13 @@
 /** Deletes the inputs that tasks have deleted, where that cannot cost the only copy. */
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { KeepReason } from '../../../core/delivery/file-fate.ts';
+import type { LineOf } from '../../../formats/change-log.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
 import { applyLine, byDepth, stepTo } from './change-steps.ts';
 import { type DeletionPolicy, fatesOfVacated, type VacatedFile, vacatedFiles } from './deletion-fates.ts';
+import { respellAll } from './spellings.ts';
 
 export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Promise<void> {
   const vacated = await vacatedFiles(run, ({ files }) => files);
@@ -16,21 +18,27 @@ export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Pr
       (name) => [vacated.get(name)?.file.given ?? null],
     );
     const steps: Step[] = [];
+    const respellings: LineOf<'respelled'>[] = [];
     for (const [each, fate] of await fatesOfVacated(run, level, policy)) {
       const { file, deletion, respelled } = each;
       if (fate.action === 'delete') steps.push(stepTo(file.path, run.at(file.path), null, applyLine(deletion.task)));
       else if (fate.action === 'keep') leave(run, each, fate.reason);
-      else if (fate.action === 'rename' && respelled !== undefined) await respell(run, file.path, respelled);
+      else if (fate.action === 'rename' && respelled !== undefined)
+        respellings.push({ kind: 'respelled', path: file.path, to: respelled });
     }
+    await respell(run, respellings);
     await run.take(steps);
   }
 }
 
-/** It is logged even if writing the result has changed the spelling already, so that undo changes it back. */
-async function respell(run: ChangeRun, name: string, newName: string): Promise<void> {
-  const line = { kind: 'respelled', path: name, to: newName } as const;
-  if (run.isPreview || (await succeeds(run.log.add([line], { sync: true })))) await run.respell(name, newName);
-  else run.report.leave(name, 'no-room');
+/** They are logged even if writing a result has changed the spelling already, so that undo changes it back. */
+async function respell(run: ChangeRun, lines: readonly LineOf<'respelled'>[]): Promise<void> {
+  if (run.isPreview || (await succeeds(run.log.add(lines, { sync: true }))))
+    await respellAll(
+      run,
+      lines.map(({ path, to }) => ({ from: path, to })),
+    );
+  else for (const { path } of lines) run.report.leave(path, 'no-room');
 }
 
 function leave(run: ChangeRun, { file, missing }: VacatedFile, reason: KeepReason): void {

@@ -1,5 +1,4 @@
 /** One run of `apply` or `undo`, or its preview: looks at paths, hands steps to the writer, and reports what became of them. */
-import { basename, dirname } from 'node:path';
 import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import { pieceBytes } from '../../../core/machine/limits.ts';
@@ -130,14 +129,6 @@ export class ChangeRun {
     for (const step of taken) if (step.type === 'rename') this.#arrive(step, step.lines.slice(1));
   }
 
-  /** Gives an entry the spelling `newName`, unless it has that already. */
-  async respell(name: string, newName: string): Promise<void> {
-    const from = this.log.pathOf(name);
-    const to = this.log.pathOf(newName);
-    if (basename(from) !== basename(to) && (await isListed(from)) && !(await isListed(to)))
-      await this.take([{ type: 'respell', name, newName, lines: [] }]);
-  }
-
   #locked<Value>(names: readonly string[], work: (names: readonly string[]) => Promise<Value>): Promise<Value> {
     const keys = names.map((name) => this.log.pathOf(name).toLowerCase());
     return this.#mutex.runAll(keys, () => work(names));
@@ -206,7 +197,3 @@ export class ChangeRun {
 }
 
 const namesOf = (step: Step): readonly string[] => ('newName' in step ? [step.name, step.newName] : [step.name]);
-
-/** Whether a folder has an entry with exactly this spelling. */
-export const isListed = async (path: string): Promise<boolean> =>
-  (await readdir(toFsPath(dirname(path))).catch((): string[] => [])).includes(basename(path));

@@ -5,7 +5,8 @@ import type { FolderHistory, PathHistory } from '../history/folder-history.ts';
 import { describeText } from '../history/versions.ts';
 import { foldName } from '../manifests/portable-paths.ts';
 import { parentsOf } from '../workspaces/scan-tree.ts';
-import { type ChangeRun, isListed } from './change-run.ts';
+import type { ChangeRun } from './change-run.ts';
+import { Spellings } from './spellings.ts';
 
 export type Deletion = LineOf<'deleted'>;
 
@@ -61,6 +62,7 @@ export async function fatesOfVacated(
   { hasJobSucceeded, isConfirmed }: DeletionPolicy,
 ): Promise<ReadonlyMap<VacatedFile, Fate>> {
   const areOpen = await run.store.userFiles.areOpenDatabases(files.map(({ file }) => run.log.pathOf(file.path)));
+  const spellings = new Spellings(run);
   const fates = new Map<VacatedFile, Fate>();
   for (const [index, vacated] of files.entries()) {
     const { file, deletion, missing, respelled, isTwin } = vacated;
@@ -70,7 +72,7 @@ export async function fatesOfVacated(
       here: run.has(file.path, null) ? 'nothing' : run.has(file.path, file.given) ? 'given' : 'other',
       hasTaskFailed: deletion.hasFailed,
       isFromHere: file.isFromHere && stat !== undefined,
-      isRespelled: respelled !== undefined && !(await areDistinct(run, file.path, respelled)),
+      isRespelled: respelled !== undefined && version !== null && !(await spellings.areDistinct(file.path, respelled)),
       lacksResults: missing.length > 0,
       isOpenDatabase: areOpen[index] === true,
       isStillNeeded: file.isShared && !hasJobSucceeded,
@@ -135,13 +137,4 @@ function twinsIn({ deletions }: FolderHistory): ReadonlySet<string> {
     if (tasks.size > 1 && paths.size > 1) for (const path of paths) twins.add(path);
   }
   return twins;
-}
-
-/** Whether two spellings of a path lead to different entries. File numbers cannot tell on every disk, but the folders' lists can. */
-async function areDistinct({ log, store }: ChangeRun, one: string, other: string): Promise<boolean> {
-  const otherParts = other.split('/');
-  const depth = one.split('/').findIndex((part, at) => part !== otherParts[at]) + 1;
-  const firstDifference = (name: string): string => log.pathOf(name.split('/').slice(0, depth).join('/'));
-  const [stat] = await store.userFiles.inspect([firstDifference(other)]);
-  return stat === null || ((await isListed(firstDifference(one))) && (await isListed(firstDifference(other))));
 }

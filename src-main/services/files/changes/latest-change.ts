@@ -17,7 +17,7 @@ export async function latestChangeIn(cwd: string, undo: UndoStore, store: Conten
     const isInterrupted = history.undo === 'started';
     const at = isInterrupted ? writtenAt : (history.changedAt ?? writtenAt);
     const isLater = latest === null || (isInterrupted === latest.isInterrupted ? at >= latest.at : isInterrupted);
-    const located = isLater ? await locateFolder(log, history, store, cwd) : null;
+    const located = isLater ? await locateFolder(log, history, store, { cwd }) : null;
     if (located !== null && concerns(cwd, located, history)) latest = { job, isInterrupted, at };
   }
   return latest?.job ?? null;

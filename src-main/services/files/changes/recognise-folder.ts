@@ -3,20 +3,37 @@
  * numbers cannot tell, since they change when a card is mounted again or a backup is restored.
  */
 import { dirname, isAbsolute, posix } from 'node:path';
-import { inBatches } from '../../../../shared/domain/collections.ts';
-import type { LineOf, Version } from '../../../formats/change-log.ts';
+import { pieceBytes } from '../../../core/machine/limits.ts';
+import type { FileVersion, LineOf, Version } from '../../../formats/change-log.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { UserFiles } from '../../../ports/user-files.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import type { ChangeLog } from '../history/change-log.ts';
 import type { FolderHistory } from '../history/folder-history.ts';
-import { likelyHash } from '../history/read-paths.ts';
+import { isMountPoint } from '../paths/mount-points.ts';
 import type { ChangeRun } from './change-run.ts';
 
 const landmarkFoldersMax = 4;
 const landmarksPerFolderMax = 8;
 const entriesListedMax = 200;
-const pathsPerLook = 256;
+const witnessesMax = 64;
+/** A FAT disk rounds times to this. */
+const timeToleranceMs = 2_000;
+
+interface Whereabouts {
+  /** The real path of the folder that the user is in. */
+  readonly cwd?: string | undefined;
+  /** The mount point of the disk that the job's folder was on. */
+  readonly mount?: string | undefined;
+}
+
+/** A file that the job has left in its folder, or that its undo has. */
+interface Witness {
+  readonly name: string;
+  readonly versions: readonly FileVersion[];
+  /** Lines follow the version. */
+  readonly isAppended: boolean;
+}
 
 /**
  * Returns the log for the place where the job's folder is now: where it was, or else `cwd` or a folder above that. Null if it is in
@@ -26,30 +43,46 @@ export async function locateFolder(
   log: ChangeLog,
   history: FolderHistory,
   { userFiles }: ContentStore,
-  cwd?: string,
+  whereabouts: Whereabouts = {},
 ): Promise<ChangeLog | null> {
   const recorded = log.at(history.folder?.path ?? log.folder);
   const [stat] = await userFiles.inspect([recorded.folder]);
-  const isThere = stat?.type === 'folder';
   const createdMs = history.folder?.createdMs;
+  const isThere = stat?.type === 'folder';
   if (isThere && createdMs && stat.createdMs === createdMs) return recorded;
+
   const witnesses = witnessesOf(history);
-  const others = new Set(
-    [log.folder, ...foldersAbove(cwd)].filter((folder) => ![recorded.folder, ''].includes(folder)),
-  );
-  const candidates = [...(isThere ? [recorded] : []), ...[...others].map((folder) => log.at(folder))];
-  for (const candidate of candidates) if (await hasAnyVersion(candidate, witnesses, userFiles)) return candidate;
-  for (const candidate of candidates) {
-    const found = await countLandmarks(candidate, history.landmarks, userFiles);
-    // In another place, a few files of the same name and size could be chance.
-    if (found > 0 && (candidate === recorded || found === history.landmarks.length)) return candidate;
-  }
-  if (!isThere || history.landmarks.length > 0) return null;
-  const sources = [...history.sources.values()].flat().filter(isInside).slice(0, pathsPerLook);
-  if ((await userFiles.inspect(sources.map(recorded.pathOf))).some(Boolean)) return recorded;
-  if (witnesses.size > 0) return null;
-  // The job has left nothing to go by. Even if the folder is known to be a newer one, a user who is in it knows which they mean.
-  return !createdMs || foldersAbove(cwd).includes(recorded.folder) ? recorded : null;
+  const { landmarks } = history;
+  const isMost = (count: number, all: readonly unknown[]): boolean => count > all.length / 2;
+  // Other folders have files of the same content too, such as a licence. But a renamed folder has kept their times.
+  const isRenamed = async (candidate: ChangeLog): Promise<boolean> =>
+    witnesses.length > 0
+      ? isMost(await countWitnesses(candidate, witnesses, userFiles, { needsTime: true }), witnesses)
+      : landmarks.length > 0 && (await countLandmarks(candidate, landmarks, userFiles)) === landmarks.length;
+  const others = [log.folder, ...foldersAbove(whereabouts.cwd)].filter((folder) => folder !== '');
+  for (const folder of new Set([...(isThere ? [recorded.folder] : []), ...others]))
+    if (await isRenamed(log.at(folder))) return log.at(folder);
+  if (!isThere) return null;
+
+  // Where the disk shows that this is a newer folder, it has to be a backup of the job's.
+  const isEnough = (count: number, all: readonly unknown[]): boolean => (createdMs ? isMost(count, all) : count > 0);
+  if (isEnough(await countWitnesses(recorded, witnesses, userFiles, { needsTime: false }), witnesses)) return recorded;
+  if (isEnough(await countLandmarks(recorded, landmarks, userFiles), landmarks)) return recorded;
+  if (await hasNothingToUndo(recorded, history, userFiles)) return recorded;
+  if (witnesses.length + landmarks.length > 0) return null;
+
+  // The job has left nothing to go by. Even if the folder is a newer one, a user who is in it knows which they mean.
+  const { cwd, mount } = whereabouts;
+  const isUnplugged = mount !== undefined && !(await isMountPoint(mount).catch(() => false));
+  return !isUnplugged && (!createdMs || foldersAbove(cwd).includes(recorded.folder)) ? recorded : null;
+}
+
+/** Whether the job has only created files, and its inputs are here. The user may have deleted those files. */
+async function hasNothingToUndo(log: ChangeLog, history: FolderHistory, files: UserFiles): Promise<boolean> {
+  const { paths, edits, deletions, sources } = history;
+  if (edits.size + deletions.size > 0 || [...paths.values()].some(({ original }) => original !== null)) return false;
+  const inputs = [...sources.values()].flat().filter(isInside).slice(0, witnessesMax);
+  return (await files.inspect(inputs.map(log.pathOf))).some(Boolean);
 }
 
 const isInside = (name: string): boolean => !name.startsWith('../') && !isAbsolute(name);
@@ -59,42 +92,45 @@ function foldersAbove(cwd: string | undefined): readonly string[] {
   return cwd === dirname(cwd) ? [cwd] : [cwd, ...foldersAbove(dirname(cwd))];
 }
 
-/** The files that the job has left in its folder, or that its undo has. Empty ones prove nothing. */
-function witnessesOf({ paths, deletions, undo }: FolderHistory): ReadonlyMap<string, readonly Version[]> {
-  const witnesses = new Map<string, readonly Version[]>();
-  const add = (name: string, versions: readonly (Version | null)[]): void => {
-    const files = versions.flatMap((version) => (version?.type === 'file' && version.bytes > 0 ? version : []));
-    if (files.length > 0 && isInside(name)) witnesses.set(name, files);
+/** Empty files prove nothing. */
+function witnessesOf({ paths, deletions, undo }: FolderHistory): readonly Witness[] {
+  const witnesses: Witness[] = [];
+  const add = (name: string, all: readonly (Version | null)[], isAppended = false): void => {
+    const versions = all.flatMap((version) => (version?.type === 'file' && version.bytes > 0 ? version : []));
+    if (versions.length > 0 && isInside(name)) witnesses.push({ name, versions, isAppended });
   };
-  for (const { files, moves = [] } of deletions.values()) {
-    const waiting = [...files, ...moves.map(({ from, given }) => ({ path: from, given }))];
-    for (const { path, given } of waiting) if (!paths.has(path)) add(path, [given]);
+  for (const [name, { original, results, appends, isUndone }] of paths) {
+    // While an undo is under way, any version may be there.
+    if (undo === 'started' || appends.size > 0) add(name, [original, ...results], appends.size > 0);
+    else add(name, [isUndone ? original : (results.at(-1) ?? null)]);
   }
-  for (const [name, { original, results, appends }] of paths)
-    add(name, undo !== 'none' || appends.size > 0 ? [original, ...results] : results);
-  return witnesses;
+  for (const { files } of deletions.values())
+    for (const { path, given, isFromHere } of files) if (isFromHere && !paths.has(path)) add(path, [given]);
+  return witnesses.slice(0, witnessesMax);
 }
 
-/** A file that begins with a version counts too, since it may have been appended to. */
-async function hasAnyVersion(
+async function countWitnesses(
   log: ChangeLog,
-  witnesses: ReadonlyMap<string, readonly Version[]>,
+  witnesses: readonly Witness[],
   files: UserFiles,
-): Promise<boolean> {
-  for (const batch of inBatches(witnesses, pathsPerLook)) {
-    const stats = await files.inspect(batch.map(([name]) => log.pathOf(name)));
-    for (const [index, [name, versions]] of batch.entries()) {
-      const stat = stats[index];
-      if (stat?.type !== 'file') continue;
-      if (likelyHash(stat, versions) !== undefined) return true;
-      for (const version of versions) {
-        if (version.type !== 'file' || version.bytes > stat.bytes) continue;
-        const [hash] = await files.hash([{ path: log.pathOf(name), bytes: version.bytes }]);
-        if (hash === version.hash) return true;
-      }
-    }
+  { needsTime }: { readonly needsTime: boolean },
+): Promise<number> {
+  const stats = await files.inspect(witnesses.map(({ name }) => log.pathOf(name)));
+  let count = 0;
+  for (const [index, { name, versions, isAppended }] of witnesses.entries()) {
+    const stat = stats[index];
+    if (stat?.type !== 'file') continue;
+    const isMatch = async ({ bytes, hash, modifiedMs }: FileVersion): Promise<boolean> => {
+      if (isAppended ? stat.bytes < bytes : stat.bytes !== bytes) return false;
+      const hasTime = isAppended || Math.abs(stat.modifiedMs - (modifiedMs ?? stat.modifiedMs)) <= timeToleranceMs;
+      if (needsTime && !hasTime) return false;
+      // Reading a whole library would take too long.
+      if (hasTime && bytes > pieceBytes) return true;
+      return (await files.hash([{ path: log.pathOf(name), bytes }]))[0] === hash;
+    };
+    if ((await Promise.all(versions.map(isMatch))).includes(true)) count++;
   }
-  return false;
+  return count;
 }
 
 async function countLandmarks(

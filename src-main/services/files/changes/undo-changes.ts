@@ -1,6 +1,6 @@
 /** Puts a folder back as it was before a job. Each step looks at what is there, so repeating it after a crash finishes the work. */
 import { compareText } from '../../../../shared/domain/ids.ts';
-import type { LeftReason, Version } from '../../../formats/change-log.ts';
+import type { LeftReason, LineOf, Version } from '../../../formats/change-log.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import type { PathHistory } from '../history/folder-history.ts';
 import { describeText, hasSameMetadata, isSameVersion } from '../history/versions.ts';
@@ -9,15 +9,17 @@ import type { ChangeRun } from './change-run.ts';
 import { byDepth, closeFolders, stepTo, undoLine } from './change-steps.ts';
 import { type FileMove, moveFiles, orderMoves } from './move-files.ts';
 import { withSources } from './only-copies.ts';
+import { respellAll } from './spellings.ts';
 
 /** Another try may get further with these. */
 const passingReasons: ReadonlySet<LeftReason> = new Set(['unwritable', 'no-room']);
 
 export async function undoChanges(run: ChangeRun): Promise<void> {
-  const logProgress = (hasEnded: boolean) => run.isPreview || succeeds(run.log.add([{ kind: 'undo', hasEnded }]));
-  await logProgress(false);
+  const logState = (state: LineOf<'undo'>['state']) =>
+    run.isPreview || succeeds(run.log.add([{ kind: 'undo', state }]));
+  await logState('started');
   await run.untilSettled(() => undoOnce(run));
-  if (!run.report.left.some(({ reason }) => passingReasons.has(reason))) await logProgress(true);
+  await logState(run.report.left.some(({ reason }) => passingReasons.has(reason)) ? 'unfinished' : 'ended');
 }
 
 async function undoOnce(run: ChangeRun): Promise<void> {
@@ -36,7 +38,10 @@ async function undoOnce(run: ChangeRun): Promise<void> {
     paths.filter(([name, path]) => !isFolderPath(path) && !stuck.has(name)),
   );
   await run.take(steps.filter(({ type }) => type !== 'delete'));
-  for (const [name, spelling] of [...run.history.respellings].reverse()) await run.respell(spelling, name);
+  await respellAll(
+    run,
+    [...run.history.respellings].reverse().map(([name, spelling]) => ({ from: spelling, to: name })),
+  );
 
   const removals = steps.filter((step) => step.type === 'delete');
   const removedFiles = removals.filter(({ expected }) => expected.version?.type !== 'folder');

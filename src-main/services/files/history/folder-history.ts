@@ -40,7 +40,7 @@ export class FolderHistory {
   workdir = '.';
   /** When the job last changed the folder. Release 0.7 did not log that. */
   changedAt: number | undefined;
-  undo: 'none' | 'started' | 'ended' = 'none';
+  undo: 'none' | LineOf<'undo'>['state'] = 'none';
   hasSucceeded = false;
 
   get isEmpty(): boolean {
@@ -102,7 +102,7 @@ export class FolderHistory {
         this.changedAt = line.at;
         return;
       case 'undo':
-        this.undo = line.hasEnded ? 'ended' : 'started';
+        this.undo = line.state;
         return;
       case 'succeeded':
         this.hasSucceeded = true;
@@ -178,7 +178,7 @@ async function effectiveLines(log: ChangeLog): Promise<readonly ChangeLine[]> {
   const indexesByPath = new Map<string, number[]>();
   for await (const line of log.read()) {
     if (line.kind === 'skipped') {
-      const skipped = indexesByPath.get(line.path)?.pop();
+      const [skipped] = indexesByPath.get(line.path)?.splice(-1 - (line.later ?? 0), 1) ?? [];
       if (skipped !== undefined) lines[skipped] = null;
     } else if (describesStep(line)) {
       const indexes = indexesByPath.get(line.path) ?? [];

@@ -12,7 +12,6 @@ export interface Difference {
   readonly deleted: ReadonlySet<string>;
   /** False if the worker's system has no permissions to report. */
   readonly hasModes: boolean;
-  readonly umask: number;
 }
 
 export interface Renames {
@@ -113,7 +112,7 @@ function withVacatedSources(
   return pairs.filter((pair) => !copies.has(pair));
 }
 
-function toMove(from: NamedFile, to: NamedFile, { given, hasModes, umask }: Difference): Omit<Move, 'isShared'> {
+function toMove(from: NamedFile, to: NamedFile, { given, hasModes }: Difference): Omit<Move, 'isShared'> {
   const { mode, modifiedMs } = to.version;
   const hasNewMode = hasModes && mode !== from.version.mode;
   const hasNewTime = modifiedMs !== null && Math.abs(modifiedMs - (from.version.modifiedMs ?? modifiedMs)) >= 1;
@@ -122,7 +121,7 @@ function toMove(from: NamedFile, to: NamedFile, { given, hasModes, umask }: Diff
     to: to.name,
     given: from.version,
     replaces: given.get(to.name),
-    ...(hasNewMode && { mode: mode & (~umask | from.version.mode) }),
+    ...(hasNewMode && { mode }),
     ...(hasNewTime && { modifiedMs }),
   };
 }

@@ -114,7 +114,7 @@ export class FolderChanges {
       const log = own ? await this.#logOf(own) : (await undo.list()).find((stored) => stored.job === id)?.log;
       const history = log && (await FolderHistory.of(log));
       if (log === undefined || history === undefined || history.isEmpty) return null;
-      const run = this.#runOn(await this.#locate(log, history, cwd), history, isPreview);
+      const run = this.#runOn(await this.#locate(log, history, cwd, record?.mount), history, isPreview);
       const recordSettled = async (settlement: Omit<Settlement, 'progress'>): Promise<void> => {
         if (!own || isPreview) return;
         const progress = progressOf(replica.state().tasks.job(id) ?? own, own.record);
@@ -183,8 +183,11 @@ export class FolderChanges {
   }
 
   /** The log for the place where the job's folder is now. Throws if it is nowhere to be found. */
-  async #locate(log: ChangeLog, history: FolderHistory, cwd?: string) {
-    const located = await locateFolder(log, history, this.#options.store, cwd && (await realFolder(cwd)));
+  async #locate(log: ChangeLog, history: FolderHistory, cwd?: string, mount?: string) {
+    const located = await locateFolder(log, history, this.#options.store, {
+      cwd: cwd && (await realFolder(cwd)),
+      mount,
+    });
     if (located === null) {
       const folder = readableName(history.folder?.path ?? log.folder);
       const message = msg('changes.folderNotFound', { job: log.job, folder });

@@ -1,7 +1,10 @@
 /** What one task of this machine's job was given, and where each file was read. */
 import { join } from 'node:path';
 import type { JobManifest, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
+import type { FileVersion } from '../../../formats/change-log.ts';
 import { totalFileBytes, filesOf } from '../../../formats/staged-entries.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import { ownHashes } from '../ledger/own-hashes.ts';
 import { sharedByPath } from '../manifests/long-list.ts';
 import { foldName } from '../manifests/portable-paths.ts';
 import type { SubmissionHistory } from './submission-records.ts';
@@ -11,11 +14,24 @@ const exceptions = new WeakMap<SubmissionHistory, ReadonlyMap<string, string>>()
 type BySource = ReadonlyMap<string, readonly StagedEntry[]>;
 const sharedBySource = new WeakMap<ReadonlyMap<string, StagedEntry>, BySource>();
 
-type BySize = ReadonlyMap<number, readonly StagedEntry[]>;
-const sharedBySize = new WeakMap<ReadonlyMap<string, StagedEntry>, BySize>();
+type ByContent = Promise<ReadonlyMap<string, readonly StagedEntry[]>>;
+const sharedByContent = new WeakMap<ReadonlyMap<string, StagedEntry>, ByContent>();
+
+const keysOf = ({ hash, modifiedMs }: Pick<FileVersion, 'hash' | 'modifiedMs'>): readonly string[] => [
+  hash,
+  `${hash} ${Math.round(modifiedMs ?? 0)}`,
+];
+
+async function indexByContent(inputs: ReadonlyMap<string, StagedEntry>, store: ContentStore): ByContent {
+  const files = filesOf([...inputs.values()]);
+  const hashed = await ownHashes(store, files);
+  const keyed = files.flatMap((file) => keysOf(hashed.get(file) ?? file).map((key) => ({ key, file })));
+  const groups = Map.groupBy(keyed, ({ key }) => key);
+  return new Map([...groups].map(([key, group]) => [key, group.map(({ file }) => file)]));
+}
 
 export class GivenFiles {
-  #ownBySize: BySize | undefined;
+  #ownByContent: ByContent | undefined;
   #ownBySource: BySource | undefined;
   readonly #shared: ReadonlyMap<string, StagedEntry>;
   readonly #own: ReadonlyMap<string, StagedEntry>;
@@ -37,13 +53,13 @@ export class GivenFiles {
     return totalFileBytes([...new Map([...this.#shared, ...this.#own]).values()]);
   }
 
-  ofSize(bytes: number): readonly StagedEntry[] {
-    const bySize = (entries: ReadonlyMap<string, StagedEntry>): BySize =>
-      Map.groupBy(filesOf([...entries.values()]), (file) => file.bytes);
-    const shared = sharedBySize.get(this.#shared) ?? bySize(this.#shared);
-    sharedBySize.set(this.#shared, shared);
-    this.#ownBySize ??= bySize(this.#own);
-    return [...(shared.get(bytes) ?? []), ...(this.#ownBySize.get(bytes) ?? [])];
+  /** Some of the inputs that have the content of `file`: enough to tell whether one has, and whether one also has its time. */
+  async twinsOf(file: FileVersion, store: ContentStore): Promise<readonly StagedEntry[]> {
+    const shared = sharedByContent.get(this.#shared) ?? indexByContent(this.#shared, store);
+    sharedByContent.set(this.#shared, shared);
+    this.#ownByContent ??= indexByContent(this.#own, store);
+    const indexes = await Promise.all([shared, this.#ownByContent]);
+    return indexes.flatMap((index) => keysOf(file).flatMap((key) => index.get(key)?.slice(0, 2) ?? []));
   }
 
   isOwn(name: string): boolean {

@@ -70,7 +70,7 @@ export class JobChangeLog {
     /** The paths of the last steps, each with its writer before that step. */
     const latest = new Map<string, Writer | undefined>();
     for await (const line of this.log.read()) {
-      if (line.kind === 'skipped') this.#restore(line.path, latest.get(line.path));
+      if (line.kind === 'skipped' && line.later === undefined) this.#restore(line.path, latest.get(line.path));
       if (line.kind === 'placed' || line.kind === 'appended') {
         latest.delete(line.path);
         latest.set(line.path, this.writerOf(line.path));

@@ -182,7 +182,7 @@ export class ResultFolder {
       if (now?.stat?.type !== 'folder') continue;
       const given = this.#source.given(entry.path);
       const replaced = given?.type === 'folder' && !created.has(path) ? now.stat.mode : null;
-      const umask = ownModes?.has(entry.path) === true ? 0 : this.#source.umask;
+      const umask = replaced !== null || ownModes?.has(entry.path) === true ? 0 : this.#source.umask;
       const renamed = renamedFolders?.get(entry.path);
       const mode = renamed?.type === 'folder' ? renamed.mode : resultMode(entry, { umask, replaced, given });
       const step = changes.replacing(

@@ -198,7 +198,6 @@ export class ResultPlacer {
       given,
       entries,
       folder: run.folder,
-      umask: record.umask ?? ownUmask,
       absent: requested.filter(isAbsent),
       versionOf: (entry) => changes.versionOf(entry),
     });

@@ -175,8 +175,10 @@ export class ResultSteps {
     return this.#rules.changes.creating(path, this.#versionOf(findings, null), contentOf(findings.entry));
   }
 
-  #versionOf({ entry }: Findings, replaced: Found | null): Version {
-    const { changes, umask, ownModes } = this.#rules;
+  #versionOf({ entry, facts }: Findings, replaced: Found | null): Version {
+    const { changes, ownModes } = this.#rules;
+    // If the content is the same, only `chmod` can have changed the permissions.
+    const umask = facts.returned === 'unchanged' && replaced !== null ? 0 : this.#rules.umask;
     const version = changes.versionOf(entry);
     if (entry.type === 'link' || version.type !== 'file' || ownModes?.has(entry.path) === true) return version;
     const replacedMode = replaced?.stat?.type === 'file' ? replaced.stat.mode : null;

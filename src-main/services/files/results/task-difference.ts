@@ -5,7 +5,7 @@ import type { LineOf, Move, Version } from '../../../formats/change-log.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { areSameFiles, readPaths } from '../history/read-paths.ts';
-import { entryVersion } from '../history/versions.ts';
+import { entryVersion, isSameVersion } from '../history/versions.ts';
 import { foldName } from '../manifests/portable-paths.ts';
 import { findRenames, type Renames } from './find-moves.ts';
 import type { GivenFiles } from './given-files.ts';
@@ -24,7 +24,6 @@ interface DifferenceOptions {
   /** The real path of the results folder, and the subfolder that the task's results go to. */
   readonly folder: string;
   readonly own: string | null;
-  readonly umask: number;
   readonly given: GivenFiles;
   readonly entries: readonly StagedEntry[];
   readonly absent: readonly AbsentEntry[];
@@ -54,17 +53,13 @@ export class TaskDifference {
     const returned = entries.flatMap(({ path }) => given.get(path) ?? []);
     const aliases = difference.deleted.flatMap(({ path }) => given.aliasesOf(path));
     const mayMove = job.record.apply === true && !task.failed && own === null;
-    const lookalikes = mayMove ? difference.#lookalikes([...difference.deleted, ...returned]) : [];
-    difference.#versions = await givenVersions(
-      [...new Set([...difference.deleted, ...returned, ...aliases, ...lookalikes])],
-      {
-        store,
-        submittedAt: job.record.submittedAt ?? Infinity,
-        pathOf: (name) => join(folder, name),
-      },
-    );
+    difference.#versions = await givenVersions([...new Set([...difference.deleted, ...returned, ...aliases])], {
+      store,
+      submittedAt: job.record.submittedAt ?? Infinity,
+      pathOf: (name) => join(folder, name),
+    });
     if (own === null) difference.#respelled = await difference.#findRespelled();
-    if (mayMove) difference.#renames = difference.#findRenames();
+    if (mayMove) difference.#renames = await difference.#findRenames();
     return difference;
   }
 
@@ -175,14 +170,18 @@ export class TaskDifference {
       .map(({ path }) => ({ path, version: this.#versions.get(path) }));
   }
 
-  /** The inputs from which a result may have been copied, if it looks like one of `changed`. */
-  #lookalikes(changed: readonly StagedEntry[]): readonly StagedEntry[] {
-    const { given, entries } = this.#options;
-    const resultsBySize = Map.groupBy(filesOf(entries), ({ bytes }) => bytes);
-    const mayHaveMoved = filesOf(changed).filter(({ path, bytes }) =>
-      resultsBySize.get(bytes)?.some((result) => result.path !== path),
-    );
-    return [...new Set(mayHaveMoved.map(({ bytes }) => bytes))].flatMap((bytes) => given.ofSize(bytes));
+  /** The versions of the inputs that the task has changed, and of others from which a result may as well have been copied. */
+  async #withTwins(returned: ReadonlyMap<string, Version>): Promise<ReadonlyMap<string, Version>> {
+    const { given, store } = this.#options;
+    const versions = new Map(this.#versions);
+    const changed = new Set([...versions.values()].flatMap((version) => (version.type === 'file' ? version.hash : [])));
+    for (const [name, result] of returned) {
+      if (result.type !== 'file' || !changed.has(result.hash) || isSameVersion(versions.get(name) ?? null, result))
+        continue;
+      for (const twin of filesOf(await given.twinsOf(result, store)))
+        if (!versions.has(twin.path)) versions.set(twin.path, entryVersion({ ...twin, hash: result.hash }));
+    }
+    return versions;
   }
 
   async #findRespelled(): Promise<ReadonlyMap<string, StagedEntry>> {
@@ -199,15 +198,15 @@ export class TaskDifference {
     return new Map(pairs.filter((_, index) => areOne[index]).map(({ path, input }) => [path, input]));
   }
 
-  #findRenames(): Renames {
-    const { entries, versionOf, task, umask } = this.#options;
+  async #findRenames(): Promise<Renames> {
+    const { entries, versionOf, task } = this.#options;
     const written = entries.filter((entry) => entry.type !== 'file' || entry.leftover === undefined);
+    const returned = new Map(written.map((entry) => [entry.path, versionOf(entry)]));
     return findRenames({
-      given: this.#versions,
-      returned: new Map(written.map((entry) => [entry.path, versionOf(entry)])),
+      given: await this.#withTwins(returned),
+      returned,
       deleted: new Set(this.deleted.map(({ path }) => path)),
       hasModes: !task.isFromWindows,
-      umask,
     });
   }
 

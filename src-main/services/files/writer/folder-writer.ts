@@ -138,8 +138,7 @@ export class FolderWriter {
     const untaken = batch.filter(isUntaken);
     await this.#store.userFiles.perform(untaken.map(({ temporary }) => ({ type: 'discard', path: temporary })));
     await this.copies.discard(untaken.flatMap(({ copy }) => copy ?? []));
-    const lines = logged.filter(isUntaken).flatMap(({ step }) => step.lines.filter(describesStep));
-    await succeeds(this.#log.add(lines.map(({ path }) => ({ kind: 'skipped', path }))));
+    if (untaken.length > 0) await succeeds(this.#log.add(skippedLines(logged)));
   }
 
   async #syncFolders(batch: readonly PendingStep[]): Promise<void> {
@@ -165,6 +164,17 @@ const weightOf = (pending: PendingStep): number => Math.max(batchBytes / batchSt
 /** An append that has failed may have written a part of its lines. */
 const isUntaken = ({ step, outcome }: PendingStep): boolean =>
   outcome?.type !== 'done' && !(step.type === 'append' && outcome?.type === 'failed');
+
+function skippedLines(logged: readonly PendingStep[]): readonly ChangeLine[] {
+  const skipped: ChangeLine[] = [];
+  const takenLater = new Map<string, number>();
+  for (const pending of logged.toReversed())
+    for (const { path } of pending.step.lines.filter(describesStep)) {
+      if (isUntaken(pending)) skipped.push({ kind: 'skipped', path, later: takenLater.get(path) });
+      else takenLater.set(path, (takenLater.get(path) ?? 0) + 1);
+    }
+  return skipped;
+}
 
 function loseUndo(pending: PendingStep): void {
   if (pending.step.isUndoOptional === true) pending.lacksCopy = lostFileOf(pending) !== null;

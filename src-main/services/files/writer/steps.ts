@@ -53,7 +53,7 @@ export interface RenameStep extends StepBase {
   readonly metadata: Metadata;
 }
 
-/** A rename that changes only the letter case, on a disk that ignores it. */
+/** Changes only the letter case of a folder's name, on a disk that ignores it. */
 export interface RespellStep extends StepBase {
   readonly type: 'respell';
   readonly newName: string;

@@ -1,20 +1,29 @@
 /** A file that a command moves to a folder outside the one that was sent lands on the worker, and merely looks deleted. */
 import { homedir } from 'node:os';
-import { isAbsolute, parse, resolve, sep } from 'node:path';
+import { isAbsolute, parse, resolve } from 'node:path';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { statIfPresent } from '../../../files/paths/existence.ts';
-import { candidatePaths, expandWords, tokenizeWithTargets } from '../guess/command-tokenizer.ts';
+import {
+  candidatePaths,
+  type CommandWord,
+  expandWords,
+  isTarget,
+  tokenizeWithTargets,
+} from '../guess/command-tokenizer.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 
 const homeVariable = /^(~|\$HOME|\$\{HOME\}|%USERPROFILE%|\$env:USERPROFILE)(?=$|[\\/])/i;
-/** The usual places of other disks, on whichever system the worker runs. */
-const otherDisk = /^(\/(mnt|media|Volumes)\/|[A-Za-z]:[\\/]|\\\\\w)/;
+const windowsPath = /^([A-Za-z]:[\\/]|\\\\\w)/;
+/** The arguments of these programs begin with a slash if they are patterns, as in `sed /^#/d`. */
+const takesPatterns = /(^|\/)(sed|[gm]?awk|[ef]?grep|perl|ex|ed)$/;
+/** As in `del /q`. */
+const windowsSwitch = /^\/[A-Za-z?](:\w+)?$/;
 /** The tasks of a long list are taken to name the same folders. */
 const itemsMax = 100;
 
 /** The first such folder that the command or its variables name, or a path in it. */
 export async function outsideFolderOf({ spec, items, sources }: SubmissionPlan): Promise<string | undefined> {
-  const words = tokenizeWithTargets(spec.argv).filter(({ role }) => role !== 'program');
+  const words = pathWordsOf(spec.argv);
   const values = Object.values(spec.env).map((text) => ({ text, role: 'argument' }) as const);
   const expanded = items
     .slice(0, itemsMax)
@@ -26,17 +35,23 @@ export async function outsideFolderOf({ spec, items, sources }: SubmissionPlan):
 }
 
 async function isOutsideFolder(text: string, workdir: string, sent: string): Promise<boolean> {
+  if (windowsSwitch.test(text)) return false;
   const expanded = text.replace(homeVariable, () => homedir());
-  if (!isAbsolute(expanded) && !/(^|[\\/])\.\.([\\/]|$)/.test(expanded)) return otherDisk.test(text);
+  if (!isAbsolute(expanded) && !/(^|[\\/])\.\.([\\/]|$)/.test(expanded)) return windowsPath.test(text);
   const path = resolve(workdir, expanded);
   const isInside = path === sent || pathWithin(sent, path) !== null;
   // On the worker, an absolute path does not lead to the copy of the folder.
   if (isInside && !isAbsolute(expanded)) return false;
-  const statOf = (at: string) => statIfPresent(at).catch(() => null);
-  const found = await statOf(path);
-  const { root } = parse(path);
-  if (found !== null) return found.isDirectory() && path !== root;
-  // A pattern such as `/^#/d` begins with a slash too.
-  const [top = ''] = path.slice(root.length).split(sep);
-  return otherDisk.test(text) || (await statOf(root + top))?.isDirectory() === true;
+  // A folder that is not here may be on the worker.
+  const found = await statIfPresent(path).catch(() => null);
+  if (found === null) return true;
+  return found.isDirectory() && path !== parse(path).root;
+}
+
+function pathWordsOf(argv: readonly string[]): readonly CommandWord[] {
+  let program = '';
+  return tokenizeWithTargets(argv).filter((word) => {
+    if (word.role === 'program') program = word.text;
+    return word.role !== 'program' && (isTarget(word) || !takesPatterns.test(program));
+  });
 }

@@ -32,6 +32,9 @@ const programs = {
   },
   make: { probe: ['--version'], packages: ['make'] },
   curl: { probe: ['--json', '{}', '--version'], packages: ['curl'] },
+  setfacl: { probe: ['--version'], packages: ['acl'] },
+  setfattr: { probe: ['--version'], packages: ['attr'] },
+  'mount.exfat-fuse': { probe: ['-V'], packages: ['exfatprogs', 'exfat-fuse'] },
   blender: { probe: ['--version'], packages: ['blender'] },
 } as const satisfies Record<string, ExampleProgram>;
 

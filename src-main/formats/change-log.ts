@@ -105,6 +105,8 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
         isShared: z.boolean(),
         /** The file has no successor, and the command names this folder, to which it may have been moved on the worker. */
         outsideFolder: z.optional(z.string()),
+        /** The new name of a folder. */
+        renamedTo: z.optional(z.string()),
       }),
     ),
     /** These results of the `attempt` have not been written. */
@@ -121,7 +123,7 @@ export const changeLineSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('respelled'), path: z.string(), to: z.string() }),
   /** The moves of these tasks have been carried out, or their results were written instead. */
   z.object({ kind: z.literal('arrived'), tasks: z.array(count) }),
-  /** An undo is `unfinished` if another try may get further. */
+  /** An undo is `unfinished` if it has had to leave a file. */
   z.object({ kind: z.literal('undo'), state: z.enum(['started', 'unfinished', 'ended']) }),
   z.object({ kind: z.literal('undone'), path: z.string(), from: orNothing }),
   /** For a job that has left the job log. */

@@ -57,10 +57,23 @@ describe('skein here', () => {
       ),
     );
     await sh('for m in bob cy; do skein run --on $m -- true; done');
-    expect(await sh(`rm -r d; touch d; printf 2 > same; touch -d @1000 same; skein here ${list}`)).toMatch(
-      /^d gen\/tracked same still\n2 \d{10}$/,
+    expect(await sh(`rm -r d; touch d; printf 2 > same; touch -d @1000 same; skein here ${list}`)).toBe(
+      'd gen/tracked same still\n2 1000',
     );
     expect(await sh('skein here -- stat -c %z still')).toBe(stamp);
+  });
+
+  it('shows the command a file’s own date, unless a build may have seen another version', async () => {
+    const { sh } = await folder({ photo: 'first', '.gitignore': '*.o' });
+    const year = 'skein here --on bob -- date -r photo +%Y 2>&1';
+    await sh(`touch -d 2019-05-05 photo; skein here --on bob -- sh -c 'echo edited > photo'; skein undo --yes`);
+    expect(await sh(year)).toBe('2019');
+    await sh('skein here --on bob --apply -- mv photo filed; skein here --on bob -- touch built.o');
+    expect(await sh(`echo second > photo; touch -d 2020-06-06 photo; ${year}`)).toBe('2020');
+    expect(await sh(`echo third > photo; touch -d 2018-01-01 photo; ${year}`)).toMatch(
+      /had the current time.*: photo\./,
+    );
+    expect(await sh('skein here --on bob --apply -- mv photo moved; date -r moved +%Y')).toBe('2018');
   });
 
   it('brings changes back, also after a failure, but never over my edits', async () => {

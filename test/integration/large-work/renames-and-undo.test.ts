@@ -1,5 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { existsSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { household } from './household.ts';
+import { isUsable } from '../../../scripts/tools/example-tools.ts';
 
 const { folder } = household(['ada', 'bob'], { slots: 2 });
 const slow = { timeout: 120_000 };
@@ -117,5 +119,92 @@ describe('undo', slow, () => {
     const { sh, outside } = await workIn({ a: 'a', kept: 'kept' });
     await outside('cd work; skein here --apply -- rm a; cd ..; cp -r work backup; rm -r work; mv backup work');
     expect(await sh('skein undo last --yes > /dev/null; cat a')).toBe('a');
+  });
+});
+
+describe('files that the user or the system has touched meanwhile', slow, () => {
+  it('keeps a duplicate whose twin is gone', async () => {
+    const { sh, said } = await workIn({ a: 'photo', z: 'photo' });
+    const here = await sh('pwd');
+    expect(await said(`here --apply -- sh -c 'rm z ${here}/a'`)).toMatch(/kept here: z\. It may be the only copy/);
+    expect(await sh('cat z')).toBe('photo');
+  });
+
+  it('undoes a job that a later one was in the way of', async () => {
+    const { sh, said } = await workIn({ a: 'a' });
+    const first = /skein undo (\d+)/.exec(await said('here --apply -- mv a b'))?.[1];
+    await sh('skein here --apply -- mv b c');
+    expect(await said(`undo ${first} --yes`)).toContain('exit 1');
+    expect(await sh('for turn in 1 2; do skein undo --yes > /dev/null; done; ls')).toBe('a');
+  });
+
+  it('does not take a folder with one copied result for that of the job', async () => {
+    const { sh, said, outside } = await workIn({ 'big.jpg': 'big' });
+    await sh(`skein here --apply -- sh -c 'echo small > small.jpg; rm big.jpg'`);
+    await outside('mkdir best; cp -p work/small.jpg best; rm -r work');
+    expect(await said('undo --yes', 'best')).toContain('No job has made a change');
+    expect(await outside('ls best')).toBe('small.jpg');
+  });
+
+  it('takes Finder’s and Explorer’s files along with their folders', async () => {
+    const { sh, said } = await workIn({ 'trip/a': 'a', 'old/b': 'b' });
+    await sh('echo view > trip/.DS_Store; echo pictures > old/Thumbs.db');
+    const output = await said(`here --apply -- sh -c 'mv trip 2020; rm -r old'`);
+    expect(output).toMatch(/Renamed here too \(1\): trip\/a\.\s+Deleted here too: old, old\/b\./);
+    const files = 'find . -type f | sort | xargs';
+    expect(await sh(files)).toBe('./2020/.DS_Store ./2020/a');
+    await sh('touch 2020/desktop.ini; skein undo --yes');
+    expect(await sh(`${files}; ls`)).toBe('./old/Thumbs.db ./old/b ./trip/.DS_Store ./trip/a\nold\ntrip');
+  });
+
+  it('gives an input the date that a task of a list has set', async () => {
+    const { sh } = await workIn({ 'a.jpg': 'a', 'b.jpg': 'b' });
+    await sh(`skein submit --each-file '*.jpg' --apply --wait -- touch -d 2020-05-05 {file}`);
+    expect(await sh('date -r b.jpg +%F')).toBe('2020-05-05');
+  });
+});
+
+describe.skipIf(!isUsable('setfacl') || !isUsable('setfattr'))('tags and access lists', slow, () => {
+  it('follows the default access list of a folder, as the command would', async () => {
+    const { sh, outside } = await workIn({ a: 'a' });
+    const command = `sh -c 'mkdir new; echo > new/file; echo > top; mkdir -m 700 own'`;
+    const modes = 'stat -c %a new new/file top own | xargs';
+    await outside(`mkdir local; setfacl -d -m g:users:rwx,o::- local work; cd local; ${command}`);
+    expect(await sh(`skein here -- ${command}; ${modes}`)).toBe(await outside(`cd local; ${modes}`));
+  });
+
+  it('leaves each photo its own tag when renames have to be written as new files', async () => {
+    const { sh } = await workIn({ '1': 'one', '2': 'two' });
+    await sh('for name in 1 2; do setfattr -n user.tag -v $(cat $name) $name; done');
+    await sh(`skein here --apply -- sh -c 'mv 1 t; mv 2 1; mv t 2; false' || true`);
+    expect(await sh('cat 1 2; getfattr --only-values -n user.tag 1 2')).toBe('twoonetwoone');
+  });
+});
+
+const canMountCard =
+  process.getuid?.() === 0 && ['/dev/fuse', '/dev/loop-control'].every(existsSync) && isUsable('mount.exfat-fuse');
+
+describe.skipIf(!canMountCard)('a card that ignores letter case', slow, () => {
+  async function withCard(files: Record<string, string>) {
+    const work = await workIn(files);
+    const device = await work.outside('truncate -s 16M image; mkfs.exfat image > /dev/null; losetup -f --show image');
+    onTestFinished(async () => void (await work.outside(`umount card; losetup -d ${device}`)));
+    await work.outside(`mkdir card; mount.exfat-fuse ${device} card > /dev/null`);
+    return work;
+  }
+
+  it('gets the old names back in a folder that was moved there after the job', async () => {
+    const { sh, outside } = await withCard({ 'A.JPG': 'a', 'B.JPG': 'b' });
+    await sh(`skein here --apply -- sh -c 'mv A.JPG A.jpg; mv B.JPG B.jpg'`);
+    await outside('cp -r --preserve=timestamps work card; rm -r work');
+    expect(await outside('cd card/work; skein undo --yes > /dev/null; grep . *')).toBe('A.JPG:a\nB.JPG:b');
+    expect(await outside('cd card/work; skein apply last > /dev/null; grep . *')).toBe('A.jpg:a\nB.jpg:b');
+    expect(await outside('cd card/work; skein undo --yes > /dev/null; grep . *')).toBe('A.JPG:a\nB.JPG:b');
+  });
+
+  it('takes an edit together with a new spelling', async () => {
+    const { outside } = await withCard({ 'A.JPG': 'old' });
+    const command = `skein here --apply -- sh -c 'echo new > A.jpg; rm A.JPG'`;
+    expect(await outside(`cp work/A.JPG card; cd card; ${command}; grep -H . *`)).toBe('A.jpg:new');
   });
 });

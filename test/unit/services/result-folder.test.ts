@@ -37,6 +37,7 @@ describe('results', () => {
   const firstResults = async () => ({
     ...{ isUnnamed: false, submittedAt: Infinity, umask: 0o022 },
     given: () => undefined,
+    originOf: () => undefined,
     isSentFrom: () => false,
     givenVersion: () => undefined,
     producersOf: async () => new Map(),

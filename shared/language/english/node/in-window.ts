@@ -206,6 +206,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'changes.becauseNoRoom': 'There is no room for a copy. Free disk space, or raise the limit in Settings.',
   'changes.waitOrCancel': 'Wait for it, or cancel it.',
   'changes.removeFirst': 'Some results cannot be written. Remove the job to give them up.',
+  'results.redated':
+    'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
   'changes.fetchFirst': 'Fetch them first.',
   'submit.unseenFiles':
     'Tasks get only the files that are named, and do not see {names}. If they need those, send the folder as a project.',

@@ -120,7 +120,8 @@ export const results = {
     'There is no room for a copy. Free disk space or raise the limit of skein keep, and try again.',
   'changes.becauseNotKept': 'No copy was kept: it was an earlier result of the same command, or there was no room.',
   'changes.becauseExpired': 'Its copy has expired, after {days} days or for lack of room.',
-  'changes.becauseUnwritable': 'It could not be read or written.',
+  'changes.becauseUnwritable':
+    'It could not be read or written: the disk may be full, or may not allow the name or the change.',
   'changes.runThere': 'Run this there.',
   'changes.notFinished': 'Job {job} is still running, or its results are still arriving.',
   'changes.waitOrCancel': 'Wait for it with skein wait {job}, or stop it with skein cancel {job}.',
@@ -132,6 +133,9 @@ export const results = {
   'changes.nameTheJob': 'Name the job: {job}',
   'changes.copiesStay': '{size} are copies of files that jobs replaced or removed; they stay for {days} days.',
   'results.replacedWithoutCopy': '{path} was replaced, and there was no room to keep a copy of it.',
+  'results.ownerChanged': '{path} belonged to another user, and is yours now that it has been replaced.',
+  'results.redated':
+    'These files had the current time on the other machine, so that builds notice that they have changed: {names}. For their own dates, add --fresh.',
   'results.noRoomToReplace': '{path} was kept, because there is no room for a copy of it; the result is {other}.',
   'results.editedElsewhere': '{path} stays as it was; the command’s version of it is in {folder}.',
   'changes.becauseInUse': 'It belongs to a database that is open here.',
@@ -141,6 +145,7 @@ export const results = {
     'Different tasks deleted files with the same content, each without seeing that the others did: {names}.',
   'changes.header':
     'Each task found this file empty and began with the same line, which it now has several times: {names}.',
-  'changes.removeFirst': 'Some results cannot be written. To give them up: skein remove --force {job}',
+  'changes.removeFirst':
+    'Some results cannot be written. To give them up, and then undo the others: skein remove --force {job}; skein undo {job}',
   'results.writtenAbove': 'Written outside the folder, so it did not come back: {names}',
 } as const;

@@ -124,7 +124,8 @@ export const results: Record<keyof typeof english, string> = {
   'changes.becauseNotKept':
     'Es gibt keine Kopie: Sie war ein früheres Ergebnis desselben Befehls, oder es war kein Platz.',
   'changes.becauseExpired': 'Ihre Kopie ist abgelaufen, nach {days} Tagen oder aus Platzmangel.',
-  'changes.becauseUnwritable': 'Sie ließ sich nicht lesen oder schreiben.',
+  'changes.becauseUnwritable':
+    'Sie ließ sich nicht lesen oder schreiben: Vielleicht ist der Datenträger voll, oder er erlaubt den Namen oder die Änderung nicht.',
   'changes.runThere': 'Versuche es dort.',
   'changes.notFinished': 'Auftrag {job} läuft noch, oder seine Ergebnisse sind noch unterwegs.',
   'changes.waitOrCancel': 'Warte darauf, oder brich ihn ab.',
@@ -138,6 +139,9 @@ export const results: Record<keyof typeof english, string> = {
   'changes.copiesStay':
     '{size} sind Kopien von Dateien, die Aufträge ersetzt oder entfernt haben; sie bleiben {days} Tage.',
   'results.replacedWithoutCopy': '{path} wurde ersetzt; für eine Kopie war kein Platz.',
+  'results.ownerChanged': '{path} gehörte einem anderen Benutzer und gehört nach dem Ersetzen dir.',
+  'results.redated':
+    'Diese Dateien hatten auf dem anderen Rechner die aktuelle Zeit, damit Builds ihre Änderung bemerken: {names}.',
   'results.noRoomToReplace': '{path} bleibt, weil für eine Kopie kein Platz ist; das Ergebnis ist {other}.',
   'results.editedElsewhere': '{path} bleibt, wie es war; die Fassung des Befehls liegt in {folder}.',
   'changes.becauseInUse': 'Sie gehört zu einer Datenbank, die hier geöffnet ist.',

@@ -8,6 +8,7 @@ import type { ChangeRun } from './change-run.ts';
 import { applyLine, byDepth, stepTo } from './change-steps.ts';
 import { type DeletionPolicy, fatesOfVacated, type VacatedFile, vacatedFiles } from './deletion-fates.ts';
 import { respellAll } from './spellings.ts';
+import { type LeavingFolder, removeSystemFiles } from './remove-system-files.ts';
 
 export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Promise<void> {
   const vacated = await vacatedFiles(run, ({ files }) => files);
@@ -19,14 +20,18 @@ export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Pr
     );
     const steps: Step[] = [];
     const respellings: LineOf<'respelled'>[] = [];
+    const folders: LeavingFolder[] = [];
     for (const [each, fate] of await fatesOfVacated(run, level, policy)) {
       const { file, deletion, respelled } = each;
+      if (fate.action === 'delete' && file.given.type === 'folder')
+        folders.push({ name: file.path, renamedTo: file.renamedTo, line: applyLine(deletion.task) });
       if (fate.action === 'delete') steps.push(stepTo(file.path, run.at(file.path), null, applyLine(deletion.task)));
       else if (fate.action === 'keep') leave(run, each, fate.reason);
       else if (fate.action === 'rename' && respelled !== undefined)
         respellings.push({ kind: 'respelled', path: file.path, to: respelled });
     }
     await respell(run, respellings);
+    await removeSystemFiles(run, folders);
     await run.take(steps);
   }
 }

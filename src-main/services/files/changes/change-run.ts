@@ -104,10 +104,10 @@ export class ChangeRun {
     );
   }
 
-  /** Whether a folder has nothing but what has been deleted. */
-  async isEmpty(name: string): Promise<boolean> {
+  /** The names in a folder, without those that a preview has deleted. Null if it cannot be read. */
+  async entriesOf(name: string): Promise<readonly string[] | null> {
     const entries = await readdir(toFsPath(this.log.pathOf(name))).catch(() => null);
-    return entries?.every((entry) => this.#previewed.get(`${name}/${entry}`) === null) === true;
+    return entries?.filter((entry) => this.#previewed.get(`${name}/${entry}`) !== null) ?? null;
   }
 
   /** Takes the steps in order, and creates the folders that they need. Returns those that were taken. */

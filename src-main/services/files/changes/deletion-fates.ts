@@ -7,6 +7,7 @@ import { foldName } from '../manifests/portable-paths.ts';
 import { parentsOf } from '../workspaces/scan-tree.ts';
 import type { ChangeRun } from './change-run.ts';
 import { Spellings } from './spellings.ts';
+import { isDispensable } from './remove-system-files.ts';
 
 export type Deletion = LineOf<'deleted'>;
 
@@ -79,7 +80,7 @@ export async function fatesOfVacated(
       isTwin,
       mayHaveLeft: file.outsideFolder !== undefined,
       isConfirmed,
-      isFolderInUse: version?.type === 'folder' && !(await run.isEmpty(file.path)),
+      isFolderInUse: version?.type === 'folder' && !(await isDispensable(run, file.path)),
     });
     fates.set(vacated, fate);
   }

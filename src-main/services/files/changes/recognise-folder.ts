@@ -25,6 +25,8 @@ interface Whereabouts {
   readonly cwd?: string | undefined;
   /** The mount point of the disk that the job's folder was on. */
   readonly mount?: string | undefined;
+  /** The user has not named the job, and so has not said that this is its folder. */
+  readonly isUnnamed?: boolean;
 }
 
 /** A file that the job has left in its folder, or that its undo has. */
@@ -55,10 +57,16 @@ export async function locateFolder(
   const { landmarks } = history;
   const isMost = (count: number, all: readonly unknown[]): boolean => count > all.length / 2;
   // Other folders have files of the same content too, such as a licence. But a renamed folder has kept their times.
-  const isRenamed = async (candidate: ChangeLog): Promise<boolean> =>
-    witnesses.length > 0
-      ? isMost(await countWitnesses(candidate, witnesses, userFiles, { needsTime: true }), witnesses)
-      : landmarks.length > 0 && (await countLandmarks(candidate, landmarks, userFiles)) === landmarks.length;
+  const isRenamed = async (candidate: ChangeLog): Promise<boolean> => {
+    const witnessCount = await countWitnesses(candidate, witnesses, userFiles, { needsTime: true });
+    const landmarkCount = await countLandmarks(candidate, landmarks, userFiles);
+    const hasAllLandmarks = landmarks.length > 0 && landmarkCount === landmarks.length;
+    if (witnesses.length > 0 ? !isMost(witnessCount, witnesses) : !hasAllLandmarks) return false;
+    if (whereabouts.isUnnamed !== true || candidate.folder === recorded.folder) return true;
+    // A single file may have been copied to any folder.
+    const [found] = await userFiles.inspect([candidate.folder]);
+    return witnessCount + landmarkCount > 1 || !createdMs || found?.createdMs === createdMs;
+  };
   const others = [log.folder, ...foldersAbove(whereabouts.cwd)].filter((folder) => folder !== '');
   for (const folder of new Set([...(isThere ? [recorded.folder] : []), ...others]))
     if (await isRenamed(log.at(folder))) return log.at(folder);

@@ -7,6 +7,7 @@ import { isSameVersion } from '../history/versions.ts';
 import { movesIn } from './apply-moves.ts';
 import type { ChangeRun } from './change-run.ts';
 import type { LeftPath } from './change-report.ts';
+import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 const namesMax = 5;
 
@@ -23,8 +24,13 @@ export const noticesOf = (
 export function summarize({ history, report, isPreview }: ChangeRun): ChangeNotice[] {
   const pathsWhere = (test: (path: PathHistory) => boolean): string[] =>
     [...history.paths].flatMap(([name, path]) => (test(path) ? name : []));
-  const deletions = new Set([...history.deletions.values()].flatMap(({ files }) => files.map(({ path }) => path)));
-  const deleted = report.done.filter(({ name, action }) => deletions.has(name) && (isPreview || action === 'delete'));
+  const vacated = [...history.deletions.values()].flatMap(({ files }) => files);
+  const deletions = new Map(vacated.map((file) => [file.path, file]));
+  const deleted = report.done.filter(({ name, action }) => {
+    const file = deletions.get(name);
+    return file !== undefined && (isPreview || (action === 'delete' && file.renamedTo === undefined));
+  });
+  const moved = pathsWhere(({ movedTo, isApplied }) => movedTo !== undefined && isApplied);
   const edited = isPreview ? report.done.filter(({ name }) => history.edits.has(name)) : [];
   const conflicts = new Set(history.collisions.flatMap(({ path, isConflict }) => (isConflict ? path : [])));
   const same = history.collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
@@ -49,10 +55,7 @@ export function summarize({ history, report, isPreview }: ChangeRun): ChangeNoti
       edited.map(({ name }) => name),
     ),
     ...noticesOf('replaced', isPreview ? [] : pathsWhere(isReplaced)),
-    ...noticesOf(
-      'renamed',
-      pathsWhere(({ movedTo, isApplied }) => movedTo !== undefined && isApplied),
-    ),
+    ...noticesOf('renamed', [...moved.filter((name) => !isSystemFile(name)), ...history.respellings.keys()]),
     ...noticesOf(
       isPreview ? 'to-delete' : 'deleted',
       deleted.map(({ name }) => name),

@@ -10,20 +10,24 @@ import { byDepth, closeFolders, stepTo, undoLine } from './change-steps.ts';
 import { type FileMove, moveFiles, orderMoves } from './move-files.ts';
 import { withSources } from './only-copies.ts';
 import { respellAll } from './spellings.ts';
-
-/** Another try may get further with these. */
-const passingReasons: ReadonlySet<LeftReason> = new Set(['unwritable', 'no-room']);
+import { areSameFiles } from '../history/same-files.ts';
+import { foldName } from '../manifests/portable-paths.ts';
+import { isDispensable, removeSystemFiles } from './remove-system-files.ts';
 
 export async function undoChanges(run: ChangeRun): Promise<void> {
   const logState = (state: LineOf<'undo'>['state']) =>
     run.isPreview || succeeds(run.log.add([{ kind: 'undo', state }]));
   await logState('started');
   await run.untilSettled(() => undoOnce(run));
-  await logState(run.report.left.some(({ reason }) => passingReasons.has(reason)) ? 'unfinished' : 'ended');
+  await logState(run.report.left.length > 0 ? 'unfinished' : 'ended');
 }
 
 async function undoOnce(run: ChangeRun): Promise<void> {
-  const paths = [...run.history.paths].sort(([one], [other]) => compareText(one, other));
+  const merged = await mergedSpellings(run);
+  const mergedNames = new Set(merged.flatMap(({ from, to }) => [from, to]));
+  const paths = [...run.history.paths]
+    .filter(([name]) => !mergedNames.has(name))
+    .sort(([one], [other]) => compareText(one, other));
   const isFolderPath = ({ original }: PathHistory): boolean => original?.type === 'folder';
   const folders = await run.take(
     await stepsBack(
@@ -38,21 +42,49 @@ async function undoOnce(run: ChangeRun): Promise<void> {
     paths.filter(([name, path]) => !isFolderPath(path) && !stuck.has(name)),
   );
   await run.take(steps.filter(({ type }) => type !== 'delete'));
-  await respellAll(
-    run,
-    [...run.history.respellings].reverse().map(([name, spelling]) => ({ from: spelling, to: name })),
-  );
+  const respelled = [...run.history.respellings].reverse().map(([name, spelling]) => ({ from: spelling, to: name }));
+  await respellAll(run, [...respelled, ...merged]);
 
   const removals = steps.filter((step) => step.type === 'delete');
   const removedFiles = removals.filter(({ expected }) => expected.version?.type !== 'folder');
   const removedFolders = removals.filter(({ expected }) => expected.version?.type === 'folder');
   await run.take(await withSources(run, removedFiles));
   for (const level of byDepth(removedFolders, ({ name }) => name)) {
-    const areEmpty = await Promise.all(level.map(({ name }) => run.isEmpty(name)));
-    await run.take(level.filter((_, at) => areEmpty[at]));
+    const areDispensable = await Promise.all(level.map(({ name }) => isDispensable(run, name)));
+    const dispensable = level.filter((_, at) => areDispensable[at]);
+    await removeSystemFiles(
+      run,
+      dispensable.map(({ name }) => ({ name, line: undoLine })),
+    );
+    await run.take(dispensable);
   }
   await closeFolders(run, folders);
   for (const [name, { hasEarlierLines }] of paths) if (hasEarlierLines) run.report.leave(name, 'conflict');
+}
+
+/**
+ * The renames of letter case, where the folder has since moved to a disk that ignores it. Both names lead to one entry there, so
+ * removing the job's would remove the user's.
+ */
+async function mergedSpellings(run: ChangeRun): Promise<readonly { from: string; to: string }[]> {
+  const { paths } = run.history;
+  const pairs: { from: string; to: string }[] = [];
+  for (const names of Map.groupBy(paths.keys(), foldName).values()) {
+    const from = names.find((name) => paths.get(name)?.original === null);
+    const to = names.find((name) => paths.get(name)?.original !== null);
+    if (from !== undefined && to !== undefined) pairs.push({ from, to });
+  }
+  const areOne = await areSameFiles(
+    run.store.userFiles,
+    pairs.map(({ from, to }) => [run.log.pathOf(from), run.log.pathOf(to)]),
+  );
+  const merged = pairs.filter((_, index) => areOne[index]);
+  await run.read(
+    merged.map(({ to }) => to),
+    versionsIn(run),
+    { isOnlyMoved: true },
+  );
+  return merged.filter(({ to }) => run.has(to, paths.get(to)?.original ?? null));
 }
 
 type Paths = readonly (readonly [string, PathHistory])[];

@@ -82,6 +82,7 @@ export class FolderHistory {
         return;
       case 'respelled':
         this.respellings.set(line.path, line.to);
+        this.undo = 'none';
         return;
       case 'collided':
         this.collisions.push(line);

@@ -1,5 +1,5 @@
 /** Finds out which version each of many paths has. */
-import { hasSameStat, isAsWritten } from '../../../../shared/domain/file-stamp.ts';
+import { isAsWritten } from '../../../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
 import type { Version } from '../../../formats/change-log.ts';
 import type { PathStat, UserFiles } from '../../../ports/user-files.ts';
@@ -51,16 +51,4 @@ export function likelyHash(stat: PathStat, likely: readonly (Version | null)[]):
   for (const version of likely)
     if (version?.type === 'file' && version.modifiedMs !== null && isAsWritten(stat, version)) hashes.add(version.hash);
   return hashes.size === 1 ? [...hashes][0] : undefined;
-}
-
-/** Whether both paths of each pair lead to one file, as on a disk that ignores letter case. Any system may have such a disk. */
-export async function areSameFiles(
-  files: UserFiles,
-  pairs: readonly (readonly [string, string])[],
-): Promise<boolean[]> {
-  const stats = await files.inspect(pairs.flat());
-  return pairs.map((_, index) => {
-    const [one, other] = stats.slice(2 * index, 2 * index + 2);
-    return Boolean(one && other && hasSameStat(one, other));
-  });
 }

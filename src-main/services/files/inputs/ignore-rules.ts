@@ -24,6 +24,12 @@ interface Layer {
 /** The tracked entries of a folder, by name. */
 export type TrackedTree = Map<string, TrackedTree>;
 
+export function isTracked(root: TrackedTree | undefined, path: string): boolean {
+  let tree = root;
+  for (const name of path.split('/')) tree = tree?.get(name);
+  return tree !== undefined;
+}
+
 /** What applies besides the ignore files of a work tree. */
 export interface GitRules {
   /** The patterns of the user's global ignore file. */

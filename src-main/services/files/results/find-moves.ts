@@ -16,6 +16,8 @@ export interface Difference {
 
 export interface Renames {
   readonly moves: readonly Omit<Move, 'isShared'>[];
+  /** The input that each renamed file was, by its new name. */
+  readonly origins: ReadonlyMap<string, NamedFile>;
   /** The old name of each renamed folder, by its new one. */
   readonly folders: ReadonlyMap<string, string>;
   /** The results that have their permissions from an input, also where it is ambiguous which, or they were edited too. */
@@ -45,6 +47,7 @@ export function findRenames(difference: Difference): Renames {
   const reachable = pairs.filter(([, to]) => hasOneSpelling(to.name) && ![...parentsOf([to.name])].some(isClosed));
   return {
     moves: reachable.map(([from, to]) => toMove(from, to, difference)),
+    origins: new Map(pairs.map(([from, to]) => [to.name, from])),
     folders: renamedFolders(pairs, difference),
     ownModes: withInputModes(difference),
   };

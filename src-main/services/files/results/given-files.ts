@@ -1,6 +1,6 @@
 /** What one task of this machine's job was given, and where each file was read. */
 import { join } from 'node:path';
-import type { JobManifest, StagedEntry, TaskItem } from '../../../../shared/domain/task.ts';
+import type { JobManifest, StagedEntry, StagedFile, TaskItem } from '../../../../shared/domain/task.ts';
 import type { FileVersion } from '../../../formats/change-log.ts';
 import { totalFileBytes, filesOf } from '../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
@@ -14,18 +14,19 @@ const exceptions = new WeakMap<SubmissionHistory, ReadonlyMap<string, string>>()
 type BySource = ReadonlyMap<string, readonly StagedEntry[]>;
 const sharedBySource = new WeakMap<ReadonlyMap<string, StagedEntry>, BySource>();
 
-type ByContent = Promise<ReadonlyMap<string, readonly StagedEntry[]>>;
+type ByContent = Promise<ReadonlyMap<string, readonly StagedFile[]>>;
 const sharedByContent = new WeakMap<ReadonlyMap<string, StagedEntry>, ByContent>();
 
-const keysOf = ({ hash, modifiedMs }: Pick<FileVersion, 'hash' | 'modifiedMs'>): readonly string[] => [
-  hash,
-  `${hash} ${Math.round(modifiedMs ?? 0)}`,
-];
+const contentAndTime = ({ hash, modifiedMs }: Pick<FileVersion, 'hash' | 'modifiedMs'>): string =>
+  `${hash} ${Math.round(modifiedMs ?? 0)}`;
 
 async function indexByContent(inputs: ReadonlyMap<string, StagedEntry>, store: ContentStore): ByContent {
   const files = filesOf([...inputs.values()]);
   const hashed = await ownHashes(store, files);
-  const keyed = files.flatMap((file) => keysOf(hashed.get(file) ?? file).map((key) => ({ key, file })));
+  const keyed = files.flatMap((file) => {
+    const own = hashed.get(file) ?? file;
+    return [own.hash, contentAndTime(own)].map((key) => ({ key, file }));
+  });
   const groups = Map.groupBy(keyed, ({ key }) => key);
   return new Map([...groups].map(([key, group]) => [key, group.map(({ file }) => file)]));
 }
@@ -53,13 +54,20 @@ export class GivenFiles {
     return totalFileBytes([...new Map([...this.#shared, ...this.#own]).values()]);
   }
 
-  /** Some of the inputs that have the content of `file`: enough to tell whether one has, and whether one also has its time. */
-  async twinsOf(file: FileVersion, store: ContentStore): Promise<readonly StagedEntry[]> {
+  /** The inputs that have the content of `file`, and those of them that also have its time. */
+  async twinsOf(
+    file: FileVersion,
+    store: ContentStore,
+  ): Promise<Record<'sameContent' | 'sameTime', readonly StagedFile[]>> {
     const shared = sharedByContent.get(this.#shared) ?? indexByContent(this.#shared, store);
     sharedByContent.set(this.#shared, shared);
     this.#ownByContent ??= indexByContent(this.#own, store);
-    const indexes = await Promise.all([shared, this.#ownByContent]);
-    return indexes.flatMap((index) => keysOf(file).flatMap((key) => index.get(key)?.slice(0, 2) ?? []));
+    const [ofAll, ofTask] = await Promise.all([shared, this.#ownByContent]);
+    const lookUp = (key: string): readonly StagedFile[] => {
+      const common = ofAll.get(key) ?? [];
+      return ofTask.get(key)?.concat(common) ?? common;
+    };
+    return { sameContent: lookUp(file.hash), sameTime: lookUp(contentAndTime(file)) };
   }
 
   isOwn(name: string): boolean {

@@ -8,7 +8,8 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { fateOf } from '../../../core/delivery/file-fate.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import type { KeyedMutex } from '../../common/concurrency.ts';
-import { areSameFiles, readPaths } from '../history/read-paths.ts';
+import { readPaths } from '../history/read-paths.ts';
+import { areSameFiles } from '../history/same-files.ts';
 import { shortHash } from '../ledger/runs.ts';
 import { foldName } from '../manifests/portable-paths.ts';
 import { withLinkFallback } from '../manifests/symlink-fallback.ts';
@@ -98,7 +99,7 @@ export class ResultFolder {
         const [isSameFile] = await areSameFiles(this.#source.store.userFiles, [[first?.path ?? '', result.path]]);
         await this.#placeBatch([{ ...result, isNameTaken: result.isNameTaken || isSameFile === true }], steps);
       }
-    await this.#finishFolders(folders, paths.created);
+    await this.#finishFolders(folders, paths);
   }
 
   /** Files that all tasks append to are never in a task's own folder. */
@@ -159,13 +160,24 @@ export class ResultFolder {
         const lacksCopy = own.some((step) => isDoneWithoutCopy(outcomes.get(step)));
         if (lacksCopy)
           this.remarks.push(msg('results.replacedWithoutCopy', { path: readableName(findings.localName) }));
+        if (fate.action !== 'set-aside' && (await this.#hasNewOwner(findings)))
+          this.remarks.push(msg('results.ownerChanged', { path: readableName(findings.localName) }));
       }
     }
     return pending;
   }
 
+  /** Only root can give a file that it has replaced back to another user. */
+  async #hasNewOwner({ path, found }: Findings): Promise<boolean> {
+    const user = process.getuid?.() ?? 0;
+    if (user === 0 || !found.stat || found.stat.owner.uid === user) return false;
+    const [now] = await this.#source.store.userFiles.inspect([path]);
+    return now?.owner.uid === user;
+  }
+
   /** Folders get their modes and times last, innermost first: a read-only folder accepts no files, and each new file changes its time. */
-  async #finishFolders(folders: ReadonlyMap<string, StagedFolder>, created: ReadonlySet<string>): Promise<void> {
+  async #finishFolders(folders: ReadonlyMap<string, StagedFolder>, paths: ResultPaths): Promise<void> {
+    const { created } = paths;
     const { changes, store, renamedFolders, ownModes } = this.#source;
     const isNew = (path: string): boolean => created.has(path) || changes.isWrittenByThisTask(path);
     // As with `mkdir -p`, an existing folder is left unchanged, unless it was an input that the task changed.
@@ -182,9 +194,12 @@ export class ResultFolder {
       if (now?.stat?.type !== 'folder') continue;
       const given = this.#source.given(entry.path);
       const replaced = given?.type === 'folder' && !created.has(path) ? now.stat.mode : null;
-      const umask = replaced !== null || ownModes?.has(entry.path) === true ? 0 : this.#source.umask;
+      const rules =
+        replaced !== null || ownModes?.has(entry.path) === true
+          ? { umask: 0 }
+          : { umask: this.#source.umask, defaultRights: await paths.defaultRightsFor(path) };
       const renamed = renamedFolders?.get(entry.path);
-      const mode = renamed?.type === 'folder' ? renamed.mode : resultMode(entry, { umask, replaced, given });
+      const mode = renamed?.type === 'folder' ? renamed.mode : resultMode(entry, { ...rules, replaced, given });
       const step = changes.replacing(
         path,
         now,

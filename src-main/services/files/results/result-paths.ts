@@ -14,6 +14,9 @@ import { pathWithin } from '../paths/path-matching.ts';
 import { access, constants, lstat, type Stats } from '../paths/read-only-fs.ts';
 import { realPath } from '../paths/real-path.ts';
 import type { TaskChanges } from './task-changes.ts';
+import type { ContentStore } from '../../../ports/content-store.ts';
+import { defaultRightsIn } from './default-rights.ts';
+import { creationMode } from './result-modes.ts';
 
 /** Entries of a home folder that hold the user's settings and start-up programs. */
 export const homeConfiguration = /^(\.|(AppData|Library)$)/i;
@@ -21,6 +24,7 @@ export const homeConfiguration = /^(\.|(AppData|Library)$)/i;
 export const repository = /^\.(git|hg)$/i;
 
 export interface PathRules {
+  readonly store: ContentStore;
   readonly changes: TaskChanges;
   /** The user-facing name of the results' producer: `job 81`, `task 81.3`. */
   readonly from: string;
@@ -44,6 +48,8 @@ export interface LocatedResult {
   /** Whether another result of the same task maps to this path; the two differ only on other platforms. */
   readonly isNameTaken: boolean;
   readonly isHomeSetting: boolean;
+  /** Those of its folder. */
+  readonly defaultRights: number | undefined;
 }
 
 /** No path leads through an existing symlink, except for `linkedInputs`. */
@@ -55,6 +61,7 @@ export class ResultPaths {
   readonly #folders = new Map<string, string>();
   /** The first result at each path, keyed by the path as this platform compares it. */
   readonly #taken = new Map<string, string>();
+  readonly #defaultRights = new Map<string, number | undefined>();
   #root: string;
   #home: string | null = null;
 
@@ -94,7 +101,16 @@ export class ResultPaths {
     const localName = this.#sanitize(entry.path);
     const path = join(await this.#ensureFolder(posix.dirname(localName)), posix.basename(localName));
     const isNameTaken = this.#isTaken(localName, entry.path);
-    return { entry, localName, path, isNameTaken, isHomeSetting: this.#isHomeConfiguration(path) };
+    const defaultRights = await this.defaultRightsFor(path);
+    return { entry, localName, path, isNameTaken, isHomeSetting: this.#isHomeConfiguration(path), defaultRights };
+  }
+
+  /** See `defaultRightsIn`. */
+  async defaultRightsFor(path: string): Promise<number | undefined> {
+    const folder = dirname(path);
+    if (!this.#defaultRights.has(folder))
+      this.#defaultRights.set(folder, await defaultRightsIn(folder, this.#rules.store.userFiles));
+    return this.#defaultRights.get(folder);
   }
 
   #staysInside(link: StagedLink): boolean {
@@ -161,7 +177,8 @@ export class ResultPaths {
 
   async #makeFolder(path: string, name: string): Promise<Stats> {
     const { changes, umask, renamedFolders } = this.#rules;
-    const version: Version = renamedFolders?.get(name) ?? { type: 'folder', mode: 0o777 & ~umask };
+    const mode = creationMode({ mode: 0o777 }, { umask, defaultRights: await this.defaultRightsFor(path) });
+    const version: Version = renamedFolders?.get(name) ?? { type: 'folder', mode };
     const step = changes.creating(path, version);
     if ((await changes.take([step])).get(step)?.type === 'done') this.created.add(path);
     return lstat(toFsPath(path));

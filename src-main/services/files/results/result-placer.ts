@@ -240,6 +240,7 @@ export class ResultPlacer {
       changes,
       ownModes: difference.ownModes,
       renamedFolders: await difference.renamedFolders(),
+      originOf: (name) => difference.originOf(name),
       given: (name) => difference.given(name),
       givenVersion: (name) => difference.givenVersion(name),
       isSentFrom: (name, path) => given.sourceOf(name) === path,

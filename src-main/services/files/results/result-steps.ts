@@ -8,16 +8,17 @@ import type { BesideReason, Fate } from '../../../core/delivery/file-fate.ts';
 import type { ChangeLine, Version } from '../../../formats/change-log.ts';
 import { type Found, readPaths, unreadable } from '../history/read-paths.ts';
 import { conflictName } from '../paths/name-suffix.ts';
-import type { Step } from '../writer/steps.ts';
+import type { Content, Origin, Step } from '../writer/steps.ts';
 import { appendedBytes } from './appended-results.ts';
 import { addedText, type Findings, holds, type ResultPolicy } from './file-facts.ts';
-import { resultMode } from './result-modes.ts';
+import { creationMode, resultMode } from './result-modes.ts';
 import type { PathRules } from './result-paths.ts';
 import { contentOf } from './task-changes.ts';
 
 export interface StepRules extends ResultPolicy, PathRules {
   /** The results that have the permissions of the input whose content they have, to which the umask does not apply. */
   readonly ownModes?: ReadonlySet<string> | undefined;
+  originOf(name: string): Origin | undefined;
   /** Whether the input of this name was read from `path`. */
   isSentFrom(name: string, path: string): boolean;
 }
@@ -100,7 +101,7 @@ export class ResultSteps {
     const isRerun = this.#rules.given(entry.path) === undefined && producer?.isRepeatable;
     const note = isSeen ? undefined : isRerun ? 'rerun' : 'unseen';
     return {
-      steps: [changes.replacing(path, found, this.#versionOf(findings, found), contentOf(entry), note)],
+      steps: [changes.replacing(path, found, this.#versionOf(findings, found), this.#contentOf(findings), note)],
       remarks: [],
     };
   }
@@ -142,7 +143,7 @@ export class ResultSteps {
   /** Adds the task's new lines to the file that all tasks share, exactly once. */
   async #append(findings: Findings): Promise<readonly Step[]> {
     const { appends, store, umask, changes } = this.#rules;
-    const { entry, path, found, added } = findings;
+    const { entry, path, found, added, defaultRights } = findings;
     assert(appends !== undefined && added !== null && entry.type === 'file', 'the task has added lines');
     const given = this.#rules.given(entry.path);
     const { stat = null } = found;
@@ -160,7 +161,7 @@ export class ResultSteps {
       before = null;
       size = given.bytes;
     }
-    const createMode = stat === null && steps.length === 0 ? entry.mode & ~umask : undefined;
+    const createMode = stat === null && steps.length === 0 ? creationMode(entry, { umask, defaultRights }) : undefined;
     const isModeChanged = given?.type === 'file' && given.mode !== entry.mode;
     const metadata = isModeChanged ? { mode: resultMode(entry, { umask, replaced: stat?.mode ?? null, given }) } : {};
     const done = await appendedBytes(added, path, stat?.bytes ?? 0, appends, store);
@@ -172,10 +173,14 @@ export class ResultSteps {
   }
 
   #creating(findings: Findings, path: string) {
-    return this.#rules.changes.creating(path, this.#versionOf(findings, null), contentOf(findings.entry));
+    return this.#rules.changes.creating(path, this.#versionOf(findings, null), this.#contentOf(findings));
   }
 
-  #versionOf({ entry, facts }: Findings, replaced: Found | null): Version {
+  #contentOf({ entry }: Findings): Content {
+    return contentOf(entry, this.#rules.originOf(entry.path));
+  }
+
+  #versionOf({ entry, facts, defaultRights }: Findings, replaced: Found | null): Version {
     const { changes, ownModes } = this.#rules;
     // If the content is the same, only `chmod` can have changed the permissions.
     const umask = facts.returned === 'unchanged' && replaced !== null ? 0 : this.#rules.umask;
@@ -184,7 +189,7 @@ export class ResultSteps {
     const replacedMode = replaced?.stat?.type === 'file' ? replaced.stat.mode : null;
     return {
       ...version,
-      mode: resultMode(entry, { umask, replaced: replacedMode, given: this.#rules.given(entry.path) }),
+      mode: resultMode(entry, { umask, defaultRights, replaced: replacedMode, given: this.#rules.given(entry.path) }),
     };
   }
 

@@ -8,7 +8,7 @@ import { succeeds } from '../../common/succeeds.ts';
 import type { Found } from '../history/read-paths.ts';
 import { entryVersion, isSameVersion } from '../history/versions.ts';
 import type { Outcomes } from '../writer/folder-writer.ts';
-import type { AppendStep, Content, CreateStep, RenameStep, ReplaceStep, Step } from '../writer/steps.ts';
+import type { AppendStep, Content, CreateStep, Origin, RenameStep, ReplaceStep, Step } from '../writer/steps.ts';
 import type { JobChangeLog } from './job-change-log.ts';
 
 interface TaskChangesOptions {
@@ -27,8 +27,8 @@ interface TaskChangesOptions {
   readonly onNotable: () => Promise<void>;
 }
 
-export const contentOf = (entry: StagedEntry): Content =>
-  entry.type === 'file' ? { type: 'blob', file: entry } : { type: 'copy' };
+export const contentOf = (entry: StagedEntry, origin?: Origin): Content =>
+  entry.type === 'file' ? { type: 'blob', file: entry, origin } : { type: 'copy' };
 
 /** Delivery frees space in the home, so it must not depend on any: unless `--apply` replaces a file, its steps go ahead unlogged. */
 export class TaskChanges {

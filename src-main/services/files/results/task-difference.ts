@@ -1,16 +1,18 @@
 /** What one task has done to the files that it was given: which it has deleted, renamed or withheld. None of that happens at delivery. */
 import { join, posix } from 'node:path';
 import type { AbsentEntry, StagedEntry } from '../../../../shared/domain/task.ts';
-import type { LineOf, Move, Version } from '../../../formats/change-log.ts';
+import type { FileVersion, LineOf, Move, Version } from '../../../formats/change-log.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
-import { areSameFiles, readPaths } from '../history/read-paths.ts';
+import { readPaths } from '../history/read-paths.ts';
+import { areSameFiles } from '../history/same-files.ts';
 import { entryVersion, isSameVersion } from '../history/versions.ts';
 import { foldName } from '../manifests/portable-paths.ts';
 import { findRenames, type Renames } from './find-moves.ts';
 import type { GivenFiles } from './given-files.ts';
 import { givenVersions } from './given-versions.ts';
 import type { SubmissionHistory } from './submission-records.ts';
+import type { Origin } from '../writer/steps.ts';
 
 interface DifferenceOptions {
   readonly store: ContentStore;
@@ -30,7 +32,7 @@ interface DifferenceOptions {
   readonly versionOf: (entry: StagedEntry) => Version;
 }
 
-const noRenames: Renames = { moves: [], folders: new Map(), ownModes: new Set() };
+const noRenames: Renames = { moves: [], origins: new Map(), folders: new Map(), ownModes: new Set() };
 
 export class TaskDifference {
   /** The inputs that the task has deleted. The worker chooses the list, so only what the task was given counts. */
@@ -41,6 +43,9 @@ export class TaskDifference {
   /** The deleted inputs that are the same file here as a result whose name differs in letter case, by that name. */
   #respelled: ReadonlyMap<string, StagedEntry> = new Map();
 
+  /** The inputs that the task has left as they were, and that have the content of one that it has deleted. */
+  #keptTwins: LineOf<'deleted'>['results'] = [];
+
   private constructor(options: DifferenceOptions) {
     const { absent, given } = options;
     this.#options = options;
@@ -48,18 +53,19 @@ export class TaskDifference {
   }
 
   static async of(options: DifferenceOptions): Promise<TaskDifference> {
-    const { store, job, task, folder, own, given, entries } = options;
+    const { store, job, folder, own, given, entries } = options;
     const difference = new TaskDifference(options);
     const returned = entries.flatMap(({ path }) => given.get(path) ?? []);
     const aliases = difference.deleted.flatMap(({ path }) => given.aliasesOf(path));
-    const mayMove = job.record.apply === true && !task.failed && own === null;
     difference.#versions = await givenVersions([...new Set([...difference.deleted, ...returned, ...aliases])], {
       store,
       submittedAt: job.record.submittedAt ?? Infinity,
       pathOf: (name) => join(folder, name),
     });
-    if (own === null) difference.#respelled = await difference.#findRespelled();
-    if (mayMove) difference.#renames = await difference.#findRenames();
+    if (own !== null) return difference;
+    difference.#respelled = await difference.#findRespelled();
+    difference.#renames = await difference.#findRenames();
+    if (job.taskCount === 1) difference.#keptTwins = await difference.#findKeptTwins();
     return difference;
   }
 
@@ -79,10 +85,18 @@ export class TaskDifference {
 
   /** The results that an input could be moved to. Whoever gets a message about a task's results expects them to be there. */
   get movable(): ReadonlySet<string> {
-    const moves = this.#options.job.record.resultsTo === undefined ? this.#renames.moves : [];
+    const { job, task } = this.#options;
+    const mayMove = job.record.apply === true && job.record.resultsTo === undefined && !task.failed;
+    const moves = mayMove ? this.#renames.moves : [];
     return new Set(
       moves.filter(({ from, to }) => this.#isFromHere(from) && !this.#respelled.has(to)).map(({ to }) => to),
     );
+  }
+
+  /** The file here that the task has renamed to `name`, if there is one. */
+  originOf(name: string): Origin | undefined {
+    const origin = this.#renames.origins.get(name);
+    return origin !== undefined && this.#isFromHere(origin.name) ? origin : undefined;
   }
 
   /** The folders here that the task has renamed, by their new names. */
@@ -124,7 +138,7 @@ export class TaskDifference {
       kind: 'deleted',
       task: task.index,
       files: this.#deletedFiles(),
-      results: [...results, ...this.#unchangedAliases()],
+      results: [...results, ...this.#unchangedAliases(), ...this.#keptTwins],
       withheld,
       hasFailed: task.failed,
       ...(moves.length > 0 && { moves, attempt: task.name }),
@@ -135,6 +149,7 @@ export class TaskDifference {
   #deletedFiles(): LineOf<'deleted'>['files'] {
     const { outsideFolder } = this.#options.job.record;
     const hasSuccessor = outsideFolder === undefined ? () => true : this.#successorTest();
+    const newNames = new Map([...this.#renames.folders].map(([to, from]) => [from, to]));
     return this.deleted.map((entry) => {
       const given = this.#versions.get(entry.path) ?? entryVersion(entry);
       return {
@@ -142,6 +157,7 @@ export class TaskDifference {
         given,
         isFromHere: this.#isFromHere(entry.path),
         isShared: this.#isShared(entry.path),
+        renamedTo: newNames.get(entry.path),
         ...(given.type === 'file' && !hasSuccessor(entry.path, given.hash) && { outsideFolder }),
       };
     });
@@ -178,10 +194,31 @@ export class TaskDifference {
     for (const [name, result] of returned) {
       if (result.type !== 'file' || !changed.has(result.hash) || isSameVersion(versions.get(name) ?? null, result))
         continue;
-      for (const twin of filesOf(await given.twinsOf(result, store)))
+      // Two of each kind are enough to tell whether one has the content, and whether one also has the time.
+      const { sameContent, sameTime } = await given.twinsOf(result, store);
+      for (const twin of [...sameContent.slice(0, 2), ...sameTime.slice(0, 2)])
         if (!versions.has(twin.path)) versions.set(twin.path, entryVersion({ ...twin, hash: result.hash }));
     }
     return versions;
+  }
+
+  /** A command that removes duplicates relies on them. */
+  async #findKeptTwins(): Promise<LineOf<'deleted'>['results']> {
+    const { given, store, entries, versionOf } = this.#options;
+    const changed = new Set([...this.deleted, ...entries].map(({ path }) => path));
+    const lost = new Map<string, FileVersion>();
+    for (const { path } of this.deleted) {
+      const version = this.#versions.get(path);
+      if (version?.type === 'file' && version.bytes > 0) lost.set(version.hash, version);
+    }
+    for (const version of entries.map(versionOf)) if (version.type === 'file') lost.delete(version.hash);
+    const twins: LineOf<'deleted'>['results'] = [];
+    for (const version of lost.values()) {
+      const { sameContent } = await given.twinsOf(version, store);
+      const twin = sameContent.find(({ path }) => !changed.has(path) && this.#isFromHere(path));
+      if (twin !== undefined) twins.push({ path: twin.path, version: entryVersion({ ...twin, hash: version.hash }) });
+    }
+    return twins;
   }
 
   async #findRespelled(): Promise<ReadonlyMap<string, StagedEntry>> {

@@ -104,7 +104,13 @@ export async function storeOutputs(
   }
   const found =
     process.platform === 'win32' ? restoreInputModes(inputs, selected.value.entries) : selected.value.entries;
-  const changed = await filterChangedOutputs(found, { patterns, inputs, store, startedAt });
+  const changed = await filterChangedOutputs(found, {
+    patterns,
+    inputs,
+    store,
+    startedAt,
+    apply: reports?.returnsEdits,
+  });
   if (changed.length > limit)
     return fail(
       'limit-reached',

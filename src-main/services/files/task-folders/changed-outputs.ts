@@ -10,7 +10,7 @@ import { isSameFile } from '../manifests/compare-files.ts';
  */
 export async function filterChangedOutputs(
   selected: readonly SelectedEntry[],
-  { patterns, inputs, store, startedAt }: ChangeOptions,
+  { patterns, inputs, store, startedAt, apply }: ChangeOptions,
 ): Promise<readonly SelectedEntry[]> {
   const named = new Set(patterns.map((pattern) => posix.normalize(pattern)));
   const staged = new Map<string, StagedEntry | null>();
@@ -27,6 +27,7 @@ export async function filterChangedOutputs(
       before === undefined ||
       (entry.type === 'file' && named.has(entry.path)) ||
       isRewritten(entry, before, startedAt ?? Infinity) ||
+      (apply === true && isRedated(entry, before)) ||
       (await hasChanged(entry, before, store, startedAt))
     )
       changed.push(entry);
@@ -48,6 +49,7 @@ interface ChangeOptions {
   readonly store: ContentStore;
   /** Wall-clock time at which the process started. */
   readonly startedAt?: number | undefined;
+  readonly apply?: boolean | undefined;
 }
 
 /** An output of an earlier run may be among the inputs. Written again with the same bytes, it is still a result that later steps gather. */
@@ -56,6 +58,12 @@ const isRewritten = (entry: SelectedEntry, before: StagedEntry | null, startedAt
   before?.type === 'file' &&
   entry.modifiedMs > startedAt - clockTickMs &&
   Math.abs(entry.modifiedMs - (before.modifiedMs ?? entry.modifiedMs)) >= 1;
+
+/** Whether the command has given an input another date. Some disks round times to two seconds by themselves. */
+const isRedated = (entry: SelectedEntry, before: StagedEntry | null): boolean =>
+  entry.type === 'file' &&
+  before?.type === 'file' &&
+  Math.abs(entry.modifiedMs - (before.modifiedMs ?? entry.modifiedMs)) > 2_000;
 
 /** File times come from a coarser clock than `startedAt`. */
 const clockTickMs = 20;

@@ -4,7 +4,7 @@ import type { SizeAndTime } from '../../../../shared/domain/file-stamp.ts';
 import type { FileStat, FileStatReader } from '../../../ports/file-stats.ts';
 import { isBytecode, walkStats, withheldMax } from '../task-folders/unselected-changes.ts';
 import { isPackageFolder } from './installed-files.ts';
-import type { Mirrored } from './mirror.ts';
+import type { Mirrored } from './mirrored.ts';
 import { type TreeScan, isInGitFolder } from './scan-tree.ts';
 
 export interface IgnoredChangeOptions {

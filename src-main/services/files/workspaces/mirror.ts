@@ -1,31 +1,23 @@
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
-import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
+import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
-import type { IgnorePatterns, StagedEntry, StagedFile, StagedFolder } from '../../../../shared/domain/task.ts';
+import type { IgnorePatterns, StagedEntry, StagedFolder } from '../../../../shared/domain/task.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
-import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { FileStat } from '../../../ports/file-stats.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { type SelectedEntry, toEntries } from '../inputs/folder-walk.ts';
 import { isSameEntry } from '../../../formats/staged-entries.ts';
-import { isSameContent } from '../manifests/compare-files.ts';
+import { isBytecode } from '../task-folders/unselected-changes.ts';
+import { timeFor, type TimeOptions } from './file-times.ts';
 import { isInstalled, isPackageFolder } from './installed-files.ts';
 import { parentsOf, scanTree, type TreeScan } from './scan-tree.ts';
 import { removeIfEmpty, removeTree } from '../../../os/own-folders.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-
-/** What a path was made from, and how it looked afterwards. */
-export interface MirroredEntry {
-  readonly entry: StagedEntry;
-  /** Indexes of releases up to 0.6 have no mode. */
-  readonly stamp: FileStamp & { readonly mode?: number };
-}
-
-export type Mirrored = ReadonlyMap<string, MirroredEntry>;
+import type { Mirrored, MirroredEntry } from './mirrored.ts';
 
 export interface MirrorOptions {
   readonly store: ContentStore;
@@ -34,11 +26,7 @@ export interface MirrorOptions {
   readonly kept: readonly string[];
 }
 
-interface UpdateOptions extends MirrorOptions {
-  readonly clock: Clock;
-  readonly before: Mirrored;
-  /** When a command last ran in the folder. */
-  readonly usedAt: number;
+interface UpdateOptions extends MirrorOptions, TimeOptions {
   /** Brings the blobs of these entries into the store, and returns the entries as this machine writes them. */
   readonly fetch: (entries: readonly StagedEntry[]) => Promise<readonly StagedEntry[]>;
 }
@@ -59,13 +47,13 @@ export async function updateMirror(
   // A commit or tag that a command made here would change what git answers later.
   const isIncluded = (path: string): boolean => isKnown(path) || isKnown(/^(.*\/)?\.git(?=\/)/.exec(path)?.[0] ?? path);
   const { found, ignored } = await scan(root, options, isIncluded);
-  const mirrored = await reconcile(root, wanted, found, options);
+  const mirrored = await reconcile(root, wanted, { found, ignored }, options);
   const isChangedRuleFile = (path: string): boolean =>
     affectsIgnoreRules(path) && found.get(path) !== mirrored.get(path)?.stamp;
   if (ignored.size === 0 || ![...found.keys(), ...mirrored.keys()].some(isChangedRuleFile)) return mirrored;
   // The first scan used the old ignore files. Remove files that are no longer ignored, or they would be returned as results.
   const again = await scan(root, options, isIncluded);
-  return reconcile(root, wanted, again.found, { ...options, before: mirrored });
+  return reconcile(root, wanted, again, { ...options, before: mirrored });
 }
 
 const affectsIgnoreRules = (path: string): boolean => /(^|\/)\.(git|skein)(ignore)?(\/|$)/.test(path);
@@ -102,7 +90,7 @@ export async function revertMirror(
   const reverted = await reconcile(
     root,
     wanted,
-    among((path) => last.found.get(path)),
+    { found: among((path) => last.found.get(path)), ignored: last.ignored },
     options,
   );
   for (const path of paths) options.before.delete(path);
@@ -114,7 +102,7 @@ export async function revertMirror(
 async function reconcile(
   root: string,
   wanted: ReadonlyMap<string, StagedEntry>,
-  found: TreeScan['found'],
+  { found, ignored }: TreeScan,
   options: UpdateOptions,
 ): Promise<Map<string, MirroredEntry>> {
   const { store, before, fetch } = options;
@@ -130,10 +118,11 @@ async function reconcile(
       throw failureError('bad-input', msg('files.mountedInWorkspace', { path: readableName(join(root, path)) }));
   }
   const missing = [...wanted.values()].filter(({ path }) => !mirrored.has(path));
+  const hasLeftovers = [...ignored.keys()].some((path) => !isBytecode(path));
   const written: StagedEntry[] = [];
   for (const entry of await fetch(missing))
     if (entry.type === 'file')
-      written.push({ ...entry, modifiedMs: await timeFor(entry, found.get(entry.path), options) });
+      written.push({ ...entry, modifiedMs: await timeFor(entry, found.get(entry.path), hasLeftovers, options) });
     else written.push(entry.type === 'folder' ? { ...entry, mode: entry.mode | 0o700 } : entry);
   if (written.length > 0) unwrapResult(await store.unpack(written, root));
   for (const [path, entry] of await stampEntries(root, missing, store)) mirrored.set(path, entry);
@@ -229,29 +218,4 @@ function isCurrent(entry: StagedEntry, stamp: FileStat, before: MirroredEntry | 
     entry.bytes === old.bytes &&
     entry.modifiedMs === old.modifiedMs;
   return isRepacked || isSameEntry(entry, old);
-}
-
-/**
- * The modification time with which a changed file looks changed to `make` or setuptools; null for the current time. Its own is too
- * early if it was restored from a backup, was saved during a build, or replaces what a command made of it, or if clocks differ.
- */
-async function timeFor(
-  entry: StagedFile,
-  found: FileStat | undefined,
-  { before, usedAt, store, clock }: UpdateOptions,
-): Promise<number | null> {
-  const [{ modifiedMs }, foundMs] = [entry, found?.modifiedMs ?? 0];
-  if (modifiedMs === null || modifiedMs > Math.max(usedAt, foundMs)) return modifiedMs;
-  const { entry: old, stamp } = before.get(entry.path) ?? {};
-  // A result that has come back has the time that the command gave it here.
-  const isChanged =
-    found?.type === 'file' && foundMs !== stamp?.modifiedMs
-      ? Math.abs(modifiedMs - foundMs) >= 1
-      : old?.type === 'file' &&
-        (modifiedMs >= (old.modifiedMs ?? 0) + 1 || !(await isSameContent(entry, old, store).catch(() => false)));
-  // A file that is merely written again keeps the time that an earlier update gave it.
-  if (!isChanged)
-    return old?.type === 'file' && old.modifiedMs === modifiedMs ? (stamp?.modifiedMs ?? null) : modifiedMs;
-  // Setuptools gives its copy the time of the source, which may lie in the future, and compares whole seconds.
-  return foundMs > clock.wall() ? foundMs + 1_000 : null;
 }

@@ -10,7 +10,8 @@ import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { isSameFile } from '../manifests/compare-files.ts';
 import { findPackageFolders, isInstalled, isPackageFolder } from './installed-files.ts';
-import { updateMirror, type Mirrored, type LastUse, type MirroredEntry, revertMirror } from './mirror.ts';
+import { updateMirror, type LastUse, revertMirror } from './mirror.ts';
+import type { Mirrored, MirroredEntry } from './mirrored.ts';
 import { parentsOf, scanTree } from './scan-tree.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { removeIfEmpty, removeTree, isOwnPath } from '../../../os/own-folders.ts';
@@ -68,7 +69,7 @@ export class Workspace {
   /** Brings the project's files up to date. */
   async update(
     entries: Pick<LastUse, 'shared' | 'own'>,
-    options: Pick<Parameters<typeof updateMirror>[2], 'ignore' | 'fetch'>,
+    options: Pick<Parameters<typeof updateMirror>[2], 'ignore' | 'fetch' | 'onRedated'>,
   ): Promise<Mirrored> {
     const last = this.lastUse;
     this.lastUse = null;

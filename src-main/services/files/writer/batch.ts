@@ -6,7 +6,7 @@ import type { ChangeLog } from '../history/change-log.ts';
 import type { Found } from '../history/read-paths.ts';
 import { isSameVersion } from '../history/versions.ts';
 import { shortHash } from '../ledger/runs.ts';
-import type { Outcome, Step } from './steps.ts';
+import type { Origin, Outcome, Step } from './steps.ts';
 
 /** A file that has, or begins with, the version to be written. */
 export interface SourceFile {
@@ -23,6 +23,8 @@ export interface PendingStep {
   /** Undefined for the steps that expect no particular file. */
   expected: Expected | undefined;
   source?: SourceFile;
+  /** The path of its content's `origin`, if that file is still there. */
+  originPath?: string;
   /** The copy that was made of the old version. */
   copy?: { readonly path: string; readonly bytes: number };
   lacksCopy?: boolean;
@@ -46,6 +48,9 @@ export const pendingStep = (log: ChangeLog, step: Step): PendingStep => ({
   temporary: temporaryFor(log, step.name),
   expected: 'expected' in step ? expectedOf(step.expected) : undefined,
 });
+
+export const originOf = ({ step }: PendingStep): Origin | undefined =>
+  'content' in step && step.content.type === 'blob' ? step.content.origin : undefined;
 
 export const stillOpen = (batch: readonly PendingStep[]): readonly PendingStep[] =>
   batch.filter(({ outcome }) => outcome === undefined);

@@ -17,13 +17,14 @@ import type { ContentStore, PlacingOptions } from '../../../ports/content-store.
 import { succeeds } from '../../common/succeeds.ts';
 import type { ChangeLog } from '../history/change-log.ts';
 import { describesStep } from '../history/folder-history.ts';
-import { lostFileOf, newFileOf, pendingStep, type PendingStep, stillOpen, temporaryFor } from './batch.ts';
+import { lostFileOf, newFileOf, originOf, pendingStep, type PendingStep, stillOpen, temporaryFor } from './batch.ts';
 import { Copies } from './copies.ts';
 import { finalOperation } from './final-operation.ts';
 import { findSources, type WantedFile } from './find-sources.ts';
 import { putBackParkedFiles, rotateFiles } from './parked-files.ts';
 import { stageFiles } from './stage-files.ts';
 import type { Outcome, RenameStep, Step } from './steps.ts';
+import { isAsWritten } from '../../../../shared/domain/file-stamp.ts';
 
 /** A batch needs space for all its new files beside the old ones, so it ends at this many steps or bytes. */
 const batchSteps = 2_048;
@@ -49,6 +50,7 @@ export class FolderWriter {
     const all = steps.map((step) => pendingStep(this.#log, step));
     for (const batch of inBatches(all, batchBytes, weightOf)) {
       await this.#findSources(batch);
+      await this.#findOrigins(batch);
       await this.#keepOldFiles(batch);
       const logged = await this.#logSteps(batch);
       await stageFiles(batch, this.#store, kept);
@@ -102,6 +104,17 @@ export class FolderWriter {
       if (source === undefined) pending.outcome = { type: 'expired' };
       else pending.source = source;
     }
+  }
+
+  /** An earlier batch may have put another file in an origin's place. */
+  async #findOrigins(batch: readonly PendingStep[]): Promise<void> {
+    const renamed = batch.flatMap((pending) => {
+      const origin = originOf(pending);
+      return origin === undefined ? [] : { pending, path: this.#log.pathOf(origin.name), version: origin.version };
+    });
+    const stats = await this.#store.userFiles.inspect(renamed.map(({ path }) => path));
+    for (const [index, { pending, path, version }] of renamed.entries())
+      if (stats[index] && isAsWritten(stats[index], version)) pending.originPath = path;
   }
 
   async #findBlob(pending: PendingStep, hash: ContentHash): Promise<void> {

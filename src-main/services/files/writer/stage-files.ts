@@ -5,7 +5,15 @@ import type { FileVersion } from '../../../formats/change-log.ts';
 import type { ContentStore, PlacingOptions } from '../../../ports/content-store.ts';
 import type { FileOperation, UserFiles } from '../../../ports/user-files.ts';
 import { forEachConcurrently } from '../../common/concurrency.ts';
-import { changesOnlyMetadata, isCutInPlace, newFileOf, type PendingStep, prepareEach, stillOpen } from './batch.ts';
+import {
+  changesOnlyMetadata,
+  isCutInPlace,
+  newFileOf,
+  originOf,
+  type PendingStep,
+  prepareEach,
+  stillOpen,
+} from './batch.ts';
 
 const concurrentBlobs = 4;
 
@@ -80,12 +88,15 @@ async function copySource(pending: PendingStep, files: UserFiles): Promise<void>
 
 /** A file takes over the owner and the attributes of the one that it replaces. If it has been in the folder before, its own prevail. */
 function finishing(pending: PendingStep, isOriginal: boolean): FileOperation {
-  const { step, source, path, temporary } = pending;
+  const { step, source, path, temporary, originPath } = pending;
   const { mode, modifiedMs, owner, createdMs }: Partial<FileVersion> = newFileOf(pending) ?? {};
+  const metadata = { mode, modifiedMs, owner, createdMs };
+  if (originOf(pending) !== undefined)
+    return { type: 'finish', path: temporary, like: originPath === undefined ? [] : [originPath], metadata };
   const own = source === undefined ? [] : [isOriginal ? temporary : source.path];
   const replaced = step.type === 'replace' ? [path] : [];
   const like = owner === undefined ? [...own, ...replaced] : [...replaced, ...own];
-  return { type: 'finish', path: temporary, like, metadata: { mode, modifiedMs, owner, createdMs } };
+  return { type: 'finish', path: temporary, like, metadata };
 }
 
 async function makeLinks(steps: readonly PendingStep[], files: UserFiles): Promise<void> {

@@ -1,7 +1,7 @@
 /** Everything that a job can do to a user's folder. Each step says what it expects to find, and is not taken otherwise. */
 import type { Failure } from '../../../../shared/domain/failure.ts';
 import type { StagedFile } from '../../../../shared/domain/task.ts';
-import type { ChangeLine, Version } from '../../../formats/change-log.ts';
+import type { ChangeLine, FileVersion, Version } from '../../../formats/change-log.ts';
 import type { Metadata } from '../../../ports/user-files.ts';
 import type { Found } from '../history/read-paths.ts';
 
@@ -14,9 +14,15 @@ interface StepBase {
   readonly isUndoOptional?: boolean;
 }
 
+export interface Origin {
+  readonly name: string;
+  readonly version: FileVersion;
+}
+
 /** Where the bytes of a file come from. */
 export type Content =
-  | { readonly type: 'blob'; readonly file: StagedFile }
+  /** `origin` is the user's file that it was before a rename. It gets the owner and tags of that, and not of one that it replaces. */
+  | { readonly type: 'blob'; readonly file: StagedFile; readonly origin?: Origin | undefined }
   /** The job's copy of the version, or else the start of the file `fallback` in the folder. */
   | { readonly type: 'copy'; readonly fallback?: string | undefined };
 

@@ -33,7 +33,8 @@ import {
   isSelfIgnored,
 } from '../../../files/workspaces/ignored-changes.ts';
 import { InstalledLinks } from '../../../files/workspaces/installed-files.ts';
-import { changesIn, scanKept, type Mirrored, type MirrorOptions } from '../../../files/workspaces/mirror.ts';
+import { changesIn, scanKept, type MirrorOptions } from '../../../files/workspaces/mirror.ts';
+import type { Mirrored } from '../../../files/workspaces/mirrored.ts';
 import { isInGitFolder, type TreeScan } from '../../../files/workspaces/scan-tree.ts';
 import { UnreturnedFiles } from '../../../files/workspaces/unreturned-files.ts';
 import type { WorkspaceLease } from '../../../files/workspaces/workspaces.ts';
@@ -42,6 +43,7 @@ import { broken, outcomeOf } from '../attempt/attempt-outcomes.ts';
 import { graceMsAfter } from '../attempt/planned-move.ts';
 import { writerOf, type AttemptEnvironment, type EnteredEnvironment } from './attempt-environment.ts';
 import type { PrepareContext } from './prepare-context.ts';
+import { ownTimesAmong } from '../../../files/workspaces/file-times.ts';
 
 /** Ends an attempt whose set-up did not succeed. */
 export class SetupError extends Error {
@@ -80,6 +82,7 @@ export class TaskWorkspace {
   #installed: TreeScan['found'] = new Map();
   #addedToInstalled: readonly (readonly [string, FileStat])[] = [];
   #unreturned: UnreturnedFiles | null = null;
+  readonly #redated: string[] = [];
   #startedAt = 0;
   #isMoved: IgnoredChangeOptions['isMoved'] = () => false;
   #entries: Pick<TaskInputs, 'shared' | 'own'> = { shared: [], own: [] };
@@ -150,7 +153,11 @@ export class TaskWorkspace {
     const unreturned = new UnreturnedFiles(workspace, { statReader: context.store.statReader, ignore });
     await prepare(async () => {
       await unreturned.rescue(work.key.job, entries);
-      this.#mirrored = await workspace.update(entries, { ignore, fetch });
+      this.#mirrored = await workspace.update(entries, {
+        ignore,
+        fetch,
+        onRedated: (path) => this.#redated.push(path),
+      });
       if (setup !== undefined)
         // What a set-up has put into an environment is gone when that is installed again.
         await setUpWithCleanPackages(
@@ -237,6 +244,7 @@ export class TaskWorkspace {
         ? []
         : [msg('results.deletedOnWorker', { names: formatNameList(gone) })]),
       ...(changed.some(({ path }) => /(^|\/)\.git\/(HEAD|refs\/)/.test(path)) ? [msg('results.gitChangesStay')] : []),
+      ...(this.#redated.length === 0 ? [] : [msg('results.redated', { names: formatNameList(this.#redated) })]),
       ...rescued.flatMap(({ path }) => (path.includes('/') ? [] : msg('results.rescued', { folder: path }))),
     ];
     for (const pattern of patterns) {
@@ -263,9 +271,12 @@ export class TaskWorkspace {
           )
         : found;
     const stored = await storeEntries(entries, store, { hold, level: levelOf.workspaces, filesMax: outputFilesMax });
-    const marked = stored.map((entry) =>
-      entry.type === 'file' ? { ...entry, leftover: this.#leftoverKind(selected.get(entry.path)) } : entry,
-    );
+    const ownTimeOf = ownTimesAmong(scan.touched.flatMap((path) => this.#mirrored.get(path) ?? []));
+    const marked = stored.map((entry) => {
+      const file = selected.get(entry.path);
+      if (entry.type !== 'file' || file?.type !== 'file') return entry;
+      return { ...entry, modifiedMs: ownTimeOf(file), leftover: this.#leftoverKind(file) };
+    });
     if (!reportsDifference) return ok({ entries: marked, remarks });
     const inGit = gone.length > 0 && changed.some(({ path }) => isInGitFolder(path)) ? ['.git'] : [];
     const withheld = await changedIgnoredPaths(this.folder, scan.ignored, {

@@ -15,11 +15,12 @@ import type { RunTool } from '../../../../ports/local-tool.ts';
 import { asIgnorePattern } from '../../../files/inputs/exclusions.ts';
 import { type SelectedEntry, toEntries } from '../../../files/inputs/folder-walk.ts';
 import { readGitRules } from '../../../files/inputs/git-rules.ts';
-import { patternsOutside } from '../../../files/inputs/ignore-rules.ts';
+import { isTracked, patternsOutside } from '../../../files/inputs/ignore-rules.ts';
 import { containsPrivateKey, looksSecret } from '../../../files/inputs/secret-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import { scanTree, tooManyFiles } from '../../../files/workspaces/scan-tree.ts';
+import { isSystemFile } from '../../../../../shared/domain/system-files.ts';
 
 /** The repository that contains `cwd`, or else that folder. Throws `bad-input` if that would send a whole home folder. */
 export async function findProjectRoot(cwd: string): Promise<string> {
@@ -67,7 +68,10 @@ export async function selectProjectFiles(
     .flatMap((path) => /^(.+)\/\.git$/.exec(path)?.[1] ?? [])
     .map((path) => ({ path, git: patternsOutside(join(cwd, path), git) }));
   const ignore = nested.length === 0 ? outer : { ...outer, nested };
-  const all = await toEntries(cwd, found);
+  const tracked = git?.repositories.get(resolve(cwd))?.tracked;
+  const all = (await toEntries(cwd, found)).filter(
+    ({ type, path }) => type !== 'file' || !isSystemFile(path) || isTracked(tracked, path),
+  );
   const secrets = new Set<SelectedEntry>();
   for (const entry of isFiltered ? all : [])
     // Keys often have no extension, and reading all other files would take long.

@@ -24,7 +24,7 @@ const heavy = [
   'test/unit/scripts/package-desktop.test.ts',
   'test/unit/core/tasks/long-jobs.test.ts',
   'test/unit/services/**/{blob-exchange,changed-outputs,job-log-storage,manifest-parts}.test.ts',
-  'test/unit/services/**/{glob-matcher,input-copies,ledger,retention}.test.ts',
+  'test/unit/services/**/{folder-changes,glob-matcher,input-copies,ledger,retention}.test.ts',
   'test/unit/services/**/{replicator,sending,shell-quoting,skip-up-to-date,staging,task-executor,undo-changes}.test.ts',
 ];
 

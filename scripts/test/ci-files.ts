@@ -9,6 +9,7 @@ const filesBySubject = {
     'folder-model/folder-model',
     'unit/adapters/disk/crash-states',
     'unit/adapters/disk/outside-files',
+    'unit/services/folder-changes',
     'integration/disk-journal',
     'integration/user-file-operations',
     'integration/differential/damage-and-losses',

@@ -213,7 +213,7 @@ const link = (name: string): Operation => ({
   run: (tree) => put(tree, name, { type: 'link', text: 'target', mode: 0o777, modifiedMs: longAgo }),
 });
 
-const remove = (name: string): Operation => ({
+export const remove = (name: string): Operation => ({
   text: `remove ${name}`,
   run(tree) {
     for (const each of [...tree.keys()]) if (each === name || isBelow(each, name)) tree.delete(each);
@@ -237,7 +237,7 @@ const chain = (first: string, second: string, third: string): Operation[] => [
   rename(first, second),
 ];
 
-const rotation = (names: readonly string[]): Operation[] => {
+export const rotation = (names: readonly string[]): Operation[] => {
   const all = ['tmp', ...new Set(names), 'tmp'];
   return all.slice(1).map((name, at) => rename(name, all[at]!));
 };

@@ -39,6 +39,10 @@ const logger = { debug() {}, info() {}, warn() {}, error() {} };
 export class Submitter {
   /** For copies. */
   roomBytes = Infinity;
+  /** Where the user runs `apply` and `undo`. */
+  cwd: string;
+  /** The jobs that have left the job log. */
+  readonly removed = new Set<SubmittedJob>();
   readonly #home: string;
   readonly #folder: string;
   /** The job log outlives a crash. */
@@ -48,6 +52,11 @@ export class Submitter {
   constructor(home: string, folder: string) {
     this.#home = home;
     this.#folder = folder;
+    this.cwd = folder;
+  }
+
+  get store(): ContentStore {
+    return this.#node.store;
   }
 
   /** Forgets everything that is not on disk. */
@@ -206,11 +215,12 @@ export class Submitter {
   }
 
   change(job: SubmittedJob, action: ChangeAction, isPreview = false) {
-    return this.#node.changes.run(job.id, this.#logged(job.id), { action, isPreview, cwd: this.#folder });
+    const logged = this.removed.has(job) ? null : this.#logged(job.id);
+    return this.#node.changes.run(job.id, logged, { action, isPreview, cwd: this.cwd });
   }
 
   latestChange(): Promise<number | null> {
-    return this.#node.changes.latestIn(this.#folder);
+    return this.#node.changes.latestIn(this.cwd);
   }
 
   async #withRecord(job: SubmittedJob): Promise<ResultsJob> {

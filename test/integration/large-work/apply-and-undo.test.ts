@@ -118,6 +118,13 @@ describe('several tasks that change one file', slow, () => {
     );
   });
 
+  it('keep a row that the user has edited when --new-only runs them again', async () => {
+    const { sh, said } = await workIn(append);
+    await sh(`skein ${addRows}; sed -i s/,1/,mine/ rows.csv; sed -i s/,1/,2/ add.awk`);
+    expect(await said(addRows)).not.toContain('replaced by their new ones');
+    expect(await sh('sort rows.csv')).toBe('a.in,2\na.in,mine\nb.in,2\nb.in,mine\nhead');
+  });
+
   it('keep the rows of an item whose content is new, and a result that is written anew whole', async () => {
     const { sh } = await workIn({ 'a.in': 'A\n', 'b.in': 'b\n', all: 'head\n', 'v.txt': '' });
     const run = `skein here --new-only --each-file '*.in' -- sh -c 'cat {file} v.txt > {stem}.out; tail -1 {file} >> all' > /dev/null`;
@@ -288,6 +295,13 @@ describe('the files that a plain job does not get', slow, () => {
     expect(await said('wait last')).toMatch(hint);
     expect(await said('submit --input named.txt -- true')).not.toMatch(hint);
     expect(await said(`submit --each-file '*.txt' -- true`)).not.toContain('do not see');
+  });
+
+  it('include edits of inputs that --output does not name', async () => {
+    const { sh, said } = await workIn({ in: 'old' });
+    const edit = `run --input in --output out -- sh -c 'echo newer > in; touch out'`;
+    expect(await said(edit)).toContain('not returned, because --output does not name them: in.');
+    expect(await sh('cat in')).toBe('old');
   });
 
   it('include ignored ones that a project changed', async () => {

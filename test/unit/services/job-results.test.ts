@@ -1,164 +1,49 @@
 import { existsSync } from 'node:fs';
-import { chmod, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { chmod, mkdir, readdir, readFile, rename, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { unwrapResult } from '../../../shared/domain/failure.ts';
+import { describe, expect, it, vi } from 'vitest';
+import { unwrapResult, usageError } from '../../../shared/domain/failure.ts';
 import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
-import { nodeId, sessionId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
-import type { AttemptOutcome, StagedEntry, TaskItem } from '../../../shared/domain/task.ts';
+import { nodeId, type JobId, type NodeId } from '../../../shared/domain/ids.ts';
+import type { AttemptOutcome, StagedEntry } from '../../../shared/domain/task.ts';
 import { english } from '../../../shared/language/message.ts';
-import { openContentStore } from '../../../src-main/adapters/disk/file-content-store.ts';
 import { runTool } from '../../../src-main/adapters/process/local-tool.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
-import type { SubmissionRecord } from '../../../src-main/formats/job-records.ts';
-import { serializeEntries, stagedFile } from '../../../src-main/formats/staged-entries.ts';
-import type { ContentStore } from '../../../src-main/ports/content-store.ts';
-import { openLedger } from '../../../src-main/services/files/ledger/ledger.ts';
-import { encodeManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
-import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
+import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts';
+import { movedFileBytesMin } from '../../../src-main/ports/content-store.ts';
+import { retainedResultMsMax } from '../../../src-main/services/common/retention-periods.ts';
 import { Pieces } from '../../../src-main/services/files/pieces/pieces.ts';
 import { JobResults } from '../../../src-main/services/files/results/job-results.ts';
+import { rejectResults } from '../../../src-main/services/files/results/reject-results.ts';
 import { RemoteResults } from '../../../src-main/services/files/results/remote-results.ts';
-import {
-  ResultDelivery,
-  type ResultDeliveryOptions,
-} from '../../../src-main/services/files/results/result-delivery.ts';
-import { recordReceivedResults } from '../../../src-main/services/files/results/result-uploader.ts';
+import type { ResultDeliveryOptions } from '../../../src-main/services/files/results/result-delivery.ts';
 import { wholeFile } from '../../../src-main/services/files/results/results-reader.ts';
 import { SubmissionRecords } from '../../../src-main/services/files/results/submission-records.ts';
 import { testPrograms } from '../../programs-registry.ts';
-import { LocalReplica, ManualClock, nothingRetained, plainJob, settled, silentLogger, undoStoreIn } from './fakes.ts';
+import { ManualClock, nothingRetained, plainJob, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
+import {
+  deliver,
+  delivery,
+  file,
+  folder,
+  namesIn,
+  readResult,
+  records,
+  reopenStore,
+  replica,
+  restart,
+  root,
+  store,
+  until,
+  useSubmitter,
+} from './submitter-fixture.ts';
 
-const session = sessionId('self#aa.1');
-const good: AttemptOutcome = { type: 'exited', exitCode: 0 };
 const bad: AttemptOutcome = { type: 'exited', exitCode: 1 };
 
 describe('results', () => {
-  let root: string;
-  let folder: string;
-  let store: ContentStore;
-  let records: SubmissionRecords;
-  let replica: LocalReplica;
-  let delivery: ResultDelivery;
-  let submissions = 0;
-
-  beforeEach(async () => {
-    root = await mkdtemp(join(tmpdir(), 'skein-results-'));
-    folder = join(root, 'out');
-    await mkdir(folder);
-    store = unwrapResult(await openContentStore(join(root, 'store')));
-    records = new SubmissionRecords(join(root, 'submissions'));
-    replica = new LocalReplica();
-    const capacity = { slots: 4, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'everyone' } } as const;
-    replica.apply({ type: 'session-opened', session, node: replica.self, name: 'w', ttlMs: 1_000, capacity });
-    delivery = deliveryOf();
-    delivery.start();
-  });
-
-  const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery =>
-    new ResultDelivery({
-      undo: undoStoreIn(root, store),
-      pieces: {
-        join: () => expect.unreachable('nothing is split'),
-        check: () => Promise.resolve(),
-        canJoin: async () => true,
-        spill: () => expect.unreachable('nothing is split'),
-      },
-      takes: async () => true,
-      ledger: openLedger({ clock: systemClock, home: root, store, logger: silentLogger }),
-      manifests: new ManifestStore(store),
-      self: replica.self,
-      replica,
-      store,
-      records,
-      clock: systemClock,
-      logger: silentLogger,
-      changed: () => undefined,
-      keptBesides: nothingRetained,
-      forgotten: async () => undefined,
-      ...other,
-    });
-
-  function restart(other?: Partial<ResultDeliveryOptions>): void {
-    records = new SubmissionRecords(join(root, 'submissions'));
-    delivery = deliveryOf(other);
-    delivery.start();
-  }
-
-  afterEach(async () => {
-    await delivery.stop();
-    await rm(root, { recursive: true, force: true });
-  });
-
-  const file = async (path: string, text: string): Promise<StagedEntry> =>
-    stagedFile({ path, mode: 0o640, modifiedMs: 5_000 }, unwrapResult(await store.putBytes(Buffer.from(text))));
-
-  interface DeliverOptions extends Partial<SubmissionRecord> {
-    readonly items?: readonly TaskItem[];
-    /** A task count above the number of finished tasks makes this a large job over a range of numbers. */
-    readonly taskCount?: number;
-    /** How many delivered results to wait for; all by default. */
-    readonly delivered?: number;
-    readonly outcome?: AttemptOutcome;
-    /** The output list that the worker reports in the log, in place of the one that the submitter accepted. */
-    readonly reported?: readonly StagedEntry[];
-  }
-
-  /** Submits a job whose tasks finish with `outputs`, and resolves once those are in the result folder. */
-  async function deliver(outputs: readonly (readonly StagedEntry[])[], asked: DeliverOptions = {}): Promise<JobId> {
-    const {
-      items,
-      taskCount = outputs.length,
-      delivered = outputs.length,
-      outcome = good,
-      reported,
-      ...record
-    } = asked;
-    const about =
-      taskCount > outputs.length
-        ? { items: [], long: { type: 'range', from: 0, step: 1, count: taskCount } as const }
-        : { items: items ?? outputs.map((_, index) => ({ index, inputs: [] })) };
-    const document = encodeManifest({ version: 1, submission: String(submissions++), shared: [], ...about }, null);
-    const manifest = unwrapResult(await store.putBytes(document)).hash;
-    await records.write(manifest, { folder, perTask: false, named: true, overwrite: false, ...record });
-    const spec = { type: 'job-submitted', submitter: replica.self, spec: plainJob, manifest } as const;
-    const accepted = replica.apply({ ...spec, taskCount });
-    if (accepted.type !== 'job-accepted') throw new Error('the job was refused');
-    const { job } = accepted;
-    for (const [index, entries] of outputs.entries()) {
-      const assignment = { job, index, attempt: 1, node: replica.self, session, reason: 'test' };
-      replica.apply({ type: 'tasks-assigned', assignments: [assignment] });
-      const token = replica.state().tasks.task(job, index)?.attempts[0]?.token;
-      if (token === undefined) throw new Error('the attempt was not assigned');
-      const key = { job, index, attempt: 1, token };
-      const brought = await recordReceivedResults(
-        { store, records, replica: new LocalReplica() },
-        { manifest, key, spec: plainJob, submitter: replica.self },
-        { entries, remarks: [] },
-        store.hold(),
-      );
-      const list = reported === undefined ? null : JSON.stringify(serializeEntries(reported));
-      const said =
-        list === null ? brought : { ...brought, manifest: unwrapResult(await store.putBytes(Buffer.from(list))).hash };
-      const result = { ...key, outcome, outputs: outcome === good ? said : null };
-      replica.apply({ type: 'attempts-finished', session, results: [result] });
-    }
-    await until(() => delivery.stateOf(job)?.delivered === delivered);
-    return job;
-  }
-
-  async function until(isSo: () => boolean): Promise<void> {
-    const deadline = performance.now() + 20_000;
-    while (!isSo()) {
-      if (performance.now() > deadline) throw new Error(`it never came to this: ${String(isSo)}`);
-      await settled();
-    }
-  }
-
-  const readResult = (path: string): Promise<string> => readFile(join(folder, path), 'utf8');
+  useSubmitter();
 
   it('count as pending once the job shows as ended, although the log’s events still wait for the journal', async () => {
     await delivery.stop();
@@ -192,6 +77,64 @@ describe('results', () => {
     expect((await readResult('all.txt')) === texts.join('')).toBe(true);
     expect(await readdir(folder)).toEqual(['all.txt']);
     expect(store.bytes).toBeLessThan(6e6);
+  });
+
+  it('of pieces that were joined at their destination are joined again after a restart', async () => {
+    const withFullHome = () => ({
+      pieces: new Pieces({
+        clock: systemClock,
+        home: join(root, 'pieces'),
+        store,
+        runTool,
+        formats: testPrograms.formats,
+      }),
+      takes: async () => false,
+    });
+    await delivery.stop();
+    restart(withFullHome());
+    const extract = vi.spyOn(store, 'extract').mockRejectedValue(new Error('crash'));
+    const texts = ['a', 'b', 'c'].map((letter) => letter.repeat(2e6));
+    const splits = [{ first: 0, count: 3, source: { absolute: '', bytes: 0, modifiedMs: 0 } }];
+    const outputs = await Promise.all(texts.map(async (text) => [await file('all.txt', text)]));
+    const job = await deliver(outputs, { splits, delivered: 2 });
+    await until(() => extract.mock.calls.length > 0);
+    await delivery.stop();
+    await reopenStore();
+    restart(withFullHome());
+    await until(() => delivery.stateOf(job)?.delivered === 3);
+    expect((await readResult('all.txt')) === texts.join('')).toBe(true);
+  });
+
+  it('of pieces that cannot be joined fail their tasks, and are not written', async () => {
+    await delivery.stop();
+    restart({
+      pieces: {
+        join: () => Promise.reject(usageError('the pieces do not fit', 'run it whole')),
+        check: async () => undefined,
+        canJoin: async () => true,
+        spill: () => expect.unreachable('the home has room'),
+      },
+    });
+    replica.apply({ type: 'level-raised', level: supportedLevel });
+    const splits = [{ first: 0, count: 2, source: { absolute: 'film', bytes: 0, modifiedMs: 0 } }];
+    const job = await deliver([[await file('all', 'a')], [await file('all', 'b')]], { splits, delivered: 0 });
+    await until(() => replica.state().tasks.job(job)?.counts.failed === 2);
+    expect(english(delivery.stateOf(job)?.remarks)).toEqual([expect.stringContaining('the pieces do not fit')]);
+    expect(await readdir(folder)).toEqual([]);
+  });
+
+  it('that are large leave the store to become the file, instead of being copied', async () => {
+    await deliver([[await file('large', 'x'.repeat(movedFileBytesMin))]]);
+    expect((await stat(join(folder, 'large'))).size).toBe(movedFileBytesMin);
+    expect(store.bytes).toBeLessThan(movedFileBytesMin);
+  });
+
+  it('that are rejected cancel their task in a swarm that is too old to fail it', async () => {
+    const job = await deliver([[await file('a', 'a')]]);
+    const refusal = { code: 'unsupported-version', message: 'too old' } as const;
+    vi.spyOn(replica, 'propose').mockResolvedValueOnce({ ok: false, failure: refusal });
+    await rejectResults(replica, job, [replica.state().tasks.task(job, 0)!], 'cannot be joined');
+    expect(replica.state().tasks.task(job, 0)?.state).toBe('cancelled');
   });
 
   it('are not written to the mount point of an unplugged disk', async () => {
@@ -446,6 +389,64 @@ describe('results', () => {
     await chmod(join(folder, 'd'), 0o700);
   });
 
+  it('that all tasks append to stay in one file, although the others go into the folders of their tasks', async () => {
+    const appended = { merged: ['rows'], kept: ['rows'], replaced: [], read: [] };
+    const outputs = await Promise.all(['0', '1'].map(async (n) => [await file('rows', `${n}\n`), await file('r', n)]));
+    await deliver(outputs, { perTask: true, appended });
+    expect((await readdir(folder, { recursive: true })).sort()).toEqual(['0', '0/r', '1', '1/r', 'rows']);
+    expect((await readResult('rows')).split('\n').sort()).toEqual(['', '0', '1']);
+  });
+
+  it('are named if they should be smaller than their input, and are not', async () => {
+    const items = [{ index: 0, inputs: [await file('in', 'four')] }];
+    const outputs = [await file('same', 'four'), await file('grown', 'seven..')];
+    const job = await deliver([outputs], { items, expectSmaller: true });
+    expect(english(delivery.stateOf(job)?.remarks)).toEqual([expect.stringMatching(/^grown \(7 .*original \(4 /)]);
+  });
+
+  describe('that are still on their worker', () => {
+    const taskOf = (job: JobId) => replica.state().tasks.task(job, 0);
+
+    /** Returns the job, and a function that lets the next search for lost results happen. */
+    async function awaitResults(options: Partial<ResultDeliveryOptions>, spec = plainJob) {
+      const clock = new ManualClock();
+      await delivery.stop();
+      restart({ clock, ...options });
+      const job = await deliver([[]], { spec, bytesOnWorker: 1, delivered: 0 });
+      await until(() => [...delivery.awaited(job)].length === 1);
+      return { job, clock, sweep: () => clock.advance(15_000) };
+    }
+
+    it('are made again once the worker is removed, unless another machine has them', async () => {
+      const swarm = { isRemoved: false, hasCopy: false };
+      const { job, sweep } = await awaitResults({
+        isRemoved: () => swarm.isRemoved,
+        areOnTheWay: async () => swarm.hasCopy,
+      });
+      await sweep();
+      Object.assign(swarm, { isRemoved: true, hasCopy: true });
+      await sweep();
+      expect(taskOf(job)?.state).toBe('succeeded');
+      swarm.hasCopy = false;
+      await sweep();
+      expect(taskOf(job)?.state).toBe('waiting');
+    });
+
+    it('are made again once the worker no longer has to keep them', async () => {
+      const { job, clock, sweep } = await awaitResults({});
+      clock.moveWall(retainedResultMsMax);
+      await sweep();
+      expect(taskOf(job)?.state).toBe('waiting');
+    });
+
+    it('fail their task instead if it may run only once', async () => {
+      replica.apply({ type: 'level-raised', level: supportedLevel });
+      const { job, sweep } = await awaitResults({ isRemoved: () => true }, { ...plainJob, once: true });
+      await sweep();
+      expect(taskOf(job)).toMatchObject({ state: 'failed', reason: expect.stringContaining('lost with the machine') });
+    });
+  });
+
   // Only Linux stores names that are not valid Unicode.
   const onLinux = it.runIf(process.platform === 'linux');
   onLinux(
@@ -497,15 +498,3 @@ describe('results', () => {
     },
   );
 });
-
-/** Names and modes in the central directory of a ZIP file (APPNOTE 4.3.12), each byte of a name as one character. */
-function namesIn(archive: Buffer): [string, number][] {
-  const names: [string, number][] = [];
-  const end = archive.length - 22;
-  for (let at = archive.readUInt32LE(end + 16); at < end; at += 46 + archive.readUInt16LE(at + 28))
-    names.push([
-      archive.toString('latin1', at + 46, at + 46 + archive.readUInt16LE(at + 28)),
-      archive.readUInt16LE(at + 40),
-    ]);
-  return names;
-}

@@ -13,6 +13,7 @@ import { supportedLevel } from '../../../src-main/core/levels/feature-levels.ts'
 import { readManifest } from '../../../src-main/services/files/manifests/manifest-codec.ts';
 import { ManifestStore } from '../../../src-main/services/files/manifests/manifest-store.ts';
 import {
+  longOutputsCollide,
   outputsCollide,
   perTaskOutputPatterns,
   taskFolderNames,
@@ -20,6 +21,7 @@ import {
 import type { CheckedSubmission } from '../../../shared/contract/submission.ts';
 import { storePlan } from '../../../src-main/services/jobs/submit/store/store-plan.ts';
 import { planSubmission } from '../../../src-main/services/jobs/submit/plan/submission-plan.ts';
+import { packLines } from '../../../src-main/services/files/manifests/long-list.ts';
 import { testFileStats } from './fakes.ts';
 
 describe('a submission', () => {
@@ -263,11 +265,19 @@ describe('a submission', () => {
     expect(perTaskOutputPatterns(['*.png'], [{ index: 0, line: 'https://a.org/' }])).toBeNull();
   });
 
+  it('lets the tasks of a long job share a folder only if their results cannot have the same name', () => {
+    const collide = (pattern: string, ...lines: string[]) => longOutputsCollide([pattern], packLines(lines)!);
+    expect([collide('{line}.png', 'a', 'b'), collide('{index}.png', 'a', 'a')]).toEqual([false, false]);
+    expect([collide('{line}.png', 'a', 'a'), collide('out.png', 'a', 'b')]).toEqual([true, true]);
+  });
+
   it('names the folders of tasks by what distinguishes them', () => {
     const files = (...names: string[]) => taskFolderNames(names.map((file, index) => ({ index, file })));
     expect(files('x/a.txt', 'x/b.txt')).toEqual(['a', 'b']);
     expect(files('x/a.txt', 'x/a.md')).toEqual(['a-txt', 'a-md']);
     expect(files('x/a.txt', 'y/a.txt')).toEqual(['x-a', 'y-a']);
+    expect(files('x/a.txt', 'x/a.md', 'y/a.md')).toEqual(['x-a-txt', 'x-a-md', 'y-a-md']);
+    expect(files('a.txt', 'A.txt')).toEqual(['a.txt 0', 'A.txt 1']);
     expect(taskFolderNames([10, 15].map((index) => ({ index })))).toEqual(['10', '15']);
     const lines = ['https://a.org/?q=1', '..', 'con'].map((line, index) => ({ index, line }));
     expect(taskFolderNames(lines)).toEqual(['https-a.org-q=1', '-', '-con']);

@@ -5,6 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { nameFromBytes } from '../../../shared/domain/file-name-encoding.ts';
 import { unwrapResult } from '../../../shared/domain/failure.ts';
 import { english } from '../../../shared/language/message.ts';
+import { expandDropped } from '../../../src-main/services/files/inputs/dropped-files.ts';
 import { selectFiles } from '../../../src-main/services/files/inputs/file-selection.ts';
 import type { SelectedEntry } from '../../../src-main/services/files/inputs/folder-walk.ts';
 import { toPlainFiles } from '../../../src-main/services/files/manifests/symlink-fallback.ts';
@@ -76,6 +77,20 @@ describe('a selection of files', () => {
     await symlink('d/real', join(cwd, 'in', 'link'));
     const { entries } = await each('in/*');
     expect(entries).toMatchObject([{ type: 'file', path: 'in/link', bytes: 4 }]);
+  });
+
+  it('leaves out what a linked folder leads to, if it must stay inside', async () => {
+    await symlink('..', join(cwd, 'up'));
+    const options = { statReader: testFileStats, cwd, foldersWhole: true, filesMax: 100, staysInside: true };
+    const { entries, remarks } = unwrapResult(await selectFiles(['up/outside.txt', 'in/d/real'], options));
+    expect(describeEntries(entries)).toEqual(['file in/d/real']);
+    expect(english(remarks)).toEqual([expect.stringContaining('up/outside.txt')]);
+  });
+
+  it('has the hidden files that were dropped themselves, and names those in a dropped folder', async () => {
+    for (const name of ['.own', 'in/.env', 'in/.DS_Store']) await writeFile(join(cwd, name), '');
+    const { files, hidden } = await expandDropped(cwd, ['in', '.own'], testFileStats);
+    expect([files.sort(), hidden]).toEqual([['.own', 'in/d/real'], ['in/.env']]);
   });
 
   it('includes hidden files, empty folders, modes and modification times', async () => {

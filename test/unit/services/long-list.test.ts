@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { manifestSchema } from '../../../src-main/formats/manifest.ts';
-import { taskItemAt, packLines } from '../../../src-main/services/files/manifests/long-list.ts';
+import { taskItemAt, packLines, selectFromLongList } from '../../../src-main/services/files/manifests/long-list.ts';
 
 const parseLongList = (value: unknown) => manifestSchema.shape.long.safeParse(value).data ?? null;
 
@@ -17,6 +17,11 @@ describe('a long list of tasks', () => {
     const long = { type: 'range', from: 5, step: 3, count: 1_000_000 } as const;
     expect(taskItemAt({ items: [], long }, 999_999)).toEqual({ index: 3_000_002, inputs: [] });
     expect(taskItemAt({ items: [], long }, 1_000_000)).toBeUndefined();
+  });
+
+  it('keeps the lines of the tasks that are selected from a selection', () => {
+    const long = selectFromLongList(selectFromLongList(packLines(['a', 'b', 'c', 'd'])!, [1, 2, 3]), [0, 2]);
+    expect([0, 1].map((at) => taskItemAt({ items: [], long }, at)?.line)).toEqual(['b', 'd']);
   });
 
   it('rejects more tasks than a job may have, and lines that contain the separator', () => {

@@ -6,7 +6,11 @@ import type { ContentHash } from '../../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 import { english } from '../../../shared/language/message.ts';
 import { copyLinkTargets, withLinkFallback } from '../../../src-main/services/files/manifests/symlink-fallback.ts';
-import { posixMode, withPosixModes } from '../../../src-main/services/files/manifests/windows-modes.ts';
+import {
+  posixMode,
+  restoreInputModes,
+  withPosixModes,
+} from '../../../src-main/services/files/manifests/windows-modes.ts';
 import fc from '../../seeded-check.ts';
 
 const hash = 'a'.repeat(64) as ContentHash;
@@ -56,6 +60,14 @@ test('a mode that the sender has converted is not changed again by the receiver'
       expect([posixMode(once, kind), once & 0o022]).toEqual([once, 0]);
     }),
   );
+});
+
+test('an input keeps the mode that it came with, unless the task has put another kind of entry in its place', () => {
+  const inputs = [
+    { ...file('a'), mode: 0o751 },
+    { ...file('b'), mode: 0o751 },
+  ];
+  expect(restoreInputModes(inputs, [file('a'), folder('b'), file('c')])).toEqual([inputs[0], folder('b'), file('c')]);
 });
 
 test('links become copies of files and folders, also through other links', () => {

@@ -18,6 +18,7 @@ const filesBySubject = {
     'integration/large-work/full-home',
     'integration/large-work/interrupted-submit',
     'integration/large-work/renames-and-undo',
+    'integration/large-work/workspace-state',
     'integration/large-work/replaced-inputs',
     'integration/large-work/unplugged-disks',
     'integration/large-work/user-files',

@@ -20,6 +20,8 @@ const projectSchema = z.object({
   workdir: text(4_096),
   setupDir: z.optional(text(4_096)),
   isFiltered: z.optional(z.boolean()),
+  /** Every workspace of the project is emptied before it is next used. */
+  isFresh: z.optional(z.boolean()),
 });
 export type Project = z.infer<typeof projectSchema>;
 

@@ -13,9 +13,9 @@ export function formatNameList(names: readonly Text[], count = names.length): Te
   return count > shownMax ? phrase`${shown} (+${count - shownMax})` : shown;
 }
 
-/** Repeats the flag for each name that `formatNameList` shows, ready to paste. */
-export const flagsFor = (flag: string, names: readonly string[]): string =>
-  names
-    .slice(0, shownMax)
-    .map((name) => `${flag} ${quoteShellArgument(readableName(name))}`)
-    .join(' ');
+/** Repeats the flag for each name, ready to paste. */
+export const flagsForAll = (flag: string, names: readonly string[]): string =>
+  names.map((name) => `${flag} ${quoteShellArgument(readableName(name))}`).join(' ');
+
+/** The same for the names that `formatNameList` shows. */
+export const flagsFor = (flag: string, names: readonly string[]): string => flagsForAll(flag, names.slice(0, shownMax));

@@ -202,6 +202,8 @@ export type StagedEntry = StagedFile | StagedLink | StagedFolder;
 export interface AbsentEntry {
   readonly type: 'deleted' | 'withheld';
   readonly path: string;
+  /** A folder that marks itself as a cache, which nobody wants back. */
+  readonly isCache?: boolean;
 }
 
 /** An entry of the difference between what a task was given and what it left. */
@@ -253,6 +255,8 @@ export interface JobManifest {
   readonly shared: readonly StagedEntry[];
   /** The blob that lists `shared` if that list is long, so that later jobs with the same files can reuse it. */
   readonly sharedIn?: ContentHash | undefined;
+  /** The same in several blobs, of which an edit changes one. From feature level 39. */
+  readonly sharedChunks?: readonly ContentHash[] | undefined;
   /**
    * The standard input of every task: a file among `shared`, or data that the submitter streams while the task runs.
    * Absent for no input. Supported from feature level 32.
@@ -355,4 +359,15 @@ export interface WorkspaceDetails {
   readonly setupDir: string;
   /** A hash of the set-up command and of the files that it depends on. */
   readonly setupKey: string;
+  /** Releases up to 0.7 ignore this. */
+  readonly followed?: FollowedState | undefined;
+}
+
+/** What a project's workspaces must drop in order to follow its folder. See `formats/followed-files.ts`. */
+export interface FollowedState {
+  /** Grows with every drop. A workspace remembers the highest that it has seen. */
+  readonly serial: number;
+  readonly emptiedAt: number;
+  /** The blob that lists the drops. */
+  readonly list?: ContentHash | undefined;
 }

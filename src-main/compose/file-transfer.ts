@@ -52,6 +52,8 @@ import { StoredRecord } from '../store/record.ts';
 import { createEnvironmentParts } from './environments.ts';
 import type { StackWithJobs } from './job-logs.ts';
 import type { MachineContext } from './machine.ts';
+import { ProjectIndexes } from '../services/files/projects/project-indexes.ts';
+import { FollowedFiles } from '../services/files/projects/followed-files.ts';
 
 /** With the components that only other areas use. */
 export interface AllFileParts extends FileParts, EnvironmentParts {
@@ -124,6 +126,7 @@ export async function openFileParts(
     read: (job, task) => inputReader.read(job, task),
   });
   const ledger = openLedger({ ...common, home: home.root });
+  const followedFiles = new FollowedFiles({ ...common, home: home.root }, ledger.files);
   const taskActivities: TaskActivities = new TaskActivities({
     ...reporting,
     self,
@@ -135,6 +138,7 @@ export async function openFileParts(
   const delivery = new ResultDelivery({
     undo: machine.undo,
     ledger,
+    followedFiles,
     pieces,
     ...common,
     isRemoved,
@@ -235,6 +239,8 @@ export async function openFileParts(
     absentInputs,
     delivery,
     ledger,
+    followedFiles,
+    projectIndexes: new ProjectIndexes(common.store.statReader, common.clock),
     traffic,
     recorder,
     outputReader: new OutputReader({ ...common, runner, attemptsHome: home.attempts, tails }),

@@ -19,6 +19,8 @@ import { chooseWorkspacesFolder } from '../services/files/workspaces/workspaces-
 import { Workspaces } from '../services/files/workspaces/workspaces.ts';
 import type { PeerLifecycle } from '../services/peer-lifecycle.ts';
 import type { PolicyFile } from '../services/swarm/owner-policy.ts';
+import { lineLogs } from '../formats/records.ts';
+import { LineLog } from '../store/line-log.ts';
 
 /** What this machine keeps on its disk, and what limits it. */
 export interface Storage {
@@ -55,6 +57,7 @@ export async function openStorage(options: StorageOptions): Promise<Storage> {
       identity.id,
       cloneFile,
       copyWithFinderTags,
+      new LineLog(lineLogs.fileHashes, home.root, ''),
     ),
   );
   const retention = new Retention({
@@ -70,7 +73,7 @@ export async function openStorage(options: StorageOptions): Promise<Storage> {
   const workspacesFolder = await chooseWorkspacesFolder(home.workspaces, store, systemClock);
   if (/\s/.test(workspacesFolder))
     logger.warn('workspaces are in a path with a space, which breaks some Makefiles', { folder: workspacesFolder });
-  const workspaces = new Workspaces(workspacesFolder, store, systemClock, logger);
+  const workspaces = new Workspaces(workspacesFolder, store, systemClock, logger, () => policy.current.slots);
   await workspaces.open();
   const copies = new CopyStore({
     ...{ home, store, logger },

@@ -17,7 +17,7 @@ const fileVersionSchema = z.object({
 });
 export type FileVersion = z.infer<typeof fileVersionSchema>;
 
-const versionSchema = z.discriminatedUnion('type', [
+export const versionSchema = z.discriminatedUnion('type', [
   fileVersionSchema,
   z.object({ type: z.literal('link'), target: z.string() }),
   z.object({
@@ -194,6 +194,8 @@ export const changeNoticeSchema = z.object({
   reason: z.optional(z.enum(leftReasons)),
   /** The files that the reason is about. */
   causes: z.optional(z.array(z.string())),
+  /** What to give `--output` in order to get all of the files. */
+  patterns: z.optional(z.array(z.string())),
 });
 export type ChangeNotice = z.infer<typeof changeNoticeSchema>;
 

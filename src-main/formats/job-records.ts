@@ -76,6 +76,7 @@ export const submissionRecordSchema = z.object({
   resultsTo: ifValid(z.string()),
   /** Hash of the list of shared inputs, as in the manifest. */
   sharedIn: ifValid(hashField),
+  sharedChunks: ifValid(z.array(hashField)),
   /** Whether result lists are stored in this record instead of as blobs: a long job would have a million of them. */
   listsResults: optionalFlag,
   /** Whether short result lists are stored in this record: a list blob costs as much as a small result. */

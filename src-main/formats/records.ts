@@ -181,6 +181,8 @@ const machineRecords = {
         setupKey: z.optional(z.string()),
         /** Present until a set-up has succeeded or has been undone. */
         setupStartedAt: z.optional(z.number()),
+        /** The serial of the last drop that it has carried out. */
+        followedUpTo: z.optional(z.number()),
         /** The topmost paths that set-ups have made. */
         installed: z.array(z.string()),
         /** The folders in them that hold packages, such as `.venv`. */
@@ -404,12 +406,19 @@ export const lineLogs = {
     file: '.skein-undo/*',
     about: 'what each job changed in your folders, and copies of the files that it replaced or removed, for seven days',
   },
+  followedFiles: {
+    file: '.skein-followed/*',
+    about: 'the ignored files that have come back into each project, so that its workspaces can follow your changes',
+  },
+  fileHashes: { file: '.skein-hashes', about: 'the blobs of the inputs that were last read, by their sizes and times' },
   ownPosts: { file: '.skein-posts', about: 'the recent posts that this machine has published on topics' },
 } satisfies Record<string, HomeEntry>;
 
 export const machineEntries: readonly HomeEntry[] = [
   ...Object.values(machineRecords),
   lineLogs.ledger,
+  lineLogs.followedFiles,
+  lineLogs.fileHashes,
   lineLogs.changes,
   {
     file: 'workspaces/',

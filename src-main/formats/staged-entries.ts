@@ -47,9 +47,10 @@ export const parseStagedEntries = (value: unknown, entriesMax: number): readonly
 /** The same for a task's results. It may also have deleted each of its inputs. */
 export const parseResultEntries = (value: unknown): readonly ResultEntry[] | null =>
   parseList(value, 3 * outputFilesMax, (entry) => {
-    const { type, path } = entry;
+    const { type, path, isCache } = entry;
     if (type !== 'deleted' && type !== 'withheld') return parseEntry(entry);
-    return typeof path === 'string' && isSafeRelativePath(path) ? { type, path } : null;
+    if (typeof path !== 'string' || !isSafeRelativePath(path)) return null;
+    return isCache === true ? { type, path, isCache } : { type, path };
   });
 
 function parseList<Entry>(

@@ -14,14 +14,12 @@ import { toFsPath } from './fs-path.ts';
 import { MountPoints } from './mount-points.ts';
 import { anything, layoutOfEntry, locate, type Layout, type Located, attemptMarker } from './own-layout.ts';
 import { renameWithRetry } from './rename-with-retry.ts';
+import { isSystemFile } from '../../shared/domain/system-files.ts';
 
 const movedAside = '.skein-moved';
 const unlinksAtOnce = 64;
 /** A process that is being killed may still create files, and on Windows a virus scanner may have one open. */
 const retryDelaysMs = [20, 100, 200, 400, 800];
-
-/** What a file manager leaves in a folder that somebody has looked at. */
-export const isFileManagerCache = (name: string): boolean => name === '.DS_Store' || name === 'Thumbs.db';
 
 /** Creates a private folder that `removeTree` recognises. `purpose` is one word in lower case. */
 export async function makeTemporaryFolder(purpose: string, parent = tmpdir()): Promise<string> {
@@ -44,7 +42,7 @@ export async function hasFiles(
 ): Promise<boolean> {
   for (const { name, path, layout } of await entriesOf(folder)) {
     const stats = await statsOf(path);
-    if (stats === null || isFileManagerCache(name) || ['lost+found', movedAside].includes(name)) continue;
+    if (stats === null || isSystemFile(name) || ['lost+found', movedAside].includes(name)) continue;
     if (layout === undefined || !isOwn({ path, layout }, stats, mounts)) {
       if (whose === 'foreign') return true;
     } else if (isPartlyOwn(layout) ? await hasFiles(whose, { path, layout }, mounts) : whose === 'own') return true;
@@ -99,7 +97,7 @@ async function remove(target: Located, mounts: MountPoints, errors: unknown[]): 
     const [files, last, gone]: [Entry[], Entry[], boolean[]] = [[], [], []];
     for (const entry of await entriesOf(target)) {
       const { path, layout, isFile } = entry;
-      if (isFile && (isFileManagerCache(entry.name) || (entry.name === attemptMarker && layout === anything)))
+      if (isFile && (isSystemFile(entry.name) || (entry.name === attemptMarker && layout === anything)))
         last.push(entry);
       else if (isFile && layout !== undefined && layout.confirm === undefined) files.push(entry);
       else gone.push(layout !== undefined && (await remove({ path, layout }, mounts, errors)));

@@ -114,6 +114,7 @@ const homeFolders = inHome({
 const anywhere = [
   temporary,
   folder(/\.skein-(downloads|moved)/, 'all'),
+  folder(/\.skein-followed/, record(/[0-9a-f]{32}/)),
   folder(/\.skein-ledger/, record(/(folder|command|recent|disk)-[0-9a-f]{32}/)),
   folder(/\.skein-undo/, [
     file(/\d+-[0-9a-f]{12}/),

@@ -2,7 +2,7 @@ import type { Result } from '../../shared/domain/failure.ts';
 import type { FileStamp } from '../../shared/domain/file-stamp.ts';
 import type { ContentHash } from '../../shared/domain/ids.ts';
 import type { StagedEntry } from '../../shared/domain/task.ts';
-import type { FileStatReader } from './file-stats.ts';
+import type { TreeReader } from './file-stats.ts';
 import type { UserFiles } from './user-files.ts';
 
 /** Files up to this size are packed into one blob with others. */
@@ -151,7 +151,7 @@ export interface IncomingBlob extends PiecedBlob {
  * free space unless it is pinned or a record of this machine needs it.
  */
 export interface ContentStore {
-  readonly statReader: FileStatReader;
+  readonly statReader: TreeReader;
   readonly userFiles: UserFiles;
   /** A blob that only ever had `task-input` pins is a cached copy, which no record of this machine needs. */
   hold(purpose?: 'task-input'): BlobPin;

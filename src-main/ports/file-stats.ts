@@ -23,3 +23,11 @@ export interface FileStatReader {
   /** Lists the first `limit` entries of a folder. */
   list(folder: string, limit: number): Promise<FolderListing>;
 }
+
+/** What it takes to scan large trees again and again. */
+export interface TreeReader extends FileStatReader {
+  /** `list` for many folders. Rejects with the system's error, which names the folder. */
+  listAll(folders: readonly string[], limit?: number): Promise<readonly FolderListing[]>;
+  /** Whether this folder's disk gives a folder new times whenever its entries change. Cards, shares and cloud drives may not. */
+  keepsFolderTimes(folder: string, device: number): boolean;
+}

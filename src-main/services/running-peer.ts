@@ -63,6 +63,8 @@ import type { ActivityFeed } from './swarm/activity-feed.ts';
 import type { HintExchange } from './swarm/peer-hints.ts';
 import type { Waker } from './swarm/waker.ts';
 import type { Topics } from './topics/topics.ts';
+import type { ProjectIndexes } from './files/projects/project-indexes.ts';
+import type { FollowedFiles } from './files/projects/followed-files.ts';
 
 /** All components that exist while this machine is a member of a swarm. `compose/peer.ts` builds them area by area. */
 export interface RunningPeer
@@ -139,6 +141,8 @@ export interface FileParts {
   readonly resultForwarder: ResultForwarder;
   readonly remoteResults: RemoteResults;
   readonly ledger: Ledger;
+  readonly followedFiles: FollowedFiles;
+  readonly projectIndexes: ProjectIndexes;
   readonly recorder: JobRecorder;
   readonly jobInfo: JobInfo;
 }

@@ -1,7 +1,7 @@
 /** Jobs with generated commands, which run on a folder as a value. */
 import { posix } from 'node:path';
 import type { Random } from '../../src-main/core/machine/random.ts';
-import { parentsOf } from '../../src-main/services/files/workspaces/scan-tree.ts';
+import { parentsOf } from '../../src-main/services/files/paths/relative-paths.ts';
 import { chance, pick } from '../simulator/random-streams.ts';
 import { filesIn, isBelow, type Tree, type TreeEntry } from './tree.ts';
 import { longAgo } from './user.ts';
@@ -54,8 +54,11 @@ export class JobGenerator {
 
   generate(folder: Tree): GeneratedJob {
     const form = this.#pick(['project', 'project', 'files', 'named'] as const);
+    // A project may ignore a file that the user has saved, which its command then writes without having been sent it.
+    const saved = filesIn(folder).filter((name) => (folder.get(name)?.modifiedMs ?? 0) > longAgo + 86_400_000);
+    const ignored = form === 'project' && saved.length > 0 && this.#chance(0.2) ? this.#pick(saved) : undefined;
     const sent = [...folder.keys()].filter(
-      (name) => folder.get(name)?.type === 'file' && this.#chance(form === 'project' ? 0.9 : 0.7),
+      (name) => name !== ignored && folder.get(name)?.type === 'file' && this.#chance(form === 'project' ? 0.9 : 0.7),
     );
     const taskCount = this.#pick([1, 1, 1, 2, 3]);
     const isEachFile = form !== 'project' && taskCount > 1 && this.#chance(0.5);
@@ -68,6 +71,8 @@ export class JobGenerator {
       operations: common?.(index) ?? this.#operations(folder, share, taskCount === 1, form),
       hasFailed: this.#chance(0.1),
     }));
+    if (ignored !== undefined && taskCount === 1)
+      tasks[0]!.operations = [this.#write(ignored), ...tasks[0]!.operations];
     const appendsTo = tasks.some(({ operations }) => operations.some(({ text }) => text === 'append to run.log'));
     return {
       form,

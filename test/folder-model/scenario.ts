@@ -60,7 +60,10 @@ export class Scenario {
     await this.#submitter.start();
     try {
       const delivered: Delivered[] = [];
-      for (let jobs = pick(this.#random, [1, 2, 3]); jobs > 0; jobs--) delivered.push(...(await this.#runJobs()));
+      for (let jobs = pick(this.#random, [1, 2, 3]); jobs > 0; jobs--) {
+        delivered.push(...(await this.#runJobs()));
+        if (jobs > 1 && chance(this.#random, 0.3)) this.#actOnFilesOf(delivered.at(-1)!.job);
+      }
       await this.#undoAll(delivered);
     } finally {
       await this.#submitter.stop();
@@ -82,11 +85,13 @@ export class Scenario {
       this.#disturbances++;
       return [await this.#deliver(second, disturbances), await this.#deliver(first, disturbances)];
     }
-    if (chance(this.#random, 0.25)) {
-      this.#disturbances++;
-      this.#user.act(first.job.differences.flatMap((each) => [...each.keys()].map((name) => join(this.#folder, name))));
-    }
+    if (chance(this.#random, 0.25)) this.#actOnFilesOf(first.job);
     return [await this.#deliver(first, disturbances)];
+  }
+
+  #actOnFilesOf({ differences }: SubmittedJob): void {
+    this.#disturbances++;
+    this.#user.act(differences.flatMap((each) => [...each.keys()].map((name) => join(this.#folder, name))));
   }
 
   async #submit(like?: SubmittedJob): Promise<Submission> {

@@ -80,7 +80,15 @@ export class Submitter {
     const manifests = {
       read: async (wanted: string) => this.#all().find(({ manifest }) => manifest === wanted)?.files,
     };
-    const placer = new ResultPlacer({ store, records, ledger, undo, logger, manifests: manifests as never });
+    const placer = new ResultPlacer({
+      followedFiles: { arrived: async () => undefined },
+      store,
+      records,
+      ledger,
+      undo,
+      logger,
+      manifests: manifests as never,
+    });
     const options = { store, records, undo, logger, replica: this.#replica() };
     const changes = new FolderChanges(options, placer, async (job, name, paths) => {
       const task = await this.#endedTask(job, Number.parseInt(name));

@@ -85,6 +85,7 @@ beforeAll(async () => {
     ...unlimitedDiskSpace,
   });
   delivery = new ResultDelivery({
+    followedFiles: { arrived: async () => undefined },
     undo: undoStoreIn(root, here.store),
     pieces: {
       join: () => expect.unreachable('nothing is split'),

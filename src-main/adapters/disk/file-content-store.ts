@@ -62,6 +62,7 @@ import { diskFailure, errorPath, unreadableFailure } from './disk-failure.ts';
 import { copyWithNode, ThreadedUserFiles } from './user-files/threaded-user-files.ts';
 import { pieceBytes } from '../../core/machine/limits.ts';
 import { removeFile, renameFileSync } from '../../os/single-files.ts';
+import type { HashLog } from './blobs/hashed-files.ts';
 
 const temporaryFolder = 'incoming';
 /** Suffix of the file next to a large blob that holds the digests of its pieces. */
@@ -88,6 +89,7 @@ export async function openContentStore(
   owner: string = dir,
   clone: CloneFile = () => Promise.resolve(false),
   copy: CopyFile = copyWithNode,
+  hashLog?: HashLog,
 ): Promise<Result<ContentStore>> {
   try {
     const incoming = join(dir, temporaryFolder);
@@ -103,7 +105,9 @@ export async function openContentStore(
       bytes += entry.bytes;
       if (entry.bytes > pieceBytes) large.set(entry.hash, entry.bytes);
     }
-    return ok(new FileContentStore(dir, bytes, { owner, ensureSpace, departures, flushAll, clone, copy, large }));
+    return ok(
+      new FileContentStore(dir, bytes, { owner, ensureSpace, departures, flushAll, clone, copy, large, hashLog }),
+    );
   } catch (error) {
     return { ok: false, failure: diskFailure(error, msg('disk.openingStore'), dir) };
   }
@@ -118,6 +122,7 @@ interface StoreParts {
   readonly departures: HardLinkExports;
   readonly clone: CloneFile;
   readonly copy: CopyFile;
+  readonly hashLog: HashLog | undefined;
   readonly flushAll: FlushFileSystem | null;
 }
 
@@ -167,8 +172,9 @@ class FileContentStore implements ContentStore {
   constructor(
     dir: string,
     bytes: number,
-    { owner, ensureSpace, departures, flushAll, clone, copy, large }: StoreParts,
+    { owner, ensureSpace, departures, flushAll, clone, copy, large, hashLog }: StoreParts,
   ) {
+    this.#hashCache.log = hashLog;
     this.#large = large;
     this.#clone = clone;
     const flush = new BulkFlush(flushAll);

@@ -24,6 +24,8 @@ export interface FileFacts {
   readonly isUnnamed?: boolean;
   /** In a project: `--output` names the file, or it is an earlier result that was too large to send. */
   readonly isExpected?: boolean;
+  /** In a project: the file came back earlier, the user has changed it, and it was not sent. */
+  readonly isEditedResult?: boolean;
 
   /** The task only added lines, which can be added here too. */
   readonly isAppend?: boolean;
@@ -54,7 +56,7 @@ export interface FileFacts {
 }
 
 /** Why a result is saved beside the file that has its name. */
-export type BesideReason = 'setting' | 'input-gone' | 'old-lines' | 'in-use' | 'sibling' | 'existing';
+export type BesideReason = 'setting' | 'input-gone' | 'old-lines' | 'in-use' | 'sibling' | 'edited' | 'existing';
 /** Why a file stays although its task deleted it. */
 export type KeepReason =
   | 'task-failed'
@@ -159,6 +161,11 @@ export const resultRules: readonly Rule[] = [
     when: 'an ignored file of yours is in the way, and the run only extended the worker’s version',
     holds: (f) => f.returned === 'extended' && f.producer === undefined,
     fate: beside('existing'),
+  },
+  {
+    when: 'you have changed an earlier result in a project, it was not sent, and the job has no `--overwrite`',
+    holds: (f) => f.isEditedResult && !f.overwrites,
+    fate: beside('edited'),
   },
   {
     when: 'a folder or a `.log` file of yours, which the command does not name, is in the way',

@@ -108,6 +108,8 @@ export const levelOf = {
   // Skein 0.8, the next release. New capabilities go here.
   /** Workspaces drop the ignored files that their submitter has changed or deleted, and can start afresh. */
   followedFiles: 39,
+  /** A manifest's long list of shared inputs is stored in chunks. */
+  chunkedFileLists: 39,
 } as const;
 
 /** What the machines at some level can do. */

@@ -96,9 +96,12 @@ export async function runAttached(context: CliContext, submission: Submission): 
       const worker = detail.tasks[0]?.attempts.at(-1);
       // The last report on the inputs may outlast the start, and would stay in front of the command's output.
       const transfer = typeof worker?.startedAt === 'number' && !isDelivering(detail) ? undefined : detail.job.transfer;
-      if (!hasStarted && typeof worker?.startedAt === 'number') {
+      // A short task may end before its start is reported.
+      if (!hasStarted && worker !== undefined && (worker.startedAt !== null || worker.exitCode !== null)) {
         hasStarted = true;
-        if (project !== undefined && terminal === undefined && line.isVisible)
+        if (project !== undefined && worker.node.id === detail.job.submitter.id)
+          line.note(`On this machine (${worker.node.name}), in a copy of the project`);
+        else if (project !== undefined && terminal === undefined && line.isVisible)
           line.note(context.paint('quiet', `On ${worker.node.name}`));
       }
       // The screen belongs to the command.

@@ -13,6 +13,7 @@ import { failedMsMax } from '../common/retention-periods.ts';
 import { readManifest, readOutputList, type ResultList } from '../files/manifests/manifest-codec.ts';
 import { mayHaveResults } from '../files/results/attempt-names.ts';
 import type { RecordedAttempt, SubmissionHistory, SubmissionRecords } from '../files/results/submission-records.ts';
+import { chunksOf, listsOf } from '../files/manifests/shared-input-lists.ts';
 
 /** Blobs retained for the same reason, and the number of jobs they belong to. */
 export interface RetainedBlobGroup {
@@ -78,7 +79,7 @@ export async function findRetentionReasons(
     const ended =
       job === null ? record?.ended === true : isGone || (job.endedAt !== null && !awaitsResults(tasks(), job, record));
     lists.add(manifest);
-    if (record?.sharedIn !== undefined) lists.add(record.sharedIn);
+    for (const chunk of chunksOf(record ?? {})) lists.add(chunk);
     if (!ended) addToGroup(unfinished, [manifest, ...(await inputsOf(parts, manifest, record))]);
     else if (job === null || (!isGone && mayRunAgain(job, clock.wall())))
       addToGroup(again, await inputsOf(parts, manifest, record));
@@ -147,9 +148,9 @@ async function inputsOf(
 async function readInputs(store: ContentStore, manifest: ContentHash) {
   const found = await readManifest(store, manifest).catch(nullUnlessDiskFailed);
   if (found === null) return null;
-  const { shared, sharedIn, items, environment } = found;
+  const { shared, items, environment } = found;
   const packages = blobsOfEnvironment(environment).map(({ hash }) => hash);
-  const files = [...shared, ...items.flatMap((item) => item.inputs)].flatMap(hashesOf).concat(packages, sharedIn ?? []);
+  const files = [...shared, ...items.flatMap((item) => item.inputs)].flatMap(hashesOf).concat(packages, listsOf(found));
   // What is in the store of a job that is read in place can be cut or read again.
   return {
     blobs: [...new Set(files)],

@@ -1,7 +1,7 @@
 import { chmod, readdir, stat, mkdir } from 'node:fs/promises';
 import { join, basename } from 'node:path';
 import { FailureError } from '../../../shared/domain/failure.ts';
-import { isFileManagerCache, listOwn } from '../../os/own-folders.ts';
+import { listOwn } from '../../os/own-folders.ts';
 import { runtimeFiles, isMachineKey } from '../../os/own-layout.ts';
 import { readFailure } from '../common/file-failure.ts';
 import type { SwarmHome } from '../common/home-paths.ts';
@@ -14,6 +14,7 @@ import {
   withoutDraftSuffix,
 } from './home-entries.ts';
 import { succeeds } from '../common/succeeds.ts';
+import { isSystemFile } from '../../../shared/domain/system-files.ts';
 
 /** `names` has the folders that are not under their usual name. */
 export function swarmHome(root: string, names: ReadonlyMap<string, string> = new Map()): SwarmHome {
@@ -59,7 +60,7 @@ export const jobUploadsOf = ({ sending }: SwarmHome): string => join(sending, 'f
  */
 export async function restrictHomePermissions(home: SwarmHome): Promise<void> {
   const namesIn = async (folder: string): Promise<string[]> =>
-    (await readdir(folder).catch(() => [])).filter((name) => !isFileManagerCache(name));
+    (await readdir(folder).catch(() => [])).filter((name) => !isSystemFile(name));
   const restrict = (path: string, mode: number): Promise<void> =>
     chmod(path, mode).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw new FailureError(readFailure(path, error), { cause: error });

@@ -133,7 +133,7 @@ describe('skein here', () => {
       skein here --output out -- touch out/b; ls out; cat out/a`),
     ).toBe('a\nb\ndraft\nmine');
     expect(await sh("skein here --output out -- sh -c 'echo more >> out/a'; cat out/a out/*from*")).toBe(
-      'draft\nmine\ndraft\nmore',
+      'draft\nmine\nmore',
     );
   });
 

@@ -157,6 +157,37 @@ describe('files that the user or the system has touched meanwhile', slow, () => 
     expect(await sh(`${files}; ls`)).toBe('./old/Thumbs.db ./old/b ./trip/.DS_Store ./trip/a\nold\ntrip');
   });
 
+  it('keeps a new file whose content came from one that undo has to leave', async () => {
+    const { sh, said } = await workIn({ main: 'tax\nrest\n' });
+    await sh(`skein here --apply -- sh -c 'grep tax main > tax; sed -i /tax/d main'; echo note >> main`);
+    expect(await said('undo --yes')).toContain('exit 1');
+    expect(await sh('cat tax')).toBe('tax');
+  });
+
+  it('keeps one of two duplicates that two jobs remove at once', async () => {
+    const { sh, outside } = await workIn({ a: 'photo', b: 'photo' });
+    const meeting = await outside('mkdir meeting; realpath meeting');
+    await sh(
+      `echo 'touch ${meeting}/$1; until test -e ${meeting}/a -a -e ${meeting}/b; do sleep 0.05; done; rm $1' > .remove`,
+    );
+    await sh('for name in a b; do skein here --apply -- sh .remove $name & done; wait');
+    expect(await sh('cat *')).toBe('photo');
+  });
+
+  it('keeps the dates of folders, here and on the worker', async () => {
+    const { sh } = await workIn({ 'jan/a': 'a', 'feb/b': 'b' });
+    await sh('touch -d 2024-01-15 jan; touch -d 2024-02-15 feb; skein here --on bob --apply -- mv jan first');
+    expect(await sh('date -r first +%F')).toBe('2024-01-15');
+    expect(await sh('echo edited > feb/b; skein here --on bob -- date -r feb +%F')).toBe('2024-02-15');
+    expect(await sh('skein undo --yes > /dev/null; date -r jan +%F')).toBe('2024-01-15');
+  });
+
+  it('removes the folder that a task of a list has emptied and removed', async () => {
+    const { sh } = await workIn({ 'in/x/a': 'a', 'in/y/b': 'b', 'in/y/other.txt': 'c' });
+    await sh(`skein submit --each-file 'in/*/?' --apply --wait -- sh -c 'mv $0 .; rmdir $(dirname $0)' {file}`);
+    expect(await sh('find * | sort | xargs')).toBe('a b in in/y in/y/other.txt');
+  });
+
   it('gives an input the date that a task of a list has set', async () => {
     const { sh } = await workIn({ 'a.jpg': 'a', 'b.jpg': 'b' });
     await sh(`skein submit --each-file '*.jpg' --apply --wait -- touch -d 2020-05-05 {file}`);
@@ -171,6 +202,13 @@ describe.skipIf(!isUsable('setfacl') || !isUsable('setfattr'))('tags and access 
     const modes = 'stat -c %a new new/file top own | xargs';
     await outside(`mkdir local; setfacl -d -m g:users:rwx,o::- local work; cd local; ${command}`);
     expect(await sh(`skein here -- ${command}; ${modes}`)).toBe(await outside(`cd local; ${modes}`));
+  });
+
+  it('keeps the group and the access list of a file that is edited and renamed', async () => {
+    const { sh } = await workIn({ old: 'text' });
+    const rightsOf = (name: string) => `getfacl -n ${name} | tail -n +2`;
+    const before = await sh(`chmod 600 old; setfacl -m u:102:rw old; ${rightsOf('old')}`);
+    expect(await sh(`skein here --apply -- sh -c 'sed -i s/t/T/ old; mv old new'; ${rightsOf('new')}`)).toBe(before);
   });
 
   it('leaves each photo its own tag when renames have to be written as new files', async () => {

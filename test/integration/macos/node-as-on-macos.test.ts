@@ -43,6 +43,29 @@ describe.skipIf(!canRun)('a node that takes the branches for macOS', { timeout: 
     expect(await sh(`seq 3 >lines; { read first; ${run}; } <lines`)).toBe('en_US.UTF-8\n2\n3\n');
   });
 
+  it('matches and sends a project’s names composed, and writes to them as Finder has spelled them', async () => {
+    const finder = (text: string) => text.normalize('NFD');
+    const project = await shell.folderWith({
+      '.gitignore': 'Verträge/\n',
+      [finder('Verträge/secret')]: 'secret',
+      [finder('Büro/Bär.txt')]: 'old\n',
+      [finder('Büro/Möwe.txt')]: 'bird\n',
+    });
+    const inProject = (script: string) => sh(`cd ${project}; ${script}`);
+    const files = 'find * -type f | sort';
+    expect(await inProject(`skein here -- sh -c '${files}'`)).toBe('Büro/Bär.txt\nBüro/Möwe.txt\n');
+    expect(await inProject(`skein here -- cat ${finder('Büro/Bär.txt')}`)).toBe('old\n');
+    expect(await inProject(`skein here -- echo ${finder('Öl')}`)).toBe(finder('Öl\n'));
+
+    const each = `skein here --new-only --each-file '*/*ä*.txt' -- sh -c 'echo {stem}; cp {file} {noext}.out'`;
+    expect(await inProject(`${each}; ${each}`)).toBe('Bär\n');
+    await inProject(`skein here --apply -- sh -c 'echo new > Büro/Bär.txt; mv Büro/Möwe.txt Büro/gull.txt'`);
+    expect((await inProject(files)).trim().split('\n').sort()).toEqual(
+      [finder('Büro/Bär.txt'), `${finder('Büro')}/Bär.out`, finder('Büro/gull.txt'), finder('Verträge/secret')].sort(),
+    );
+    expect(await inProject(`cat ${finder('Büro/Bär.txt')}`)).toBe('new\n');
+  });
+
   it('kills what a task leaves in another session', async () => {
     await sh('skein run -- sh detach.sh left');
     await untilGone('left');

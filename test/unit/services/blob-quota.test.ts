@@ -34,7 +34,7 @@ describe('the blobs on a disk', () => {
     const group = () => ({ jobs: 0, contents: new Set<ContentHash>() });
     kept = new BlobQuota({
       undo: undoStoreIn(root, store),
-      workspaces: new Workspaces('unused', store, systemClock, silentLogger),
+      workspaces: new Workspaces('unused', store, systemClock, silentLogger, () => 2),
       copies: { all: () => [] },
       folder: root,
       keepBytes: () => keepBytes,

@@ -93,7 +93,7 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
       use: () => Promise.reject(new Error('no job here has packages')),
       stop: async () => undefined,
     },
-    workspaces: new Workspaces(join(root, 'workspaces'), store, systemClock, silentLogger),
+    workspaces: new Workspaces(join(root, 'workspaces'), store, systemClock, silentLogger, () => 2),
     attachedTasks: new AttachedTasks(bulk, localSockets, clock),
     gpus: new GpuAllocator(Promise.resolve([])),
     services: new TaskServices(localSockets, async function* () {}, silentLogger),

@@ -14,6 +14,8 @@ import { filesOf, stagedFile } from '../../../src-main/formats/staged-entries.ts
 import { level32 } from '../../released-levels.ts';
 import { pacing, emptyTable, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
+import { levelOf } from '../../../src-main/core/levels/feature-levels.ts';
+import type { StagedEntry } from '../../../shared/domain/task.ts';
 
 const [ada, ben] = [nodeId('ada'), nodeId('ben')];
 
@@ -48,6 +50,21 @@ describe('jobs that share many files', () => {
     return { version: 1, submission, shared: Array.from({ length: count }, fileAt), items: [{ index: 0, inputs: [] }] };
   }
   const staging = (owner: typeof ada | null = null, level = level32) => ({ hold: store.hold(), level, owner });
+
+  it('resend one chunk of a long list after a file has been added, also after a restart', async () => {
+    const before = await jobOver(10_000, 'one');
+    const added = { ...before.shared[0], path: 'in/new' } as StagedEntry;
+    const after = { ...before, submission: 'two', shared: before.shared.toSpliced(3_000, 0, added) };
+    const chunksOf = async (manifest: JobManifest) => {
+      const hash = await new ManifestStore(store).write(manifest, staging(null, levelOf.chunkedFileLists));
+      const read = await new ManifestStore(store).read(hash);
+      expect(read?.shared).toEqual(manifest.shared);
+      return read?.sharedChunks ?? [];
+    };
+    const known = await chunksOf(before);
+    expect(known.length).toBeGreaterThan(4);
+    expect((await chunksOf(after)).filter((hash) => !known.includes(hash))).toHaveLength(1);
+  });
 
   it('share one file list, which a machine fetches once', async () => {
     const manifests = new ManifestStore(store);

@@ -38,6 +38,7 @@ describe('results', () => {
     ...{ isUnnamed: false, submittedAt: Infinity, umask: 0o022 },
     given: () => undefined,
     originOf: () => undefined,
+    deliveredAmong: async () => new Set<string>(),
     isSentFrom: () => false,
     givenVersion: () => undefined,
     producersOf: async () => new Map(),

@@ -56,6 +56,7 @@ export function useSubmitter(): void {
 
 const deliveryOf = (other: Partial<ResultDeliveryOptions> = {}): ResultDelivery =>
   new ResultDelivery({
+    followedFiles: { arrived: async () => undefined },
     undo: undoStoreIn(root, store),
     pieces: {
       join: () => expect.unreachable('nothing is split'),

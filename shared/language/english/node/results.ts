@@ -31,6 +31,9 @@ export const results = {
   'results.existingFileKept': '{path} already exists and was kept; the result is {other}.',
   'results.localName': '{path} is called {name} here.',
   'results.pathBlocked': '{path} is in the way; the results are in {other}.',
+  'results.folderReadOnly': '{path} is not writable; the results are in {other}.',
+  'results.renamedButGone':
+    '{path} was deleted or moved while the job ran, and is back under the name that the command gave it.',
   'results.partialOutput': 'The output of {task} from before it failed is in {folder}.',
   'results.manifestGone': 'The list of tasks has gone from the content store; the results stay there.',
   'results.submitterUnreachable': 'The submitter could not be reached to take the outputs.',
@@ -111,11 +114,11 @@ export const results = {
   'changes.becauseNotFromHere':
     'Skein deletes only whole files that it sent from the results folder, and none behind a link.',
   'changes.becauseResultsMissing':
-    'It may be the only copy, because the task also wrote files that are not here under their own name: {causes}.',
+    'It may be the only copy, because files that the task wrote, or kept as its duplicate, are not here under their own name: {causes}.',
   'changes.becauseStillNeeded':
     'Other tasks were given it too, and not all of them have succeeded. Retry those, or run the job again without their files.',
   'changes.becauseNotEmpty': 'The folder has other files here.',
-  'changes.becauseSourceGone': 'It may have been made from a file that is gone: {causes}.',
+  'changes.becauseSourceGone': 'It may have been made from a file that is gone, or could not be restored: {causes}.',
   'changes.becauseNoRoom':
     'There is no room for a copy. Free disk space or raise the limit of skein keep, and try again.',
   'changes.becauseNotKept': 'No copy was kept: it was an earlier result of the same command, or there was no room.',
@@ -136,6 +139,10 @@ export const results = {
   'results.ownerChanged': '{path} belonged to another user, and is yours now that it has been replaced.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}. For their own dates, add --fresh.',
+  'results.ignoredUnchecked':
+    'Ignored folders that are too large to check for changes stayed on the other machine: {names}.',
+  'results.editedResultKept':
+    '{path} was kept, because you have changed it and it was not sent; the result is {other}.',
   'results.noRoomToReplace': '{path} was kept, because there is no room for a copy of it; the result is {other}.',
   'results.editedElsewhere': '{path} stays as it was; the command’s version of it is in {folder}.',
   'changes.becauseInUse': 'It belongs to a database that is open here.',

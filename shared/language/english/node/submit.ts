@@ -198,6 +198,10 @@ export const submit = {
   'submit.unseenFiles':
     'Tasks get only the files that are named, and do not see {names}. To send the whole folder, use skein here or submit --project.',
   'submit.ignoredNotSent': 'Not sent, because it is ignored: {names}.',
+  'submit.changedNotSent':
+    'Changed here since they came back, but ignored and so not sent: {names}. If the command needs them, add {flags}',
+  'submit.olderWorkersKeep':
+    'An older Skein on {machines} cannot drop its own version of what you have changed or deleted, and may still use it: {names}. Update Skein there.',
   'submit.databaseOpen':
     'This database is open in another program, or that has crashed, so the tasks may not see its latest changes: {names}. Open and close it first.',
 } as const;

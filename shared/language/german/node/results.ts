@@ -34,6 +34,9 @@ export const results: Record<keyof typeof english, string> = {
   'results.existingFileKept': '{path} war schon da und bleibt; das Ergebnis ist {other}.',
   'results.localName': '{path} heißt hier {name}.',
   'results.pathBlocked': '{path} ist im Weg; die Ergebnisse sind in {other}.',
+  'results.folderReadOnly': '{path} ist schreibgeschützt; die Ergebnisse sind in {other}.',
+  'results.renamedButGone':
+    '{path} wurde während des Auftrags gelöscht oder verschoben und ist unter dem Namen zurück, den der Befehl vergeben hat.',
   'results.partialOutput': 'Was <t>{task}</t> vor dem Scheitern hinterließ, ist in {folder}.',
   'results.manifestGone': 'Die Liste der Aufgaben ist aus dem Dateispeicher verschwunden; die Ergebnisse bleiben dort.',
   'results.submitterUnreachable': 'Der Auftraggeber war nicht erreichbar, um die Ergebnisse zu nehmen.',
@@ -115,7 +118,7 @@ export const results: Record<keyof typeof english, string> = {
   'changes.becauseNotFromHere':
     'Skein löscht nur ganze Dateien, die es aus dem Ergebnisordner gesendet hat, und keine hinter einem Link.',
   'changes.becauseResultsMissing':
-    'Es kann die einzige Kopie sein, denn die Aufgabe hat auch Dateien geschrieben, die hier nicht unter ihrem Namen liegen: {causes}.',
+    'Es kann die einzige Kopie sein, denn Dateien, die die Aufgabe geschrieben oder als Duplikat behalten hat, liegen hier nicht unter ihrem Namen: {causes}.',
   'changes.becauseStillNeeded':
     'Andere Aufgaben haben sie auch bekommen, und nicht alle sind gelungen. Wiederhole diese, oder starte den Auftrag ohne ihre Dateien neu.',
   'changes.becauseNotEmpty': 'Der Ordner enthält hier noch andere Dateien.',
@@ -142,6 +145,10 @@ export const results: Record<keyof typeof english, string> = {
   'results.ownerChanged': '{path} gehörte einem anderen Benutzer und gehört nach dem Ersetzen dir.',
   'results.redated':
     'Diese Dateien hatten auf dem anderen Rechner die aktuelle Zeit, damit Builds ihre Änderung bemerken: {names}.',
+  'results.ignoredUnchecked':
+    'Ignorierte Ordner, die für eine Prüfung auf Änderungen zu groß sind, blieben auf dem anderen Rechner: {names}.',
+  'results.editedResultKept':
+    '{path} bleibt, weil du die Datei geändert hast und sie nicht gesendet wurde; das Ergebnis ist {other}.',
   'results.noRoomToReplace': '{path} bleibt, weil für eine Kopie kein Platz ist; das Ergebnis ist {other}.',
   'results.editedElsewhere': '{path} bleibt, wie es war; die Fassung des Befehls liegt in {folder}.',
   'changes.becauseInUse': 'Sie gehört zu einer Datenbank, die hier geöffnet ist.',

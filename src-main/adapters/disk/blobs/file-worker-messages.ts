@@ -10,7 +10,7 @@ import type { FileOperation, OperationResult, PathStat } from '../../../ports/us
 /** A request to a file worker thread. */
 export type FileWorkerRequest =
   | StatFilesRequest
-  | ListFolderRequest
+  | ListFoldersRequest
   | PackRequest
   | UnpackRequest
   | RemoveChangedRequest
@@ -48,10 +48,10 @@ export interface StatFilesRequest {
   readonly paths: readonly string[];
 }
 
-/** Lists the first `most` names of a folder, usually with their stat data. */
-export interface ListFolderRequest {
+/** Lists the first `most` names of each folder, usually with their stat data. */
+export interface ListFoldersRequest {
   readonly type: 'list';
-  readonly folder: string;
+  readonly folders: readonly string[];
   readonly most: number;
 }
 
@@ -153,7 +153,7 @@ export interface PackResult {
 export interface FileWorkerResults {
   /** Stat data as encoded by `statAsRows`. */
   readonly look: Float64Array;
-  readonly list: ListFolderResult;
+  readonly list: readonly ListFolderResult[];
   /** The blob's bytes; its size if it exceeds `bytesMax`; null if it does not exist. */
   readonly read: Uint8Array | number | null;
   readonly pack: PackResult;

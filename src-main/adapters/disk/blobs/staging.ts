@@ -125,7 +125,12 @@ async function readFiles(
   };
   await Promise.all(Array.from({ length: concurrency }, lane));
   const whole = stored.filter((file) => file !== null);
-  if (!mayMove && groups.length > 0) await store.known.record(files, whole, startedAt);
+  const read = groups.flat().flatMap((index) => {
+    const file = files[index];
+    const location = stored[index];
+    return file && location ? [[file, location] as const] : [];
+  });
+  if (!mayMove) await store.known.record(read, startedAt);
   return { stored: whole, isKnown };
 }
 

@@ -1,10 +1,12 @@
 import { lstatSync, readdirSync, type Stats } from 'node:fs';
 import { nameFromBytes } from '../../../../shared/domain/file-name-encoding.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
-import type { FileStatReader, FileStat, FolderListing } from '../../../ports/file-stats.ts';
+import type { TreeReader, FileStat, FolderListing } from '../../../ports/file-stats.ts';
 import { toFsPath } from '../../../os/fs-path.ts';
 import type { FileWorkerPool } from './file-worker-pool.ts';
-import type { ListFolderResult, ListFolderRequest } from './file-worker-messages.ts';
+import type { ListFolderResult, ListFoldersRequest } from './file-worker-messages.ts';
+import { inBatches } from '../../../../shared/domain/collections.ts';
+import { keepsFolderTimes } from './folder-times.ts';
 
 /**
  * The worker returns one row of numbers per file, because that many objects would take longer to transfer than to
@@ -14,10 +16,14 @@ const kinds = ['none', 'file', 'folder', 'link', 'other'] as const;
 const numbersPerRow = 7;
 /** From this many paths on, the work is split between two threads. */
 const splitPathsMin = 1_000;
+const foldersPerRequest = 256;
+/** After an unmount, another disk may get the same device number. */
+const deviceMemoryMs = 1_000;
 
 /** Runs `lstat` and `readdir` in worker threads, because thousands of files would block the event loop. */
-export class ThreadedStat implements FileStatReader {
+export class ThreadedStat implements TreeReader {
   readonly #pool: FileWorkerPool;
+  readonly #devices = new Map<number, { readonly keepsTimes: boolean; readonly at: number }>();
 
   constructor(pool: FileWorkerPool) {
     this.#pool = pool;
@@ -31,9 +37,34 @@ export class ThreadedStat implements FileStatReader {
   }
 
   async list(folder: string, most: number): Promise<FolderListing> {
-    const { names, rows } = await this.#pool.run({ type: 'list', folder, most });
-    if (rows === null) return { names, founds: await this.stat(pathsOf(folder, names)) };
-    return { names, founds: names.map((_, at) => decodeStatRow(rows, at)) };
+    const [listing = { names: [], founds: [] }] = await this.#list([folder], most);
+    return listing;
+  }
+
+  async listAll(folders: readonly string[], most = Number.MAX_SAFE_INTEGER): Promise<readonly FolderListing[]> {
+    const batches = [...inBatches(folders, foldersPerRequest)];
+    return (await Promise.all(batches.map((batch) => this.#list(batch, most)))).flat();
+  }
+
+  keepsFolderTimes(folder: string, device: number): boolean {
+    const known = this.#devices.get(device);
+    if (known !== undefined && Date.now() - known.at < deviceMemoryMs) return known.keepsTimes;
+    const keepsTimes = keepsFolderTimes(folder);
+    this.#devices.set(device, { keepsTimes, at: Date.now() });
+    return keepsTimes;
+  }
+
+  async #list(folders: readonly string[], most: number): Promise<FolderListing[]> {
+    const listings: FolderListing[] = [];
+    const results = await this.#pool.run({ type: 'list', folders, most });
+    for (const [index, { names, rows }] of results.entries()) {
+      const founds =
+        rows === null
+          ? await this.stat(pathsOf(folders[index] ?? '', names))
+          : names.map((_, at) => decodeStatRow(rows, at));
+      listings.push({ names, founds });
+    }
+    return listings;
   }
 }
 
@@ -63,11 +94,12 @@ export function statAsRows(paths: readonly string[]): Float64Array<ArrayBuffer> 
   return rows;
 }
 
-/** Lists a folder and also stats its entries, unless there are enough of them to split between two threads. */
-export function list({ folder, most }: ListFolderRequest): ListFolderResult {
-  const first = readNames(folder).sort(compareText).slice(0, most);
-  return { names: first, rows: first.length < splitPathsMin ? statAsRows(pathsOf(folder, first)) : null };
-}
+/** Lists folders and also stats their entries, unless one has enough of them to split between two threads. */
+export const list = ({ folders, most }: ListFoldersRequest): ListFolderResult[] =>
+  folders.map((folder) => {
+    const names = readNames(folder).sort(compareText).slice(0, most);
+    return { names, rows: names.length < splitPathsMin ? statAsRows(pathsOf(folder, names)) : null };
+  });
 
 /** Reading names as raw bytes is slower, so it is done only if Node has replaced invalid UTF-8 with U+FFFD. */
 function readNames(folder: string): string[] {

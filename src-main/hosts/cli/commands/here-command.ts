@@ -31,9 +31,12 @@ Examples:
   skein here --shards 6 -- npx vitest run --shard {index}/{count}
 
 Files that git ignores are not sent, and come back only with --output.
-They stay on that machine, so the next build is incremental.
+They stay on that machine, so the next build is incremental; --fresh removes them.
 With --apply, files that the command renames or deletes go here too.
 Defaults can stand in skein.yaml, at the top of the project.`;
+
+/** The feature level of `followedFiles`. */
+const freshLevel = 39;
 
 export function addHereCommand(program: Command, run: ActionFactory): void {
   const command = program
@@ -43,13 +46,20 @@ export function addHereCommand(program: Command, run: ActionFactory): void {
     .usage('[options] -- COMMAND…');
   addEachFlags(addRunFlags(command, ['cwd', 'gitignore', 'overwrite', 'outputFolder', 'gather', 'noCopy']))
     .option('--shards <n>', 'run n copies across the machines; {index} counts from 1 to {count}')
+    .option('--fresh', 'start from an empty workspace, without what earlier runs have left there')
     .action(run(here));
   groupJobFlags(command);
 }
 
-async function here(context: CliContext, flags: RunFlags & { readonly shards?: string }): Promise<number> {
+interface HereFlags extends RunFlags {
+  readonly shards?: string;
+  readonly fresh?: boolean;
+}
+
+async function here(context: CliContext, flags: HereFlags): Promise<number> {
   const shards = parseIntegerOption('--shards', flags.shards, 1, 1_000);
   const submission = await projectSubmission(context, flags);
+  if (flags.fresh === true) await requireFreshSupport(context);
   const isList = projectOf(submission)?.isFiltered === true;
   if (shards === undefined && !isList) return runSubmission(context, submission, flags);
   if (flags.tty === true || submission.port !== undefined)
@@ -67,6 +77,13 @@ async function here(context: CliContext, flags: RunFlags & { readonly shards?: s
     submitted === null ? await reportSubmission(context, null, {}) : await followUntilInterrupted(context, submitted);
   if (code !== exitCodes.done && submitted !== null) await hintAtUnsentFiles(context, submitted, job);
   return code;
+}
+
+/** The node of release 0.7 would ignore the flag. */
+async function requireFreshSupport(context: CliContext): Promise<void> {
+  const { peers } = (await (await context.node()).client.peers.list()).view;
+  if ((peers.find(({ self }) => self)?.supports ?? Infinity) < freshLevel)
+    throw usage('the running node is older than this command, and has no --fresh', 'Restart it: skein daemon restart');
 }
 
 /** Like a local command, the job ends with Ctrl+C. */
@@ -102,7 +119,7 @@ function inShards(submission: Submission, shards: number): Submission {
 }
 
 /** Paths in flags are relative to the current folder, and those in `skein.yaml` to the top of the project. */
-async function projectSubmission(context: CliContext, flags: RunFlags): Promise<Submission> {
+async function projectSubmission(context: CliContext, flags: HereFlags): Promise<Submission> {
   const { cwd } = context.world;
   const { client } = await context.node();
   const { root } = await client.tasks.findProject({ cwd });
@@ -121,7 +138,12 @@ async function projectSubmission(context: CliContext, flags: RunFlags): Promise<
     env: { ...defaults.env, ...given.env },
     inputs: [...(defaults.inputs ?? []), ...(paths.inputs ?? [])],
     exclude: [...(defaults.exclude ?? []), ...(paths.exclude ?? [])],
-    project: { workdir, setupDir: given.setup === undefined ? '.' : workdir, ...(isList && { isFiltered: true }) },
+    project: {
+      workdir,
+      setupDir: given.setup === undefined ? '.' : workdir,
+      ...(isList && { isFiltered: true }),
+      ...(flags.fresh === true && { isFresh: true }),
+    },
   };
 }
 

@@ -4,9 +4,11 @@ import { applyDeletions } from './apply-deletions.ts';
 import { applyEdits, removeBesideFiles } from './apply-edits.ts';
 import { applyMoves, movesIn, type WriteResults, writeUnmovedResults } from './apply-moves.ts';
 import type { ChangeRun } from './change-run.ts';
-import { closeFolders } from './change-steps.ts';
+import { closeFolders, restoreFolderTimes } from './change-steps.ts';
 import { recordLandmarks } from './recognise-folder.ts';
 import { redoChanges } from './redo-changes.ts';
+import type { Version } from '../../../formats/change-log.ts';
+import { parentsOf } from '../paths/relative-paths.ts';
 
 export interface ApplyOptions {
   /** The user has run `skein apply`. That redoes what they have undone, and carries out doubtful deletions too. */
@@ -38,5 +40,17 @@ export function applyChanges(run: ChangeRun, options: ApplyOptions): Promise<voi
     await removeBesideFiles(run, edits);
     await recordLandmarks(run);
     await applyDeletions(run, await policy());
+    await restoreFolderTimes(run, filledFolders(run));
   });
+}
+
+/** The new folders into which this run has moved files, as their tasks have left them. */
+function filledFolders({ history, report }: ChangeRun): ReadonlyMap<string, Version> {
+  const filled = parentsOf(report.done.map(({ name, newName = name }) => newName));
+  const folders = new Map<string, Version>();
+  for (const { results } of history.deletions.values())
+    for (const { path, version } of results)
+      if (version?.type === 'folder' && filled.has(path) && history.paths.get(path)?.original === null)
+        folders.set(path, version);
+  return folders;
 }

@@ -9,6 +9,7 @@ import { applyLine, byDepth, stepTo } from './change-steps.ts';
 import { type DeletionPolicy, fatesOfVacated, type VacatedFile, vacatedFiles } from './deletion-fates.ts';
 import { respellAll } from './spellings.ts';
 import { type LeavingFolder, removeSystemFiles } from './remove-system-files.ts';
+import type { Found } from '../history/read-paths.ts';
 
 export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Promise<void> {
   const vacated = await vacatedFiles(run, ({ files }) => files);
@@ -25,7 +26,7 @@ export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Pr
       const { file, deletion, respelled } = each;
       if (fate.action === 'delete' && file.given.type === 'folder')
         folders.push({ name: file.path, renamedTo: file.renamedTo, line: applyLine(deletion.task) });
-      if (fate.action === 'delete') steps.push(stepTo(file.path, run.at(file.path), null, applyLine(deletion.task)));
+      if (fate.action === 'delete') steps.push(stepTo(file.path, asFound(run, file), null, applyLine(deletion.task)));
       else if (fate.action === 'keep') leave(run, each, fate.reason);
       else if (fate.action === 'rename' && respelled !== undefined)
         respellings.push({ kind: 'respelled', path: file.path, to: respelled });
@@ -34,6 +35,13 @@ export async function applyDeletions(run: ChangeRun, policy: DeletionPolicy): Pr
     await removeSystemFiles(run, folders);
     await run.take(steps);
   }
+}
+
+/** Emptying a folder has changed its time, so undo needs the one that it was sent with. */
+function asFound(run: ChangeRun, { path, given }: VacatedFile['file']): Found {
+  const { stat, version } = run.at(path);
+  if (version?.type !== 'folder' || given.type !== 'folder') return { stat, version };
+  return { stat, version: { ...version, modifiedMs: given.modifiedMs } };
 }
 
 /** They are logged even if writing a result has changed the spelling already, so that undo changes it back. */

@@ -11,7 +11,7 @@ import type { ChangeLog } from '../history/change-log.ts';
 import type { FolderHistory } from '../history/folder-history.ts';
 import { type Found, isAt, likelyHash, readPaths, unreadable } from '../history/read-paths.ts';
 import { readdir } from '../paths/read-only-fs.ts';
-import { parentsOf } from '../workspaces/scan-tree.ts';
+import { parentsOf } from '../paths/relative-paths.ts';
 import { FolderWriter, type Outcomes } from '../writer/folder-writer.ts';
 import type { Outcome, RenameStep, Step } from '../writer/steps.ts';
 import { ChangeReport } from './change-report.ts';

@@ -28,12 +28,27 @@ export const byDepth = <Item>(items: readonly Item[], nameOf: (item: Item) => st
     .sort(([one], [other]) => other - one)
     .map(([, level]) => level);
 
-/** Folders are created writable. Those of `steps` that should not be become read-only once they are filled. */
+/** Folders are created writable, and each new entry changes their time. Those of `steps` get their own once they are filled. */
 export async function closeFolders(run: ChangeRun, steps: Iterable<Step>): Promise<void> {
-  const closing = [...steps].flatMap((step) =>
-    step.type === 'create' && step.to.type === 'folder' && (step.to.mode & 0o700) !== 0o700 ? step : [],
-  );
+  const created = [...steps].flatMap((step) => (step.type === 'create' && step.to.type === 'folder' ? step : []));
+  const closing = created.filter(({ to }) => to.type === 'folder' && (to.mode & 0o700) !== 0o700);
+  await restoreFolderTimes(run, new Map(created.map(({ name, to }) => [name, to])));
   await run.read(closing.map(({ name }) => name));
   const present = closing.filter(({ name, to }) => run.has(name, to)).reverse();
   await run.take(present.map((step) => ({ ...step, type: 'replace', expected: run.at(step.name) })));
+}
+
+/** Gives folders the times of these versions. That is neither logged nor reported. */
+export async function restoreFolderTimes(run: ChangeRun, versions: ReadonlyMap<string, Version>): Promise<void> {
+  if (run.isPreview) return;
+  await run.read(versions.keys());
+  const steps: Step[] = [];
+  for (const [name, version] of versions) {
+    const expected = run.at(name);
+    if (version.type !== 'folder' || typeof version.modifiedMs !== 'number' || expected.stat?.type !== 'folder')
+      continue;
+    const to = { type: 'folder', mode: expected.stat.mode, modifiedMs: version.modifiedMs } as const;
+    steps.push({ type: 'replace', name, expected, to, content: { type: 'copy' }, lines: [], isUndoOptional: true });
+  }
+  await run.writer.run(steps);
 }

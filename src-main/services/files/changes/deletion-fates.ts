@@ -4,7 +4,7 @@ import type { LineOf, Version } from '../../../formats/change-log.ts';
 import type { FolderHistory, PathHistory } from '../history/folder-history.ts';
 import { describeText } from '../history/versions.ts';
 import { foldName } from '../manifests/portable-paths.ts';
-import { parentsOf } from '../workspaces/scan-tree.ts';
+import { parentsOf } from '../paths/relative-paths.ts';
 import type { ChangeRun } from './change-run.ts';
 import { Spellings } from './spellings.ts';
 import { isDispensable } from './remove-system-files.ts';

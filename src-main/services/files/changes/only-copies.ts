@@ -1,6 +1,7 @@
 /** Undo does not remove a result that may be all that is left of the file it was made from. */
 import type { Step } from '../writer/steps.ts';
 import type { ChangeRun } from './change-run.ts';
+import type { PathHistory } from '../history/folder-history.ts';
 
 /** Returns the removals whose sources are in the folder, and reports the others. */
 export async function withSources(run: ChangeRun, removals: readonly Step[]): Promise<readonly Step[]> {
@@ -20,13 +21,10 @@ export async function withSources(run: ChangeRun, removals: readonly Step[]): Pr
   return safe;
 }
 
-/** The files that each task has deleted, and that are not back. */
+/** The files that each task has deleted or shortened, and that are not back. It may have moved their content into its results. */
 async function unrestoredByTask(run: ChangeRun): Promise<ReadonlyMap<number, readonly string[]>> {
   const { paths } = run.history;
-  const deleted = [...paths].filter(
-    ([, { original, results, movedTo }]) =>
-      original?.type === 'file' && movedTo === undefined && results.includes(null),
-  );
+  const deleted = [...paths].filter(([, path]) => path.movedTo === undefined && hasLostContent(path));
   await run.read(
     deleted.map(([name]) => name),
     (name) => [paths.get(name)?.original ?? null],
@@ -36,6 +34,10 @@ async function unrestoredByTask(run: ChangeRun): Promise<ReadonlyMap<number, rea
   const byTask = Map.groupBy(unrestored, ([, { task }]) => task);
   return new Map([...byTask].map(([task, files]) => [task, files.map(([name]) => name)]));
 }
+
+const hasLostContent = ({ original, results }: PathHistory): boolean =>
+  original?.type === 'file' &&
+  results.some((result) => result === null || (result.type === 'file' && result.bytes < original.bytes));
 
 /** A source that the job has moved may still be under its new name. */
 async function missingSources(run: ChangeRun, names: readonly string[]): Promise<readonly string[]> {

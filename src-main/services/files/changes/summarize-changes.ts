@@ -1,13 +1,15 @@
 /** Sums up what a job has done to its folder, and what it has not. */
 import { compareText } from '../../../../shared/domain/ids.ts';
 import type { ChangeNotice } from '../../../formats/change-log.ts';
-import { isInGitFolder } from '../workspaces/scan-tree.ts';
-import type { PathHistory } from '../history/folder-history.ts';
+import { isInGitFolder } from '../paths/relative-paths.ts';
+import type { FolderHistory, PathHistory } from '../history/folder-history.ts';
 import { isSameVersion } from '../history/versions.ts';
 import { movesIn } from './apply-moves.ts';
 import type { ChangeRun } from './change-run.ts';
 import type { LeftPath } from './change-report.ts';
 import { isSystemFile } from '../../../../shared/domain/system-files.ts';
+import { posix } from 'node:path';
+import { coveringPatterns } from '../../../../shared/domain/covering-patterns.ts';
 
 const namesMax = 5;
 
@@ -20,8 +22,11 @@ export const noticesOf = (
   return names.length === 0 ? [] : [{ kind, names: names.slice(0, namesMax), count: names.length, ...more }];
 };
 
-/** What the user should know after `applyChanges`, or after a preview of it. */
-export function summarize({ history, report, isPreview }: ChangeRun): ChangeNotice[] {
+/** What the user should know after `applyChanges`, or after a preview of it. A conflict ends when its attempt has been retried. */
+export function summarize(
+  { history, report, isPreview }: ChangeRun,
+  isRetried: (attempt: string) => boolean,
+): ChangeNotice[] {
   const pathsWhere = (test: (path: PathHistory) => boolean): string[] =>
     [...history.paths].flatMap(([name, path]) => (test(path) ? name : []));
   const vacated = [...history.deletions.values()].flatMap(({ files }) => files);
@@ -32,8 +37,9 @@ export function summarize({ history, report, isPreview }: ChangeRun): ChangeNoti
   });
   const moved = pathsWhere(({ movedTo, isApplied }) => movedTo !== undefined && isApplied);
   const edited = isPreview ? report.done.filter(({ name }) => history.edits.has(name)) : [];
-  const conflicts = new Set(history.collisions.flatMap(({ path, isConflict }) => (isConflict ? path : [])));
-  const same = history.collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
+  const collisions = history.collisions.filter(({ attempt }) => !isRetried(attempt));
+  const conflicts = new Set(collisions.flatMap(({ path, isConflict }) => (isConflict ? path : [])));
+  const same = collisions.flatMap(({ path }) => (conflicts.has(path) ? [] : path));
   const moveTargets = new Set(movesIn(history).map(({ to }) => to));
   const kindOfLeft = ({ name, reason }: LeftPath): ChangeNotice['kind'] => {
     if (deletions.has(name)) return 'not-deleted';
@@ -71,12 +77,16 @@ export function summarize({ history, report, isPreview }: ChangeRun): ChangeNoti
       );
     }),
     ...noticesOf('header', pathsWhere(hasRepeatedHeader)),
-    ...noticesOf(
-      'ignored',
-      [...history.withheld.ignored].filter((name) => !isInGitFolder(name)),
-    ),
+    ...ignoredNotices(history),
     ...noticesOf('unnamed', history.withheld.unnamed),
   ];
+}
+
+/** `--output` is relative to the folder in which the command runs. */
+function ignoredNotices({ withheld, workdir }: FolderHistory): ChangeNotice[] {
+  const names = [...withheld.ignored].filter((name) => !isInGitFolder(name)).sort(compareText);
+  const patterns = coveringPatterns(names).map((pattern) => posix.relative(`/${workdir}`, `/${pattern}`) || '.');
+  return noticesOf('ignored', names, { patterns });
 }
 
 /** Whether other content has taken the place of a file of the user's. */

@@ -13,7 +13,7 @@ export const isSameVersion = (one: Version | null, other: Version | null): boole
 /** A file needs a hash of its own, not that of a blob which it shares. */
 export function entryVersion(entry: StagedEntry): Version {
   if (entry.type === 'link') return { type: 'link', target: entry.target };
-  if (entry.type === 'folder') return { type: 'folder', mode: entry.mode };
+  if (entry.type === 'folder') return { type: 'folder', mode: entry.mode, modifiedMs: entry.modifiedMs };
   return { type: 'file', hash: entry.hash, bytes: entry.bytes, mode: entry.mode, modifiedMs: entry.modifiedMs };
 }
 

@@ -7,6 +7,7 @@ import { Exclusions } from './exclusions.ts';
 import { selectFiles } from './file-selection.ts';
 import { InputPatterns } from './input-patterns.ts';
 import { findUnsearchedPaths, litter } from './unsearched-paths.ts';
+import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 /** The files in a drop, and the hidden files and folders that are skipped. What is hidden counts if it was dropped itself. */
 export async function expandDropped(
@@ -19,7 +20,7 @@ export async function expandDropped(
     const inputs = new InputPatterns(cwd, { exclude: ['.*', ...systemFolders] });
     const options = { statReader, cwd, inputs, filesMax: tasksPerJobMax, foldersWhole: true, mayMiss: true };
     for (const { type, path } of unwrapResult(await selectFiles(patterns, options)).entries)
-      if (type === 'file') files.add(path);
+      if (type === 'file' && !isSystemFile(path)) files.add(path);
     return inputs.excluded;
   }
   const excluded = await select(paths);
@@ -27,7 +28,7 @@ export async function expandDropped(
   const hidden = new Set<string>();
   for (const path of paths) {
     const absolute = resolve(cwd, path);
-    if (files.has(path) || unwanted.excludedAs(absolute) === 'exclude') continue;
+    if (files.has(path) || isSystemFile(path) || unwanted.excludedAs(absolute) === 'exclude') continue;
     // A path that is the only pattern overrides the exclusions.
     if (excluded.has(absolute)) await select([path]);
     if (files.has(path)) continue;

@@ -11,6 +11,7 @@ import type { StoredFile } from '../../../ports/content-store.ts';
 import type { FileStat, FileStatReader } from '../../../ports/file-stats.ts';
 import { realPath } from '../paths/real-path.ts';
 import type { IgnoreRules } from './ignore-rules.ts';
+import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 /** A local file and its `/`-separated path in a task's folder. */
 export interface SelectedFile extends FileStamp {
@@ -19,6 +20,8 @@ export interface SelectedFile extends FileStamp {
   readonly absolute: string;
   /** Permission bits. */
   readonly mode: number;
+  /** One of the system's own files, which is sent only because its folder is. It is no reason to repeat a task. */
+  readonly isIncidental?: boolean;
   /** Set if the bytes are not to be read from `absolute`: for a piece of that file, or a result on a worker. */
   readonly stored?: StoredFile;
   /** Set for a piece of that file that is cut when its task needs it. */
@@ -140,7 +143,9 @@ async function walkFolder(
     if (found === null) continue;
     const absolute = above + name;
     const inner = within + name;
-    if (found.type === 'file') options.take(toSelectedFile(inner, absolute, found));
+    if (found.type === 'file' && isSystemFile(name))
+      options.take({ ...toSelectedFile(inner, absolute, found), isIncidental: true });
+    else if (found.type === 'file') options.take(toSelectedFile(inner, absolute, found));
     else if (found.type === 'link') await selectLink(tree, absolute, inner, options, rulesBelow(name));
     else if (found.type === 'folder') {
       options.take(toStagedFolder(inner, found));

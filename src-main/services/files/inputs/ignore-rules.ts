@@ -8,6 +8,7 @@ import { toFsPath } from '../../../os/fs-path.ts';
 import { nullIfOutOfReach, readFailure } from '../../common/file-failure.ts';
 import { nodeStateIn } from './node-state.ts';
 import ignore, { type Ignore } from 'ignore';
+import { composed } from '../../../os/composed-names.ts';
 
 /** The sources of ignore rules, highest precedence first. */
 const sources = ['node-state', 'exclude', '.skeinignore', '.git', '.gitignore'] as const;
@@ -26,7 +27,7 @@ export type TrackedTree = Map<string, TrackedTree>;
 
 export function isTracked(root: TrackedTree | undefined, path: string): boolean {
   let tree = root;
-  for (const name of path.split('/')) tree = tree?.get(name);
+  for (const name of composed(path).split('/')) tree = tree?.get(name);
   return tree !== undefined;
 }
 
@@ -37,6 +38,8 @@ export interface GitRules {
   /** By work tree. Each may choose another global file. */
   readonly repositories: ReadonlyMap<string, { readonly global: readonly string[]; readonly tracked: TrackedTree }>;
   readonly warnings: readonly Text[];
+  /** Changes whenever the rules or the tracked files do. */
+  readonly digest: string;
 }
 
 interface GitState {
@@ -91,7 +94,7 @@ export class IgnoreRules {
   /** Returns the rule source that excludes this entry of the folder; null if it is included. */
   excludedBy(name: string, isFolder: boolean): RuleSource | null {
     const source = this.#matchedBy(name, isFolder);
-    return source === '.gitignore' && this.#git.tracked?.has(name) === true ? null : source;
+    return source === '.gitignore' && this.#git.tracked?.has(composed(name)) === true ? null : source;
   }
 
   /** The rules for a folder that the user has named, and so wants although git ignores it. */
@@ -118,7 +121,7 @@ export class IgnoreRules {
   #matchedBy(name: string, isFolder: boolean): RuleSource | null {
     if (this.#isNodeState?.(name) === true) return 'node-state';
     for (const { source, matcher, prefix } of this.#layers) {
-      const { ignored, unignored } = matcher.test(prefix + name + (isFolder ? '/' : ''));
+      const { ignored, unignored } = matcher.test(prefix + composed(name) + (isFolder ? '/' : ''));
       if (ignored) return source;
       if (unignored) break;
     }
@@ -127,12 +130,12 @@ export class IgnoreRules {
 
   #below(name: string): IgnoreRules {
     const layers = this.#layers.map(({ source, matcher, prefix: above }) => {
-      const prefix = `${above}${name}/`;
+      const prefix = `${above}${composed(name)}/`;
       // The library ignores everything in an ignored folder, but this one was re-included by a stronger rule or by its name.
       const reinclude = `!/${'*/'.repeat(prefix.split('/').length - 1)}`;
       return { source, prefix, matcher: matcher.ignores(prefix) ? newMatcher().add(matcher).add(reinclude) : matcher };
     });
-    const tracked = this.#git.tracked?.get(name);
+    const tracked = this.#git.tracked?.get(composed(name));
     return new IgnoreRules(layers, {
       ...this.#git,
       tracked,
@@ -170,12 +173,24 @@ export const patternsOutside = (workTree: string, rules: GitRules | undefined): 
     ...readIgnoreFile(join(gitFoldersOf(workTree).common, 'info', 'exclude')),
   ].filter((line) => /^[^#]/.test(line));
 
+/** Whether an entry of this name affects the rules in its folder. */
+export const isRuleFile = (name: string): boolean =>
+  name === '.gitignore' || name === '.skeinignore' || name === '.git' || name === 'identity.key';
+
+/** All that these rule files of a folder say. Null in a node's home, where the rules depend on more. */
+export function ruleTextOf(folder: string, names: readonly string[], rules: GitRules | undefined): string | null {
+  if (names.includes('identity.key')) return null;
+  const linesOf = (name: string) =>
+    name === '.git' ? patternsOutside(folder, rules) : readIgnoreFile(join(folder, name));
+  return names.map((name) => [name, ...linesOf(name)].join('\n')).join('\0');
+}
+
 /** Git ignores case by default where the file system does. */
 const newMatcher = (): Ignore =>
   ignore({ ignorecase: ['win32', 'darwin'].includes(process.platform), allowRelativePaths: true });
 
 const layerOf = (source: RuleSource, patterns: readonly string[]): readonly Layer[] =>
-  patterns.length === 0 ? [] : [{ source, matcher: newMatcher().add(patterns), prefix: '' }];
+  patterns.length === 0 ? [] : [{ source, matcher: newMatcher().add(patterns.map(composed)), prefix: '' }];
 
 /** In a linked work tree or a submodule, `.git` is a file that points to the real folder. */
 export function gitFoldersOf(workTree: string): { readonly own: string; readonly common: string } {

@@ -1,10 +1,11 @@
-import { dirname, resolve, sep } from 'node:path';
+import { basename, dirname, resolve, sep } from 'node:path';
 import type { Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { isMissing } from '../paths/existence.ts';
 import { globMatches, pathWithin, resolveLossyPath } from '../paths/path-matching.ts';
 import { Exclusions, type ExclusionOptions } from './exclusions.ts';
 import type { IgnoreRules } from './ignore-rules.ts';
+import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 /** A glob with this prefix is case-insensitive. */
 const ignoreCase = '(?i)';
@@ -14,7 +15,7 @@ const wildcard = /[*?[{(]/;
  * Expands the patterns of `--input` or `--each-file` without what is excluded.
  *
  * A path that is named literally overrides ignore files, as in ripgrep. Among several patterns it does not override `--exclude`,
- * as in tar: the shell may have expanded a glob.
+ * as in tar: the shell may have expanded a glob. Wildcards pass over the system's own files, unless the pattern ends in such a name.
  */
 export class InputPatterns {
   /** Absolute paths that patterns name literally. */
@@ -53,7 +54,8 @@ export class InputPatterns {
       if (isSkipped) this.#skippedByPattern.set(pattern, path);
       return isSkipped;
     };
-    if (literal.length === 0) return globMatches(glob, this.#cwd, matchesMax, { keep, skipsFolder });
+    const keepMatch = (path: string): boolean => (isSystemFile(glob) || !isSystemFile(basename(path))) && keep(path);
+    if (literal.length === 0) return globMatches(glob, this.#cwd, matchesMax, { keep: keepMatch, skipsFolder });
     const kept = literal.filter(keep);
     for (const path of kept) this.literal.add(path);
     return kept;

@@ -8,11 +8,12 @@ import { pathWithin } from '../paths/path-matching.ts';
 import { realFolder } from '../paths/real-path.ts';
 import { Exclusions, type ExclusionOptions } from './exclusions.ts';
 import { parseGlob } from './input-patterns.ts';
+import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 /** What systems and tools leave among a user's files. */
 export const litter = [
   ...systemFolders,
-  ...['._*', '.DS_Store', '.AppleDouble', '.localized', '.Spotlight-V100', '.fseventsd', '.TemporaryItems'],
+  ...['._*', '.AppleDouble', '.localized', '.Spotlight-V100', '.fseventsd', '.TemporaryItems'],
   ...['.DocumentRevisions-V100', '.Trash*', '.thumbnails', '.@__thumb', '.snapshot*', '.zfs', '.stfolder'],
   ...['.git', '.gitignore', '.hg', '.svn', '.skein*', 'lost+found', 'System?Volume?Information'],
 ];
@@ -53,7 +54,10 @@ export async function findUnsearchedPaths(
       const [names, path] = [[...folder, name], join(root, ...folder, name)];
       const target = entry.isSymbolicLink() ? await stat(toFsPath(path)).catch(() => entry) : entry;
       const isFolder = target.isDirectory();
-      if ((isFolder ? names.length < depthMax : target.isFile()) && exclusions.excludedBy(path, isFolder) === null)
+      if (
+        (isFolder ? names.length < depthMax : target.isFile() && !isSystemFile(name)) &&
+        exclusions.excludedBy(path, isFolder) === null
+      )
         entries.push({ names, isFolder, isHiddenOrLinked: name.startsWith('.') || (isFolder && target !== entry) });
     }
     return listed && entries;

@@ -65,6 +65,18 @@ export class PlacedFiles {
     return found;
   }
 
+  /** The newest result of each path among those of the runs in this folder. */
+  async inFolder(folder: string): Promise<readonly PlacedResult[]> {
+    await this.migrated;
+    const newest: PlacedResult[] = [];
+    await this.#tables.read({ kind: 'folder', of: folder }, async (table) => {
+      for (const batch of table.keys('f'))
+        for (const [result] of (await readResultsByKey(table, batch)).values())
+          if (result !== undefined) newest.push(result);
+    });
+    return newest;
+  }
+
   /** For each file, the newest result that has its content. A small file comes with its hash. */
   async producersOf(files: ReadonlyMap<string, FileWithHash>): Promise<ReadonlyMap<string, PlacedResult>> {
     const producers = new Map<string, PlacedResult>();
@@ -148,8 +160,13 @@ const latestOfEachCommand = (newestFirst: readonly PlacedResult[]): readonly Pla
     .slice(0, resultsPerPathMax);
 
 /** The results at these paths, by key. */
-async function readResults(table: KeyedLog, paths: readonly string[]): Promise<Map<string, readonly PlacedResult[]>> {
-  const files = await readFiles(table, paths.map(keys.file));
+const readResults = (table: KeyedLog, paths: readonly string[]) => readResultsByKey(table, paths.map(keys.file));
+
+async function readResultsByKey(
+  table: KeyedLog,
+  wanted: readonly string[],
+): Promise<Map<string, readonly PlacedResult[]>> {
+  const files = await readFiles(table, wanted);
   const runs = await readRuns(
     table,
     [...files.values()].flatMap(({ results }) => results),

@@ -12,13 +12,13 @@ import {
 } from '../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { encodePrivateList } from '../transfer/private-lists.ts';
-import { listBytesMax, SharedInputLists } from './shared-input-lists.ts';
+import { chunksOf, listBytesMax, SharedInputLists } from './shared-input-lists.ts';
 
 /** Serialises a manifest. `owner` is set for private jobs. */
 export function encodeManifest(manifest: JobManifest, owner: NodeId | null): Uint8Array {
   const fields = {
     ...manifest,
-    shared: manifest.sharedIn === undefined ? serializeEntries(manifest.shared) : [],
+    shared: chunksOf(manifest).length === 0 ? serializeEntries(manifest.shared) : [],
     items: manifest.items.map((item) => ({ ...item, inputs: serializeEntries(item.inputs) })),
   };
   return Buffer.from(owner === null ? JSON.stringify(fields) : encodePrivateList(owner, fields));
@@ -31,7 +31,8 @@ export function encodeManifest(manifest: JobManifest, owner: NodeId | null): Uin
 export async function readManifest(
   store: ContentStore,
   hash: ContentHash,
-  listOf: (list: ContentHash) => Promise<readonly StagedEntry[]> = (list) => new SharedInputLists(store).read(list),
+  listOf = (chunks: readonly ContentHash[]): Promise<readonly StagedEntry[]> =>
+    new SharedInputLists(store).read(chunks),
 ): Promise<JobManifest> {
   const bytes = await store.read(hash, listBytesMax);
   if (!bytes.ok) throw new FailureError(bytes.failure);
@@ -42,7 +43,8 @@ export async function readManifest(
       msg('files.unknownManifest', { hash: hash.slice(0, 12) }),
       msg('files.useSameVersion'),
     );
-  return manifest.sharedIn === undefined ? manifest : { ...manifest, shared: await listOf(manifest.sharedIn) };
+  const chunks = chunksOf(manifest);
+  return chunks.length === 0 ? manifest : { ...manifest, shared: await listOf(chunks) };
 }
 
 /** The files, links and folders that an attempt returned. Throws like `readDifference`. */

@@ -9,7 +9,7 @@ import { pieceBytes } from '../../../core/machine/limits.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import type { BlobExchange, BlobFetchOptions } from '../transfer/blob-exchange.ts';
 import { encodeManifest, readManifest } from './manifest-codec.ts';
-import { listBytesMax, SharedInputLists } from './shared-input-lists.ts';
+import { listBytesMax, listsOf, SharedInputLists } from './shared-input-lists.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 
 const cachedManifestsMax = 8;
@@ -42,8 +42,9 @@ export class ManifestStore {
     const can = canAt(level);
     // The hash of a private job's list is only in its manifest, like the hashes of its files.
     const hasSeparateList = owner === null ? can.separateFileLists : can.privateFileLists;
+    const whole = can.compressedFileLists ? 'compressed' : 'plain';
     const written = hasSeparateList
-      ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold, can.compressedFileLists)) }
+      ? { ...manifest, ...(await this.#lists.write(manifest.shared, hold, can.chunkedFileLists ? 'chunks' : whole)) }
       : manifest;
     const bytes = encodeManifest(written, owner);
     // A private manifest must fit in one piece: a machine with only some pieces could not tell whose it is.
@@ -94,29 +95,30 @@ export class ManifestStore {
   /** Whether the manifest and the files whose hashes it lists are still in the store, or among those `inPlace`. */
   async hasFilesOf(hash: ContentHash, inPlace: ReadonlySet<ContentHash> = new Set()): Promise<boolean> {
     if (!(await this.#store.has(hash))) return false;
-    const { shared, sharedIn, items, environment } = await this.#read(hash);
+    const manifest = await this.#read(hash);
+    const { shared, items, environment } = manifest;
     const files = [
       ...filesOf([...shared, ...items.flatMap((item) => item.inputs)]),
       ...blobsOfEnvironment(environment),
     ];
-    const contents = [...(sharedIn === undefined ? [] : [sharedIn]), ...files.map((file) => file.hash)];
+    const contents = [...listsOf(manifest), ...files.map((file) => file.hash)];
     return (await this.#store.missing(contents.filter((blob) => !inPlace.has(blob)))).size === 0;
   }
 
   async #fetch(hash: ContentHash, exchange: BlobExchange, options: BlobFetchOptions): Promise<JobManifest> {
     using hold = this.#store.hold();
-    const get = async (list: ContentHash): Promise<void> => {
-      hold.keep([list]);
-      unwrapResult(await exchange.fetch([list], { ...options, isLittle: true }));
+    const get = async (lists: readonly ContentHash[]): Promise<void> => {
+      hold.keep(lists);
+      unwrapResult(await exchange.fetch([...(await this.#store.missing(lists))], { ...options, isLittle: true }));
     };
-    await get(hash);
-    return await readManifest(this.#store, hash, async (list) => {
-      await get(list);
-      return this.#lists.read(list);
+    await get([hash]);
+    return await readManifest(this.#store, hash, async (chunks) => {
+      await get(chunks);
+      return this.#lists.read(chunks);
     });
   }
 
   #read(hash: ContentHash): Promise<JobManifest> {
-    return readManifest(this.#store, hash, (list) => this.#lists.read(list));
+    return readManifest(this.#store, hash, (chunks) => this.#lists.read(chunks));
   }
 }

@@ -1,5 +1,5 @@
 import { promisify } from 'node:util';
-import { gunzip, gzip } from 'node:zlib';
+import { gunzip, gzip, crc32 } from 'node:zlib';
 import { setNewest } from '../../../../shared/domain/collections.ts';
 import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import type { ContentHash } from '../../../../shared/domain/ids.ts';
@@ -9,67 +9,130 @@ import { msg } from '../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../core/machine/limits.ts';
 import type { BlobPin, ContentStore } from '../../../ports/content-store.ts';
 import { parseStagedEntries, serializeEntries, isSameList } from '../../../formats/staged-entries.ts';
+import { ConcurrencyLimiter } from '../../common/concurrency.ts';
 
 /** Size limit of a manifest or file list: 100,000 tasks with one file each take about 25 MB. */
 export const listBytesMax = 128 * 1_024 * 1_024;
 /** Shorter lists stay inside the manifest: writing them is as quick as recognising them. */
 const entriesMin = 500;
+/** A chunk has at least this many entries, and twice as many on average. */
+const chunkEntriesMin = 512;
 const cachedListsMax = 2;
+const concurrentWrites = 8;
 const gzipFirstByte = 0x1f;
-const chunkSize = 1_024 * 1_024;
+const chunkSize = 64 * 1_024;
+
+interface Chunk {
+  readonly hash: ContentHash;
+  readonly entries: readonly StagedEntry[];
+}
+
+/** How the swarm's feature level allows a list to be stored. */
+export type ListForm = 'plain' | 'compressed' | 'chunks';
 
 /**
- * Stores the list of inputs that all tasks of a job share as a separate blob, because consecutive jobs often have the
- * same list.
+ * Stores the list of inputs that all tasks of a job share in blobs of its own, because consecutive jobs often have nearly the same list.
+ * Chunks end at paths that their checksum chooses, so a file that is edited, added or removed changes only its own chunk.
  */
 export class SharedInputLists {
   readonly #store: ContentStore;
-  /** The most recently used lists. */
-  readonly #cache = new Map<ContentHash, readonly StagedEntry[]>();
+  /** The most recently used lists, by the hashes of their chunks. Other caches know a list by its identity. */
+  readonly #lists = new Map<string, { readonly entries: readonly StagedEntry[]; readonly chunks: readonly Chunk[] }>();
 
   constructor(store: ContentStore) {
     this.#store = store;
   }
 
   /** Throws a FailureError. */
-  async read(hash: ContentHash): Promise<readonly StagedEntry[]> {
-    const cached = this.#cache.get(hash);
-    const entries =
-      cached ??
-      parseStagedEntries(
-        parseJson(await decompress(unwrapResult(await this.#store.read(hash, listBytesMax)))),
-        tasksPerJobMax,
-      );
-    if (entries === null) throw failureError('malformed', msg('files.invalidFileList', { hash: hash.slice(0, 12) }));
-    setNewest(this.#cache, hash, entries, cachedListsMax);
-    return entries;
+  async read(hashes: readonly ContentHash[]): Promise<readonly StagedEntry[]> {
+    const cached = new Map(this.#cachedChunks().map(({ hash, entries }) => [hash, entries]));
+    const chunks: Chunk[] = [];
+    let room = tasksPerJobMax;
+    for (const hash of hashes) {
+      const entries = cached.get(hash) ?? parseStagedEntries(await readJsonBlob(this.#store, hash), room);
+      if (entries === null || entries.length > room)
+        throw failureError('malformed', msg('files.invalidFileList', { hash: hash.slice(0, 12) }));
+      room -= entries.length;
+      chunks.push({ hash, entries });
+    }
+    return this.#remember(chunks);
   }
 
-  /** Stores a long list as its own blob and holds it; a short list is returned unchanged. Throws a FailureError. */
+  /** Stores a long list and holds it; a short list is returned unchanged. Throws a FailureError. */
   async write(
     entries: readonly StagedEntry[],
     hold: BlobPin,
-    mayCompress = false,
-  ): Promise<Pick<JobManifest, 'shared' | 'sharedIn'>> {
+    form: ListForm,
+  ): Promise<Pick<JobManifest, 'shared' | 'sharedIn' | 'sharedChunks'>> {
     if (entries.length < entriesMin) return { shared: entries };
-    for (const [hash, cached] of this.#cache) {
-      if (!isSameList(cached, entries)) continue;
-      hold.keep([hash]);
-      if (await this.#store.has(hash)) return { shared: cached, sharedIn: hash };
-    }
-    const text = Buffer.from(JSON.stringify(serializeEntries(entries)));
-    const { hash } = unwrapResult(
-      await this.#store.putBytes(mayCompress ? await promisify(gzip)(text, { level: 1, chunkSize }) : text, hold),
+    const parts = form === 'chunks' ? cutIntoChunks(entries) : [entries];
+    const cached = this.#cachedChunks();
+    const known = parts.map((part) => cached.find((chunk) => isSameList(chunk.entries, part)));
+    const knownHashes = known.flatMap((chunk) => chunk?.hash ?? []);
+    hold.keep(knownHashes);
+    const missing = await this.#store.missing(knownHashes);
+    const writes = new ConcurrencyLimiter(concurrentWrites);
+    const chunks = await Promise.all(
+      parts.map(async (part, at) => {
+        const chunk = known[at];
+        return chunk !== undefined && !missing.has(chunk.hash) ? chunk : writes.run(() => this.#put(part, hold, form));
+      }),
     );
-    setNewest(this.#cache, hash, entries, cachedListsMax);
-    return { shared: entries, sharedIn: hash };
+    const shared = this.#remember(chunks);
+    const hashes = chunks.map(({ hash }) => hash);
+    return form === 'chunks' ? { shared, sharedChunks: hashes } : { shared, sharedIn: hashes[0] };
+  }
+
+  async #put(entries: readonly StagedEntry[], hold: BlobPin, form: ListForm): Promise<Chunk> {
+    const text = Buffer.from(JSON.stringify(serializeEntries(entries)));
+    const { hash } = unwrapResult(await this.#store.putBytes(form === 'plain' ? text : await compress(text), hold));
+    return { hash, entries };
+  }
+
+  #cachedChunks(): readonly Chunk[] {
+    return [...this.#lists.values()].flatMap(({ chunks }) => chunks);
+  }
+
+  /** Returns the whole list. */
+  #remember(chunks: readonly Chunk[]): readonly StagedEntry[] {
+    const key = chunks.map(({ hash }) => hash).join();
+    const empty: readonly StagedEntry[] = [];
+    const list = this.#lists.get(key) ?? { chunks, entries: empty.concat(...chunks.map(({ entries }) => entries)) };
+    setNewest(this.#lists, key, list, cachedListsMax);
+    return list.entries;
   }
 }
 
-/** Empty for invalid data. */
-const decompress = async (bytes: Uint8Array): Promise<string> =>
-  String(
+function cutIntoChunks(entries: readonly StagedEntry[]): (readonly StagedEntry[])[] {
+  const chunks: (readonly StagedEntry[])[] = [];
+  let start = 0;
+  for (let at = chunkEntriesMin; at < entries.length; at++) {
+    if (crc32(entries[at]?.path ?? '') % chunkEntriesMin !== 0) continue;
+    chunks.push(entries.slice(start, at));
+    start = at;
+    at += chunkEntriesMin;
+  }
+  return [...chunks, entries.slice(start)];
+}
+
+export const compress = (bytes: Uint8Array): Promise<Buffer> => promisify(gzip)(bytes, { level: 1, chunkSize });
+
+/** Reads a blob of JSON, which may be compressed. Undefined for invalid data. Throws the store's failure. */
+export async function readJsonBlob(store: ContentStore, hash: ContentHash): Promise<unknown> {
+  const bytes = unwrapResult(await store.read(hash, listBytesMax));
+  const text =
     bytes[0] === gzipFirstByte
       ? await promisify(gunzip)(bytes, { chunkSize, maxOutputLength: listBytesMax }).catch(() => '')
-      : Buffer.from(bytes),
-  );
+      : Buffer.from(bytes);
+  return parseJson(String(text));
+}
+
+/** The blobs that hold a manifest's list of shared inputs. */
+export const chunksOf = ({ sharedIn, sharedChunks = [] }: Pick<JobManifest, 'sharedIn' | 'sharedChunks'>) =>
+  sharedIn === undefined ? sharedChunks : [sharedIn];
+
+/** The blobs that belong to a manifest besides its files and packages. */
+export function listsOf(manifest: JobManifest): readonly ContentHash[] {
+  const followed = manifest.workspace?.followed?.list;
+  return followed === undefined ? chunksOf(manifest) : [...chunksOf(manifest), followed];
+}

@@ -4,6 +4,7 @@ import { hasRawBytes, nameFromBytes } from '../../../../shared/domain/file-name-
 import { compareText } from '../../../../shared/domain/ids.ts';
 import { lossyName, toFsPath } from '../../../os/fs-path.ts';
 import { succeeds } from '../../common/succeeds.ts';
+import { composed, decomposed } from '../../../os/composed-names.ts';
 
 /** U+FFFD, which a decoder substitutes for bytes that are not valid UTF-8. */
 const replacementChar = '\uFFFD';
@@ -43,7 +44,11 @@ export async function globMatches(
   const from = folder === null ? cwd : `/proc/self/fd/${folder.fd}`;
   // Node also passes the bare names of entries at any depth, so only a path with a separator can be judged.
   const exclude = (path: string): boolean => path.includes(sep) && filter?.skipsFolder(resolve(cwd, path)) === true;
-  for await (const match of glob(lossyName(pattern), { cwd: from, exclude })) {
+  const spellings = [...new Set([pattern, composed(pattern), decomposed(pattern)])].map(lossyName);
+  const matched = new Set<string>();
+  for await (const match of glob(spellings, { cwd: from, exclude })) {
+    if (matched.has(composed(match))) continue;
+    matched.add(composed(match));
     const path = resolve(cwd, match);
     for (const resolved of match.includes(replacementChar) ? await resolveLossyPath(path) : [path])
       if (filter?.keep(resolved) ?? true) found.add(resolved);

@@ -8,6 +8,7 @@ import type { ContentStore } from '../../../ports/content-store.ts';
 import type { PlacedResult } from '../ledger/runs.ts';
 import { isSameContent, sameBytes } from '../manifests/compare-files.ts';
 import { compileGlobMatcher } from '../paths/glob-matcher.ts';
+import { composed } from '../../../os/composed-names.ts';
 
 type Rule = 'merged' | 'kept' | null;
 
@@ -18,7 +19,7 @@ export function appendRuleFor(files: AppendedFiles | undefined, path: string): R
   if (files === undefined) return null;
   const ruleFor = rules.get(files) ?? compileRules(files);
   rules.set(files, ruleFor);
-  return ruleFor(path);
+  return ruleFor(path) ?? ruleFor(composed(path));
 }
 
 function compileRules(files: AppendedFiles): (path: string) => Rule {

@@ -1,5 +1,5 @@
 /** The sentences about what a job has changed in its folder, and what it has not. */
-import { flagsFor, formatNameList } from '../../../../shared/domain/format-name-list.ts';
+import { flagsForAll, formatNameList } from '../../../../shared/domain/format-name-list.ts';
 import type { JobId } from '../../../../shared/domain/ids.ts';
 import { sentences, type Text } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
@@ -49,13 +49,16 @@ const undoable: ReadonlySet<ChangeNotice['kind']> = new Set(['replaced', 'rename
 export const describeLeft = (job: JobId, reason: LeftReason, causes: readonly string[] = []): Text =>
   msg(reasons[reason], { job, causes: formatNameList(causes), days: undoDays });
 
-export const describeNotice = (job: JobId, { kind, names, count, reason = 'changed', causes }: ChangeNotice): Text =>
+export const describeNotice = (
+  job: JobId,
+  { kind, names, count, reason = 'changed', causes, patterns = names }: ChangeNotice,
+): Text =>
   msg(messages[kind], {
     job,
     count,
     names: formatNameList(names, count),
     why: describeLeft(job, reason, causes),
-    flags: flagsFor('--output', names),
+    flags: flagsForAll('--output', patterns),
   });
 
 export function describeChanges(job: JobId, { notices = [], isUndone }: Partial<Settlement> = {}): readonly Text[] {

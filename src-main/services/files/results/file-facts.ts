@@ -52,6 +52,8 @@ export interface ResultPolicy {
   givenVersion(name: string): Version | undefined;
   /** By path, for those of the files that are results. */
   producersOf(files: ReadonlyMap<string, Found>): Promise<ReadonlyMap<string, Producer>>;
+  /** Those of these paths to which an earlier result was delivered. */
+  deliveredAmong(paths: readonly string[]): Promise<ReadonlySet<string>>;
 }
 
 export interface Findings extends LocatedResult {
@@ -75,11 +77,18 @@ export async function examine(results: readonly LocatedResult[], policy: ResultP
     policy.store.userFiles.areOpenDatabases([...files.keys()]),
   ]);
   const databases = new Set([...files.keys()].filter((_, index) => areOpen[index]));
+  const others = policy.project === undefined ? [] : [...files.keys()].filter((path) => !producers.has(path));
+  const editedResults = others.length === 0 ? new Set() : await policy.deliveredAmong(others);
   const findings: Findings[] = [];
   for (const result of results) {
     const { path } = result;
     const here = found.get(path) ?? { stat: null, version: null };
-    findings.push(await findingsOf(result, here, producers.get(path), databases.has(path), policy));
+    const known = {
+      producer: producers.get(path),
+      isOpenDatabase: databases.has(path),
+      isEditedResult: editedResults.has(path),
+    };
+    findings.push(await findingsOf(result, here, known, policy));
   }
   return findings;
 }
@@ -109,8 +118,11 @@ async function findAtPaths(results: readonly LocatedResult[], policy: ResultPoli
 async function findingsOf(
   result: LocatedResult,
   found: Found,
-  producer: Producer | undefined,
-  isOpenDatabase: boolean,
+  {
+    producer,
+    isOpenDatabase,
+    isEditedResult,
+  }: Pick<Findings, 'producer'> & Record<'isOpenDatabase' | 'isEditedResult', boolean>,
   policy: ResultPolicy,
 ): Promise<Findings> {
   const { changes, appends, project, state } = policy;
@@ -145,6 +157,7 @@ async function findingsOf(
       !policy.isUnnamed || project !== undefined || (state !== undefined && entry.path.startsWith(`${state}/`)),
     isUnnamed: policy.isUnnamed,
     isExpected: given === undefined && (isNamed || (project?.resultsStayed === true && relation === 'earlier-run')),
+    isEditedResult: isEditedResult && given === undefined,
     isAppend: added !== null && (stat === null || stat.type === 'file'),
     lacksOldLines: rule !== null && stat !== null && (await lacksOldLines(result, stat, relation, policy)),
     mayBeHistory: policy.hasUnknownLogs === true && given === undefined && entry.path.endsWith('.log'),

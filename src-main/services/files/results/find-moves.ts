@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import type { FileVersion, Move, Version } from '../../../formats/change-log.ts';
 import { isSameVersion, modeOf } from '../history/versions.ts';
 import { foldName } from '../manifests/portable-paths.ts';
-import { parentsOf } from '../workspaces/scan-tree.ts';
+import { parentsOf } from '../paths/relative-paths.ts';
 
 export interface Difference {
   /** The inputs that are gone or have been returned, and all others that may have the content of one of those. */
@@ -16,7 +16,7 @@ export interface Difference {
 
 export interface Renames {
   readonly moves: readonly Omit<Move, 'isShared'>[];
-  /** The input that each renamed file was, by its new name. */
+  /** The input that each renamed file was, by its new name. It may have been edited or compressed too. */
   readonly origins: ReadonlyMap<string, NamedFile>;
   /** The old name of each renamed folder, by its new one. */
   readonly folders: ReadonlyMap<string, string>;
@@ -42,12 +42,15 @@ export function findRenames(difference: Difference): Renames {
   // Here, the two may be one file.
   const spellings = Map.groupBy(returned.keys(), foldName);
   const hasOneSpelling = (name: string): boolean => spellings.get(foldName(name))?.length === 1;
-  // A file cannot be moved into a folder that has been made read-only.
-  const isClosed = (folder: string): boolean => isReadOnlyFolder(returned.get(folder));
-  const reachable = pairs.filter(([, to]) => hasOneSpelling(to.name) && ![...parentsOf([to.name])].some(isClosed));
+  // A file cannot be moved into or out of a read-only folder.
+  const isInClosed = ({ name }: NamedFile, versions: Difference['given']): boolean =>
+    [...parentsOf([name])].some((folder) => isReadOnlyFolder(versions.get(folder)));
+  const reachable = pairs.filter(
+    ([from, to]) => hasOneSpelling(to.name) && !isInClosed(from, given) && !isInClosed(to, returned),
+  );
   return {
     moves: reachable.map(([from, to]) => toMove(from, to, difference)),
-    origins: new Map(pairs.map(([from, to]) => [to.name, from])),
+    origins: new Map([...pairs, ...pairByMode(pairs, difference)].map(([from, to]) => [to.name, from])),
     folders: renamedFolders(pairs, difference),
     ownModes: withInputModes(difference),
   };
@@ -97,6 +100,28 @@ function pairByContent(inputs: readonly NamedFile[], results: readonly NamedFile
   const twins = filled.filter((result) => !paired.has(result));
   const hashAndTime = ({ version }: NamedFile): string => `${version.hash} ${Math.round(version.modifiedMs ?? 0)}`;
   return [...byHash, ...uniquePairs(inputs, twins, hashAndTime)];
+}
+
+/** Among the other files, a new one that has the unusual permissions of a deleted one is its successor, if only their names leave no doubt. */
+function pairByMode(known: readonly Pair<NamedFile>[], { given, returned, deleted }: Difference): Pair<NamedFile>[] {
+  const paired = new Set(known.flat().map(({ name }) => name));
+  const olds = filesIn(given).filter(({ name, version }) => deleted.has(name) && !usualModes.has(version.mode));
+  const news = filesIn(returned).filter(({ name }) => !given.has(name));
+  const stemOf = (name: string): string => name.replace(/(?<=[^/])\.[^/]*$/, '');
+  const pairs: Pair<NamedFile>[] = [];
+  for (const keyOf of [stemOf, (name: string) => posix.basename(name), () => '']) {
+    const isOpen = ({ name }: NamedFile): boolean => !paired.has(name);
+    const found = uniquePairs(
+      olds.filter(isOpen),
+      news.filter(isOpen),
+      ({ name, version }) => `${version.mode} ${keyOf(name)}`,
+    );
+    for (const pair of found) {
+      for (const { name } of pair) paired.add(name);
+      pairs.push(pair);
+    }
+  }
+  return pairs;
 }
 
 /** An input that is still there, or whose name new content has taken, may as well have been copied. */

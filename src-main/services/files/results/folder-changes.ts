@@ -27,7 +27,8 @@ import type { UndoStore } from '../history/undo-store.ts';
 import { realFolder } from '../paths/real-path.ts';
 import { FolderWriter } from '../writer/folder-writer.ts';
 import { appendRuleFor } from './appended-results.ts';
-import { taskEndedBy } from './attempt-names.ts';
+import { decidingAttemptName, taskEndedBy } from './attempt-names.ts';
+import { parseAttemptName } from '../../../core/delivery/attempt-map.ts';
 import { absenceOf } from './destination.ts';
 import { rejectResults } from './reject-results.ts';
 import type { ResultPlacer, ResultsJob } from './result-placer.ts';
@@ -69,6 +70,8 @@ export class FolderChanges {
   readonly #placer: Pick<ResultPlacer, 'locks' | 'forget'>;
   readonly #placePostponed: PlacePostponed;
   readonly #jobs = new KeyedMutex();
+  /** One job's deletions may rely on a file that another is about to delete. */
+  readonly #folders = new KeyedMutex();
 
   constructor(
     options: FolderChangesOptions,
@@ -95,12 +98,14 @@ export class FolderChanges {
       const job = replica.state().tasks.job(id);
       if (job === null || !needsSettling(job, record)) return;
       const settling = { progress: progressOf(job, record) };
-      const notices = await this.#settle(own, job, settling).catch((error: unknown): readonly ChangeNotice[] => {
-        logger.warn('could not carry out the changes of a job', { job: id, reason: String(error) });
-        return noticesOf(record.apply === true ? 'not-written' : 'not-edited', [record.folder], {
-          reason: 'unwritable',
+      const notices = await this.#folders
+        .run(record.folder, () => this.#settle(own, job, settling))
+        .catch((error: unknown): readonly ChangeNotice[] => {
+          logger.warn('could not carry out the changes of a job', { job: id, reason: String(error) });
+          return noticesOf(record.apply === true ? 'not-written' : 'not-edited', [record.folder], {
+            reason: 'unwritable',
+          });
         });
-      });
       await records.recordSettled(manifest, { progress: settling.progress, notices: [...notices] });
     });
   }
@@ -129,7 +134,7 @@ export class FolderChanges {
           hasJobSucceeded: (history) => Promise.resolve(job === null ? history.hasSucceeded : hasSucceeded(job)),
           writeResults: own && run.log.folder === log.folder ? this.#resultWriter(own) : undefined,
         });
-        await recordSettled({ notices: summarize(run) });
+        await recordSettled({ notices: this.#summarize(id, run) });
       }
       return { done: run.report.done, left: run.report.left, folder: run.log.folder };
     });
@@ -161,7 +166,15 @@ export class FolderChanges {
       writeResults: this.#resultWriter(own),
     });
     if (hasSucceeded(current()) && run.history.deletions.size > 0) await succeeds(log.add([{ kind: 'succeeded' }]));
-    return [...noticesOf('superseded', superseded), ...summarize(run)];
+    return [...noticesOf('superseded', superseded), ...this.#summarize(id, run)];
+  }
+
+  #summarize(id: JobId, run: ChangeRun): ChangeNotice[] {
+    const { tasks } = this.#options.replica.state();
+    return summarize(run, (attempt) => {
+      const task = tasks.task(id, parseAttemptName(attempt).index);
+      return task !== null && decidingAttemptName(task) !== attempt;
+    });
   }
 
   #resultWriter(own: ResultsJob): ApplyOptions['writeResults'] {

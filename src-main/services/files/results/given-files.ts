@@ -8,6 +8,7 @@ import { ownHashes } from '../ledger/own-hashes.ts';
 import { sharedByPath } from '../manifests/long-list.ts';
 import { foldName } from '../manifests/portable-paths.ts';
 import type { SubmissionHistory } from './submission-records.ts';
+import { composed } from '../../../os/composed-names.ts';
 
 const exceptions = new WeakMap<SubmissionHistory, ReadonlyMap<string, string>>();
 
@@ -84,7 +85,7 @@ export class GivenFiles {
     if (sentFrom === undefined) return null;
     const except = exceptions.get(this.#record) ?? new Map(sentFrom.except);
     exceptions.set(this.#record, except);
-    return (except.get(name) ?? join(sentFrom.folder, name)) || null;
+    return (except.get(name) ?? except.get(composed(name)) ?? join(sentFrom.folder, name)) || null;
   }
 
   /** The other inputs that may have been read from the same file, through a link or under another spelling. */

@@ -57,10 +57,15 @@ export class JobChangeLog {
     return version !== null && isSameVersion(version, left);
   }
 
-  async take(steps: readonly Step[], kept: PlacingOptions['kept']): Promise<Outcomes> {
+  /** Call before the first line is written. */
+  async begin(): Promise<void> {
     const workdir = this.#unloggedWorkdir;
     this.#unloggedWorkdir = undefined;
     if (workdir !== undefined) await succeeds(this.log.add([{ kind: 'workdir', path: workdir }]));
+  }
+
+  async take(steps: readonly Step[], kept: PlacingOptions['kept']): Promise<Outcomes> {
+    await this.begin();
     const outcomes = await this.writer.run(steps, kept);
     for (const [{ lines }, { type }] of outcomes) if (type === 'done') for (const line of lines) this.#note(line);
     return outcomes;

@@ -47,6 +47,11 @@ export class Producers {
     return producers;
   }
 
+  /** Those of these paths to which any result has been delivered. */
+  async deliveredAmong(paths: readonly string[]): Promise<ReadonlySet<string>> {
+    return new Set((await this.#ledger.files.at(paths)).keys());
+  }
+
   /** How the task that made `result` stands to the one that is being delivered. */
   async #relationOf(result: PlacedResult, { job, run, item, index }: DeliveredTask): Promise<Producer['relation']> {
     if (result.run.id === run.id) return result.task === index ? 'this-task' : 'sibling';

@@ -30,6 +30,10 @@ export function resultMode({ type, mode }: StagedFile | StagedFolder, origin: Mo
   // Unless the task has changed the permissions, those that the file has now stay.
   if (given?.type === type && given.mode === mode) return replaced;
   // The task received the file with the old bits, so any difference is the process's own chmod.
+  if (given?.type === type) {
+    const changed = mode ^ given.mode;
+    return (replaced & ~changed) | (mode & changed & (~umask | replaced));
+  }
   if (given !== undefined) return mode & (~umask | replaced);
   // Overwriting a file keeps its permissions, but a result that the process made private stays private.
   const executable = mode & 0o111 & (replaced >> 2);

@@ -149,17 +149,21 @@ export class ResultPaths {
     const isRepository = repository.test(basename(wanted)) && (above === this.#root || !this.created.has(above));
     const isProtected = this.#rules.isUnnamed && (isRepository || this.#isHomeConfiguration(wanted));
     const isUsable = !isProtected && (await this.#tryUseFolder(wanted, name));
-    const folder = isUsable ? wanted : await this.#useFolderBeside(wanted, name);
+    const folder = isUsable ? wanted : await this.#useFolderBeside(wanted, name, isProtected);
     this.#folders.set(name, folder);
     return folder;
   }
 
-  async #useFolderBeside(wanted: string, name: string): Promise<string> {
+  async #useFolderBeside(wanted: string, name: string, isProtected: boolean): Promise<string> {
+    const isClosed = !isProtected && (await lstat(toFsPath(wanted)).catch(() => null))?.isDirectory() === true;
     for (let count = 1; ; count++) {
       const beside = conflictName(wanted, this.#rules.from, count);
       if (!(await this.#tryUseFolder(beside, name))) continue;
       this.#remarks.push(
-        msg('results.pathBlocked', { path: readableName(basename(wanted)), other: readableName(basename(beside)) }),
+        msg(isClosed ? 'results.folderReadOnly' : 'results.pathBlocked', {
+          path: readableName(basename(wanted)),
+          other: readableName(basename(beside)),
+        }),
       );
       return beside;
     }

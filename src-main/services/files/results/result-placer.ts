@@ -26,7 +26,7 @@ import { sanitizePath } from '../manifests/portable-paths.ts';
 import { withPosixModes } from '../manifests/windows-modes.ts';
 import { realPath } from '../paths/real-path.ts';
 import { splitFileOf } from '../pieces/file-format.ts';
-import { isInGitFolder } from '../workspaces/scan-tree.ts';
+import { isInGitFolder } from '../paths/relative-paths.ts';
 import { withAppendMarks } from './appended-results.ts';
 import { longJobFolderName, taskFolderNames } from './per-task-folders.ts';
 import { partitionRequestedOutputs, editedInputsOf } from './requested-outputs.ts';
@@ -37,6 +37,8 @@ import { Producers } from './producers.ts';
 import { TaskChanges } from './task-changes.ts';
 import { TaskDifference } from './task-difference.ts';
 import { GivenFiles } from './given-files.ts';
+import { spellingOf } from './result-spelling.ts';
+import type { FollowedFiles } from '../projects/followed-files.ts';
 
 const ownUmask = process.umask();
 
@@ -63,6 +65,8 @@ export interface EndedTask {
 /** What is known about a task's results before any is placed. */
 interface Delivery {
   readonly entries: readonly StagedEntry[];
+  /** In a project, the paths that `--output` names. */
+  readonly namedOutputs: ReadonlySet<string> | null;
   /** The subfolder for them, if they have one of their own. */
   readonly own: string | null;
   readonly run: Run;
@@ -85,6 +89,7 @@ export interface ResultPlacerOptions {
   readonly records: SubmissionRecords;
   readonly manifests: ManifestStore;
   readonly ledger: Ledger;
+  readonly followedFiles: Pick<FollowedFiles, 'arrived'>;
   readonly undo: UndoStore;
   readonly logger: Logger;
 }
@@ -93,6 +98,7 @@ export interface ResultPlacerOptions {
 export class ResultPlacer {
   readonly #store: ContentStore;
   readonly #ledger: Ledger;
+  readonly #followedFiles: ResultPlacerOptions['followedFiles'];
   readonly #logger: Logger;
   /** By the lower-case real path. */
   readonly locks = new KeyedMutex();
@@ -103,7 +109,8 @@ export class ResultPlacer {
   readonly #producers: Producers;
   readonly #folders = new WeakMap<JobManifest, readonly string[]>();
 
-  constructor({ store, records, manifests, ledger, undo, logger }: ResultPlacerOptions) {
+  constructor({ store, records, manifests, ledger, followedFiles, undo, logger }: ResultPlacerOptions) {
+    this.#followedFiles = followedFiles;
     this.#undo = undo;
     this.#store = store;
     this.#manifests = manifests;
@@ -132,6 +139,7 @@ export class ResultPlacer {
     await this.#ledger.files
       .add(withAppendMarks(results, record), folder.remarks.length === 0 ? 'plain' : 'conflict')
       .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
+    await this.#follow(job, delivery, folder.appended);
     const deleted = difference.deleted.map(({ path }) => path);
     const unreported =
       isReported || deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
@@ -152,32 +160,33 @@ export class ResultPlacer {
 
   /** Writes results that `place` has postponed, because their inputs could not be moved after all. Throws like `place`. */
   async placePostponed(job: ResultsJob, task: EndedTask, paths: ReadonlySet<string>): Promise<readonly Text[]> {
-    const { entries, own, source } = await this.#prepare(job, task);
+    const { entries, own, source, difference, changes, run } = await this.#prepare(job, task);
+    const origins = [...paths].flatMap((path) => difference.originOf(path)?.name ?? []);
+    const stats = await this.#store.userFiles.inspect(origins.map((name) => join(run.folder, name)));
+    const gone = origins.filter((name, at) => stats[at] === null && !changes.isWritten(join(run.folder, name)));
     const folder = new ResultFolder(job.record.folder, source);
     await folder.place(resultsAt(entries, paths), own);
-    return folder.remarks;
+    return [...folder.remarks, ...gone.map((name) => msg('results.renamedButGone', { path: readableName(name) }))];
   }
 
   async #prepare(job: ResultsJob, task: EndedTask): Promise<Delivery> {
     const { record, spec } = job;
     const store = this.#store;
-    const manifest = await this.#manifests.read(job.manifest);
-    const item = manifest === null ? undefined : taskItemAt(manifest, task.index);
-    if (manifest === null || item === undefined) throw failureError('not-found', msg('results.manifestGone'));
+    const sent = await this.#manifests.read(job.manifest);
+    const item = sent === null ? undefined : taskItemAt(sent, task.index);
+    if (sent === null || item === undefined) throw failureError('not-found', msg('results.manifestGone'));
     // The list comes from the worker, and may name files that nobody asked for.
     const listed = await readDifference(store, task.list);
-    const requested = partitionRequestedOutputs(
-      listed,
-      outputPatterns(spec),
-      item,
-      editedInputsOf(manifest, item),
-    ).asked;
+    const { asked } = partitionRequestedOutputs(listed, outputPatterns(spec), item, editedInputsOf(sent, item));
+    const spelling = spellingOf(job);
+    const requested = await spelling.ofEntries(asked);
+    const manifest = { ...sent, shared: await spelling.ofEntries(sent.shared) };
     const present = presentEntries(requested).filter(({ path }) => spec.workdir === undefined || !isInGitFolder(path));
     const entries = task.isFromWindows ? await withPosixModes(present, store) : present;
     const own = await this.ownFolder(job, task);
     const run = await runOf(job, record);
     const inputs = await this.#records.parts.inputsOf(job.manifest, task.index, item);
-    const given = new GivenFiles(record, manifest, item, inputs);
+    const given = new GivenFiles(record, manifest, item, await spelling.ofEntries(inputs));
     const results = await withOwnHashes(store, placedResults({ run, spec, manifest }, task.index, own, entries));
     const changes = new TaskChanges({
       job: await this.#changeLogOf(job, run.folder),
@@ -201,16 +210,17 @@ export class ResultPlacer {
       absent: requested.filter(isAbsent),
       versionOf: (entry) => changes.versionOf(entry),
     });
-    const parts = { entries, own, run, item, given, results, changes, difference };
+    const named = spec.workdir === undefined ? null : partitionRequestedOutputs(asked, spec.outputs, item).asked;
+    const namedOutputs = named && new Set((await spelling.ofEntries(named)).map(({ path }) => path));
+    const parts = { namedOutputs, entries, own, run, item, given, results, changes, difference };
     return { ...parts, source: await this.#sourceOf(job, task, parts) };
   }
 
   async #sourceOf(job: ResultsJob, task: EndedTask, delivery: Omit<Delivery, 'source'>): Promise<ResultSource> {
     const { record, spec, taskCount } = job;
-    const { entries, own, item, given, changes, difference } = delivery;
+    const { namedOutputs, own, item, given, changes, difference } = delivery;
     const apply = record.apply === true && !task.failed;
-    const named = spec.workdir === undefined ? null : partitionRequestedOutputs(entries, spec.outputs, item).asked;
-    const mergesLines = (apply || named !== null) && (taskCount > 1 || record.isSingle === false);
+    const mergesLines = (apply || namedOutputs !== null) && (taskCount > 1 || record.isSingle === false);
     const appends: ResultSource['appends'] = {
       files: record.appended,
       byBytes: (path) => mergesLines && !given.isOwn(path),
@@ -224,10 +234,7 @@ export class ResultPlacer {
       overwrite: record.overwrite === true,
       apply,
       isUnnamed: spec.createdFiles === true,
-      project:
-        named === null
-          ? undefined
-          : { namedOutputs: new Set(named.map(({ path }) => path)), resultsStayed: record.resultsStayed === true },
+      project: namedOutputs === null ? undefined : { namedOutputs, resultsStayed: record.resultsStayed === true },
       heldInputs: own === null && record.heldInputs === true && spec.state === undefined,
       linkedInputs: new Map(record.linkedInputs),
       state: taskCount === 1 ? spec.state : undefined,
@@ -244,8 +251,21 @@ export class ResultPlacer {
       given: (name) => difference.given(name),
       givenVersion: (name) => difference.givenVersion(name),
       isSentFrom: (name, path) => given.sourceOf(name) === path,
+      deliveredAmong: (paths) => this.#producers.deliveredAmong(paths),
       producersOf: (files) => this.#producers.of(files, { job, run: delivery.run, item, index: task.index }),
     };
+  }
+
+  /** Records what has come back into a project. Only the next submission can tell which of that is ignored. */
+  async #follow({ spec, record }: ResultsJob, delivery: Delivery, appended: ReadonlySet<StagedEntry>): Promise<void> {
+    const { entries, own, run, changes } = delivery;
+    if (spec.workdir === undefined || own !== null || record.sentFrom?.folder !== run.folder) return;
+    const arrivals = entries
+      .filter((entry) => !appended.has(entry))
+      .map((entry) => ({ path: entry.path, version: changes.versionOf(entry) }));
+    await this.#followedFiles
+      .arrived(run.folder, arrivals)
+      .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
   }
 
   /** Names the edits of inputs that were read from another path than the one at which they arrive. */

@@ -39,6 +39,7 @@ const besideRemarks = {
   'old-lines': 'results.appendedBeside',
   sibling: 'results.existingFileKept',
   'in-use': 'results.databaseOpen',
+  edited: 'results.editedResultKept',
   existing: 'results.existingFileKept',
   'no-room': 'results.noRoomToReplace',
 } as const;

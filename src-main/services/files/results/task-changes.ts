@@ -149,7 +149,9 @@ export class TaskChanges {
   /** Returns whether the lines were written. */
   async report(lines: readonly LineOf<'deleted' | 'withheld'>[]): Promise<boolean> {
     const { job, onNotable } = this.#options;
-    return lines.length === 0 || ((await succeeds(onNotable())) && succeeds(job.log.add(lines, { sync: true })));
+    if (lines.length === 0) return true;
+    await job.begin();
+    return (await succeeds(onNotable())) && succeeds(job.log.add(lines, { sync: true }));
   }
 
   #isNotable(line: ChangeLine): boolean {

@@ -13,6 +13,7 @@ import type { GivenFiles } from './given-files.ts';
 import { givenVersions } from './given-versions.ts';
 import type { SubmissionHistory } from './submission-records.ts';
 import type { Origin } from '../writer/steps.ts';
+import { parentsOf } from '../paths/relative-paths.ts';
 
 interface DifferenceOptions {
   readonly store: ContentStore;
@@ -49,7 +50,15 @@ export class TaskDifference {
   private constructor(options: DifferenceOptions) {
     const { absent, given } = options;
     this.#options = options;
-    this.deleted = absent.flatMap(({ type, path }) => (type === 'deleted' ? (given.get(path) ?? []) : []));
+    const paths = absent.flatMap(({ type, path }) => (type === 'deleted' ? path : []));
+    const inputs = paths.flatMap((path) => given.get(path) ?? []);
+    // The folders above an input are created for it, without being inputs themselves.
+    const parents = parentsOf(inputs.map(({ path }) => path).filter((path) => this.#isFromHere(path)));
+    const folders = paths.filter((path) => parents.has(path) && given.get(path) === undefined);
+    this.deleted = [
+      ...inputs,
+      ...folders.map((path) => ({ type: 'folder' as const, path, mode: 0o755, modifiedMs: null })),
+    ];
   }
 
   static async of(options: DifferenceOptions): Promise<TaskDifference> {
@@ -123,7 +132,8 @@ export class TaskDifference {
     const { job, task, given, absent, entries, versionOf } = this.#options;
     if (task.failed && job.record.isProject !== true) return [];
     const withheld = absent.flatMap(({ type, path }) => (type === 'withheld' ? path : []));
-    const mentioned = isProject ? withheld : withheld.filter((path) => given.get(path) !== undefined);
+    const outputs = absent.flatMap(({ type, path, isCache }) => (type === 'withheld' && isCache !== true ? path : []));
+    const mentioned = isProject ? outputs : outputs.filter((path) => given.get(path) !== undefined);
     const lines: LineOf<'deleted' | 'withheld'>[] =
       mentioned.length === 0 ? [] : [{ kind: 'withheld', paths: mentioned, isIgnored: isProject }];
     const moves: Move[] = this.#renames.moves

@@ -8,9 +8,10 @@ import { nullIfNotFound } from '../../common/file-failure.ts';
 import { type SelectedEntry, toEntries } from '../inputs/folder-walk.ts';
 import { restoreInputModes } from '../manifests/windows-modes.ts';
 import { hasChanged } from './changed-outputs.ts';
+import { parentsOf } from '../paths/relative-paths.ts';
 
 /** The submitter only needs to know that there are some, and a few names. */
-export const withheldMax = 20;
+const withheldMax = 20;
 
 export interface DifferenceOptions {
   readonly inputs: readonly StagedEntry[];
@@ -32,7 +33,8 @@ export async function findUnselectedChanges(
   for await (const [path, stat] of walkStats(root, '', statReader)) found.set(path, stat);
   const given = new Map(inputs.map((input) => [input.path, input]));
   const skipped = new Set([stdinStagingPath, ...unreported, ...selected.map(({ path }) => path)]);
-  const deleted = [...given.keys()].filter((path) => !found.has(path) && !skipped.has(path));
+  const sent = new Set([...given.keys(), ...parentsOf(given.keys())]);
+  const deleted = [...sent].filter((path) => !found.has(path) && !skipped.has(path));
   const others = [...found].filter(([path, { type }]) => !skipped.has(path) && (type === 'file' || type === 'link'));
   const edited: SelectedEntry[] = [];
   const candidates = await toEntries(
@@ -50,7 +52,7 @@ export async function findUnselectedChanges(
   return { edits: returnsEdits ? edited : [], absent: absentEntries(deleted, withheld) };
 }
 
-export const absentEntries = (deleted: readonly string[], withheld: readonly string[]): readonly AbsentEntry[] => [
+const absentEntries = (deleted: readonly string[], withheld: readonly string[]): readonly AbsentEntry[] => [
   ...deleted.map((path) => ({ type: 'deleted' as const, path })),
   ...withheld.slice(0, withheldMax).map((path) => ({ type: 'withheld' as const, path })),
 ];

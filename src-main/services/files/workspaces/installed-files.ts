@@ -5,7 +5,7 @@ import { join, posix } from 'node:path';
 import { hasSameSizeAndTime, stampOfStats } from '../../../../shared/domain/file-stamp.ts';
 import { isBirthTimeFaked } from '../../../os/birth-time.ts';
 import { removeIfEmpty, removeTree } from '../../../os/own-folders.ts';
-import type { FileStatReader } from '../../../ports/file-stats.ts';
+import type { TreeReader } from '../../../ports/file-stats.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { createFolderInside } from '../task-folders/paths-inside.ts';
 import { scanTree } from './scan-tree.ts';
@@ -90,7 +90,7 @@ export class InstalledLinks {
     workspace: string,
     installed: readonly string[],
     since: number,
-    statReader: FileStatReader,
+    statReader: TreeReader,
   ): Promise<'nothing' | 'added' | 'changed'> {
     const caches = installed.filter((path) => isCache(workspace, path));
     const { found } = await scanTree(workspace, {

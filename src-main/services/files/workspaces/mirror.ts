@@ -1,5 +1,5 @@
 import { chmod } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { unwrapResult, failureError } from '../../../../shared/domain/failure.ts';
 import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
 import { compareText } from '../../../../shared/domain/ids.ts';
@@ -13,7 +13,10 @@ import { isSameEntry } from '../../../formats/staged-entries.ts';
 import { isBytecode } from '../task-folders/unselected-changes.ts';
 import { timeFor, type TimeOptions } from './file-times.ts';
 import { isInstalled, isPackageFolder } from './installed-files.ts';
-import { parentsOf, scanTree, type TreeScan } from './scan-tree.ts';
+import { settleOldFolders } from './old-folders.ts';
+import { parentsOf } from '../paths/relative-paths.ts';
+import { scanTree } from './scan-tree.ts';
+import type { TreeIndex, TreeScan } from './tree-index.ts';
 import { removeIfEmpty, removeTree } from '../../../os/own-folders.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
@@ -21,6 +24,7 @@ import type { Mirrored, MirroredEntry } from './mirrored.ts';
 
 export interface MirrorOptions {
   readonly store: ContentStore;
+  readonly index: TreeIndex;
   readonly ignore: IgnorePatterns;
   /** Paths that belong to the folder although no rule ignores them. */
   readonly kept: readonly string[];
@@ -40,30 +44,33 @@ export async function updateMirror(
   entries: readonly StagedEntry[],
   options: UpdateOptions,
 ): Promise<Map<string, MirroredEntry>> {
-  const { before } = options;
+  const { before, index } = options;
   const wanted = withParents(entries);
-  const parents = parentsOf(before.keys());
-  const isKnown = (path: string): boolean => wanted.has(path) || before.has(path) || parents.has(path);
-  // A commit or tag that a command made here would change what git answers later.
-  const isIncluded = (path: string): boolean => isKnown(path) || isKnown(/^(.*\/)?\.git(?=\/)/.exec(path)?.[0] ?? path);
-  const { found, ignored } = await scan(root, options, isIncluded);
+  const isKnown = (path: string): boolean => wanted.has(path) || before.has(path);
+  let oldParents: ReadonlySet<string> | undefined;
+  const isIncluded = (path: string): boolean =>
+    isKnown(path) ||
+    (oldParents ??= parentsOf(before.keys())).has(path) ||
+    // A commit or tag that a command made here would change what git answers later.
+    isKnown(/^(.*\/)?\.git(?=\/)/.exec(path)?.[0] ?? path);
+  let { found, ignored } = await scan(options, isIncluded);
+  while (await settleOldFolders(root, { wanted, found, before, index }))
+    ({ found, ignored } = await scan(options, isIncluded));
   const mirrored = await reconcile(root, wanted, { found, ignored }, options);
   const isChangedRuleFile = (path: string): boolean =>
     affectsIgnoreRules(path) && found.get(path) !== mirrored.get(path)?.stamp;
   if (ignored.size === 0 || ![...found.keys(), ...mirrored.keys()].some(isChangedRuleFile)) return mirrored;
   // The first scan used the old ignore files. Remove files that are no longer ignored, or they would be returned as results.
-  const again = await scan(root, options, isIncluded);
+  const again = await scan(options, isIncluded);
   return reconcile(root, wanted, again, { ...options, before: mirrored });
 }
 
 const affectsIgnoreRules = (path: string): boolean => /(^|\/)\.(git|skein)(ignore)?(\/|$)/.test(path);
 
 /** What a command has left in a folder, as `changesIn` found it. */
-export interface LastUse extends TreeScan {
+export interface LastUse extends Changes {
   readonly shared: readonly StagedEntry[];
   readonly own: readonly StagedEntry[];
-  /** The paths that it has created, changed or deleted. */
-  readonly touched: readonly string[];
 }
 
 const sharedWithParents = new WeakMap<readonly StagedEntry[], ReadonlyMap<string, StagedEntry>>();
@@ -83,7 +90,8 @@ export async function revertMirror(
   sharedWithParents.set(shared, common);
   const [items, oldItems] = [withParents(own), withParents(last.own)];
   if ([...items.keys()].some((path) => last.ignored.has(path))) return null;
-  const paths = [...new Set([...last.touched, ...oldItems.keys(), ...items.keys()])].sort(compareText);
+  const changed = [...last.touched, ...oldItems.keys(), ...items.keys()];
+  const paths = [...new Set([...changed, ...parentsOf(changed)])].sort(compareText);
   const among = <Value>(valueAt: (path: string) => Value | undefined): Map<string, Value> =>
     new Map(paths.flatMap((path) => [valueAt(path) ?? []].flat().map((value) => [path, value as Value] as const)));
   const wanted = among((path) => common.get(path) ?? items.get(path));
@@ -107,13 +115,25 @@ async function reconcile(
 ): Promise<Map<string, MirroredEntry>> {
   const { store, before, fetch } = options;
   const mirrored = new Map<string, MirroredEntry>();
-  for (const [path, stamp] of [...found].reverse()) {
+  const keptFolders: { readonly entry: StagedFolder; readonly stamp: FileStat }[] = [];
+  const surplus: [string, FileStat][] = [];
+  for (const [path, stamp] of found) {
     const entry = wanted.get(path);
-    if (entry?.type === 'folder' && stamp.type === 'folder')
-      mirrored.set(path, { entry, stamp: await withModeOf(entry, join(root, path), stamp) });
-    else if (entry !== undefined && isCurrent(entry, stamp, before.get(path))) mirrored.set(path, { entry, stamp });
+    const known = before.get(path);
+    if (entry?.type === 'folder' && stamp.type === 'folder') {
+      const folder = {
+        entry,
+        stamp: hasModeOf(entry, stamp) ? stamp : await withModeOf(entry, join(root, path), stamp),
+      };
+      mirrored.set(path, folder);
+      keptFolders.push(folder);
+    } else if (entry !== undefined && known !== undefined && isCurrent(entry, stamp, known))
+      mirrored.set(path, known.entry === entry && known.stamp === stamp ? known : { entry, stamp });
+    else surplus.push([path, stamp]);
+  }
+  for (const [path, { type }] of surplus.reverse()) {
     // A folder that still holds ignored files stays, as with git.
-    else if (entry === undefined && stamp.type === 'folder') await removeIfEmpty(join(root, path));
+    if (type === 'folder' && !wanted.has(path)) await removeIfEmpty(join(root, path));
     else if (!(await removeTree(join(root, path))))
       throw failureError('bad-input', msg('files.mountedInWorkspace', { path: readableName(join(root, path)) }));
   }
@@ -124,24 +144,26 @@ async function reconcile(
     if (entry.type === 'file')
       written.push({ ...entry, modifiedMs: await timeFor(entry, found.get(entry.path), hasLeftovers, options) });
     else written.push(entry.type === 'folder' ? { ...entry, mode: entry.mode | 0o700 } : entry);
+  // Writing and removing files has changed the times of their folders.
+  const disturbed = new Set([...surplus.map(([path]) => path), ...missing.map(({ path }) => path)].map(posix.dirname));
+  for (const { entry, stamp } of keptFolders)
+    if (entry.modifiedMs !== null && (disturbed.has(entry.path) || Math.abs(stamp.modifiedMs - entry.modifiedMs) >= 1))
+      written.push({ ...entry, mode: entry.mode | 0o700 });
   if (written.length > 0) unwrapResult(await store.unpack(written, root));
   for (const [path, entry] of await stampEntries(root, missing, store)) mirrored.set(path, entry);
   return mirrored;
 }
 
 /** What commands have done to a folder since it was mirrored, without ignored files. */
-export async function changesIn(
-  root: string,
-  mirrored: Mirrored,
-  options: MirrorOptions,
-): Promise<
-  {
-    readonly changed: readonly SelectedEntry[];
-    readonly deleted: readonly string[];
-    readonly touched: readonly string[];
-  } & TreeScan
-> {
-  const { found, ignored } = await scan(root, options, (path) => mirrored.has(path));
+export interface Changes extends TreeScan {
+  readonly changed: readonly SelectedEntry[];
+  readonly deleted: readonly string[];
+  /** The paths of both. */
+  readonly touched: readonly string[];
+}
+
+export async function changesIn(root: string, mirrored: Mirrored, options: MirrorOptions): Promise<Changes> {
+  const { found, ignored } = await scan(options, (path) => mirrored.has(path));
   const changed: [string, FileStat][] = [];
   let known = 0;
   for (const [path, stamp] of found) {
@@ -171,15 +193,13 @@ export async function scanKept(
   return new Map([...found].filter(([path]) => !mirrored.has(path) && !parents.has(path)));
 }
 
-const scan = (
-  root: string,
-  { store, ignore, kept }: MirrorOptions,
-  isKnown: (path: string) => boolean,
-): Promise<TreeScan> =>
-  scanTree(root, {
-    statReader: store.statReader,
+const scan = ({ index, ignore, kept }: MirrorOptions, isKnown: (path: string) => boolean): Promise<TreeScan> =>
+  index.scan({
     ignore,
-    override: (path) => isKnown(path) || (isInstalled(kept, path) ? false : undefined),
+    override: (path) => {
+      if (isKnown(path)) return true;
+      return isInstalled(kept, path) ? false : undefined;
+    },
   });
 
 function withParents(entries: readonly StagedEntry[]): ReadonlyMap<string, StagedEntry> {
@@ -199,9 +219,11 @@ async function stampEntries(
 }
 
 /** Windows has no such permissions. */
+const hasModeOf = ({ mode }: StagedFolder, stamp: FileStat): boolean =>
+  stamp.mode === (mode | 0o700) || process.platform === 'win32';
+
 async function withModeOf({ mode }: StagedFolder, path: string, stamp: FileStat): Promise<FileStat> {
   const wanted = mode | 0o700;
-  if (stamp.mode === wanted || process.platform === 'win32') return stamp;
   return (await succeeds(chmod(toFsPath(path), wanted))) ? { ...stamp, mode: wanted } : stamp;
 }
 

@@ -10,7 +10,8 @@ import { type SelectedEntry, toEntries } from '../inputs/folder-walk.ts';
 import { nextFileTime } from './file-clock.ts';
 import { isPackageFolder } from './installed-files.ts';
 import type { LastUse } from './mirror.ts';
-import { isInGitFolder, scanTree, type ScanOptions } from './scan-tree.ts';
+import { isInGitFolder } from '../paths/relative-paths.ts';
+import { scanTree, type SingleScanOptions } from './scan-tree.ts';
 import type { Workspace } from './workspace.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { removeTree } from '../../../os/own-folders.ts';
@@ -23,9 +24,9 @@ export class UnreturnedFiles {
   readonly #marker: string;
   readonly #rescued: string;
   readonly #workspace: Workspace;
-  readonly #scanning: Pick<ScanOptions, 'statReader' | 'ignore'>;
+  readonly #scanning: Pick<SingleScanOptions, 'statReader' | 'ignore'>;
 
-  constructor(workspace: Workspace, scanning: Pick<ScanOptions, 'statReader' | 'ignore'>) {
+  constructor(workspace: Workspace, scanning: Pick<SingleScanOptions, 'statReader' | 'ignore'>) {
     this.#marker = join(workspace.directory, 'unreturned');
     this.#rescued = join(workspace.directory, 'rescued');
     this.#workspace = workspace;

@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { fallbackOnFailure } from '../../../../shared/domain/failure.ts';
+import { failureError, fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
-import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
+import type { FollowedState, IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { records } from '../../../formats/records.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
@@ -10,11 +10,18 @@ import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
 import { succeeds } from '../../common/succeeds.ts';
 import { isSameFile } from '../manifests/compare-files.ts';
 import { findPackageFolders, isInstalled, isPackageFolder } from './installed-files.ts';
-import { updateMirror, type LastUse, revertMirror } from './mirror.ts';
+import { dropPaths, findStalePaths } from './drop-files.ts';
+import { TreeIndex } from './tree-index.ts';
+import { updateMirror, type LastUse, type MirrorOptions, revertMirror } from './mirror.ts';
 import type { Mirrored, MirroredEntry } from './mirrored.ts';
-import { parentsOf, scanTree } from './scan-tree.ts';
+import { parentsOf } from '../paths/relative-paths.ts';
+import { scanTree } from './scan-tree.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { removeIfEmpty, removeTree, isOwnPath } from '../../../os/own-folders.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import type { Drop } from '../../../formats/followed-files.ts';
 
 type WorkspaceRecord = ValueOfRecord<typeof records.workspace>;
 
@@ -35,6 +42,8 @@ export class Workspace {
   readonly #clock: Clock;
   #record: WorkspaceRecord;
   #mirrored: Map<string, MirroredEntry> | null = null;
+  #isIndexSaved = true;
+  #index: TreeIndex | null = null;
   /** Set once a task's changes have been read, and until the next update. */
   lastUse: LastUse | null = null;
 
@@ -66,6 +75,43 @@ export class Workspace {
     return packageFolders.filter((path) => !this.#mirrored?.has(path));
   }
 
+  /** The paths that belong to the workspace although no rule ignores them. */
+  get keptPaths(): readonly string[] {
+    const { installed, packageFolders = [] } = this.#record;
+    return [...installed, ...packageFolders];
+  }
+
+  mirrorOptions(ignore: IgnorePatterns): MirrorOptions {
+    this.#index ??= new TreeIndex(this.folder, this.#store.statReader, this.#clock);
+    return { store: this.#store, index: this.#index, kept: this.keptPaths, ignore };
+  }
+
+  /** Drops the files that came back from a workspace, and that differ from the user's now. Call it before `update`. */
+  async follow(
+    { serial, emptiedAt, list }: FollowedState,
+    { shared, own }: Pick<LastUse, 'shared' | 'own'>,
+    readDrops: (list: ContentHash) => Promise<readonly Drop[]>,
+  ): Promise<void> {
+    const { followedUpTo = 0 } = this.#record;
+    if (serial <= followedUpTo) return;
+    this.lastUse = null;
+    if (followedUpTo < emptiedAt) await this.#empty();
+    else if (list !== undefined && isOwnPath(this.folder)) {
+      const drops = (await readDrops(list)).filter((drop) => drop.serial > followedUpTo);
+      const stale = await findStalePaths(this.folder, drops, [...shared, ...own], this.#store.userFiles);
+      if (stale.some((path) => isInstalled(this.#record.installed, path))) await this.repeatSetup();
+      await dropPaths(this.folder, stale);
+    }
+    await this.#save({ followedUpTo: serial });
+  }
+
+  async #empty(): Promise<void> {
+    await this.#save({ setupKey: undefined, setupStartedAt: undefined, installed: [], packageFolders: undefined });
+    if (!(await removeTree(join(this.directory, 'copy'))))
+      throw failureError('bad-input', msg('files.mountedInWorkspace', { path: readableName(this.folder) }));
+    this.#mirrored = new Map();
+  }
+
   /** Brings the project's files up to date. */
   async update(
     entries: Pick<LastUse, 'shared' | 'own'>,
@@ -84,7 +130,9 @@ export class Workspace {
       : Infinity;
     await this.#undoUnfinishedSetup();
     const { installed } = this.#record;
-    const updating = { ...options, store: this.#store, clock: this.#clock, kept: installed, before, usedAt };
+    const mirror = { ...this.mirrorOptions(options.ignore), kept: installed };
+    const updating = { ...options, ...mirror, clock: this.#clock, before, usedAt };
+    this.#isIndexSaved = false;
     const reverted = last !== null && isIntact ? await revertMirror(this.folder, last, entries, updating) : null;
     if (reverted !== null) return reverted;
     this.#mirrored = await updateMirror(this.folder, [...entries.shared, ...entries.own], updating);
@@ -101,7 +149,7 @@ export class Workspace {
       .catch(() => [null]);
     if (setupKey === this.#record.setupKey && !present.includes(null)) return false;
     // After a crash, the index tells the project's files from those of the set-up.
-    await this.#saveIndex();
+    await this.saveIndex();
     await this.#save({ setupKey: undefined, setupStartedAt: this.#clock.wall() });
     try {
       const learned = await run();
@@ -125,6 +173,7 @@ export class Workspace {
     for (const [path, stamp] of found)
       mirrored.set(path, { stamp, entry: { type: 'folder', path, mode: 0o755, modifiedMs: null } });
     this.#mirrored = mirrored;
+    this.#isIndexSaved = false;
   }
 
   /** The next update undoes such edits, so the set-up has to make them again. */
@@ -162,16 +211,19 @@ export class Workspace {
     await removeFile(join(this.directory, 'in-use'));
   }
 
-  /** Moves the index of an idle workspace from memory to disk. If it is lost, files are merely written again. */
+  /** Frees the memory of an idle workspace. */
   async unload(): Promise<void> {
-    await this.#saveIndex();
+    await this.saveIndex();
     this.#mirrored = null;
+    this.#index = null;
     this.lastUse = null;
   }
 
-  async #saveIndex(): Promise<void> {
-    if (this.#mirrored !== null)
-      await new StoredRecord(records.workspaceIndex, this.directory).write([...this.#mirrored.values()]);
+  /** If the index is lost, files are merely written again. */
+  async saveIndex(): Promise<void> {
+    if (this.#mirrored === null || this.#isIndexSaved) return;
+    await new StoredRecord(records.workspaceIndex, this.directory).write([...this.#mirrored.values()]);
+    this.#isIndexSaved = true;
   }
 
   async #readIndex(): Promise<Map<string, MirroredEntry>> {

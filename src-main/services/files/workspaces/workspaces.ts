@@ -1,17 +1,19 @@
 import { createHash } from 'node:crypto';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { WorkspaceUsage } from '../../../../shared/contract/disk.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import type { Logger } from '../../../ports/logger.ts';
-import { KeyedMutex } from '../../common/concurrency.ts';
+import { KeyedMutex, unlessAborted } from '../../common/concurrency.ts';
 import { nextFileTime } from './file-clock.ts';
 import { Workspace } from './workspace.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { listOwn, removeTree } from '../../../os/own-folders.ts';
 
-const unloadAfterMs = 60_000;
+const saveAfterMs = 60_000;
+/** Someone who edits and builds is back within this time. */
+const unloadAfterMs = 15 * 60_000;
 const unusedMsMax = 30 * 24 * 3_600_000;
 
 export interface WorkspaceRequest {
@@ -30,6 +32,8 @@ export interface WorkspaceLease {
   prepare(work: () => Promise<void>): Promise<void>;
   /** Call when the task's process has ended. If no other is left, runs `collect`, which returns whether the workspace was written to. */
   finish(collect: (preparedAt: number) => Promise<boolean>): Promise<void>;
+  /** Call when the task has given up its slot, and only needs the copy for its results. */
+  leaveSlot(): void;
   release(): void;
   /** Releases the workspace and removes it. */
   discard(): Promise<void>;
@@ -43,9 +47,11 @@ interface Copy {
   preparedAt: number | null;
   /** The leases whose process may be running. */
   readonly running: Set<WorkspaceLease>;
+  /** The leases of tasks that have given up their slots. */
+  readonly finishing: Set<WorkspaceLease>;
 }
 
-/** The workspaces on this machine. Runs of a project at the same time get different copies. */
+/** The workspaces on this machine. Runs of a project at the same time get different copies: one for each slot, and a spare. */
 export class Workspaces {
   readonly #directory: string;
   readonly #store: ContentStore;
@@ -53,8 +59,11 @@ export class Workspaces {
   readonly #logger: Logger;
   readonly #copies = new Map<string, Copy>();
   readonly #mutex = new KeyedMutex();
+  readonly #slots: () => number;
+  #nextRelease = Promise.withResolvers<void>();
 
-  constructor(directory: string, store: ContentStore, clock: Clock, logger: Logger) {
+  constructor(directory: string, store: ContentStore, clock: Clock, logger: Logger, slots: () => number) {
+    this.#slots = slots;
     this.#directory = directory;
     this.#store = store;
     this.#clock = clock;
@@ -91,24 +100,20 @@ export class Workspaces {
     );
   }
 
-  lease({ submitter, id, name, sharingKey, packages }: WorkspaceRequest): WorkspaceLease {
-    const project = createHash('sha256').update(`${submitter}/${id}`).digest('hex').slice(0, 20);
-    const directoryOf = (number: number): string => join(this.#directory, `${project}-${number}`);
-    const copies = [...this.#copies.values()].filter(({ workspace }) => workspace.directory.includes(project));
-    let unused = 1;
-    while (this.#copies.has(directoryOf(unused))) unused++;
-    const copy =
-      copies.find((each) => sharingKey !== null && each.sharingKey === sharingKey) ??
-      copies.find(({ users }) => users === 0) ??
-      this.#add(
-        new Workspace(directoryOf(unused), this.#store, this.#clock, {
-          name,
-          submitter,
-          usedAt: 0,
-          installed: [],
-          packages: packages && [...packages],
-        }),
-      );
+  /** Like `lease`, but waits for a copy whose task is finishing, unless that is the spare. */
+  async leaseWhenFree(request: WorkspaceRequest, signal: AbortSignal): Promise<WorkspaceLease> {
+    for (;;) {
+      signal.throwIfAborted();
+      const copies = this.#copiesOf(projectOf(request));
+      const finishing = copies.filter(({ users, finishing }) => users > 0 && finishing.size === users);
+      if (freeCopyAmong(copies, request) !== undefined || finishing.length <= 1) return this.lease(request);
+      await unlessAborted(this.#nextRelease.promise, signal);
+    }
+  }
+
+  lease(request: WorkspaceRequest): WorkspaceLease {
+    const { sharingKey } = request;
+    const copy = freeCopyAmong(this.#copiesOf(projectOf(request)), request) ?? this.#create(request);
     const { workspace } = copy;
     if (copy.users++ === 0) Object.assign(copy, { sharingKey, preparedAt: null });
     const lease: WorkspaceLease = {
@@ -125,23 +130,29 @@ export class Workspaces {
           if (copy.running.size === 0 && copy.preparedAt !== null && (await collect(copy.preparedAt)))
             copy.preparedAt = null;
         }),
+      leaveSlot: () => void copy.finishing.add(lease),
       release: () => {
         copy.running.delete(lease);
+        copy.finishing.delete(lease);
         if (--copy.users === 0) void this.#maintain(workspace.directory, () => workspace.close());
+        this.#nextRelease.resolve();
+        this.#nextRelease = Promise.withResolvers();
       },
       discard: () => this.#remove(workspace.directory),
     };
     return lease;
   }
 
-  /** Measures the workspaces that have been used, and removes those that have not been for a long time. */
+  /** Measures the workspaces that have been used, and removes those that are surplus or have not been used for a long time. */
   async tidy(): Promise<void> {
     for (const copy of this.#copies.values()) {
       const { workspace } = copy;
-      if (copy.users === 0) await this.#mutex.run(workspace.directory, async () => undefined);
+      const { directory } = workspace;
+      if (copy.users === 0) await this.#mutex.run(directory, async () => undefined);
       const idleMs = copy.users === 0 ? this.#clock.wall() - workspace.record.usedAt : 0;
-      if (idleMs > unusedMsMax) await this.#remove(workspace.directory);
-      else if (idleMs > unloadAfterMs) await this.#maintain(workspace.directory, () => workspace.unload());
+      if (idleMs > unusedMsMax || (copy.users === 0 && this.#isSurplus(copy))) await this.#remove(directory);
+      else if (idleMs > unloadAfterMs) await this.#maintain(directory, () => workspace.unload());
+      else if (idleMs > saveAfterMs) await this.#maintain(directory, () => workspace.saveIndex());
       await workspace.measure();
     }
   }
@@ -165,8 +176,37 @@ export class Workspaces {
       await this.#maintain(workspace.directory, () => workspace.unload());
   }
 
+  /** The lowest number first. */
+  #copiesOf(project: string): readonly Copy[] {
+    return [...this.#copies.values()]
+      .filter(({ workspace }) => basename(workspace.directory).startsWith(`${project}-`))
+      .sort((one, other) => numberOf(one) - numberOf(other));
+  }
+
+  /** Release 0.7 made any number of copies, and the owner may have lowered the slots. */
+  #isSurplus(copy: Copy): boolean {
+    const [project = ''] = basename(copy.workspace.directory).split('-');
+    return this.#copiesOf(project).indexOf(copy) > this.#slots();
+  }
+
+  #create(request: WorkspaceRequest): Copy {
+    const { name, submitter, packages } = request;
+    const directoryOf = (number: number): string => join(this.#directory, `${projectOf(request)}-${number}`);
+    let unused = 1;
+    while (this.#copies.has(directoryOf(unused))) unused++;
+    const record = { name, submitter, usedAt: 0, installed: [], packages: packages && [...packages] };
+    return this.#add(new Workspace(directoryOf(unused), this.#store, this.#clock, record));
+  }
+
   #add(workspace: Workspace): Copy {
-    const copy = { workspace, users: 0, sharingKey: null, preparedAt: null, running: new Set<WorkspaceLease>() };
+    const copy: Copy = {
+      workspace,
+      users: 0,
+      sharingKey: null,
+      preparedAt: null,
+      running: new Set(),
+      finishing: new Set(),
+    };
     this.#copies.set(workspace.directory, copy);
     return copy;
   }
@@ -187,3 +227,12 @@ export class Workspaces {
       );
   }
 }
+
+const projectOf = ({ submitter, id }: WorkspaceRequest): string =>
+  createHash('sha256').update(`${submitter}/${id}`).digest('hex').slice(0, 20);
+
+const numberOf = ({ workspace }: Copy): number => Number(/\d+$/.exec(workspace.directory)?.[0]);
+
+const freeCopyAmong = (copies: readonly Copy[], { sharingKey }: WorkspaceRequest): Copy | undefined =>
+  copies.find((copy) => sharingKey !== null && copy.sharingKey === sharingKey) ??
+  copies.find(({ users }) => users === 0);

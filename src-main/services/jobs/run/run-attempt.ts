@@ -43,6 +43,7 @@ export async function runAttempt(
         }),
       ),
     );
+    workspace?.leaveSlot();
     return await finishAttempt(work, { ...task, ...times, exit, hold }, finish, signal);
   } catch (error) {
     if (signal.aborted) return broken(msg('run.attemptStopped', { reason: String(signal.reason) }), true);

@@ -13,7 +13,7 @@ import type { AttemptEnd } from '../attempt/attempt-context.ts';
 import { broken, lostOutputOf, mayWorkElsewhere, missingRequirement } from '../attempt/attempt-outcomes.ts';
 import type { VerifiedExit } from '../execute/verified-run.ts';
 import type { PreparedTask } from '../prepare/prepare-task.ts';
-import { SetupError } from '../prepare/task-workspace.ts';
+import { SetupError } from '../prepare/run-setup.ts';
 import { GpusFilledError } from '../resources/gpu-allocator.ts';
 import { NoDiskSpaceError } from '../resources/task-disk-space.ts';
 import type { FinishContext } from './finish-context.ts';

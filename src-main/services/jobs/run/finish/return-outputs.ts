@@ -124,7 +124,9 @@ const collectOutputs: typeof storeResults = async (work, ended, context, complet
   if (!outputs.ok) return outputs;
   const { workspace, startedAt } = ended;
   const place = { folder: workspace?.folder ?? context.folder.work, isProject: workspace?.runsInPlace === true };
-  return ok(await withWrittenAbove(outputs.value, { ...place, startedAt, statReader: context.store.statReader }));
+  const stored = await withWrittenAbove(outputs.value, { ...place, startedAt, statReader: context.store.statReader });
+  if (work.taskCount > 1) await workspace?.handOn();
+  return ok(stored);
 };
 
 const storeResults = (

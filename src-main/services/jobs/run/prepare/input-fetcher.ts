@@ -1,5 +1,5 @@
-import { FailureError } from '../../../../../shared/domain/failure.ts';
-import type { NodeId } from '../../../../../shared/domain/ids.ts';
+import { FailureError, unwrapResult } from '../../../../../shared/domain/failure.ts';
+import type { ContentHash, NodeId } from '../../../../../shared/domain/ids.ts';
 import type { JobManifest, StagedEntry } from '../../../../../shared/domain/task.ts';
 import { filesOf, totalFileBytes } from '../../../../formats/staged-entries.ts';
 import type { ContentStore } from '../../../../ports/content-store.ts';
@@ -71,6 +71,11 @@ export class InputFetcher {
       this.#attempt.work.key.index,
       this.#fetchOptions(signal),
     );
+  }
+
+  /** Fetches a list that belongs to the manifest. */
+  async list(hash: ContentHash, signal: AbortSignal): Promise<void> {
+    unwrapResult(await this.#options.exchange.fetch([hash], { ...this.#fetchOptions(signal), isLittle: true }));
   }
 
   async files(entries: readonly StagedEntry[], signal: AbortSignal): Promise<void> {

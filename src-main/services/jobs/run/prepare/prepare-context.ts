@@ -12,7 +12,7 @@ export interface PrepareContext extends AttemptContext {
   readonly fetcher: InputFetcher;
   readonly folders: Pick<WorkFolders, 'prepare'>;
   readonly diskSpace: TaskDiskSpace;
-  readonly workspaces: Pick<Workspaces, 'lease'>;
+  readonly workspaces: Pick<Workspaces, 'leaseWhenFree'>;
   /** Whether the submitter runs on Windows. */
   readonly isFromWindows: boolean;
   readonly programs: ProgramRegistry;

@@ -74,7 +74,7 @@ export async function prepareTask(
     using entered =
       work.spec.setup === undefined
         ? await environment?.enter()
-        : await workspace?.enterEnvironment(environment, files);
+        : await workspace?.enterEnvironment(environment, files, signal);
     const { launcher } = entered ?? context;
     const end = entered && (await checkExecutables(work, item, sent, { ...context, launcher }));
     if (end) return end;

@@ -3,9 +3,9 @@ import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import type { CheckedSubmission } from '../../../../../shared/contract/submission.ts';
 import { lossyName, toFsPath } from '../../../../os/fs-path.ts';
-import { isFileManagerCache } from '../../../../os/own-folders.ts';
+import { isSystemFile } from '../../../../../shared/domain/system-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
-import { parentsOf } from '../../../files/workspaces/scan-tree.ts';
+import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { holdsHome } from '../select/project-files.ts';
@@ -35,7 +35,7 @@ export async function findUnseenFiles(
     for (const entry of await readdir(toFsPath(join(cwd, folder)), { withFileTypes: true }).catch(() => [])) {
       const path = posix.join(folder, entry.name);
       if (parents.has(path) || (known.has(path) && entry.isDirectory())) folders.push(path);
-      else if (!known.has(path) && !isFileManagerCache(entry.name)) unseen.push(path);
+      else if (!known.has(path) && !isSystemFile(entry.name)) unseen.push(path);
     }
   // People think of hidden files last.
   const isHidden = (path: string): number => Number(path.startsWith('.'));

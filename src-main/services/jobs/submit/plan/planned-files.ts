@@ -6,6 +6,8 @@ import { isSameFile } from '../../../files/manifests/compare-files.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { sentRemark } from '../guess/files-named-in-command.ts';
 import { filesOfItem, type SubmissionPlan } from './submission-plan.ts';
+import { isSystemFile } from '../../../../../shared/domain/system-files.ts';
+import { composed } from '../../../../os/composed-names.ts';
 
 export const filesOfPlan = ({ shared, items }: Pick<SubmissionPlan, 'shared' | 'items'>): readonly SelectedFile[] => [
   ...shared.filter((entry) => entry.type === 'file'),
@@ -40,20 +42,21 @@ export interface Difference {
   readonly now?: SelectedEntry;
 }
 
-/** How the files that are selected now differ from those that an earlier job was sent. Folders are not compared. */
+/** How the files that are selected now differ from those that an earlier job was sent. Folders are not compared, nor are the system's own files unless they were named or are tracked. */
 export async function* differences(
   selected: readonly SelectedEntry[],
   sent: readonly StagedEntry[],
   store: ContentStore,
   sentAt = Infinity,
 ): AsyncGenerator<Difference, undefined> {
-  const before = new Map(sent.filter(({ type }) => type !== 'folder').map((entry) => [entry.path, entry]));
+  const before = new Map(sent.filter(({ type }) => type !== 'folder').map((entry) => [composed(entry.path), entry]));
   for (const now of selected) {
-    if (now.type !== 'folder' && !(await isUnchanged(now, before.get(now.path), store, sentAt)))
+    const isCompared = now.type === 'link' || (now.type === 'file' && now.isIncidental !== true);
+    if (isCompared && !(await isUnchanged(now, before.get(composed(now.path)), store, sentAt)))
       yield { path: now.path, now };
-    before.delete(now.path);
+    before.delete(composed(now.path));
   }
-  for (const path of before.keys()) yield { path };
+  for (const { path } of before.values()) if (!isSystemFile(path)) yield { path };
 }
 
 async function isUnchanged(

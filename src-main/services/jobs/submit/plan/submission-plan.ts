@@ -59,6 +59,7 @@ import { findWrittenFiles } from '../guess/written-files.ts';
 import { fromWorkdir, placerOfOutsiders } from '../select/project-files.ts';
 import { withFilePlaceholders } from './file-placeholders.ts';
 import { withUniqueNames } from './unique-names.ts';
+import type { FollowedPlan } from '../../../files/projects/followed-files.ts';
 
 /** The checked and expanded form of a submission, before anything is stored or proposed. */
 export interface SubmissionPlan extends TaskPlan {
@@ -82,6 +83,7 @@ export interface SubmissionPlan extends TaskPlan {
   readonly packages?: PackageRequest & { readonly pipFiles: readonly SelectedFile[] };
   readonly environment?: EnvironmentDetails;
   readonly workspace?: WorkspaceDetails;
+  readonly followed?: FollowedPlan;
   /** The topmost paths of a project that its ignore rules leave out. */
   readonly unsent?: string[];
   /** Present for a list of tasks in a project: the paths that `--input` names, and the files that `newOnly` does not compare. */

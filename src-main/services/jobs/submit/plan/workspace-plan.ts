@@ -18,7 +18,7 @@ import type { SelectedEntry, SelectedFile } from '../../../files/inputs/folder-w
 import { gitRulesFor } from '../../../files/inputs/git-rules.ts';
 import { isSecretName, looksSecret } from '../../../files/inputs/secret-files.ts';
 import { isBytecode } from '../../../files/task-folders/unselected-changes.ts';
-import { isInGitFolder, parentsOf } from '../../../files/workspaces/scan-tree.ts';
+import { isInGitFolder, parentsOf } from '../../../files/paths/relative-paths.ts';
 import type { OutlookDependencies, PlacementOutlook } from '../../views/executable-probe.ts';
 import { findNamedFiles } from '../guess/files-named-in-command.ts';
 import { selectGitFolders } from '../select/git-folders.ts';
@@ -27,6 +27,9 @@ import { selectProjectFiles, fromWorkdir, placerOfOutsiders } from '../select/pr
 import { withLinkedFolders, withPortableLinks } from '../select/project-links.ts';
 import { withFiles } from './planned-files.ts';
 import { type SubmissionPlan, filesOfItem } from './submission-plan.ts';
+import type { ProjectIndexes } from '../../../files/projects/project-indexes.ts';
+import { realFolder } from '../../../files/paths/real-path.ts';
+import type { FollowedFiles } from '../../../files/projects/followed-files.ts';
 
 /** The files in which package managers list dependencies. */
 const dependencyList =
@@ -37,6 +40,8 @@ const unsentMax = 1_000;
 export interface WorkspacePlanDependencies extends OutlookDependencies {
   readonly store: ContentStore;
   readonly runTool: RunTool;
+  readonly projectIndexes: ProjectIndexes;
+  readonly followedFiles: FollowedFiles;
 }
 
 /** Adds what a job needs in order to run in a project's workspace, or after a set-up. Throws a FailureError. */
@@ -49,9 +54,16 @@ export async function withWorkspace(
   const project = projectOf(submission);
   const { setup } = plan.spec;
   if (project === undefined && setup === undefined) return plan;
-  const { entries, ignore, ignored, leftOut, warnings } =
+  const { entries, ignore, ignored, isInProject, leftOut, warnings } =
     project === undefined
-      ? { entries: [], ignore: { exclude: [], git: [] }, ignored: [], leftOut: [], warnings: [] }
+      ? {
+          entries: [],
+          ignore: { exclude: [], git: [] },
+          ignored: [],
+          isInProject: () => false,
+          leftOut: [],
+          warnings: [],
+        }
       : await selectProjectFiles(peer, submission);
   const { workdir, setupDir = workdir ?? '.' } = project ?? {};
   const needed =
@@ -96,6 +108,7 @@ export async function withWorkspace(
     shared,
     ...(project && {
       isPerTask: false,
+      followed: { root: await realFolder(cwd), isInProject, isFresh: project.isFresh === true },
       unsent: [...leftOut, ...ignored].filter((path) => !added.has(path)).slice(0, unsentMax),
     }),
     ...(isList && { projectList: { named: new Set([...needed, ...inputs].map(({ path }) => path)) } }),

@@ -29,6 +29,7 @@ import { decidingAttemptName } from '../../../files/results/attempt-names.ts';
 import type { ResultDelivery } from '../../../files/results/result-delivery.ts';
 import type { SubmissionHistory, SubmissionRecords } from '../../../files/results/submission-records.ts';
 import type { Replica } from '../../../replica/replica.ts';
+import { spellingOf } from '../../../files/results/result-spelling.ts';
 
 export interface ResultsPeer {
   readonly self: NodeId;
@@ -89,7 +90,7 @@ export class RecordedResults {
     const entries = list === undefined ? null : await readOutputList(store, list).catch(fallbackOnFailure(null));
     if (entries === null) return 'unknown';
     const own = await delivery.ownFolder({ ...job, record }, { index: task.index, failed });
-    return withAppendMarks(placedResults(this, task.index, own, entries), record);
+    return withAppendMarks(placedResults(this, task.index, own, await spellingOf(this).ofEntries(entries)), record);
   }
 }
 

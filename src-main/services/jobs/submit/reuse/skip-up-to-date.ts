@@ -34,6 +34,7 @@ import { filesOfItem, valuesOfItem, type SubmissionPlan } from '../plan/submissi
 import type { JobRecorder } from '../record/job-recorder.ts';
 import { locateResult, type ResultsPeer } from '../record/recorded-results.ts';
 import { ResultIndex } from '../record/result-index.ts';
+import { composed, decomposed } from '../../../../os/composed-names.ts';
 
 /** How many tasks are checked concurrently. */
 const batchSize = 64;
@@ -142,7 +143,7 @@ class UpToDateCheck {
     const elements = positions.map((at) =>
       keyOf(items[at] ? valuesOfItem(items[at]) : (taskItemAt({ items: [], long }, at) ?? { index: at })),
     );
-    const known = await tasks.find(this.#work, elements, long === undefined || shared.length > 0);
+    const known = await this.#findDone(elements, long === undefined || shared.length > 0);
     const valid = await Promise.all(positions.map((position, at) => this.#findValid(known[at] ?? [], items[position])));
     const lasting: [ElementKey, DoneTask][] = [];
     for (const [at, element] of elements.entries()) {
@@ -167,6 +168,16 @@ class UpToDateCheck {
         this.appendedBy.set(position, rows);
     }
     return positions.filter((_, at) => valid[at] === undefined);
+  }
+
+  /** Releases up to 0.7 recorded a Mac's names as Finder spells them. */
+  async #findDone(elements: readonly ElementKey[], hasFiles: boolean): Promise<readonly (readonly DoneTask[])[]> {
+    const { tasks } = this.#peer.ledger;
+    const known = await tasks.find(this.#work, elements, hasFiles);
+    const olderKeys = elements.map((element) => (typeof element === 'string' ? decomposed(element) : element));
+    if (olderKeys.every((key, at) => key === elements[at])) return known;
+    const older = await tasks.find(this.#work, olderKeys, hasFiles);
+    return known.map((found, at) => (found.length > 0 ? found : (older[at] ?? [])));
   }
 
   async #findValid(newestFirst: readonly DoneTask[], planned: PlannedItem | undefined): Promise<DoneTask | undefined> {
@@ -226,13 +237,13 @@ class UpToDateCheck {
       ...(projectList.uncompared ?? []),
       ...items.flatMap(filesOfItem).flatMap(({ path }) => (projectList.named.has(path) ? [] : path)),
     ]);
-    const known = new Set(sent.map(({ path }) => path));
+    const known = new Set(sent.map(({ path }) => composed(path)));
     const added = shared
       .filter((entry) => entry.type === 'file')
       .filter(({ path }) => !known.has(path) && !projectList.named.has(path));
     const results = await ResultIndex.of(this.#peer, added, () => true);
     for (const file of added) if (results.find(file) !== undefined) skipped.add(file.path);
-    const isCompared = ({ path }: { readonly path: string }): boolean => !skipped.has(path);
+    const isCompared = ({ path }: { readonly path: string }): boolean => !skipped.has(composed(path));
     return this.#isSame(shared.filter(isCompared), sent.filter(isCompared), run);
   }
 

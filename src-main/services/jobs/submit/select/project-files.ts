@@ -10,7 +10,6 @@ import { msg } from '../../../../../shared/language/msg.ts';
 import { tasksPerJobMax } from '../../../../core/machine/limits.ts';
 import { lossyName, toFsPath } from '../../../../os/fs-path.ts';
 import { inProject } from '../../../../os/project-paths.ts';
-import type { ContentStore } from '../../../../ports/content-store.ts';
 import type { RunTool } from '../../../../ports/local-tool.ts';
 import { asIgnorePattern } from '../../../files/inputs/exclusions.ts';
 import { type SelectedEntry, toEntries } from '../../../files/inputs/folder-walk.ts';
@@ -19,8 +18,9 @@ import { isTracked, patternsOutside } from '../../../files/inputs/ignore-rules.t
 import { containsPrivateKey, looksSecret } from '../../../files/inputs/secret-files.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
-import { scanTree, tooManyFiles } from '../../../files/workspaces/scan-tree.ts';
+import { tooManyFiles } from '../../../files/workspaces/tree-index.ts';
 import { isSystemFile } from '../../../../../shared/domain/system-files.ts';
+import type { ProjectIndexes } from '../../../files/projects/project-indexes.ts';
 
 /** The repository that contains `cwd`, or else that folder. Throws `bad-input` if that would send a whole home folder. */
 export async function findProjectRoot(cwd: string): Promise<string> {
@@ -42,12 +42,13 @@ export async function holdsHome(path: string): Promise<boolean> {
 
 /** The files of a project as git sees them, and the ignore patterns that a worker will not find among them. */
 export async function selectProjectFiles(
-  { store, runTool }: { readonly store: ContentStore; readonly runTool: RunTool },
+  { projectIndexes, runTool }: { readonly projectIndexes: ProjectIndexes; readonly runTool: RunTool },
   submission: Pick<CheckedSubmission, 'cwd' | 'exclude' | 'project'>,
 ): Promise<{
   readonly entries: readonly SelectedEntry[];
   readonly ignore: IgnorePatterns;
   readonly ignored: readonly string[];
+  readonly isInProject: (path: string) => boolean;
   /** The files that look like secrets. */
   readonly leftOut: readonly string[];
   readonly warnings: readonly Text[];
@@ -62,15 +63,15 @@ export async function selectProjectFiles(
     exclude: exclude.map((pattern) => asIgnorePattern(pattern, cwd)),
     git: patternsOutside(resolve(cwd), git),
   };
-  const { found, ignored } = await scanTree(resolve(cwd), { statReader: store.statReader, ignore: outer, git });
+  const { found, ignored } = await projectIndexes.scan(resolve(cwd), { ignore: outer, git });
   if (found.size > tasksPerJobMax) throw tooManyFiles();
   const nested = [...ignored.keys()]
     .flatMap((path) => /^(.+)\/\.git$/.exec(path)?.[1] ?? [])
     .map((path) => ({ path, git: patternsOutside(join(cwd, path), git) }));
   const ignore = nested.length === 0 ? outer : { ...outer, nested };
-  const tracked = git?.repositories.get(resolve(cwd))?.tracked;
+  const repository = git?.repositories.get(resolve(cwd));
   const all = (await toEntries(cwd, found)).filter(
-    ({ type, path }) => type !== 'file' || !isSystemFile(path) || isTracked(tracked, path),
+    ({ type, path }) => type !== 'file' || !isSystemFile(path) || isTracked(repository?.tracked, path),
   );
   const secrets = new Set<SelectedEntry>();
   for (const entry of isFiltered ? all : [])
@@ -81,7 +82,8 @@ export async function selectProjectFiles(
     )
       secrets.add(entry);
   const [entries, leftOut] = [all.filter((entry) => !secrets.has(entry)), [...secrets].map(({ path }) => path)];
-  return { entries, ignore, ignored: [...ignored.keys()], leftOut, warnings: git?.warnings ?? [] };
+  const isInProject = (path: string): boolean => found.has(path);
+  return { entries, ignore, ignored: [...ignored.keys()], isInProject, leftOut, warnings: git?.warnings ?? [] };
 }
 
 /** Turns `project: true` into the object that it stands for. Throws like `findProjectRoot`. */

@@ -7,7 +7,7 @@ import { succeeds } from '../../../common/succeeds.ts';
 import { readLinkTarget, type SelectedEntry } from '../../../files/inputs/folder-walk.ts';
 import { pathWithin } from '../../../files/paths/path-matching.ts';
 import { realFolder, realPath } from '../../../files/paths/real-path.ts';
-import { parentsOf } from '../../../files/workspaces/scan-tree.ts';
+import { parentsOf } from '../../../files/paths/relative-paths.ts';
 
 /** Makes the links within a project work in its copy, and names those whose target is not sent. */
 export async function withPortableLinks(

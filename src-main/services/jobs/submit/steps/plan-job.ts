@@ -53,6 +53,8 @@ import type { ClaimedMessages } from '../select/claimed-messages.ts';
 import { findEarlierResults } from '../select/earlier-results.ts';
 import { handedFiles } from '../select/handed-files.ts';
 import { fromWorkdir, inWorkdir, withProjectRoot } from '../select/project-files.ts';
+import { withFollowedWarnings } from '../check/followed-warnings.ts';
+import { withComposedNames } from '../plan/composed-plan.ts';
 
 export interface SubmissionPlanDependencies
   extends UpToDateDependencies, EachMachineDependencies, WorkspacePlanDependencies, ProgramPlanningDependencies {}
@@ -74,7 +76,7 @@ export async function planFor(
   helperJobs?: HelperJobs,
 ): Promise<SubmissionPlan> {
   const resolved = await resolveSubmission(peer, asked);
-  const selected = await selectFiles(peer, resolved, messages);
+  const selected = withComposedNames(await selectFiles(peer, resolved, messages));
   const settled = await settleInputs(peer, resolved, selected);
   const expanded = await withFolderChecked(peer, resolved, await expandTasks(peer, resolved, settled, helperJobs));
   const wanted = await leaveOutTasks(peer, resolved, expanded);
@@ -182,18 +184,20 @@ async function leaveOutTasks(
 }
 
 /** Batches are formed of the tasks that are left, and only files that are really sent get a warning. */
-const finishPlan = (
+async function finishPlan(
   peer: SubmissionPlanDependencies,
   { submission }: Resolved,
   plan: SubmissionPlan,
-): Promise<SubmissionPlan> =>
-  withSecretWarnings(withJobDependencies(peer, submission, inBatches(plan, submission)), submission).then((planned) =>
-    withDatabaseWarning(planned, peer.store.userFiles),
-  );
+): Promise<SubmissionPlan> {
+  const batched = withJobDependencies(peer, submission, inBatches(plan, submission));
+  const checked = await withDatabaseWarning(await withSecretWarnings(batched, submission), peer.store.userFiles);
+  return withFollowedWarnings(checked, submission, peer.followedFiles, levelViewOf(peer));
+}
 
 function checkFeatureLevels(peer: SubmissionPlanDependencies, { submission }: Resolved, plan: SubmissionPlan): void {
   if ((submission.batch ?? 1) > 1) requireLevel(peer, '--batch', levelOf.batches);
   if (plan.apply) requireLevel(peer, '--apply', levelOf.changeReports);
+  if (plan.followed?.isFresh === true) requireLevel(peer, '--fresh', levelOf.followedFiles);
   if (plan.long !== undefined) requireLevel(peer, msg('feature.longJob', { max: tasksPerJobMax }), levelOf.longJobs);
   if (hasAlternatives(plan.spec.needs ?? []))
     requireLevel(peer, msg('feature.alternatives'), levelOf.requirementAlternatives);

@@ -29,13 +29,13 @@ export async function inputSizeHint(
   if (!state.levels.can.fileSizes) return {};
   const manifest = await manifests.read(hash);
   if (manifest === null) return {};
-  const { shared, sharedIn } = manifest;
+  const { shared, sharedIn, sharedChunks } = manifest;
   const sharedBytes = totalFileBytes(shared);
   const { ownBytes, sizes } = summarizeSizes(items.map(bytesOfItem));
   if (sharedBytes + ownBytes * items.length < hintBytesMin) return {};
   if (spec.private === true) return { files: { id: digestOf(hash), sharedBytes, ownBytes } };
   const listed = sizes !== undefined && state.levels.can.taskSizes ? { sizes } : {};
-  const id = digestOf(sharedIn ?? filesOf(shared).map((file) => [file.hash, file.at]));
+  const id = digestOf(sharedIn ?? sharedChunks ?? filesOf(shared).map((file) => [file.hash, file.at]));
   // A plan may gather from a job that has left the log.
   const from = gathered.map((selector) =>
     /^\d+$/.test(selector) ? jobId(Number(selector)) : parseJobSelector(state, self, selector, { orDeleted: true }).job,

@@ -28,12 +28,13 @@ import {
   type StoreEntriesOptions,
 } from '../../../files/manifests/store-entries.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
-import { parentsOf } from '../../../files/workspaces/scan-tree.ts';
+import { parentsOf } from '../../../files/paths/relative-paths.ts';
 import type { PlannedItem } from '../../../programs/planning.ts';
 import { filesOfPlan } from '../plan/planned-files.ts';
 import { filesOfItem, type SubmissionPlan } from '../plan/submission-plan.ts';
 import { outputsOfOthers } from '../reuse/current-inputs.ts';
 import { copyFirst, type InputStorage } from './input-storage.ts';
+import { composed } from '../../../../os/composed-names.ts';
 
 interface StorePlanOptions extends Omit<StoreEntriesOptions, 'filesMax'> {
   readonly submitter: NodeId;
@@ -197,12 +198,14 @@ function withVersions(
 const asStored = (entry: SelectedEntry): StagedFile | null =>
   entry.type === 'file' && entry.stored !== undefined ? stagedFile(entry, entry.stored) : null;
 
+const isAt = (absolute: string, folder: string, path: string): boolean =>
+  absolute === `${folder}/${path}` || composed(join(absolute)) === composed(join(folder, path));
+
 /** Whether every input file is at its own path in the results folder, where a result of that name would replace it. */
 export function holdsInputs({ folder, shared, items }: SubmissionPlan): boolean {
   const files = [...shared.filter((entry) => entry.type === 'file'), ...items.flatMap(filesOfItem)];
   return (
-    files.length > 0 &&
-    files.every(({ path, absolute }) => path === stdinStagingPath || absolute === join(folder, path))
+    files.length > 0 && files.every(({ path, absolute }) => path === stdinStagingPath || isAt(absolute, folder, path))
   );
 }
 
@@ -233,6 +236,6 @@ export async function sourcesOfInputs(plan: SubmissionPlan): Promise<SubmissionR
   for (const { path, absolute, changedMs } of filesOfPlan(plan))
     // Results that lie on workers have no time of change.
     if (path === stdinStagingPath || changedMs === 0) except.set(path, '');
-    else if (absolute !== join(folder, path) && join(absolute) !== join(cwd, path)) except.set(path, absolute);
+    else if (!isAt(absolute, folder, path) && !isAt(absolute, cwd, path)) except.set(path, absolute);
   return { folder, except: [...except] };
 }

@@ -17,8 +17,10 @@ import { needsFolderPerTask } from '../plan/task-values.ts';
 import type { ResultsPeer } from '../record/recorded-results.ts';
 import { holdsInputs, storePlan, sourcesOfInputs } from './store-plan.ts';
 import { outsideFolderOf } from './outside-folder.ts';
+import type { FollowedFiles } from '../../../files/projects/followed-files.ts';
 
-type StoreDependencies = Parameters<typeof storePlan>[1] & ResultsPeer & { readonly jobUploads: JobUploads };
+type StoreDependencies = Parameters<typeof storePlan>[1] &
+  ResultsPeer & { readonly jobUploads: JobUploads; readonly followedFiles: FollowedFiles };
 
 /** Jobs with this many tasks store short result lists in the submission record, not as a blob per task. */
 const manyTasks = 50;
@@ -37,8 +39,10 @@ export async function storeSubmission(
   const existing = await existingPartOf(plan.folder, options.destination?.existing);
   const missing = returnsFiles(plan.spec) ? await missingDiskOf(peer.ledger, plan.folder) : undefined;
   const mount = missing ?? options.destination?.mount ?? (await mountPointOf(plan.folder));
-  const manifest = await storePlan(plan, peer, { ...options, level, submitter: peer.self });
-  const { sharedIn } = (await peer.manifests.read(manifest)) ?? {};
+  const followed = plan.followed && (await peer.followedFiles.publish(plan.followed, options.hold));
+  const workspace = plan.workspace && { workspace: { ...plan.workspace, followed } };
+  const manifest = await storePlan({ ...plan, ...workspace }, peer, { ...options, level, submitter: peer.self });
+  const { sharedIn, sharedChunks } = (await peer.manifests.read(manifest)) ?? {};
   const { folder, overwrite, resultsTo } = plan;
   await Promise.all([
     peer.submissions.write(manifest, {
@@ -64,6 +68,7 @@ export async function storeSubmission(
       umask: asked.umask,
       resultsTo,
       sharedIn,
+      sharedChunks: sharedChunks?.slice(),
       splits: plan.splits,
       source: jobSourceOf(plan, asked, peer.jobUploads),
       expectSmaller: asked.expectSmaller,

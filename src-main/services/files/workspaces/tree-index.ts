@@ -1,0 +1,172 @@
+/**
+ * Scans a folder again and again, like git with its index and untracked cache. A scan stats the known paths in one batch, lists only the
+ * folders whose times have changed, and applies ignore rules only to new names.
+ */
+import { join } from 'node:path';
+import { failureError, FailureError } from '../../../../shared/domain/failure.ts';
+import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
+import { hasSameStat } from '../../../../shared/domain/file-stamp.ts';
+import type { IgnorePatterns } from '../../../../shared/domain/task.ts';
+import { msg } from '../../../../shared/language/msg.ts';
+import { tasksPerJobMax } from '../../../core/machine/limits.ts';
+import type { FileStat, TreeReader, FolderListing } from '../../../ports/file-stats.ts';
+import { readFailure } from '../../common/file-failure.ts';
+import type { GitRules } from '../inputs/ignore-rules.ts';
+import { type IndexEntry, type IndexFolder, newFolder } from './index-nodes.ts';
+import { IndexRules } from './index-rules.ts';
+import type { Clock } from '../../../ports/clock.ts';
+
+export interface ScanOptions {
+  /** Patterns that apply besides the tree's own ignore files. */
+  readonly ignore: IgnorePatterns;
+  /** Whether a path is included (true) or left out (false) whatever the rules say. */
+  readonly override?: (path: string) => boolean | undefined;
+  readonly git?: GitRules | undefined;
+  readonly entriesMax?: number;
+}
+
+export interface TreeScan {
+  /** By relative path. Every folder comes before its contents. */
+  readonly found: ReadonlyMap<string, FileStat>;
+  /** The topmost paths that were left out. */
+  readonly ignored: ReadonlyMap<string, FileStat>;
+}
+
+/** A change this soon after another may leave a folder's times as they are, because file systems read the clock in ticks. */
+const racyMs = 50;
+
+export class TreeIndex {
+  readonly #root: string;
+  readonly #statReader: TreeReader;
+  readonly #clock: Pick<Clock, 'wall'> | undefined;
+  readonly #rules: IndexRules;
+  #top: IndexFolder;
+  /** The top, and the entries of all folders that the last scan has entered. */
+  #known: IndexEntry[] = [];
+
+  /** Without a clock, every scan lists every folder. */
+  constructor(root: string, statReader: TreeReader, clock?: Pick<Clock, 'wall'>) {
+    this.#clock = clock;
+    this.#root = root;
+    this.#statReader = statReader;
+    this.#rules = new IndexRules(root);
+    this.#top = this.#forget();
+  }
+
+  /** Lists the folder without what its ignore files exclude. Never follows a link. Calls must not overlap. Throws a FailureError. */
+  async scan({ ignore, git, override, entriesMax = 2 * tasksPerJobMax }: ScanOptions): Promise<TreeScan> {
+    try {
+      // A known path may now lie behind a link or in a closed folder.
+      await this.#refreshStats().catch(() => this.#startOver());
+      this.#rules.use(ignore, git);
+      let count = 0;
+      for (let level = [this.#top]; level.length > 0; level = level.flatMap(subfoldersOf)) {
+        await this.#list(level.filter((folder) => !hasCurrentList(folder)));
+        for (const folder of level) count += this.#select(folder, override);
+        if (count > entriesMax) throw tooManyFiles();
+      }
+      return this.#collect();
+    } catch (error) {
+      this.#forget();
+      if (error instanceof FailureError) throw error;
+      const { path = this.#root } = error as NodeJS.ErrnoException;
+      throw new FailureError(readFailure(readableName(path), error), { cause: error });
+    } finally {
+      this.#rules.trim();
+    }
+  }
+
+  /** Whether the rules exclude a folder that the last scan has entered all the same. */
+  isIgnored(path: string): boolean {
+    let folder: IndexFolder | undefined = this.#top;
+    for (const name of path.split('/')) folder = folder?.entries.find((entry) => entry.name === name)?.folder;
+    return folder !== undefined && folder.parent !== null && this.#rules.excludes(folder.parent, folder.entry);
+  }
+
+  #forget(): IndexFolder {
+    // The dot follows a link to the folder itself.
+    const entry: IndexEntry = { name: '', path: '', absolute: `${this.#root}/.`, stat: null, isIncluded: true };
+    this.#known = [entry];
+    this.#top = newFolder(entry, null);
+    return this.#top;
+  }
+
+  #startOver(): Promise<void> {
+    this.#forget();
+    return this.#refreshStats();
+  }
+
+  async #refreshStats(): Promise<void> {
+    const entries = this.#known;
+    const stats = await this.#statReader.stat(entries.map(({ absolute }) => absolute));
+    for (const [at, entry] of entries.entries()) setStat(entry, stats[at] ?? null);
+  }
+
+  async #list(folders: readonly IndexFolder[]): Promise<void> {
+    if (folders.length === 0) return;
+    const startedAt = this.#clock?.wall() ?? -Infinity;
+    const listings = await this.#statReader.listAll(folders.map(({ entry }) => join(this.#root, entry.path)));
+    for (const [at, folder] of folders.entries()) {
+      const { stat, absolute } = folder.entry;
+      const isSettled = stat !== null && startedAt - Math.max(stat.changedMs, stat.modifiedMs) > racyMs;
+      folder.listedAt = isSettled && this.#statReader.keepsFolderTimes(absolute, stat.device) ? stat : null;
+      folder.entries = this.#entriesOf(folder, listings[at] ?? { names: [], founds: [] });
+      folder.ruleFiles = undefined;
+    }
+  }
+
+  #entriesOf(folder: IndexFolder, { names, founds }: FolderListing): IndexEntry[] {
+    const prefix = folder.parent === null ? '' : `${folder.entry.path}/`;
+    const known = new Map(folder.entries.map((entry) => [entry.name, entry]));
+    return names.map((name, at) => {
+      const path = prefix + name;
+      const entry = known.get(name) ?? { name, path, absolute: `${this.#root}/${path}`, stat: null, isIncluded: false };
+      setStat(entry, founds[at] ?? null);
+      return entry;
+    });
+  }
+
+  /** Decides about the entries of a folder. Returns how many are included. */
+  #select(folder: IndexFolder, override: ScanOptions['override']): number {
+    this.#rules.revalidate(folder);
+    let count = 0;
+    for (const entry of folder.entries) {
+      entry.isIncluded = entry.stat !== null && (override?.(entry.path) ?? !this.#rules.excludes(folder, entry));
+      if (entry.isIncluded && entry.stat?.type === 'folder') entry.folder ??= newFolder(entry, folder);
+      else entry.folder = undefined;
+      if (entry.isIncluded) count++;
+    }
+    return count;
+  }
+
+  #collect(): TreeScan {
+    const found = new Map<string, FileStat>();
+    const ignored = new Map<string, FileStat>();
+    const known = [this.#top.entry];
+    const visit = (folder: IndexFolder): void => {
+      for (const entry of folder.entries) {
+        known.push(entry);
+        if (entry.stat !== null) (entry.isIncluded ? found : ignored).set(entry.path, entry.stat);
+      }
+      for (const entry of folder.entries) if (entry.folder !== undefined) visit(entry.folder);
+    };
+    visit(this.#top);
+    this.#known = known;
+    return { found, ignored };
+  }
+}
+
+/** An unchanged entry keeps its object, which others may hold too. */
+function setStat(entry: IndexEntry, stat: FileStat | null): void {
+  if (stat?.type !== entry.stat?.type) entry.isExcluded = undefined;
+  if (stat === null || entry.stat === null || !hasSameStat(stat, entry.stat) || stat.mode !== entry.stat.mode)
+    entry.stat = stat;
+}
+
+const hasCurrentList = ({ entry, listedAt }: IndexFolder): boolean => listedAt !== null && listedAt === entry.stat;
+
+const subfoldersOf = ({ entries }: IndexFolder): IndexFolder[] =>
+  entries.map(({ folder }) => folder).filter((folder) => folder !== undefined);
+
+export const tooManyFiles = (): FailureError =>
+  failureError('limit-reached', msg('files.tooManyMatches', { max: tasksPerJobMax }), msg('files.excludeSome'));

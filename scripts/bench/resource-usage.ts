@@ -34,7 +34,7 @@ export async function cpuSecondsOf(pids: readonly number[]): Promise<number> {
 }
 
 /** Returns the whole machine's busy CPU seconds, or null if there is no /proc. */
-async function machineBusySeconds(): Promise<number | null> {
+export async function machineBusySeconds(): Promise<number | null> {
   try {
     const [first = ''] = (await readFile('/proc/stat', 'utf8')).split('\n');
     const ticks = first.trim().split(/\s+/).slice(1).map(Number);

@@ -54,7 +54,12 @@ export type Move = z.infer<typeof moveSchema>;
 
 /** Paths are relative to the folder. A line is written before the change that it describes, which may then not have happened. */
 export const changeLineSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('folder'), path: z.string(), createdMs: z.optional(z.number()) }),
+  z.object({
+    kind: z.literal('folder'),
+    path: z.string(),
+    createdMs: z.optional(z.number()),
+    inode: z.optional(z.number()),
+  }),
   z.object({ kind: z.literal('workdir'), path: z.string() }),
   /** Files that the job has left alone, by which its folder can be recognised if nothing else of it is there. */
   z.object({ kind: z.literal('landmarks'), files: z.array(z.object({ path: z.string(), bytes: count })) }),

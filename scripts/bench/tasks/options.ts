@@ -11,7 +11,9 @@ export const taskRowNames = [
   'small-files',
 ] as const;
 export const splitRowNames = ['film', 'pipe'] as const;
-export const hereRowNames = ['changed-file', 'full-folder', 'large-folder', 'echo', 'python'] as const;
+const projectRowNames = ['edit-medium', 'edit-large', 'first-medium', 'first-large', 'items', 'items-memory'] as const;
+export type ProjectRow = (typeof projectRowNames)[number];
+export const hereRowNames = [...projectRowNames, 'full-folder', 'large-folder', 'echo', 'python'] as const;
 export type TaskRow = (typeof taskRowNames | typeof splitRowNames | typeof hereRowNames)[number];
 
 export interface TasksOptions {

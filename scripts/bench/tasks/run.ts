@@ -2,7 +2,7 @@
  * Task benchmark: times CLI commands and jobs of many short tasks, compared with ssh (through a private sshd), GNU
  * Parallel and xargs.
  */
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findSystemTool } from '../../tools/system-tools.ts';
@@ -20,7 +20,10 @@ import { logProgress, quantile, round } from '../measure.ts';
 import { builtNode, profilingEnvironment } from '../skein-under-test.ts';
 import { renderTable } from '../report-table.ts';
 import type { TaskRow, TasksOptions } from './options.ts';
-import { singleMachineName, fileCount, own, rivalNames, taskScenarios, slots, type RivalName } from './scenarios.ts';
+import { fileCount, taskScenarios, slots } from './scenarios.ts';
+import { own, rivalNames, type RivalName, singleMachineName, type TaskScenario } from './task-scenario.ts';
+import { peakRssMegabytes } from '../files/node-probes.ts';
+import { machineBusySeconds } from '../resource-usage.ts';
 import { CpuQuotas } from '../cpu-quotas.ts';
 import { taskReportRows, type TaskResults } from './targets.ts';
 
@@ -120,14 +123,18 @@ async function measure(name: TaskRow, bench: Bench): Promise<void> {
   results.busyPercent.push(await waitForIdleHost());
   // Round 0 is an uncounted JIT warm-up. It runs where rounds are short, or where one Skein variant would otherwise
   // warm up the next.
-  for (let turn = row.isCommand || row.singleMachineName !== undefined ? 0 : 1; turn <= rounds; turn++) {
+  for (
+    let turn = row.isCommand || row.warmsUp === true || row.singleMachineName !== undefined ? 0 : 1;
+    turn <= rounds;
+    turn++
+  ) {
     for (const { who, turn: take } of contestants) {
       await mkdir(at, { recursive: true });
       try {
         if (name === 'small-files') await writeRandomFolder(join(at, 'files'), fileCount);
         // Wait, so that work left over from the previous system is not charged to this one.
         if (!row.isCommand) await waitForIdleHost();
-        const elapsed = await take(at);
+        const elapsed = await measureTurn(row, swarm, () => take(at));
         const took = await readFile(join(at, 'seconds'), 'utf8').then(Number, () => elapsed);
         await shell(row.check);
         if (name === 'small-files') await checkFiles(join(at, 'files'), who);
@@ -137,6 +144,20 @@ async function measure(name: TaskRow, bench: Bench): Promise<void> {
       }
     }
   }
+}
+
+async function measureTurn({ measure }: TaskScenario, swarm: LocalSwarm, turn: () => Promise<number>): Promise<number> {
+  const [, worker] = swarm.nodes;
+  if (measure === 'memory' && worker !== undefined) {
+    // This resets the peak; see proc(5).
+    await writeFile(`/proc/${worker.pid}/clear_refs`, '5');
+    await turn();
+    return peakRssMegabytes(worker);
+  }
+  if (measure !== 'processor') return turn();
+  const before = (await machineBusySeconds()) ?? NaN;
+  await turn();
+  return ((await machineBusySeconds()) ?? NaN) - before;
 }
 
 /** Returns the competitors that have a command for this row and are installed. */

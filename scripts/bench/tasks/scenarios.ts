@@ -1,34 +1,7 @@
 import type { TaskRow } from './options.ts';
 import { quoteShellArgument } from '../../../shared/domain/shell-quote.ts';
-
-export const own = 'Skein';
-/** Column name for Skein running the whole job on one machine. */
-export const singleMachineName = 'one machine';
-export const rivalNames = [singleMachineName, 'ssh', 'GNU Parallel', 'xargs', 'Dask'] as const;
-export type RivalName = (typeof rivalNames)[number];
-
-/**
- * One scenario, as a shell command per system. Each command starts in a fresh folder, which holds the input files for
- * `small-files`.
- */
-export interface TaskScenario {
-  readonly label: string;
-  /** Whether this is a short CLI command, which is measured more often. */
-  readonly isCommand: boolean;
-  /** $1 is the `skein` executable. The environment points it at the first machine's home. */
-  readonly skein: string;
-  /** Runs in a one-machine swarm, so that Skein has the computer to itself as the competitors do. */
-  readonly isSingle?: true;
-  /** The same job restricted to one machine. */
-  readonly singleMachineName?: string;
-  /** The competitors' commands. $1 is the ssh configuration, $2 an empty folder on the other machine. */
-  readonly rivals: Partial<Record<RivalName, string>>;
-  /** Fills a folder that all rounds then share. A command that times itself writes to the file `seconds` there. */
-  readonly prepare?: string;
-  /** Run after each command, to verify its result and to get ready for the next. */
-  readonly check?: string;
-  readonly aim: { readonly most: number; readonly than?: RivalName };
-}
+import { projectScenarios } from './project-scenarios.ts';
+import { singleMachineName, type TaskScenario } from './task-scenario.ts';
 
 export const taskCount = 1_000;
 export const fileCount = 400;
@@ -48,9 +21,6 @@ const encode = (flags: string): string =>
   `"$1" split in.mp4 --by 5s --to out.mp4 ${flags} -- ffmpeg -v error -i {} -threads 1 {out}`;
 /** New for each run, so that nothing is cached. */
 const newText = 'head -c 768M /dev/urandom | base64 | head -c 1G > in';
-/** The command marks its start, since both machines have the same clock. */
-const untilStart = (line: string): string =>
-  `from=$(date +%s.%N); to=$(${line} date +%s.%N) && awk "BEGIN { print $to - $from }" > seconds`;
 
 const folderOf = (count: number): string =>
   `for d in $(seq ${count / 50}); do mkdir -p ${count}/$d; seq $d 9000 | split -n r/50 - ${count}/$d/; done`;
@@ -126,16 +96,7 @@ export const taskScenarios: Readonly<Record<TaskRow, TaskScenario>> = {
     check: `tr a-z A-Z < in | cmp out && rm out && ${newText}`,
     aim: { most: 1, than: 'GNU Parallel' },
   },
-  'changed-file': {
-    label: 'one changed file of 20,000, until the start (ssh: after rsync)',
-    isCommand: true,
-    prepare:
-      'for d in $(seq 1000); do mkdir -p p/$((d % 30))/$d; seq $d 9000 | split -n r/20 - p/$((d % 30))/$d/; done; cd p; echo target > .gitignore; git init -q; git add .',
-    skein: untilStart('cd p && "$1" here -n --on two --'),
-    rivals: { ssh: untilStart('rsync -a --delete --exclude .git -e "ssh -F $1" p/ "rival:$2" && ssh -F "$1" rival') },
-    check: 'date >> p/1/1/aa',
-    aim: { most: 1, than: 'ssh' },
-  },
+  ...projectScenarios,
   'full-folder': {
     label: `${taskCount} x true in a project of 1,000 files, against an empty one`,
     isCommand: false,

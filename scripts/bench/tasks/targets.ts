@@ -2,10 +2,11 @@ import type { FailedStep } from '../record-failure.ts';
 import { quantile, round } from '../measure.ts';
 import type { ReportRow } from '../report-table.ts';
 import type { TaskRow } from './options.ts';
-import { own, taskScenarios, type RivalName } from './scenarios.ts';
+import { taskScenarios } from './scenarios.ts';
+import { own, type RivalName } from './task-scenario.ts';
 
 export interface TaskResults {
-  /** Duration of each round in seconds, by row and system. */
+  /** Duration of each round in seconds, or what else its row measures, by row and system. */
   readonly seconds: Partial<Record<TaskRow, Partial<Record<typeof own | RivalName, number[]>>>>;
   /** CPU usage by other processes before each row. */
   readonly busyPercent: number[];
@@ -17,7 +18,8 @@ export function taskReportRows({ seconds }: Pick<TaskResults, 'seconds'>): reado
   return (Object.keys(taskScenarios) as TaskRow[]).flatMap((name) => {
     const measured = seconds[name];
     if (measured === undefined) return [];
-    const { label, aim } = taskScenarios[name];
+    const { label, aim, measure } = taskScenarios[name];
+    const unit = measure === 'memory' ? 'MB' : 's';
     const mine = median(measured[own]);
     const [rival] = aim.than === undefined ? Object.keys(measured).filter((each) => each !== own) : [aim.than];
     const ratio = mine / median(measured[rival as RivalName]);
@@ -25,9 +27,9 @@ export function taskReportRows({ seconds }: Pick<TaskResults, 'seconds'>): reado
     return [
       {
         work: label,
-        values: Object.fromEntries(Object.entries(measured).map(([who, all]) => [who, withSpread(all)])),
+        values: Object.fromEntries(Object.entries(measured).map(([who, all]) => [who, withSpread(all, unit)])),
         ratio: Number.isNaN(ratio) ? '-' : `${round(ratio, 2)} x ${rival}`,
-        aim: aim.than === undefined ? `at most ${aim.most} s` : `at most ${aim.most} x ${aim.than}`,
+        aim: aim.than === undefined ? `at most ${aim.most} ${unit}` : `at most ${aim.most} x ${aim.than}`,
         reached: Number.isNaN(judged) ? null : judged <= aim.most,
       },
     ];
@@ -41,8 +43,8 @@ const median = (seconds: readonly number[] = []): number =>
     0.5,
   ) / 1_000;
 
-function withSpread(all: readonly number[]): string {
-  const [factor, unit] = quantile(all, 0.5) < 0.01 ? [1_000, 'ms'] : [1, 's'];
+function withSpread(all: readonly number[], baseUnit: string): string {
+  const [factor, unit] = quantile(all, 0.5) < 0.01 ? [1_000, 'ms'] : [1, baseUnit];
   const [middle, least, most] = [median(all), Math.min(...all), Math.max(...all)].map((value) =>
     (factor * value).toFixed(2),
   );

@@ -188,6 +188,22 @@ describe('files that the user or the system has touched meanwhile', slow, () => 
     expect(await sh('find * | sort | xargs')).toBe('a b in in/y in/y/other.txt');
   });
 
+  it('finds a renamed folder in which I have changed all results', async () => {
+    const { sh, said, outside } = await workIn({ 'a.wav': 'a', 'b.wav': 'b' });
+    await sh(`skein here --apply -- sh -c 'for f in *.wav; do echo small $f > $f.mp3; rm $f; done'`);
+    await outside('for f in work/*; do echo tag >> $f; done; mv work library');
+    expect(await said('undo --yes', 'library')).toContain('exit 1');
+    expect(await outside('cat library/*.wav')).toBe('ab');
+  });
+
+  it('gives a new folder no permissions of one that a task of a list has only emptied', async () => {
+    const { sh } = await workIn({ 'inbox/a': 'a' });
+    await sh(
+      `chmod 777 inbox; skein submit --each-file 'inbox/*' --apply --wait -- sh -c 'mkdir new; mv $0 new; rmdir inbox' {file}`,
+    );
+    expect(await sh('stat -c %a new')).toBe('755');
+  });
+
   it('gives an input the date that a task of a list has set', async () => {
     const { sh } = await workIn({ 'a.jpg': 'a', 'b.jpg': 'b' });
     await sh(`skein submit --each-file '*.jpg' --apply --wait -- touch -d 2020-05-05 {file}`);

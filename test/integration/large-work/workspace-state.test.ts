@@ -89,6 +89,13 @@ describe('the system’s own files', slow, () => {
     expect(await sh(on('bob', 'LC_ALL=C ls -A | xargs', '--input Thumbs.db'))).toBe('Thumbs.db a.doc desktop.ini');
   });
 
+  it('are named if the command names them, with advice that works', async () => {
+    const { sh } = await folder({ 'a/.DS_Store': '', '.DS_Store': '', 'a/b': '' });
+    const clean = (flags = '') => on('bob', 'find . -name .DS_Store -delete', `--apply ${flags}`);
+    const advice = /add (--input .*)$/.exec(await sh(`${clean()} 2>&1`))?.[1];
+    expect(await sh(`${clean(advice)}; find . -type f`)).toBe('./a/b');
+  });
+
   it('match no wildcard, and make --new-only repeat nothing', async () => {
     const { sh } = await folder({ 'in/a.doc': 'a', 'in/~$a.doc': '', 'lib/tool': '' });
     const submit = `skein submit --new-only --input lib --each-file 'in/*' --keep-order -- echo {name}`;

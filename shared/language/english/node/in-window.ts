@@ -209,6 +209,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
   'submit.changedNotSent': 'Changed here since they came back, but ignored and so not sent: {names}.',
+  'submit.systemFilesNotSent': 'The system’s own files are not sent: {names}.',
   'changes.fetchFirst': 'Fetch them first.',
   'submit.unseenFiles':
     'Tasks get only the files that are named, and do not see {names}. If they need those, send the folder as a project.',

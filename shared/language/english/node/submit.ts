@@ -202,6 +202,7 @@ export const submit = {
     'Changed here since they came back, but ignored and so not sent: {names}. If the command needs them, add {flags}',
   'submit.olderWorkersKeep':
     'An older Skein on {machines} cannot drop its own version of what you have changed or deleted, and may still use it: {names}. Update Skein there.',
+  'submit.systemFilesNotSent': 'The system’s own files are not sent: {names}. If the command needs them, add {flags}',
   'submit.databaseOpen':
     'This database is open in another program, or that has crashed, so the tasks may not see its latest changes: {names}. Open and close it first.',
 } as const;

@@ -222,6 +222,7 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.changedNotSent': 'Seit ihrer Rückkehr hier geändert, aber ignoriert und daher nicht gesendet: {names}.',
   'submit.olderWorkersKeep':
     'Ein älteres Skein auf {machines} kann seine Fassung dessen, was du geändert oder gelöscht hast, nicht verwerfen und verwendet sie vielleicht noch: {names}. Aktualisiere Skein dort.',
+  'submit.systemFilesNotSent': 'Die Dateien des Systems werden nicht gesendet: {names}.',
   'submit.databaseOpen':
     'Diese Datenbank ist in einem anderen Programm geöffnet, oder es ist abgestürzt; die Aufgaben sehen daher vielleicht nicht ihren letzten Stand: {names}. Öffne und schließe sie zuerst.',
 };

@@ -1,6 +1,6 @@
 /**
  * Tells whether a folder is the one that a job has changed. It may have been renamed, or another may be in its place. Device and inode
- * numbers cannot tell, since they change when a card is mounted again or a backup is restored.
+ * numbers alone cannot tell, since they change when a card is mounted again or a backup is restored.
  */
 import { dirname, isAbsolute, posix } from 'node:path';
 import { pieceBytes } from '../../../core/machine/limits.ts';
@@ -52,6 +52,13 @@ export async function locateFolder(
   const createdMs = history.folder?.createdMs;
   const isThere = stat?.type === 'folder';
   if (isThere && createdMs && stat.createdMs === createdMs) return recorded;
+  // On one disk a renamed folder keeps both its creation time and its inode number, however much the user has changed in it.
+  const above = foldersAbove(whereabouts.cwd);
+  const statsAbove = await userFiles.inspect(above);
+  const renamed = above.find(
+    (_, at) => createdMs && statsAbove[at]?.createdMs === createdMs && statsAbove[at].inode === history.folder?.inode,
+  );
+  if (renamed !== undefined) return log.at(renamed);
 
   const witnesses = witnessesOf(history);
   const { landmarks } = history;
@@ -67,7 +74,7 @@ export async function locateFolder(
     const [found] = await userFiles.inspect([candidate.folder]);
     return witnessCount + landmarkCount > 1 || !createdMs || found?.createdMs === createdMs;
   };
-  const others = [log.folder, ...foldersAbove(whereabouts.cwd)].filter((folder) => folder !== '');
+  const others = [log.folder, ...above].filter((folder) => folder !== '');
   for (const folder of new Set([...(isThere ? [recorded.folder] : []), ...others]))
     if (await isRenamed(log.at(folder))) return log.at(folder);
   if (!isThere) return null;
@@ -80,9 +87,9 @@ export async function locateFolder(
   if (witnesses.length + landmarks.length > 0) return null;
 
   // The job has left nothing to go by. Even if the folder is a newer one, a user who is in it knows which they mean.
-  const { cwd, mount } = whereabouts;
+  const { mount } = whereabouts;
   const isUnplugged = mount !== undefined && !(await isMountPoint(mount).catch(() => false));
-  return !isUnplugged && (!createdMs || foldersAbove(cwd).includes(recorded.folder)) ? recorded : null;
+  return !isUnplugged && (!createdMs || above.includes(recorded.folder)) ? recorded : null;
 }
 
 /** Whether the job has only created files, and its inputs are here. The user may have deleted those files. */

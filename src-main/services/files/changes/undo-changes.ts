@@ -13,12 +13,15 @@ import { respellAll } from './spellings.ts';
 import { areSameFiles } from '../history/same-files.ts';
 import { foldName } from '../manifests/portable-paths.ts';
 import { isDispensable, removeSystemFiles } from './remove-system-files.ts';
+import { isSystemFile } from '../../../../shared/domain/system-files.ts';
 
 export async function undoChanges(run: ChangeRun): Promise<void> {
   const logState = (state: LineOf<'undo'>['state']) =>
     run.isPreview || succeeds(run.log.add([{ kind: 'undo', state }]));
   await logState('started');
   await run.untilSettled(() => undoOnce(run));
+  // Finder and Explorer rewrite their files all the time.
+  run.report.forget(new Set(run.report.left.map(({ name }) => name).filter(isSystemFile)));
   await logState(run.report.left.length > 0 ? 'unfinished' : 'ended');
 }
 

@@ -81,6 +81,6 @@ export class ChangeLog {
 
   async #header(): Promise<ChangeLine> {
     const [stat] = await this.#options.files.inspect([this.folder]);
-    return { kind: 'folder', path: this.folder, createdMs: stat?.createdMs };
+    return { kind: 'folder', path: this.folder, createdMs: stat?.createdMs, inode: stat?.inode };
   }
 }

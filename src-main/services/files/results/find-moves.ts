@@ -50,7 +50,7 @@ export function findRenames(difference: Difference): Renames {
   );
   return {
     moves: reachable.map(([from, to]) => toMove(from, to, difference)),
-    origins: new Map([...pairs, ...pairByMode(pairs, difference)].map(([from, to]) => [to.name, from])),
+    origins: new Map([...pairs, ...pairSuccessors(pairs, difference)].map(([from, to]) => [to.name, from])),
     folders: renamedFolders(pairs, difference),
     ownModes: withInputModes(difference),
   };
@@ -102,25 +102,27 @@ function pairByContent(inputs: readonly NamedFile[], results: readonly NamedFile
   return [...byHash, ...uniquePairs(inputs, twins, hashAndTime)];
 }
 
-/** Among the other files, a new one that has the unusual permissions of a deleted one is its successor, if only their names leave no doubt. */
-function pairByMode(known: readonly Pair<NamedFile>[], { given, returned, deleted }: Difference): Pair<NamedFile>[] {
+/** Among the other files, a new one succeeds a deleted one that had its content and name, or its unusual permissions, if that leaves no doubt. */
+function pairSuccessors(
+  known: readonly Pair<NamedFile>[],
+  { given, returned, deleted }: Difference,
+): Pair<NamedFile>[] {
   const paired = new Set(known.flat().map(({ name }) => name));
-  const olds = filesIn(given).filter(({ name, version }) => deleted.has(name) && !usualModes.has(version.mode));
-  const news = filesIn(returned).filter(({ name }) => !given.has(name));
-  const stemOf = (name: string): string => name.replace(/(?<=[^/])\.[^/]*$/, '');
   const pairs: Pair<NamedFile>[] = [];
-  for (const keyOf of [stemOf, (name: string) => posix.basename(name), () => '']) {
+  const pairBy = (olds: readonly NamedFile[], keyOf: (file: NamedFile) => string): void => {
     const isOpen = ({ name }: NamedFile): boolean => !paired.has(name);
-    const found = uniquePairs(
-      olds.filter(isOpen),
-      news.filter(isOpen),
-      ({ name, version }) => `${version.mode} ${keyOf(name)}`,
-    );
-    for (const pair of found) {
+    for (const pair of uniquePairs(olds.filter(isOpen), news.filter(isOpen), keyOf)) {
       for (const { name } of pair) paired.add(name);
       pairs.push(pair);
     }
-  }
+  };
+  const news = filesIn(returned).filter(({ name }) => !given.has(name));
+  const gone = filesIn(given).filter(({ name }) => deleted.has(name));
+  const unusual = gone.filter(({ version }) => !usualModes.has(version.mode));
+  pairBy(gone, ({ name, version }) => `${version.hash} ${posix.basename(name)}`);
+  pairBy(unusual, ({ name, version }) => `${version.mode} ${name.replace(/(?<=[^/])\.[^/]*$/, '')}`);
+  pairBy(unusual, ({ name, version }) => `${version.mode} ${posix.basename(name)}`);
+  pairBy(unusual, ({ version }) => String(version.mode));
   return pairs;
 }
 

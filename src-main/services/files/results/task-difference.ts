@@ -246,13 +246,13 @@ export class TaskDifference {
   }
 
   async #findRenames(): Promise<Renames> {
-    const { entries, versionOf, task } = this.#options;
+    const { entries, versionOf, task, given } = this.#options;
     const written = entries.filter((entry) => entry.type !== 'file' || entry.leftover === undefined);
     const returned = new Map(written.map((entry) => [entry.path, versionOf(entry)]));
     return findRenames({
       given: await this.#withTwins(returned),
       returned,
-      deleted: new Set(this.deleted.map(({ path }) => path)),
+      deleted: new Set(this.deleted.map(({ path }) => path).filter((path) => given.get(path) !== undefined)),
       hasModes: !task.isFromWindows,
     });
   }

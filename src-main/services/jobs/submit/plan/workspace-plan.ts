@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
-import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
+import { flagsFor, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { JobSpec } from '../../../../../shared/domain/task.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import type { Job } from '../../../../core/tasks/job.ts';
@@ -30,6 +30,7 @@ import { type SubmissionPlan, filesOfItem } from './submission-plan.ts';
 import type { ProjectIndexes } from '../../../files/projects/project-indexes.ts';
 import { realFolder } from '../../../files/paths/real-path.ts';
 import type { FollowedFiles } from '../../../files/projects/followed-files.ts';
+import type { Text } from '../../../../../shared/language/message.ts';
 
 /** The files in which package managers list dependencies. */
 const dependencyList =
@@ -54,7 +55,7 @@ export async function withWorkspace(
   const project = projectOf(submission);
   const { setup } = plan.spec;
   if (project === undefined && setup === undefined) return plan;
-  const { entries, ignore, ignored, isInProject, leftOut, warnings } =
+  const { entries, ignore, ignored, isInProject, leftOut, systemFiles, warnings } =
     project === undefined
       ? {
           entries: [],
@@ -62,6 +63,7 @@ export async function withWorkspace(
           ignored: [],
           isInProject: () => false,
           leftOut: [],
+          systemFiles: [],
           warnings: [],
         }
       : await selectProjectFiles(peer, submission);
@@ -133,6 +135,10 @@ export async function withWorkspace(
     remarks: [
       ...plan.remarks,
       ...warnings,
+      ...systemFilesRemark(
+        systemFiles.filter((path) => !added.has(path)),
+        plan.spec.argv,
+      ),
       ...(isFiltered && unsent.length > 0 ? [msg('submit.ignoredNotSent', { names: formatNameList(unsent) })] : []),
       ...secretsLeftOut(
         leftOut.flatMap((path) => (project === undefined || added.has(path) ? [] : fromWorkdir(project, path))),
@@ -143,6 +149,17 @@ export async function withWorkspace(
         : []),
     ],
   };
+}
+
+/** A command that names such a file, as a clean-up does, would otherwise do nothing unnoticed. */
+function systemFilesRemark(unsent: readonly string[], argv: readonly string[]): readonly Text[] {
+  const names = [...new Set(unsent.map((path) => posix.basename(path)))];
+  const named = names.filter((name) => argv.some((word) => word.includes(name)));
+  const flags = flagsFor(
+    '--input',
+    named.map((name) => `**/${name}`),
+  );
+  return named.length === 0 ? [] : [msg('submit.systemFilesNotSent', { names: formatNameList(named), flags })];
 }
 
 /** A single command in a project prefers the machine on which the project last ran, or else the largest other one. */

@@ -51,6 +51,7 @@ export async function selectProjectFiles(
   readonly isInProject: (path: string) => boolean;
   /** The files that look like secrets. */
   readonly leftOut: readonly string[];
+  readonly systemFiles: readonly string[];
   readonly warnings: readonly Text[];
 }> {
   const isFiltered = projectOf(submission)?.isFiltered === true;
@@ -70,9 +71,13 @@ export async function selectProjectFiles(
     .map((path) => ({ path, git: patternsOutside(join(cwd, path), git) }));
   const ignore = nested.length === 0 ? outer : { ...outer, nested };
   const repository = git?.repositories.get(resolve(cwd));
-  const all = (await toEntries(cwd, found)).filter(
-    ({ type, path }) => type !== 'file' || !isSystemFile(path) || isTracked(repository?.tracked, path),
-  );
+  const all: SelectedEntry[] = [];
+  const systemFiles: string[] = [];
+  for (const entry of await toEntries(cwd, found)) {
+    const isSystems = entry.type === 'file' && isSystemFile(entry.path) && !isTracked(repository?.tracked, entry.path);
+    if (isSystems) systemFiles.push(entry.path);
+    else all.push(entry);
+  }
   const secrets = new Set<SelectedEntry>();
   for (const entry of isFiltered ? all : [])
     // Keys often have no extension, and reading all other files would take long.
@@ -83,7 +88,15 @@ export async function selectProjectFiles(
       secrets.add(entry);
   const [entries, leftOut] = [all.filter((entry) => !secrets.has(entry)), [...secrets].map(({ path }) => path)];
   const isInProject = (path: string): boolean => found.has(path);
-  return { entries, ignore, ignored: [...ignored.keys()], isInProject, leftOut, warnings: git?.warnings ?? [] };
+  return {
+    entries,
+    ignore,
+    ignored: [...ignored.keys()],
+    isInProject,
+    leftOut,
+    systemFiles,
+    warnings: git?.warnings ?? [],
+  };
 }
 
 /** Turns `project: true` into the object that it stands for. Throws like `findProjectRoot`. */

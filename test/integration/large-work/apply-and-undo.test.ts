@@ -184,7 +184,7 @@ describe('undo', slow, () => {
       `skein submit --wait --each-file '*.txt' -- cp {file} {stem}.copy; rm a.txt; echo B | head -c1 > b.copy; touch -r c.copy b.copy`,
     );
     expect(await said('undo last --yes')).toMatch(
-      /b\.copy\. The file here has changed.*a\.copy\. It may have been made from a file that is gone: a\.txt/s,
+      /b\.copy\. The file here has changed.*a\.copy\. It may have been made from a file that is gone, or could not be restored: a\.txt/s,
     );
     expect(await list()).toEqual(['a.copy', 'b.copy', 'b.txt', 'c.txt']);
   });

@@ -17,9 +17,9 @@ export interface FolderListing {
 export interface FileStatReader {
   /**
    * Returns the stats in input order; null for a missing path. Symbolic links are not followed. Rejects with the
-   * system's error.
+   * system's error. A stat among `known`, which has the same order, is returned itself if it still holds.
    */
-  stat(paths: readonly string[]): Promise<readonly (FileStat | null)[]>;
+  stat(paths: readonly string[], known?: readonly (FileStat | null)[]): Promise<readonly (FileStat | null)[]>;
   /** Lists the first `limit` entries of a folder. */
   list(folder: string, limit: number): Promise<FolderListing>;
 }

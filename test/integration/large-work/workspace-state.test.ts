@@ -39,6 +39,25 @@ describe('an ignored file that has come back', slow, () => {
     expect(await sh(on('bob', list))).toBe('cache/kept public/new');
   });
 
+  it('follows mine also if it was appended to', async () => {
+    const { sh } = await folder({ '.gitignore': '*.csv\n' });
+    await sh(`${on('bob', 'echo 900 >> w.csv', '--output w.csv')}; echo 9 > w.csv`);
+    expect(await sh(`${on('bob', 'cat w.csv || echo none')} 2>&1`)).toMatch(/not sent: w\.csv\..*none/s);
+    expect(await sh(`rm w.csv; ${on('bob', 'echo 1 >> w.csv', '--output w.csv')}; cat w.csv`)).toBe('1');
+  });
+
+  it('has each line once if the tasks of a list append to it', async () => {
+    const { sh } = await folder({ '.gitignore': '*.csv\n', 'add.sh': 'echo $1 >> all.csv\n' });
+    const list = 'skein here --array 1-8 --output all.csv -- sh add.sh {}';
+    expect(await sh(`${list}; sort all.csv | xargs`)).toBe('1 2 3 4 5 6 7 8');
+  });
+
+  it('goes with its deleted folder, also where that folder was never sent', async () => {
+    const { sh } = await folder({ '.gitignore': '*.cache\n' });
+    await sh(`${on('bob', 'mkdir site; touch site/page site/x.cache')}; ${on('cy', 'true')}; rm -r site`);
+    expect(await sh(`${on('bob', 'ls')}; ls`)).toBe('');
+  });
+
   it('has the set-up run again if that had made it', async () => {
     const { sh } = await folder({ '.gitignore': 'data\n' });
     const run = on(
@@ -49,6 +68,8 @@ describe('an ignored file that has come back', slow, () => {
     await sh(run);
     expect(await sh(`${run} 2>&1`)).toBe('made');
     expect(await sh(`rm data/set; ${run} 2>&1`)).toMatch(/^setting up\nmade|^made\nsetting up/);
+    expect(await sh(`echo mine > data/set; ${run} 2>&1`)).toContain('setting up');
+    expect(await sh(`${run} 2>&1`)).not.toContain('setting up');
   });
 });
 

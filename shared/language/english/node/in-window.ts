@@ -208,7 +208,7 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'changes.removeFirst': 'Some results cannot be written. Remove the job to give them up.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
-  'submit.changedNotSent': 'Changed here since they came back, but ignored and so not sent: {names}.',
+  'submit.changedNotSent': 'Different here from what came back, but ignored and so not sent: {names}.',
   'submit.systemFilesNotSent': 'The system’s own files are not sent: {names}.',
   'changes.fetchFirst': 'Fetch them first.',
   'submit.unseenFiles':

@@ -199,7 +199,7 @@ export const submit = {
     'Tasks get only the files that are named, and do not see {names}. To send the whole folder, use skein here or submit --project.',
   'submit.ignoredNotSent': 'Not sent, because it is ignored: {names}.',
   'submit.changedNotSent':
-    'Changed here since they came back, but ignored and so not sent: {names}. If the command needs them, add {flags}',
+    'Different here from what came back, but ignored and so not sent: {names}. If the command needs them, add {flags}',
   'submit.olderWorkersKeep':
     'An older Skein on {machines} cannot drop its own version of what you have changed or deleted, and may still use it: {names}. Update Skein there.',
   'submit.systemFilesNotSent': 'The system’s own files are not sent: {names}. If the command needs them, add {flags}',

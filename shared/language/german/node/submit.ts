@@ -219,7 +219,7 @@ export const submit: Record<keyof typeof english, string> = {
   'submit.unseenFiles':
     'Aufgaben bekommen nur die genannten Dateien und sehen diese nicht: {names}. Sende den Ordner als Projekt, wenn sie sie brauchen.',
   'submit.ignoredNotSent': 'Nicht gesendet, weil ignoriert: {names}.',
-  'submit.changedNotSent': 'Seit ihrer Rückkehr hier geändert, aber ignoriert und daher nicht gesendet: {names}.',
+  'submit.changedNotSent': 'Hier anders als zurückgekommen, aber ignoriert und daher nicht gesendet: {names}.',
   'submit.olderWorkersKeep':
     'Ein älteres Skein auf {machines} kann seine Fassung dessen, was du geändert oder gelöscht hast, nicht verwerfen und verwendet sie vielleicht noch: {names}. Aktualisiere Skein dort.',
   'submit.systemFilesNotSent': 'Die Dateien des Systems werden nicht gesendet: {names}.',

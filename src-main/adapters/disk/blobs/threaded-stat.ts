@@ -29,11 +29,16 @@ export class ThreadedStat implements TreeReader {
     this.#pool = pool;
   }
 
-  async stat(paths: readonly string[]): Promise<readonly (FileStat | null)[]> {
+  async stat(
+    paths: readonly string[],
+    known: readonly (FileStat | null)[] = [],
+  ): Promise<readonly (FileStat | null)[]> {
     const half = paths.length < splitPathsMin ? paths.length : paths.length >> 1;
     const parts = [paths.slice(0, half), paths.slice(half)].filter((part) => part.length > 0);
-    const rows = await Promise.all(parts.map((part) => this.#pool.run({ type: 'look', paths: part })));
-    return parts.flatMap((part, nth) => part.map((_, at) => decodeStatRow(rows[nth], at)));
+    const [first, second] = await Promise.all(parts.map((part) => this.#pool.run({ type: 'look', paths: part })));
+    return paths.map((_, at) =>
+      at < half ? decodeStatRow(first, at, known[at]) : decodeStatRow(second, at - half, known[at]),
+    );
   }
 
   async list(folder: string, most: number): Promise<FolderListing> {
@@ -68,10 +73,19 @@ export class ThreadedStat implements TreeReader {
   }
 }
 
-function decodeStatRow(rows: Float64Array | undefined, at: number): FileStat | null {
+function decodeStatRow(rows: Float64Array | undefined, at: number, known?: FileStat | null): FileStat | null {
   const row = at * numbersPerRow;
   const type = kinds[rows?.[row] ?? 0] ?? 'none';
   if (rows === undefined || type === 'none') return null;
+  const isUnchanged =
+    known?.type === type &&
+    known.mode === rows[row + 1] &&
+    known.device === rows[row + 2] &&
+    known.inode === rows[row + 3] &&
+    known.bytes === rows[row + 4] &&
+    known.modifiedMs === rows[row + 5] &&
+    known.changedMs === rows[row + 6];
+  if (isUnchanged) return known;
   return {
     type,
     mode: rows[row + 1] ?? 0,

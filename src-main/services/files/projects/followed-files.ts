@@ -39,6 +39,8 @@ interface Options {
 export interface Arrival {
   readonly path: string;
   readonly version: Version;
+  /** The command has not written it: the set-up or an earlier command has. */
+  readonly isUntouched?: boolean;
 }
 
 /** What a project's next job has to tell the workspaces. */
@@ -67,12 +69,14 @@ export class FollowedFiles {
     return this.#use(root, async (log) => log.add(await this.#linesFor(root, arrivals, log)));
   }
 
-  /** The followed files that the user has changed, and the paths that they have deleted since the last job. */
+  /** The followed files that the user has changed, and the deleted paths that a workspace may still have. */
   review({ root, isInProject }: FollowedPlan): Promise<Record<'changed' | 'deleted', readonly string[]>> {
     return this.#use(root, async (log) => {
       const { updates, changed } = await reviewFollowed(root, log.files, isInProject, this.#options.store);
-      const deleted = updates.filter(({ version, isNew }) => version === undefined && isNew === true);
       await succeeds(log.add(this.#withSerial(updates, log)));
+      const deleted = [...log.files.values()].filter(
+        ({ path, version, serial }) => version === undefined && serial !== undefined && !isInProject(path),
+      );
       return { changed, deleted: deleted.map(({ path }) => path) };
     });
   }
@@ -113,7 +117,7 @@ export class FollowedFiles {
     const folder = join(this.#options.home, dirname(lineLogs.followedFiles.file));
     const log = await FollowedLog.open(new LineLog(lineLogs.followedFiles, folder, key));
     if (log.emptiedAt !== undefined) return log;
-    const results = (await this.#placed.inFolder(root)).filter(({ wasInput, isAppended }) => !wasInput && !isAppended);
+    const results = (await this.#placed.inFolder(root)).filter(({ wasInput }) => !wasInput);
     const arrivals = results.map(({ entry }) => ({ path: entry.path, version: entryVersion(entry) }));
     await succeeds(log.add([...(await this.#linesFor(root, arrivals, log)), { emptiedAt: 0 }]));
     return log;
@@ -124,11 +128,14 @@ export class FollowedFiles {
       this.#options.store.statReader,
       arrivals.map(({ path }) => join(root, path)),
     );
-    return arrivals.map(({ path, version }, index) => {
+    return arrivals.map(({ path, version, isUntouched }, index) => {
       const known = log.files.get(path);
       if (version.type === 'folder') return { path, version, serial: known?.serial };
+      // Another drop would only repeat the set-up that has made this file again.
+      if (isUntouched === true && known?.isChanged === true && isSameVersion(known.version ?? null, version))
+        return known;
       const stat = stats[index];
-      // Otherwise the result has been saved beside the user's file, and the next review reads that.
+      // Otherwise the result has been saved beside the user's file or appended to it, and the next review reads that.
       const isInPlace = stat?.type === 'file' && version.type === 'file' && isAsWritten(stat, version);
       const isRepeated =
         known?.isNew !== true && known?.isChanged !== true && isSameVersion(known?.version ?? null, version);

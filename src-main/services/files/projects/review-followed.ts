@@ -26,8 +26,9 @@ export async function reviewFollowed(
   const followed: FollowedFile[] = [];
   for (const file of known.values()) {
     if (file.version === undefined) continue;
-    // The workspaces that have yet to see a folder's deletion still have its old ignored files.
-    if (isInProject(file.path)) updates.set(file.path, { path: file.path, serial: file.serial });
+    // A folder is followed in any case, because a workspace may have ignored files in it.
+    if (isInProject(file.path) && file.version.type !== 'folder')
+      updates.set(file.path, { path: file.path, serial: file.serial });
     else followed.push(file);
   }
 

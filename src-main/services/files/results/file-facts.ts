@@ -204,6 +204,8 @@ export async function addedText(entry: StagedEntry, policy: ResultPolicy): Promi
   const given = policy.given(entry.path);
   const rule = entry.leftover === 'untouched' ? null : appendRuleFor(appends.files, entry.path);
   if (rule === null && (given?.type !== 'file' || given.bytes === 0 || entry.bytes <= given.bytes)) return null;
+  // It begins with lines that an earlier command has left in the workspace.
+  if (rule === 'merged' && entry.leftover === 'extended') return null;
   const part = given?.type === 'file' ? await addedPart(entry, given, store) : rule === 'merged' ? entry : null;
   if (part === null) return null;
   const blob = await store.pathOf(part.hash);

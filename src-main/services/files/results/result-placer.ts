@@ -139,7 +139,7 @@ export class ResultPlacer {
     await this.#ledger.files
       .add(withAppendMarks(results, record), folder.remarks.length === 0 ? 'plain' : 'conflict')
       .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));
-    await this.#follow(job, delivery, folder.appended);
+    await this.#follow(job, delivery);
     const deleted = difference.deleted.map(({ path }) => path);
     const unreported =
       isReported || deleted.length === 0 ? [] : [msg('results.deletedOnWorker', { names: formatNameList(deleted) })];
@@ -257,12 +257,14 @@ export class ResultPlacer {
   }
 
   /** Records what has come back into a project. Only the next submission can tell which of that is ignored. */
-  async #follow({ spec, record }: ResultsJob, delivery: Delivery, appended: ReadonlySet<StagedEntry>): Promise<void> {
+  async #follow({ spec, record }: ResultsJob, delivery: Delivery): Promise<void> {
     const { entries, own, run, changes } = delivery;
     if (spec.workdir === undefined || own !== null || record.sentFrom?.folder !== run.folder) return;
-    const arrivals = entries
-      .filter((entry) => !appended.has(entry))
-      .map((entry) => ({ path: entry.path, version: changes.versionOf(entry) }));
+    const arrivals = entries.map((entry) => ({
+      path: entry.path,
+      version: changes.versionOf(entry),
+      isUntouched: entry.type === 'file' && entry.leftover === 'untouched',
+    }));
     await this.#followedFiles
       .arrived(run.folder, arrivals)
       .catch((error: unknown) => this.#logger.warn('could not record delivered results', { reason: String(error) }));

@@ -98,7 +98,10 @@ export class TreeIndex {
 
   async #refreshStats(): Promise<void> {
     const entries = this.#known;
-    const stats = await this.#statReader.stat(entries.map(({ absolute }) => absolute));
+    const stats = await this.#statReader.stat(
+      entries.map(({ absolute }) => absolute),
+      entries.map(({ stat }) => stat),
+    );
     for (const [at, entry] of entries.entries()) setStat(entry, stats[at] ?? null);
   }
 
@@ -158,6 +161,7 @@ export class TreeIndex {
 
 /** An unchanged entry keeps its object, which others may hold too. */
 function setStat(entry: IndexEntry, stat: FileStat | null): void {
+  if (stat === entry.stat) return;
   if (stat?.type !== entry.stat?.type) entry.isExcluded = undefined;
   if (stat === null || entry.stat === null || !hasSameStat(stat, entry.stat) || stat.mode !== entry.stat.mode)
     entry.stat = stat;

@@ -1,9 +1,10 @@
 import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import { failureError, fallbackOnFailure } from '../../../../shared/domain/failure.ts';
 import { hasSameStat, type FileStamp } from '../../../../shared/domain/file-stamp.ts';
 import type { FollowedState, IgnorePatterns } from '../../../../shared/domain/task.ts';
 import { records } from '../../../formats/records.ts';
+import { isSafeRelativePath } from '../../../formats/staged-entries.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { StoredRecord, type ValueOfRecord } from '../../../store/record.ts';
@@ -19,7 +20,7 @@ import { scanTree } from './scan-tree.ts';
 import { removeFile } from '../../../os/single-files.ts';
 import { removeIfEmpty, removeTree, isOwnPath } from '../../../os/own-folders.ts';
 import { readableName } from '../../../../shared/domain/file-name-encoding.ts';
-import type { ContentHash } from '../../../../shared/domain/ids.ts';
+import type { ContentHash, JobId } from '../../../../shared/domain/ids.ts';
 import { msg } from '../../../../shared/language/msg.ts';
 import type { Drop } from '../../../formats/followed-files.ts';
 
@@ -46,6 +47,9 @@ export class Workspace {
   #index: TreeIndex | null = null;
   /** Set once a task's changes have been read, and until the next update. */
   lastUse: LastUse | null = null;
+  /** The ignored folders of which the user has been told that they are too large to check. */
+  readonly uncheckedFolders = new Set<string>();
+  #lastOutputs: { readonly job: JobId; readonly patterns: readonly string[] } | null = null;
 
   constructor(directory: string, store: ContentStore, clock: Clock, record: WorkspaceRecord) {
     this.directory = directory;
@@ -140,6 +144,22 @@ export class Workspace {
     const isLost = (path: string): boolean => isInstalled(installed, path) && this.#mirrored?.has(path) === false;
     if (installed.length > 0 && [...before.keys()].some(isLost)) await this.repeatSetup();
     return this.#mirrored;
+  }
+
+  /**
+   * Removes the ignored files that this task and the job's last one here both name as their output. The submitter merges those, and would
+   * get the other task's lines again. Call it after `update`.
+   */
+  async dropSharedOutputs(job: JobId, patterns: readonly string[]): Promise<void> {
+    const earlier = this.#lastOutputs?.job === job ? this.#lastOutputs.patterns : [];
+    this.#lastOutputs = { job, patterns };
+    const shared = patterns
+      .filter((pattern) => earlier.includes(pattern))
+      .map((pattern) => posix.normalize(pattern))
+      .filter((path) => isSafeRelativePath(path) && !this.#mirrored?.has(path) && !isInstalled(this.keptPaths, path));
+    const stats = await this.#store.userFiles.inspect(shared.map((path) => join(this.folder, path)));
+    const files = shared.filter((_, at) => stats[at]?.type === 'file');
+    await dropPaths(this.folder, files);
   }
 
   /** Calls `run` unless the same set-up has succeeded here and its files still exist, and returns whether it did. If `run` throws, they are removed. */

@@ -122,7 +122,15 @@ export class TaskWorkspace {
     await this.#links?.overlay(workspace.folder, workspace.editedInputs);
     const common = { ...request, folders: [workspace.folder, folder], appendsOutput: spec.setup !== undefined };
     if (spec.workdir === undefined) return common;
-    const state = { folder, mirrored: this.#mirrored, mirror: workspace.mirrorOptions(ignore), level };
+    if (this.#work.taskCount > 1) await workspace.dropSharedOutputs(key.job, spec.outputs);
+    const { uncheckedFolders } = workspace;
+    const state = {
+      folder,
+      mirrored: this.#mirrored,
+      mirror: workspace.mirrorOptions(ignore),
+      level,
+      uncheckedFolders,
+    };
     this.#results = await WorkspaceResults.begin(state, spec.outputs);
     if (returnsFiles(spec)) {
       this.#unreturned = unreturned;

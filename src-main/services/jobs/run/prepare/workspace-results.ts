@@ -30,6 +30,8 @@ interface WorkspaceState {
   readonly mirror: MirrorOptions;
   /** The swarm's feature level. */
   readonly level: () => number;
+  /** Each is named only once. */
+  readonly uncheckedFolders: Set<string>;
 }
 
 export interface ResultRequest {
@@ -141,7 +143,7 @@ export class WorkspaceResults {
     { startedAt, isLateInList }: ResultRequest,
     isReturned: (path: string) => boolean,
   ): Promise<{ readonly entries: readonly ResultEntry[]; readonly remarks: readonly Text[] }> {
-    const { folder, mirrored } = this.#state;
+    const { folder, mirrored, uncheckedFolders } = this.#state;
     const gone = deleted.filter((path) => !isInGitFolder(path));
     const usualDepth = isLateInList ? 'quick' : 'outputs';
     const { written, unchecked } = await findIgnoredChanges(folder, ignored, {
@@ -157,8 +159,9 @@ export class WorkspaceResults {
       entries.push({ type: 'withheld', path, ...(isCache && { isCache }) });
     if (gone.length > 0 && changed.some(({ path }) => isInGitFolder(path)))
       entries.push({ type: 'withheld', path: '.git' });
-    const remarks =
-      unchecked.length === 0 ? [] : [msg('results.ignoredUnchecked', { names: formatNameList(unchecked) })];
+    const unnamed = unchecked.filter((path) => !uncheckedFolders.has(path));
+    for (const path of unnamed) uncheckedFolders.add(path);
+    const remarks = unnamed.length === 0 ? [] : [msg('results.ignoredUnchecked', { names: formatNameList(unnamed) })];
     return { entries, remarks };
   }
 

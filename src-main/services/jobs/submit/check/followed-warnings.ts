@@ -1,6 +1,5 @@
 /** Names the ignored files that have come back, and that the user has changed since. */
 import { type CheckedSubmission, projectOf } from '../../../../../shared/contract/submission.ts';
-import { coveringPatterns } from '../../../../../shared/domain/covering-patterns.ts';
 import { flagsForAll, formatNameList } from '../../../../../shared/domain/format-name-list.ts';
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
@@ -11,6 +10,8 @@ import { filesOfPlan } from '../plan/planned-files.ts';
 import type { SubmissionPlan } from '../plan/submission-plan.ts';
 import { fromWorkdir } from '../select/project-files.ts';
 import { composed } from '../../../../os/composed-names.ts';
+
+const advisedInputsMax = 10;
 
 export async function withFollowedWarnings(
   plan: SubmissionPlan,
@@ -26,7 +27,8 @@ export async function withFollowedWarnings(
   const asTyped = (paths: readonly string[]): string[] => paths.map((path) => fromWorkdir(project, path) || '.');
   const warnings: Text[] = [];
   if (unsent.length > 0) {
-    const flags = flagsForAll('--input', asTyped(coveringPatterns(unsent)));
+    // A pattern could match ignored files that are private.
+    const flags = flagsForAll('--input', asTyped(unsent.slice(0, advisedInputsMax)));
     warnings.push(msg('submit.changedNotSent', { names: formatNameList(asTyped(unsent)), flags }));
   }
   const stale = asTyped([...unsent, ...deleted]);

@@ -174,6 +174,8 @@ export interface StagedFile {
   readonly version?: string | undefined;
   /** For a result that an earlier command left in the workspace: what this one did to it. From feature level 35. */
   readonly leftover?: 'untouched' | 'extended' | undefined;
+  /** The command has written this ignored file without having the version that had come back before. */
+  readonly lackedEarlier?: true | undefined;
   /** For a task that was meant to get a piece of this file. From feature level 37. */
   readonly isWhole?: true | undefined;
 }

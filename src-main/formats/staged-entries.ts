@@ -20,7 +20,7 @@ const pathCharsMax = 4_096;
 export function serializeEntries(entries: readonly ResultEntry[]): readonly object[] {
   return entries.map((entry) => {
     if (entry.type !== 'file') return entry;
-    const { path, hash, at, bytes, mode, modifiedMs, version, leftover, isWhole } = entry;
+    const { path, hash, at, bytes, mode, modifiedMs, version, leftover, lackedEarlier, isWhole } = entry;
     // Give all objects the same fields, which makes `JSON.stringify` faster.
     return {
       path,
@@ -30,6 +30,7 @@ export function serializeEntries(entries: readonly ResultEntry[]): readonly obje
       modifiedMs,
       version,
       leftover,
+      lackedEarlier,
       isWhole,
       executable: isExecutable(entry),
       at: at === 0 ? undefined : at,
@@ -125,7 +126,17 @@ function parseEntry(entry: Readonly<Record<string, unknown>>): StagedEntry | nul
 
 function parseFile(
   path: string,
-  { hash, at = 0, bytes, mode, executable, version, leftover, isWhole }: Readonly<Record<string, unknown>>,
+  {
+    hash,
+    at = 0,
+    bytes,
+    mode,
+    executable,
+    version,
+    leftover,
+    lackedEarlier,
+    isWhole,
+  }: Readonly<Record<string, unknown>>,
   modifiedMs: number | null,
 ): StagedFile | null {
   if (!isHash(hash)) return null;
@@ -140,6 +151,7 @@ function parseFile(
     modifiedMs,
     ...(typeof version === 'string' && { version }),
     ...((leftover === 'untouched' || leftover === 'extended') && { leftover }),
+    ...(lackedEarlier === true && { lackedEarlier }),
     ...(isWhole === true && { isWhole }),
   };
 }

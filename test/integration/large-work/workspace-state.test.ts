@@ -58,6 +58,24 @@ describe('an ignored file that has come back', slow, () => {
     expect(await sh(`${on('bob', 'ls')}; ls`)).toBe('');
   });
 
+  it('is named where a command lacks it, and can be restored if that command has replaced it', async () => {
+    const script = 'cat history.csv day > new; mv new history.csv\n';
+    const { sh } = await folder({ '.gitignore': '*.csv\n', 'add.sh': script, day: 'mon\n' });
+    const add = (name: string) => `skein here --on ${name} --output history.csv -- sh add.sh 2>&1`;
+    await sh(`${add('bob')}; echo tue > day`);
+    expect(await sh(`${on('cy', 'true')} 2>&1`)).toMatch(/ran without these ignored files.*: history\.csv\./);
+    expect(await sh(add('cy'))).toContain('not given your version');
+    expect(await sh('skein undo --yes > /dev/null 2>&1; cat history.csv')).toBe('mon');
+  });
+
+  it('is named if the command deletes it', async () => {
+    const { sh } = await folder({ '.gitignore': 'public\n' });
+    await sh(on('bob', 'mkdir -p public/old; touch public/old/page public/index', '--output public'));
+    expect(await sh(`${on('bob', 'rm -r public/old', '--output public')} 2>&1`)).toContain(
+      'yours stay: public/old. To',
+    );
+  });
+
   it('has the set-up run again if that had made it', async () => {
     const { sh } = await folder({ '.gitignore': 'data\n' });
     const run = on(

@@ -206,6 +206,8 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'changes.becauseNoRoom': 'There is no room for a copy. Free disk space, or raise the limit in Settings.',
   'changes.waitOrCancel': 'Wait for it, or cancel it.',
   'changes.removeFirst': 'Some results cannot be written. Remove the job to give them up.',
+  'results.ignoredMissing': 'The command ran without these ignored files, which other runs have returned: {names}.',
+  'results.ignoredDeleted': 'The command deleted ignored files on the other machine, and yours stay: {names}.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}.',
   'submit.changedNotSent': 'Different here from what came back, but ignored and so not sent: {names}.',

@@ -139,6 +139,10 @@ export const results = {
   'results.ownerChanged': '{path} belonged to another user, and is yours now that it has been replaced.',
   'results.redated':
     'These files had the current time on the other machine, so that builds notice that they have changed: {names}. For their own dates, add --fresh.',
+  'results.ignoredMissing':
+    'The command ran without these ignored files, which other runs have returned: {names}. If it reads them, name them with --input.',
+  'results.ignoredDeleted':
+    'The command deleted ignored files on the other machine, and yours stay: {names}. To have them deleted here, send them with --input and add --apply.',
   'results.ignoredUnchecked':
     'Ignored folders that are too large to check for changes stayed on the other machine: {names}.',
   'results.editedResultKept':

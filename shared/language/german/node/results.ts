@@ -145,6 +145,10 @@ export const results: Record<keyof typeof english, string> = {
   'results.ownerChanged': '{path} gehörte einem anderen Benutzer und gehört nach dem Ersetzen dir.',
   'results.redated':
     'Diese Dateien hatten auf dem anderen Rechner die aktuelle Zeit, damit Builds ihre Änderung bemerken: {names}.',
+  'results.ignoredMissing':
+    'Der Befehl lief ohne diese ignorierten Dateien, die andere Läufe geliefert haben: {names}.',
+  'results.ignoredDeleted':
+    'Der Befehl hat auf dem anderen Rechner ignorierte Dateien gelöscht, deine bleiben: {names}.',
   'results.ignoredUnchecked':
     'Ignorierte Ordner, die für eine Prüfung auf Änderungen zu groß sind, blieben auf dem anderen Rechner: {names}.',
   'results.editedResultKept':

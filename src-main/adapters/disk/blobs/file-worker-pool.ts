@@ -18,6 +18,8 @@ interface Thread {
 const threadsMax = Math.min(2, availableParallelism());
 /** Starting a thread takes about 50 ms, and an idle one uses about 10 MB. */
 const idleMs = 60_000;
+/** A scan makes much short-lived garbage, for which V8 would grow each thread's young generation to well over 100 MB. */
+const resourceLimits = { maxYoungGenerationSizeMb: 24 };
 
 /** The worker's script next to this file: TypeScript when running from source, JavaScript when bundled. */
 const threadScript = (): string =>
@@ -63,7 +65,7 @@ export class FileWorkerPool {
   }
 
   #start(): Thread {
-    const thread: Thread = { worker: new Worker(threadScript()), asked: 0 };
+    const thread: Thread = { worker: new Worker(threadScript(), { resourceLimits }), asked: 0 };
     thread.worker.on('message', (reply: FileWorkerReply) => this.#onReply(reply));
     thread.worker.on('error', (error: Error) => this.#onWorkerExit(thread, error));
     thread.worker.on('exit', () => this.#onWorkerExit(thread, new Error('a file worker thread exited')));

@@ -99,7 +99,9 @@ export class ResultSteps {
     const found = await this.#withVersion(findings);
     if (found.stat === undefined) return this.#beside(findings, 'existing');
     const isSeen = action === 'write' || isGivenVersion || changes.isWritten(path);
-    const isRerun = this.#rules.given(entry.path) === undefined && producer?.isRepeatable;
+    // The command may have meant to continue the file.
+    const isRestarted = entry.type === 'file' && entry.lackedEarlier === true;
+    const isRerun = this.#rules.given(entry.path) === undefined && producer?.isRepeatable && !isRestarted;
     const note = isSeen ? undefined : isRerun ? 'rerun' : 'unseen';
     return {
       steps: [changes.replacing(path, found, this.#versionOf(findings, found), this.#contentOf(findings), note)],

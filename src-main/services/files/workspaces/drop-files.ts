@@ -29,6 +29,15 @@ export async function findStalePaths(
   return present.filter((drop) => !current.has(drop)).map(({ path }) => path);
 }
 
+/** The files that have come back from elsewhere, and that the user has but this workspace has not. */
+export async function findMissingPaths(root: string, drops: readonly Drop[], files: UserFiles): Promise<string[]> {
+  const paths = drops
+    .filter(({ path, version }) => version !== undefined && sanitizePath(path, process.platform) === path)
+    .map(({ path }) => path);
+  const stats = await files.inspect(paths.map((path) => join(root, path)));
+  return paths.filter((_, index) => stats[index] === null);
+}
+
 export async function dropPaths(root: string, paths: readonly string[]): Promise<void> {
   // A command may have left a link anywhere.
   for (const path of paths) if (isOwnPath(dirname(join(root, path)))) await removeTree(join(root, path));

@@ -21,6 +21,7 @@ import { realFolder } from '../../../files/paths/real-path.ts';
 import type { StoredOutputs } from '../../../files/task-folders/attempt-folder.ts';
 import { leftoverSampleTasks } from '../../../files/task-folders/leftover-files.ts';
 import type { TaskInputs } from '../../../files/task-folders/work-folders.ts';
+import { findMissingPaths } from '../../../files/workspaces/drop-files.ts';
 import { InstalledLinks } from '../../../files/workspaces/installed-files.ts';
 import type { Mirrored } from '../../../files/workspaces/mirrored.ts';
 import { UnreturnedFiles } from '../../../files/workspaces/unreturned-files.ts';
@@ -123,13 +124,13 @@ export class TaskWorkspace {
     const common = { ...request, folders: [workspace.folder, folder], appendsOutput: spec.setup !== undefined };
     if (spec.workdir === undefined) return common;
     if (this.#work.taskCount > 1) await workspace.dropSharedOutputs(key.job, spec.outputs);
-    const { uncheckedFolders } = workspace;
     const state = {
       folder,
       mirrored: this.#mirrored,
       mirror: workspace.mirrorOptions(ignore),
       level,
-      uncheckedFolders,
+      uncheckedFolders: workspace.uncheckedFolders,
+      missing: new Set(await this.#findMissing(hold, signal)),
     };
     this.#results = await WorkspaceResults.begin(state, spec.outputs);
     if (returnsFiles(spec)) {
@@ -226,20 +227,29 @@ export class TaskWorkspace {
       setActivity(this.#activity);
       return isFromWindows ? withPosixModes(missing, store) : missing;
     };
-    const readDrops = async (hash: ContentHash): Promise<readonly Drop[]> => {
-      hold.keep([hash]);
-      await fetcher.list(hash, signal);
-      const { data } = dropsSchema.safeParse(await readJsonBlob(store, hash));
-      if (data === undefined)
-        throw failureError('malformed', msg('files.invalidFileList', { hash: hash.slice(0, 12) }));
-      return data;
-    };
-    if (followed !== undefined) await workspace.follow(followed, this.#entries, readDrops);
+    if (followed !== undefined)
+      await workspace.follow(followed, this.#entries, (list) => this.#readDrops(list, hold, signal));
     this.#mirrored = await workspace.update(this.#entries, {
       ignore,
       fetch,
       onRedated: (path) => this.#redated.push(path),
     });
+  }
+
+  async #readDrops(list: ContentHash, hold: BlobPin, signal: AbortSignal): Promise<readonly Drop[]> {
+    const { fetcher, store } = this.#context;
+    hold.keep([list]);
+    await fetcher.list(list, signal);
+    const { data } = dropsSchema.safeParse(await readJsonBlob(store, list));
+    if (data === undefined) throw failureError('malformed', msg('files.invalidFileList', { hash: list.slice(0, 12) }));
+    return data;
+  }
+
+  /** The tasks of a list are spread over several copies, none of which has all their earlier results. */
+  async #findMissing(hold: BlobPin, signal: AbortSignal): Promise<readonly string[]> {
+    const list = this.#details.followed?.list;
+    if (list === undefined || this.#work.taskCount > 1) return [];
+    return findMissingPaths(this.folder, await this.#readDrops(list, hold, signal), this.#context.store.userFiles);
   }
 
   #setUp(workspace: Workspace, command: string, request: ProcessRequest, signal: AbortSignal): Promise<unknown> {

@@ -1,4 +1,5 @@
 /** What a command has left in a project's workspace. */
+import { posix } from 'node:path';
 import { fail, ok, type Result } from '../../../../../shared/domain/failure.ts';
 import { hasSameStat } from '../../../../../shared/domain/file-stamp.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
@@ -30,6 +31,8 @@ interface WorkspaceState {
   readonly mirror: MirrorOptions;
   /** The swarm's feature level. */
   readonly level: () => number;
+  /** The ignored files that have come back from other workspaces, and that this one lacked when the command started. */
+  readonly missing: ReadonlySet<string>;
   /** Each is named only once. */
   readonly uncheckedFolders: Set<string>;
 }
@@ -80,7 +83,7 @@ export class WorkspaceResults {
 
   /** Stores what the command has changed in the project, and the ignored files that the patterns name. */
   async store(changes: Changes, request: ResultRequest): Promise<Result<StoredOutputs>> {
-    const { mirrored, level } = this.#state;
+    const { mirrored, level, missing } = this.#state;
     const { patterns, rescued, isList, startedAt } = request;
     const isMoved = movedAmong(changes.deleted, mirrored);
     const leftoverKind = (entry: SelectedEntry): StagedFile['leftover'] =>
@@ -91,6 +94,7 @@ export class WorkspaceResults {
     );
     const remarks = this.#remarksOn(changes, rescued);
 
+    const vanished = new Set(this.#leftovers.keys());
     for (const pattern of patterns) {
       const named = await this.#select([pattern]);
       if (!named.ok) return named;
@@ -100,11 +104,17 @@ export class WorkspaceResults {
         remarks.push(msg('results.outputNotMade', { pattern }));
       }
       for (const entry of entries) {
+        vanished.delete(entry.path);
         // What a wildcard matches may be the work of the job's other tasks.
         const isOtherTasks = isList && entries.length > 1 && leftoverKind(entry) === 'untouched';
         if (!isOtherTasks && !mirrored.has(entry.path)) selected.set(entry.path, entry);
       }
     }
+    const deletedOutputs = [...vanished].filter((path) => !mirrored.has(path) && !vanished.has(posix.dirname(path)));
+    if (deletedOutputs.length > 0)
+      remarks.push(msg('results.ignoredDeleted', { names: formatNameList(deletedOutputs) }));
+    const lacked = [...missing].filter((path) => !selected.has(path));
+    if (lacked.length > 0) remarks.push(msg('results.ignoredMissing', { names: formatNameList(lacked) }));
     if (selected.size > outputFilesMax)
       return ok({ entries: [], remarks: [msg('files.tooManyCreatedFiles', { max: outputFilesMax })] });
 
@@ -112,7 +122,8 @@ export class WorkspaceResults {
     const stored = (await this.#storeSelected([...selected.values()], request.hold)).map((entry) => {
       const file = selected.get(entry.path);
       if (entry.type !== 'file' || file?.type !== 'file') return entry;
-      return { ...entry, modifiedMs: ownTimeOf(file), leftover: leftoverKind(file) };
+      const lackedEarlier = missing.has(entry.path) ? (true as const) : undefined;
+      return { ...entry, modifiedMs: ownTimeOf(file), leftover: leftoverKind(file), lackedEarlier };
     });
     if (!canAt(level()).changeReports) return ok({ entries: stored, remarks });
     const absent = await this.#findAbsent(changes, request, (path) => selected.has(path));

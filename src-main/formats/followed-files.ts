@@ -23,6 +23,8 @@ const followedFileSchema = z.object({
   /** How the user's file looked when it was last compared with that. */
   stamp: z.optional(z.string()),
   isChanged: z.optional(z.boolean()),
+  /** `--output` has named it, so it may have been ignored then, whatever the rules say now. */
+  isOutput: z.optional(z.boolean()),
   /** That of its latest drop. */
   serial: z.optional(count),
   /** It has come back since the last job was submitted, and still needs a drop. */

@@ -71,9 +71,14 @@ describe('an ignored file that has come back', slow, () => {
   it('is named if the command deletes it', async () => {
     const { sh } = await folder({ '.gitignore': 'public\n' });
     await sh(on('bob', 'mkdir -p public/old; touch public/old/page public/index', '--output public'));
-    expect(await sh(`${on('bob', 'rm -r public/old', '--output public')} 2>&1`)).toContain(
-      'yours stay: public/old. To',
-    );
+    expect(await sh(`${on('bob', 'rm -r public/old')} 2>&1`)).toContain('yours stay: public/old/page. To');
+  });
+
+  it('follows mine also if it was not ignored for a while', async () => {
+    const { sh } = await folder({ '.gitignore': 'out\n' });
+    await sh(on('bob', 'mkdir out; echo old > out/a', '--output out'));
+    await sh(`: > .gitignore; echo fixed > out/a; ${on('cy', 'true')}; echo out > .gitignore`);
+    expect(await sh(`${on('bob', 'cat out/a || echo none')} 2>&1`)).toMatch(/not sent: out\/a\..*none/s);
   });
 
   it('has the set-up run again if that had made it', async () => {

@@ -41,6 +41,7 @@ export interface Arrival {
   readonly version: Version;
   /** The command has not written it: the set-up or an earlier command has. */
   readonly isUntouched?: boolean;
+  readonly isOutput?: boolean;
 }
 
 /** What a project's next job has to tell the workspaces. */
@@ -128,7 +129,7 @@ export class FollowedFiles {
       this.#options.store.statReader,
       arrivals.map(({ path }) => join(root, path)),
     );
-    return arrivals.map(({ path, version, isUntouched }, index) => {
+    return arrivals.map(({ path, version, isUntouched, isOutput }, index) => {
       const known = log.files.get(path);
       if (version.type === 'folder') return { path, version, serial: known?.serial };
       // Another drop would only repeat the set-up that has made this file again.
@@ -140,7 +141,7 @@ export class FollowedFiles {
       const isRepeated =
         known?.isNew !== true && known?.isChanged !== true && isSameVersion(known?.version ?? null, version);
       const stamp = isInPlace ? formatStamp(stat, 'contents') : undefined;
-      return { path, version, stamp, serial: known?.serial, isNew: !isRepeated };
+      return { path, version, stamp, isOutput, serial: known?.serial, isNew: !isRepeated };
     });
   }
 

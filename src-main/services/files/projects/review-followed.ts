@@ -26,9 +26,8 @@ export async function reviewFollowed(
   const followed: FollowedFile[] = [];
   for (const file of known.values()) {
     if (file.version === undefined) continue;
-    // A folder is followed in any case, because a workspace may have ignored files in it.
-    if (isInProject(file.path) && file.version.type !== 'folder')
-      updates.set(file.path, { path: file.path, serial: file.serial });
+    const mayBeIgnoredThere = file.version.type === 'folder' || file.isOutput === true;
+    if (isInProject(file.path) && !mayBeIgnoredThere) updates.set(file.path, { path: file.path, serial: file.serial });
     else followed.push(file);
   }
 

@@ -258,12 +258,13 @@ export class ResultPlacer {
 
   /** Records what has come back into a project. Only the next submission can tell which of that is ignored. */
   async #follow({ spec, record }: ResultsJob, delivery: Delivery): Promise<void> {
-    const { entries, own, run, changes } = delivery;
+    const { entries, own, run, changes, namedOutputs } = delivery;
     if (spec.workdir === undefined || own !== null || record.sentFrom?.folder !== run.folder) return;
     const arrivals = entries.map((entry) => ({
       path: entry.path,
       version: changes.versionOf(entry),
       isUntouched: entry.type === 'file' && entry.leftover === 'untouched',
+      isOutput: namedOutputs?.has(entry.path) === true,
     }));
     await this.#followedFiles
       .arrived(run.folder, arrivals)

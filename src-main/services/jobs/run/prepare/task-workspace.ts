@@ -21,7 +21,6 @@ import { realFolder } from '../../../files/paths/real-path.ts';
 import type { StoredOutputs } from '../../../files/task-folders/attempt-folder.ts';
 import { leftoverSampleTasks } from '../../../files/task-folders/leftover-files.ts';
 import type { TaskInputs } from '../../../files/task-folders/work-folders.ts';
-import { findMissingPaths } from '../../../files/workspaces/drop-files.ts';
 import { InstalledLinks } from '../../../files/workspaces/installed-files.ts';
 import type { Mirrored } from '../../../files/workspaces/mirrored.ts';
 import { UnreturnedFiles } from '../../../files/workspaces/unreturned-files.ts';
@@ -130,7 +129,7 @@ export class TaskWorkspace {
       mirror: workspace.mirrorOptions(ignore),
       level,
       uncheckedFolders: workspace.uncheckedFolders,
-      missing: new Set(await this.#findMissing(hold, signal)),
+      returned: await this.#readReturned(hold, signal),
     };
     this.#results = await WorkspaceResults.begin(state, spec.outputs);
     if (returnsFiles(spec)) {
@@ -245,11 +244,11 @@ export class TaskWorkspace {
     return data;
   }
 
-  /** The tasks of a list are spread over several copies, none of which has all their earlier results. */
-  async #findMissing(hold: BlobPin, signal: AbortSignal): Promise<readonly string[]> {
+  /** Returns nothing for a list, whose tasks are spread over several copies, none of which has all their earlier results. */
+  async #readReturned(hold: BlobPin, signal: AbortSignal): Promise<readonly Drop[]> {
     const list = this.#details.followed?.list;
     if (list === undefined || this.#work.taskCount > 1) return [];
-    return findMissingPaths(this.folder, await this.#readDrops(list, hold, signal), this.#context.store.userFiles);
+    return this.#readDrops(list, hold, signal);
   }
 
   #setUp(workspace: Workspace, command: string, request: ProcessRequest, signal: AbortSignal): Promise<unknown> {

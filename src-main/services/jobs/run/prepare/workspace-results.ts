@@ -1,5 +1,4 @@
 /** What a command has left in a project's workspace. */
-import { posix } from 'node:path';
 import { fail, ok, type Result } from '../../../../../shared/domain/failure.ts';
 import { hasSameStat } from '../../../../../shared/domain/file-stamp.ts';
 import { formatNameList } from '../../../../../shared/domain/format-name-list.ts';
@@ -7,6 +6,7 @@ import type { ResultEntry, StagedEntry, StagedFile } from '../../../../../shared
 import type { Text } from '../../../../../shared/language/message.ts';
 import { msg } from '../../../../../shared/language/msg.ts';
 import { canAt, levelOf } from '../../../../core/levels/feature-levels.ts';
+import type { Drop } from '../../../../formats/followed-files.ts';
 import { outputFilesMax } from '../../../../formats/staged-entries.ts';
 import type { BlobPin, ContentStore } from '../../../../ports/content-store.ts';
 import type { FileStat } from '../../../../ports/file-stats.ts';
@@ -15,6 +15,7 @@ import { type SelectedEntry, type SelectedFile, toEntries } from '../../../files
 import { storeEntries } from '../../../files/manifests/store-entries.ts';
 import { restoreInputModes } from '../../../files/manifests/windows-modes.ts';
 import type { StoredOutputs } from '../../../files/task-folders/attempt-folder.ts';
+import { findMissingPaths } from '../../../files/workspaces/drop-files.ts';
 import { ownTimesAmong } from '../../../files/workspaces/file-times.ts';
 import { findIgnoredChanges, isSelfIgnored, movedAmong } from '../../../files/workspaces/ignored-changes.ts';
 import { type Changes, changesIn, type MirrorOptions, scanKept } from '../../../files/workspaces/mirror.ts';
@@ -31,8 +32,8 @@ interface WorkspaceState {
   readonly mirror: MirrorOptions;
   /** The swarm's feature level. */
   readonly level: () => number;
-  /** The ignored files that have come back from other workspaces, and that this one lacked when the command started. */
-  readonly missing: ReadonlySet<string>;
+  /** What has come back to the user from any workspace. */
+  readonly returned: readonly Drop[];
   /** Each is named only once. */
   readonly uncheckedFolders: Set<string>;
 }
@@ -61,6 +62,8 @@ export class WorkspaceResults {
   #installed: TreeScan['found'] = new Map();
   /** The named outputs that earlier commands have left. */
   #leftovers = new Map<string, SelectedEntry>();
+  /** The returned files that this workspace lacked when the command started. */
+  #missing: ReadonlySet<string> = new Set();
 
   private constructor(state: WorkspaceState) {
     this.#state = state;
@@ -71,6 +74,7 @@ export class WorkspaceResults {
   static async begin(state: WorkspaceState, patterns: readonly string[]): Promise<WorkspaceResults> {
     const results = new WorkspaceResults(state);
     results.#installed = await scanKept(state.folder, state.mirrored, state.mirror);
+    results.#missing = new Set(await results.#findMissing());
     const left = patterns.length === 0 ? null : await results.#select(patterns);
     if (left?.ok === true) results.#leftovers = new Map(left.value.entries.map((entry) => [entry.path, entry]));
     return results;
@@ -83,7 +87,7 @@ export class WorkspaceResults {
 
   /** Stores what the command has changed in the project, and the ignored files that the patterns name. */
   async store(changes: Changes, request: ResultRequest): Promise<Result<StoredOutputs>> {
-    const { mirrored, level, missing } = this.#state;
+    const { mirrored, level } = this.#state;
     const { patterns, rescued, isList, startedAt } = request;
     const isMoved = movedAmong(changes.deleted, mirrored);
     const leftoverKind = (entry: SelectedEntry): StagedFile['leftover'] =>
@@ -94,7 +98,6 @@ export class WorkspaceResults {
     );
     const remarks = this.#remarksOn(changes, rescued);
 
-    const vanished = new Set(this.#leftovers.keys());
     for (const pattern of patterns) {
       const named = await this.#select([pattern]);
       if (!named.ok) return named;
@@ -104,17 +107,12 @@ export class WorkspaceResults {
         remarks.push(msg('results.outputNotMade', { pattern }));
       }
       for (const entry of entries) {
-        vanished.delete(entry.path);
         // What a wildcard matches may be the work of the job's other tasks.
         const isOtherTasks = isList && entries.length > 1 && leftoverKind(entry) === 'untouched';
         if (!isOtherTasks && !mirrored.has(entry.path)) selected.set(entry.path, entry);
       }
     }
-    const deletedOutputs = [...vanished].filter((path) => !mirrored.has(path) && !vanished.has(posix.dirname(path)));
-    if (deletedOutputs.length > 0)
-      remarks.push(msg('results.ignoredDeleted', { names: formatNameList(deletedOutputs) }));
-    const lacked = [...missing].filter((path) => !selected.has(path));
-    if (lacked.length > 0) remarks.push(msg('results.ignoredMissing', { names: formatNameList(lacked) }));
+    remarks.push(...(await this.#remarksOnReturned((path) => selected.has(path))));
     if (selected.size > outputFilesMax)
       return ok({ entries: [], remarks: [msg('files.tooManyCreatedFiles', { max: outputFilesMax })] });
 
@@ -122,7 +120,7 @@ export class WorkspaceResults {
     const stored = (await this.#storeSelected([...selected.values()], request.hold)).map((entry) => {
       const file = selected.get(entry.path);
       if (entry.type !== 'file' || file?.type !== 'file') return entry;
-      const lackedEarlier = missing.has(entry.path) ? (true as const) : undefined;
+      const lackedEarlier = this.#missing.has(entry.path) ? (true as const) : undefined;
       return { ...entry, modifiedMs: ownTimeOf(file), leftover: leftoverKind(file), lackedEarlier };
     });
     if (!canAt(level()).changeReports) return ok({ entries: stored, remarks });
@@ -139,6 +137,21 @@ export class WorkspaceResults {
       remarks.push(msg('results.gitChangesStay'));
     for (const { path } of rescued) if (!path.includes('/')) remarks.push(msg('results.rescued', { folder: path }));
     return remarks;
+  }
+
+  /** Names the returned files that the command has not seen, or has deleted. The user still has both kinds. */
+  async #remarksOnReturned(isReturnedAgain: (path: string) => boolean): Promise<Text[]> {
+    const remarks: Text[] = [];
+    const lacked = [...this.#missing].filter((path) => !isReturnedAgain(path));
+    if (lacked.length > 0) remarks.push(msg('results.ignoredMissing', { names: formatNameList(lacked) }));
+    const missingNow = await this.#findMissing();
+    const deleted = missingNow.filter((path) => !this.#missing.has(path) && !this.#state.mirrored.has(path));
+    if (deleted.length > 0) remarks.push(msg('results.ignoredDeleted', { names: formatNameList(deleted) }));
+    return remarks;
+  }
+
+  #findMissing(): Promise<string[]> {
+    return findMissingPaths(this.#state.folder, this.#state.returned, this.#store.userFiles);
   }
 
   #storeSelected(selected: readonly SelectedEntry[], hold: BlobPin): Promise<readonly StagedEntry[]> {

@@ -52,7 +52,8 @@ function joinFailures(tasks: TaskTableView, { id, record }: Pick<OwnJob, 'id' | 
 /** A conflict must fail a job with `--apply`, even if the log has not taken the rejection of its tasks. */
 function unrejectedConflict(job: Job | null, record: OwnJob['record']): Text | undefined {
   const conflict =
-    record?.apply === true && job?.counts.failed === 0
+    // After a retry, the last settlement says nothing about the new attempts.
+    record?.apply === true && job?.counts.failed === 0 && !needsSettling(job, record)
       ? record.settlement?.notices.find(({ kind }) => kind === 'conflict')
       : undefined;
   return conflict && msg('changes.taskConflicts', { names: formatNameList(conflict.names, conflict.count) });

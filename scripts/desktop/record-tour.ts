@@ -67,17 +67,16 @@ async function tour({ laptop, plugIn }: Machines, page: Page, caption: Caption):
   await sleep(2_000);
 
   caption('Unplug the coordinator');
-  await visit('Peers');
-  await click('desk');
+  await visit('Overview');
+  await clickWithMouse(laptop, page.getByRole('main').getByRole('button', { name: /^desk/ }));
   await click('Pull the plug…');
   await click('Pull the plug');
-  await visit('Overview');
   caption('The other two elect a new one, and the job goes on');
   await page
     .getByText(/(laptop|old-pc) is the coordinator: (after|in place of) desk/)
     .first()
     .waitFor();
-  await page.getByText('2 of 3 reachable').waitFor();
+  await page.getByText('2 of 3 online').waitFor();
   await sleep(2_500);
   await page.goto(job);
   await sleep(4_000);

@@ -16,6 +16,10 @@ export type ActivityEntry = Unrendered<Overview>['activity'][number];
 
 const vacancyKey = 'vacancy';
 
+/** Moves and lost races are routine. Each kind has one entry per job, which goes once the job has succeeded. */
+const routineEnds = ['rejected', 'cancelled', 'late'] as const;
+const routineKey = (job: JobId, end: (typeof routineEnds)[number]): string => `job:${job}:${end}`;
+
 interface NewEntry extends Pick<ActivityEntry, 'kind' | 'text' | 'details'> {
   /** For an event that this machine learns of late. */
   readonly agoMs?: number;
@@ -65,17 +69,23 @@ export class ActivityFeed {
     this.#entries = others.toSpliced(newer, 0, entry).slice(0, entriesMax);
   }
 
+  #remove(keys: readonly string[]): void {
+    this.#entries = this.#entries.filter((entry) => !keys.includes(this.#keys.get(entry) ?? ''));
+  }
+
   onEvent(event: NodeEvent): void {
     switch (event.type) {
       case 'applied':
         for (const change of event.events) {
           const entry = this.#describeChange(change);
           if (entry !== null) this.#add(entry);
+          if (change.type === 'attempt-ended' || change.type === 'result-refused')
+            this.#dropRoutineEnds(change.key.job);
         }
         return;
       case 'coordinator-changed':
         // Once there is a coordinator, the sentence about its election says who went.
-        this.#entries = this.#entries.filter((entry) => this.#keys.get(entry) !== vacancyKey);
+        this.#remove([vacancyKey]);
         if (event.coordinator === null)
           this.#add({
             kind: 'coordinator',
@@ -108,6 +118,10 @@ export class ActivityFeed {
       default:
         assertNever(event);
     }
+  }
+
+  #dropRoutineEnds(job: JobId): void {
+    if (this.#job(job)?.state === 'succeeded') this.#remove(routineEnds.map((end) => routineKey(job, end)));
   }
 
   #describeChange(change: StateEvent): NewEntry | null {
@@ -157,6 +171,7 @@ export class ActivityFeed {
       case 'result-refused':
         return {
           kind: 'refused',
+          key: routineKey(change.key.job, 'late'),
           text: msg('swarm.lateResultRefused', { name: this.#jobName(change.key.job), number: change.key.index + 1 }),
         };
       case 'rank-pinned':
@@ -215,8 +230,7 @@ export class ActivityFeed {
     if (state === 'succeeded') return null;
     return {
       kind: 'task',
-      // Moves and lost races are routine, and must not crowd out other entries.
-      ...((state === 'rejected' || state === 'cancelled') && { key: `job:${key.job}:${state}` }),
+      ...((state === 'rejected' || state === 'cancelled') && { key: routineKey(key.job, state) }),
       text: msg('swarm.taskEnded', { number: key.index + 1, name, machine: this.#name(node), state }),
     };
   }

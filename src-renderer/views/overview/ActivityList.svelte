@@ -1,4 +1,5 @@
 <script lang="ts">
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
   import Crown from '@lucide/svelte/icons/crown';
   import GitCommitHorizontal from '@lucide/svelte/icons/git-commit-horizontal';
   import ListChecks from '@lucide/svelte/icons/list-checks';
@@ -8,9 +9,10 @@
   import ShieldX from '@lucide/svelte/icons/shield-x';
   import type { Overview } from '../../../shared/contract/swarm.ts';
   import type { Icon } from '../../components/Icon.ts';
-  import { formatAgo, formatClock } from '../../format/time.ts';
+  import { formatAgo, formatClock, formatMinute } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import { splitEntry } from './summaries.ts';
 
   type Activity = Overview['activity'][number];
   const { activity }: { activity: readonly Activity[] } = $props();
@@ -34,41 +36,57 @@
   } as const;
   const listedUnder: Partial<Record<Activity['kind'], string>> = { refused: 'task', config: 'coordinator' };
   let kind = $state<(typeof kinds)[number]>('all');
+  let isExpanded = $state(false);
   const shown = $derived(
     activity
       .filter((entry) => (kind === 'all' ? entry.kind !== 'config' : (listedUnder[entry.kind] ?? entry.kind) === kind))
-      .slice(0, 40),
+      .slice(0, isExpanded ? 40 : 5),
   );
+
+  const dayMs = 86_400_000;
+  const shortTime = (at: number): string =>
+    app.clock.wallTime - at < dayMs ? formatMinute(at) : formatAgo(at, app.clock.wallTime);
+
+  function toggle(): void {
+    isExpanded = !isExpanded;
+    kind = 'all';
+  }
 </script>
 
-<section class="card" aria-labelledby="activity-title">
-  <div class="card-head justify-between">
-    <h2 id="activity-title">{t('overview.activity')}</h2>
-    <select class="field pick" aria-label={t('overview.kindOfActivity')} bind:value={kind}>
-      {#each kinds as option (option)}<option value={option}>{words[option]}</option>{/each}
-    </select>
+<section class="card flex-1 pb-2" aria-labelledby="activity-title">
+  <div class="card-head mb-1">
+    <h2 id="activity-title" class="me-auto">{t('overview.activity')}</h2>
+    {#if isExpanded}
+      <select class="field pick" aria-label={t('overview.kindOfActivity')} bind:value={kind}>
+        {#each kinds as option (option)}<option value={option}>{words[option]}</option>{/each}
+      </select>
+    {/if}
+    <button
+      type="button"
+      class="button button-quiet button-icon button-small -my-1 -me-1.5"
+      aria-expanded={isExpanded}
+      aria-label={t('overview.allActivity')}
+      title={t('overview.allActivity')}
+      onclick={toggle}><ChevronDown size={15} class={isExpanded ? 'rotate-180' : ''} /></button
+    >
   </div>
-  <!-- The list scrolls, so it must be reachable by keyboard. -->
-  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <ol class="list" tabindex="0" aria-label={t('overview.activityNewestFirst')}>
+  <ol class="max-h-80 overflow-y-auto" aria-label={t('overview.activityNewestFirst')}>
     {#each shown as entry (entry.id)}
       {@const look = looks[entry.kind]}
+      {@const [line, rest] = splitEntry(entry)}
       <li>
-        <span class="icon tone-{look.tone}" aria-hidden="true"><look.icon size={14} strokeWidth={2} /></span>
-        <div class="min-w-0 flex-1">
-          <time datetime={new Date(entry.at).toISOString()} title={formatClock(entry.at, app.clock.wallTime)}
-            >{formatAgo(entry.at, app.clock.wallTime)}</time
-          >
-          <p>{entry.text}</p>
-          {#if entry.details}<details class="hint">
-              <summary>{t('machines.details')}</summary>
-              <p>{entry.details}</p>
-            </details>{/if}
-        </div>
+        <details>
+          <summary class="line-row">
+            <look.icon size={14} class="flex-none" color="var(--{look.tone}-ink)" />
+            <span class="text">{line}<span class="rest">{rest}</span></span>
+            <time class="hint" datetime={new Date(entry.at).toISOString()}>{shortTime(entry.at)}</time>
+          </summary>
+          <p class="hint ps-9.5 pe-4 pb-1.5">{entry.details} {formatClock(entry.at, app.clock.wallTime)}</p>
+        </details>
       </li>
     {:else}
-      <li class="hint">
-        {activity.length === 0 ? t('overview.noActivity') : t('overview.noMatchingActivity')}
+      <li class="line-row hint">
+        {kind === 'all' ? t('overview.noActivity') : t('overview.noMatchingActivity')}
       </li>
     {/each}
   </ol>
@@ -78,36 +96,31 @@
   .pick {
     width: auto;
     min-height: 26px;
+    margin-block: -4px;
     padding: 2px 6px;
     font-size: 12.5px;
     border-color: var(--line);
   }
-  .list {
-    margin-top: 8px;
-    padding: 0 16px 12px;
-    max-height: 330px;
-    overflow-y: auto;
+  summary {
+    align-items: start;
   }
-  li {
-    display: flex;
-    gap: 10px;
-    align-items: flex-start;
-    padding: 7px 0;
+  summary > :global(svg) {
+    height: 1lh;
+  }
+  .text {
+    flex: 1;
+    min-width: 0;
+  }
+  details:not([open]) .text {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  details:not([open]) .rest {
+    display: none;
   }
   time {
-    float: inline-end;
-    margin-inline-start: 10px;
-    color: var(--text-faint);
-    font-size: 12px;
-    padding-top: 1px;
-    font-variant-numeric: tabular-nums;
-  }
-  .icon {
     flex: none;
-    display: grid;
-    place-items: center;
-    width: 22px;
-    height: 22px;
-    border-radius: 7px;
+    font-variant-numeric: tabular-nums;
   }
 </style>

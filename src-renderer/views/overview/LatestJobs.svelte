@@ -13,6 +13,7 @@
 
   const { jobs }: { jobs: readonly Job[] } = $props();
   const app = useApp();
+  const shownMax = 4;
   const now = $derived(app.clock.wallTime);
 
   /** Where a job's results are, or else its status. */
@@ -23,95 +24,28 @@
       ? t('overview.resultsIn', { folder: delivery.folder })
       : text;
   }
+
+  const ageOf = ({ submittedAt, endedAt }: Job): string =>
+    endedAt === null ? t('common.forDuration', { age: formatAge(now - submittedAt) }) : formatAgo(endedAt, now);
 </script>
 
-<section class="card" aria-labelledby="jobs-title">
-  <div class="card-head justify-between">
-    <h2 id="jobs-title">{t('overview.latestJobs')}</h2>
-    <a class="button button-small" href={formatRoute({ place: 'tasks', item: null, filters: {} })}
-      >{t('common.allJobs')}</a
-    >
-  </div>
-  <ul>
-    {#each jobs as job (job.id)}
-      <li>
-        <a href={formatRoute({ place: 'tasks', item: String(job.id), filters: {} })}>
-          <span class="name">{jobTitle(job)}</span>
-          <TaskStateBadge kind={jobStatusOf(job).kind} />
-          <span class="when"
-            >{job.endedAt === null
-              ? t('common.forDuration', { age: formatAge(now - job.submittedAt) })
-              : formatAgo(job.endedAt, now)}</span
-          >
-          <span class="news">{newsOf(job)}</span>
-          {#if job.endedAt === null && job.taskCount > 1}
-            <span class="bar"><SegmentedBar segments={jobSegments(job)} total={job.taskCount} /></span>
-            <span class="when"
-              >{t('common.partOfTotal', {
-                part: formatNumber(job.counts.succeeded),
-                total: formatNumber(job.taskCount),
-              })}</span
-            >
-          {/if}
-        </a>
-      </li>
-    {/each}
-  </ul>
-</section>
-
-<style>
-  li + li {
-    border-top: 1px solid var(--line);
-  }
-  li a {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) auto 108px;
-    align-items: center;
-    gap: 3px 12px;
-    padding: 10px 16px;
-    color: inherit;
-  }
-  li a > :global(.chip) {
-    justify-self: end;
-  }
-  li a:hover {
-    background: var(--surface-hover);
-  }
-  .name {
-    overflow: hidden;
-    font-weight: 560;
-    text-overflow: ellipsis;
-    white-space: nowrap;
-  }
-  .when {
-    color: var(--text-faint);
-    font-size: 12.5px;
-    font-variant-numeric: tabular-nums;
-    text-align: end;
-    white-space: nowrap;
-  }
-  .news {
-    grid-column: 1 / -1;
-    overflow: hidden;
-    color: var(--text-soft);
-    font-size: 13px;
-    text-overflow: ellipsis;
-    white-space: nowrap;
-  }
-  .bar {
-    grid-column: 1 / 3;
-  }
-  /* A name needs the width more than an age does: that stands with the news. */
-  @media (max-width: 480px) {
-    li a {
-      grid-template-columns: minmax(0, 1fr) auto;
-    }
-    .news,
-    .bar {
-      grid-column: 1;
-    }
-    .news {
-      grid-row: 2;
-    }
-  }
-</style>
+<ul aria-label={t('overview.latestJobs')}>
+  {#each jobs.slice(0, shownMax) as job (job.id)}
+    {@const { kind } = jobStatusOf(job)}
+    <li>
+      <a
+        class="line-row"
+        href={formatRoute({ place: 'tasks', item: String(job.id), filters: {} })}
+        title="{newsOf(job)} · {ageOf(job)}"
+      >
+        <span class="flex-1 truncate">{jobTitle(job)}</span>
+        {#if kind === 'running' && job.taskCount > 1}
+          <span class="hint tabular-nums">{formatNumber(job.counts.succeeded)}/{formatNumber(job.taskCount)}</span>
+          <span class="w-18 flex-none"><SegmentedBar segments={jobSegments(job)} total={job.taskCount} /></span>
+        {:else}
+          <TaskStateBadge {kind} />
+        {/if}
+      </a>
+    </li>
+  {/each}
+</ul>

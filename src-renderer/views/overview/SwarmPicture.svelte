@@ -1,25 +1,25 @@
 <script lang="ts">
   import Crown from '@lucide/svelte/icons/crown';
-  import LockKeyhole from '@lucide/svelte/icons/lock-keyhole';
   import { untrack } from 'svelte';
+  import type { Lock } from '../../../shared/contract/locks.ts';
   import type { Peer } from '../../../shared/contract/peers.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { formatBytes } from '../../format/bytes.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
-  import { formatRoute } from '../../state/router.svelte.ts';
+  import StartDrill from '../peers/StartDrill.svelte';
   import PicturedMachine from './PicturedMachine.svelte';
   import { curve, edgesOf, flowsOf, placeOnArcs, type Edge, type Flow, type LinkSample } from './swarm-graph.ts';
 
-  const { peers }: { peers: readonly Peer[] } = $props();
+  const { peers, locks }: { peers: readonly Peer[]; locks: readonly Lock[] } = $props();
   const app = useApp();
-  const locksShownMax = 6;
   let width = $state(0);
   let height = $state(0);
   let isOnScreen = $state(true);
   let current = $state(0);
   let pointed = $state<string | null>(null);
+  let unplugging = $state.raw<Peer | null>(null);
 
   // Each sample asks every machine, so a large swarm is asked less often.
   const everyMs = Math.max(1_000, 100 * untrack(() => peers.length));
@@ -37,13 +37,9 @@
   const unreported = $derived(
     peers.filter(({ id, state }) => state === 'online' && sample?.machines.every((machine) => machine.id !== id)),
   );
-  const locks = $derived(
-    (app.locks.view?.locks ?? [])
-      .filter(({ holders, waiters }) => holders.length + waiters.length > 0)
-      .toSorted((a, b) => b.waiters.length - a.waiters.length),
-  );
+  const isNarrow = $derived(width < 440);
   const rows = $derived(Math.ceil(peers.length / 2));
-  const radius = $derived(Math.max(7, Math.min(27, (0.26 * height) / rows)));
+  const radius = $derived(Math.max(7, Math.min(32, width / 18, (0.26 * height) / rows)));
   const places = $derived(new Map(placeOnArcs(peers.length, width, height).map((place, at) => [peers[at]?.id, place])));
   const placeOf = (id: string) => places.get(id) ?? { x: 0, y: 0, isLeft: true };
   const between = ({ from, to }: Edge | Flow, bend = 0) => curve(placeOf(from.id), placeOf(to.id), bend);
@@ -60,6 +56,10 @@
     missing: t('overview.missingLine'),
     flow: t('overview.flowLine'),
   };
+  const drawn = $derived([
+    ...kinds.filter((kind) => edges.some((edge) => edge.kind === kind)),
+    ...(flows.length > 0 ? (['flow'] as const) : []),
+  ]);
   const sentenceOf = {
     direct: (names: string) => t('overview.directTo', { names }),
     relayed: (names: string) => t('overview.relayedTo', { names }),
@@ -93,9 +93,10 @@
 
   function moveFocus(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
     const step = { ArrowDown: 1, ArrowUp: -1, ArrowRight: rows, ArrowLeft: -rows }[event.key];
-    if (step === undefined) return;
+    if (step === undefined || event.currentTarget.querySelector(':popover-open') !== null) return;
     event.preventDefault();
-    event.currentTarget.querySelectorAll('a')[(current + step + peers.length) % peers.length]?.focus();
+    const machines = event.currentTarget.querySelectorAll<HTMLElement>('[popovertarget]');
+    machines[(current + step + peers.length) % peers.length]?.focus();
   }
 </script>
 
@@ -103,7 +104,7 @@
   class="picture"
   class:still={app.paused || !isOnScreen}
   style:--rows={rows}
-  style:--radius="{radius}px"
+  style:--disc="{radius}px"
   bind:clientWidth={width}
   bind:clientHeight={height}
   {@attach watchScreen}
@@ -115,7 +116,7 @@
         class={kind}
         d={pathOf(some)}
         opacity={pointed === null ? 1 : 0.25}
-        style:--width={Math.min(1.3, 12 / some.length ** 0.66)}
+        style:--width={Math.min(1.3, 8 / some.length ** 0.66)}
       />
       <path class="{kind} pointed" d={pathOf(some.filter(touches(pointed)))} />
     {/each}
@@ -124,7 +125,7 @@
       <path class="flow" d={path} />
       <path class="arrow" d="M-6 -6 7 0-6 6z" style:transform="translate({x}px, {y}px) rotate({angle}rad)" />
     {/each}
-    {#each flows.length <= 4 ? flows : [] as flow (flow.from.id + flow.to.id)}
+    {#each flows.length <= 4 && !isNarrow ? flows : [] as flow (flow.from.id + flow.to.id)}
       {@const { x, y } = between(flow, 0.7 * radius + 18 + 26 * Math.abs(Math.sin(between(flow).angle)))}
       <text {x} {y} fill="var(--good-ink)">{rateOf(flow)}</text>
     {/each}
@@ -133,7 +134,7 @@
       {#if edge.via}<text {x} {y} fill="var(--warn-ink)">{t('machines.via', { name: edge.via.name })}</text>{/if}
     {/each}
   </svg>
-  <!-- The arrow keys move between the links, so that 50 machines are one tab stop. -->
+  <!-- The arrow keys move between the machines, so that 50 machines are one tab stop. -->
   <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
   <ul aria-label={t('overview.machinesTable')} onkeydown={moveFocus}>
     {#each peers as peer, at (peer.id)}
@@ -141,10 +142,14 @@
         {peer}
         {locks}
         {...placeOf(peer.id)}
-        lines={Math.floor(height / rows / 20)}
+        lines={Math.min(isNarrow ? 2 : Infinity, Math.floor(height / rows / 20))}
         description={describeLines(peer)}
         tabindex={at === Math.min(current, peers.length - 1) ? 0 : -1}
-        onfocus={() => ([current, pointed] = [at, peer.id])}
+        onpull={() => (unplugging = peer)}
+        onfocus={() => {
+          current = at;
+          pointed = peer.id;
+        }}
         onpointerenter={() => (pointed = peer.id)}
         onblur={() => (pointed = null)}
         onpointerleave={() => (pointed = null)}
@@ -160,35 +165,25 @@
 <p class="legend hint" aria-hidden="true">
   {#each peers.filter(({ id }) => id === pointed) as peer (peer.id)}{describeLines(peer)}
   {:else}
-    <span><Crown size={14} class="text-(--warn-ink)" />{t('common.coordinator')}</span>
-    {#each Object.entries(legend) as [kind, words] (kind)}
-      {#if kind !== 'missing' || edges.some((edge) => edge.kind === kind)}
-        <span><svg width="24" height="8"><path class={kind} d="M2 4H23" /></svg>{words}</span>
-      {/if}
+    {#if coordinator}<span><Crown size={14} class="text-(--warn-ink)" />{t('common.coordinator')}</span>{/if}
+    {#each drawn as kind (kind)}
+      <span><svg width="24" height="8"><path class={kind} d="M2 4H23" /></svg>{legend[kind]}</span>
     {/each}
   {/each}
 </p>
 {#if unreported.length > 1}
   <p class="hint">{t('overview.unreported', { names: formatNameSummary(unreported.map(({ name }) => name)) })}</p>
 {/if}
-{#each locks.slice(0, locksShownMax) as { name, status } (name)}
-  <p class="lock">
-    <a class="chip tone-busy" href={formatRoute({ place: 'locks', item: name, filters: {} })}
-      ><LockKeyhole size={12} /><span class="truncate">{name}</span></a
-    >{status.text}
-  </p>
-{/each}
-{#if locks.length > locksShownMax}
-  <a class="link" href="#/locks">{t('common.andCountMore', { count: locks.length - locksShownMax })}</a>
-{/if}
+{#if unplugging}<StartDrill peer={unplugging} onclose={() => (unplugging = null)} />{/if}
 
 <style>
   .picture {
     position: relative;
-    height: max(var(--rows) * 15px, min(80px + var(--rows) * 110px, 100vh - 330px), 190px);
-    margin-top: 6px;
+    flex: 1;
+    min-height: max(var(--rows) * 18px, min(var(--rows) * 110px, 380px), 190px);
   }
   .picture > svg {
+    position: absolute;
     width: 100%;
     height: 100%;
   }
@@ -213,7 +208,7 @@
   }
   .flow {
     stroke: var(--good-fill);
-    stroke-width: 4.5;
+    stroke-width: 3.5;
     stroke-dasharray: 0 10;
   }
   .picture:not(.still) .flow {
@@ -240,7 +235,7 @@
   .crown {
     position: absolute;
     inset: 0 auto auto 0;
-    transform: translate(-50%, calc(-88% - var(--radius)));
+    transform: translate(-50%, calc(-88% - var(--disc)));
     color: var(--warn-fill);
     transition: translate 0.8s ease-in-out;
   }
@@ -248,25 +243,15 @@
     fill: currentColor;
   }
   .legend,
-  .legend span,
-  .lock {
+  .legend span {
     display: flex;
     align-items: center;
     gap: 0 7px;
   }
   .legend {
     flex-wrap: wrap;
-    justify-content: center;
+    align-content: end;
     column-gap: 18px;
     min-height: 2lh;
-    margin-top: 4px;
-  }
-  .lock {
-    margin-top: 3px;
-    font-size: 13px;
-  }
-  .lock a {
-    flex: none;
-    max-width: 50%;
   }
 </style>

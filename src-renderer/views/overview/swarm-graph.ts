@@ -72,10 +72,12 @@ export interface Point {
  */
 export function placeOnArcs(count: number, width: number, height: number): (Point & { readonly isLeft: boolean })[] {
   const leftCount = Math.ceil(count / 2);
+  // In a narrow picture, the labels need the width more than the lines do.
+  const reachMax = Math.max(0.12 * width, Math.min(0.24 * width, width / 2 - 150));
   return Array.from({ length: count }, (_, at) => {
     const isLeft = at < leftCount;
     const share = isLeft ? (at + 0.5) / leftCount : (at - leftCount + 0.5) / (count - leftCount);
-    const reach = count === 1 ? 0 : 0.24 * width * Math.sqrt(1 - 3.6 * (share - 0.5) ** 2);
+    const reach = count === 1 ? 0 : reachMax * Math.sqrt(1 - 3.6 * (share - 0.5) ** 2);
     return { x: width / 2 + (isLeft ? -reach : reach), y: share * height, isLeft };
   });
 }

@@ -33,14 +33,13 @@ export const shortcuts: readonly Shortcut[] = [
   { keys: 'k', what: t('app.previousRow'), run: () => moveRow(-1) },
   { keys: 'x', what: t('common.selectRow'), run: selectRow },
   { keys: 'Enter', what: t('app.openTheRow'), run: null },
-  { keys: 'Ctrl+Enter', what: t('app.submitTheJob'), run: null },
+  { keys: 'Ctrl+Enter', what: t('app.runTheJob'), run: null },
   { keys: 'Esc', what: t('app.closeOrGoUp'), run: null },
-  { keys: 'Space', what: t('app.toggleLiveUpdates'), run: (app) => app.togglePaused() },
+  { keys: '.', what: t('app.toggleLiveUpdates'), run: (app) => app.togglePaused() },
 ];
 
 /** Localises a key or key combination to the labels on the user's keyboard. */
-export const localizeKeys = (keys: string): string =>
-  keys.replace('Ctrl', t('common.ctrl')).replace('Space', t('app.space'));
+export const localizeKeys = (keys: string): string => keys.replace('Ctrl', t('common.ctrl'));
 
 const sequenceMs = 1_200;
 
@@ -56,7 +55,7 @@ export function shortcutListener(app: App): (event: KeyboardEvent) => void {
       return;
     }
     if (event.ctrlKey || event.metaKey || takesKeys(event)) return;
-    const key = event.key === ' ' ? 'Space' : event.key;
+    const { key } = event;
     const sequence = event.timeStamp - firstAt < sequenceMs ? `${first} ${key}` : key;
     const found = shortcuts.find((entry) => entry.keys === sequence) ?? shortcuts.find((entry) => entry.keys === key);
     first = key;
@@ -71,10 +70,8 @@ export function shortcutListener(app: App): (event: KeyboardEvent) => void {
 function takesKeys(event: KeyboardEvent): boolean {
   const target = event.target;
   if (!(target instanceof HTMLElement || target instanceof SVGElement)) return false;
-  if (target.matches('[data-row-check]')) return event.key === ' ';
-  if (target.closest('dialog, input, textarea, select, [contenteditable="true"]') !== null) return true;
-  // Space and Enter activate the focused control.
-  return (event.key === ' ' || event.key === 'Enter') && target.closest('button, a, summary, [role="button"]') !== null;
+  if (target.matches('[data-row-check]')) return false;
+  return target.closest('dialog, :popover-open, input, textarea, select, [contenteditable="true"]') !== null;
 }
 
 function focusSearch(): void {

@@ -7,7 +7,7 @@
   import { t, translated } from '../../../shared/language/i18n.ts';
   import CurrentStatus from '../parts/CurrentStatus.svelte';
 
-  const { peer, onpulled, onclose }: { peer: Peer; onpulled: () => void; onclose: () => void } = $props();
+  const { peer, onpulled, onclose }: { peer: Peer; onpulled?: () => void; onclose: () => void } = $props();
   const app = useApp();
   const times = [30_000, 60_000, 300_000];
   let forMs = $state(60_000);
@@ -15,7 +15,7 @@
 
   async function pull(): Promise<void> {
     await app.client.outages.begin({ machine: peer.id, forMs });
-    onpulled();
+    onpulled?.();
   }
 </script>
 

@@ -127,6 +127,66 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     await page.context().close();
   });
 
+  for (const variant of ['full', 'room-20', 'room-50'])
+    test(`shows peers, tasks and locks on a laptop’s first screen (${variant})`, async () => {
+      const { page } = await open({ name: 'overview', route: '#/overview', ready: 'Held by', variant });
+      await page.setViewportSize({ width: 1_366, height: 768 });
+      await expect.poll(() => page.getByRole('main').evaluate((main) => main.scrollHeight - main.clientHeight)).toBe(0);
+      await page.context().close();
+    });
+
+  test('pulls the plug of a machine in the picture, and runs a command on it, by keyboard', async () => {
+    const { page, complaints } = await open({ name: 'overview', route: '#/overview', ready: 'Held by' });
+    const machines = page.getByRole('list', { name: 'Machines of the swarm' });
+    await machines.getByRole('button', { name: /^ada-desk/ }).focus();
+    for (const key of ['ArrowRight', 'Enter']) await page.keyboard.press(key);
+    const menu = page.getByRole('dialog', { name: 'render-box', exact: true });
+    await menu.waitFor();
+    expect(await violationsOf(page)).toEqual([]);
+    await menu.getByRole('button', { name: 'Pull the plug…' }).press('Enter');
+    const confirmation = page.getByText('another machine takes over within seconds');
+    await confirmation.waitFor();
+    await page.keyboard.press('Enter');
+    await confirmation.waitFor({ state: 'detached' });
+    await page.keyboard.press('Enter');
+    await menu.getByRole('button', { name: 'Run a command' }).press('Enter');
+    await expect.poll(() => page.evaluate(() => location.hash)).toMatch(/^#\/tasks\//);
+    expect(complaints).toEqual([]);
+    await page.context().close();
+  }, 120_000);
+
+  test('keeps explanations one click away, in the status bar and in Activity', async () => {
+    const { page } = await open({ name: 'overview', route: '#/overview', ready: 'Held by' });
+    const items = page.getByRole('contentinfo').getByRole('button');
+    expect(await items.count()).toBe(3);
+    for (const [item, text] of [
+      [items.first(), 'work of every member'],
+      [page.getByRole('button', { name: '4 of 5 online' }), 'How it is chosen'],
+    ] as const) {
+      expect(await page.getByText(text).count()).toBe(0);
+      await item.click();
+      await page.getByText(text).waitFor();
+      expect(await violationsOf(page)).toEqual([]);
+      await page.keyboard.press('Escape');
+    }
+    await page.getByRole('button', { name: 'More activity' }).click();
+    const election = page.locator('summary', { hasText: 'is the coordinator' });
+    expect(await election.innerText()).not.toContain('Bully');
+    await election.click();
+    expect(await election.innerText()).toContain('Bully');
+    await page.context().close();
+  }, 120_000);
+
+  test('pauses live updates with the full stop, and leaves Space to scrolling', async () => {
+    const { page } = await open({ name: 'overview', route: '#/overview', ready: 'Held by' });
+    const pause = page.getByRole('button', { name: /live view/ });
+    await page.keyboard.press('Space');
+    expect(await pause.getAttribute('aria-pressed')).toBe('false');
+    await page.keyboard.press('.');
+    expect(await pause.getAttribute('aria-pressed')).toBe('true');
+    await page.context().close();
+  });
+
   test('uses the language chosen in its settings', async () => {
     const { page } = await open({ name: 'language', route: '#/settings/app', ready: 'Appearance' });
     await page.getByLabel('Language / Sprache').selectOption('Deutsch');

@@ -12,7 +12,7 @@ export interface Screen {
 }
 
 export const screens: readonly Screen[] = [
-  { name: 'overview', route: '#/overview', ready: 'How it is chosen' },
+  { name: 'overview', route: '#/overview', ready: 'Held by' },
   { name: 'peers', route: '#/peers/render-box', ready: 'for ada-desk' },
   { name: 'peers-3', route: '#/peers/studio-mac', ready: 'Paused, 2 tasks', variant: 'room-3' },
   { name: 'peers-20', route: '#/peers', ready: 'lab-17', variant: 'room-20' },

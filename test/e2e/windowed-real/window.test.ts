@@ -292,7 +292,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
       });
       await studio.go('#/overview');
       await studio.sees('nightly-backup');
-      await studio.sees(/Working on \d+ tasks?/);
+      await studio.page.getByRole('contentinfo').getByText('Working').waitFor();
       expect.soft(await studio.screenshot('overview')).toEqual([]);
       await of(0).api.tasks.cancel({ selector: String(job) });
       await studio.go('#/locks/nightly-backup');
@@ -438,7 +438,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
   it('can be driven by the keyboard alone', async () => {
     const { page } = studio;
     await studio.go('#/overview');
-    await studio.sees('How it is chosen');
+    await studio.sees('Activity');
     await page.locator('body').click({ position: { x: 1_200, y: 5 } });
     await studio.press('g', 't');
     await studio.sees('Compress the recordings');

@@ -292,7 +292,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         id: 8,
         at: now - 9 * minuteMs,
         kind: 'task',
-        text: 'Task 41 of “Colour sweep” on studio-mac: failed',
+        text: 'Task 41 failed: “Colour sweep” on studio-mac',
       },
       {
         id: 7,

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
-import { contentHash, lockName, sessionId } from '../../../shared/domain/ids.ts';
+import { contentHash, lockName, sessionId, slot } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
+import type { StateEvent } from '../../../src-main/core/state-machine/events.ts';
 import { ActivityFeed } from '../../../src-main/services/swarm/activity-feed.ts';
 import { LocalReplica, ManualClock, plainJob } from './fakes.ts';
 
@@ -52,10 +53,38 @@ it('refers to jobs by name and reports how each ended', () => {
   }
   expect(english(activity.entries().map(({ text }) => text))).toEqual([
     `“${plainJob.name}” has ended: failed, 1 of 2 tasks done`,
-    `Task 1 of “${plainJob.name}” on self: failed`,
+    `Task 1 failed: “${plainJob.name}” on self`,
     `self submitted “${plainJob.name}”`,
     'self is online',
   ]);
+});
+
+it('forgets the rejected, cancelled and late tasks of a job once it has succeeded', () => {
+  const replica = new LocalReplica();
+  const activity = activityOf(replica);
+  const texts = () => english(activity.entries().map(({ text }) => text));
+  replica.apply({ type: 'session-opened', session, node: replica.self, name: 'me', ttlMs: 1_000, capacity });
+  const submission = { submitter: replica.self, spec: plainJob, taskCount: 1, manifest: contentHash('00') };
+  const accepted = replica.apply({ type: 'job-submitted', ...submission });
+  if (accepted.type !== 'job-accepted') throw new Error('the job was refused');
+  const task = { job: accepted.job, index: 0, attempt: 1 };
+  replica.apply({ type: 'tasks-assigned', assignments: [{ ...task, node: replica.self, session, reason: '' }] });
+  const token = replica.state().tasks.task(task.job, 0)?.attempts[0]?.token;
+  if (token === undefined) throw new Error('the task was not assigned');
+  replica.onEvent((event) => activity.onEvent(event));
+  const attempt = { key: { ...task, token }, node: replica.self, session, submitter: replica.self };
+  const report = (change: StateEvent): void =>
+    activity.onEvent({ type: 'applied', slot: slot(1), request: null, result: accepted, events: [change] });
+
+  report({ type: 'attempt-ended', ...attempt, state: 'rejected' });
+  report({ type: 'attempt-ended', ...attempt, state: 'cancelled' });
+  report({ type: 'result-refused', ...attempt, reason: '' });
+  expect(texts()).toHaveLength(3);
+
+  const result = { ...task, token, outcome: { type: 'exited', exitCode: 0 } as const, outputs: null };
+  replica.apply({ type: 'attempts-finished', session, results: [result] });
+  report({ type: 'result-refused', ...attempt, reason: '' });
+  expect(texts()).toEqual([`“${plainJob.name}” has succeeded`]);
 });
 
 it('says that there is no coordinator for as long as there is none', () => {

@@ -31,7 +31,7 @@ export const swarm = {
   'swarm.tasksDone': '{succeeded} of {taskCount} tasks done',
   'swarm.jobEnded': '{name} has {outcome}{done}',
   'swarm.endedAs': 'ended: {state}',
-  'swarm.taskEnded': 'Task {number} of {name} on {machine}: {state}',
+  'swarm.taskEnded': 'Task {number} {state}: {name} on {machine}',
   'swarm.savedJobNotAllowed': '“{name}” is not among the allowed saved jobs.',
   'swarm.allowSavedJob': 'Allow it as well: --only saved:NAME',
   'swarm.savedJobReplaced': 'The saved job {name} has just been replaced.',

@@ -35,7 +35,7 @@ export const swarm: Record<keyof typeof english, string> = {
   'swarm.tasksDone': '{succeeded} von {taskCount} Aufgaben fertig',
   'swarm.jobEnded': '<t>{name}</t> ist <t>{outcome}</t><t>{done}</t>',
   'swarm.endedAs': 'zu Ende: <t>{state}</t>',
-  'swarm.taskEnded': 'Aufgabe {number} von <t>{name}</t> auf {machine}: <t>{state}</t>',
+  'swarm.taskEnded': 'Aufgabe {number} <t>{state}</t>: <t>{name}</t> auf {machine}',
   'swarm.savedJobNotAllowed': '„{name}“ ist nicht ausgewählt.',
   'swarm.allowSavedJob': 'Erlaube ihn auch.',
   'swarm.savedJobReplaced': 'Gerade hat jemand einen anderen Auftrag als {name} gespeichert.',

@@ -12,8 +12,8 @@ export type ResultPreviewData =
   | { readonly type: 'text'; readonly text: string }
   | { readonly type: 'video'; readonly video: VideoPreview };
 
-/** Twice the displayed size, for high-density screens. */
-const thumbnailPixels = 112;
+/** Twice the width of a tile, for high-density screens. */
+const thumbnailPixels = 360;
 const pictureBytesMax = 24 * 1_048_576;
 /** Parsing a report of this size blocks the page for 0.5 s if it is mostly text, and for 2 s if it has 180,000 tests. */
 const reportBytesMax = 16 * 1_048_576;

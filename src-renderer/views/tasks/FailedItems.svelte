@@ -4,6 +4,7 @@
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
+  import { readLastLines } from '../../state/last-lines.ts';
   import { describeFileFailure, failureCause, isExplainedBy } from '../../../shared/contract/job-title.ts';
   import { failedTasksOf, groupFailures, type FailureGroup } from '../../../shared/contract/failure-groups.ts';
   import { formatNameSummary } from '../../format/names.ts';
@@ -15,6 +16,24 @@
   const errors = new LastErrors();
   const failed = $derived(failedTasksOf(detail.tasks));
   const groups = $derived(groupFailures(failed, (task) => failureCause(task, errors.of(task))));
+
+  const firstFailed = $derived(groups[0] === undefined ? null : `${detail.job.id}.${groups[0].first.index}`);
+  /** While a job runs, its results need the room. */
+  const hasEnded = $derived(detail.job.endedAt !== null);
+  let lastLines = $state('');
+
+  $effect(() => {
+    const { client } = app.connection;
+    lastLines = '';
+    if (client === null || firstFailed === null || !hasEnded) return;
+    const abort = new AbortController();
+    readLastLines((request) => client.tasks.readOutput(request, { signal: abort.signal }), firstFailed).then(
+      (lines) => (lastLines = lines),
+      // Without its last lines, a failure still has its cause.
+      () => undefined,
+    );
+    return () => abort.abort();
+  });
 
   const headingOf = ({ first, names }: FailureGroup): string =>
     detail.job.source !== undefined && names.length === 1
@@ -33,13 +52,27 @@
   });
 </script>
 
-{#each groups as group (group.first.index)}
-  <p class="flex flex-wrap items-center gap-x-2">
-    <CircleX size={17} class="shrink-0 text-(--bad-ink)" />
-    <span class="wrap-anywhere">{headingOf(group)}</span>
-    <span class="hint wrap-anywhere">
-      {#if isExplainedBy(group.first, errors.of(group.first))}<code>{group.cause}</code>{:else}{group.cause}{/if}
-    </span>
-    <button type="button" class="link" onclick={() => onopen(group.first.index)}>{t('jobs.showOutput')}</button>
-  </p>
-{/each}
+{#if groups.length > 0}
+  <section class="card grid grid-cols-1 gap-2 px-3.5 py-2.5" aria-label={t('common.failed')}>
+    {#each groups as group, at (group.first.index)}
+      {@const machine = group.first.attempts.at(-1)?.node.name}
+      {@const isOwnError = isExplainedBy(group.first, errors.of(group.first))}
+      {@const lines = at === 0 ? lastLines : ''}
+      <p class="flex flex-wrap items-center gap-x-2">
+        <CircleX size={16} class="shrink-0 text-(--bad-ink)" />
+        <strong class="font-medium wrap-anywhere">{headingOf(group)}</strong>
+        <span class="hint grow wrap-anywhere">
+          {#if machine !== undefined && !group.cause.includes(machine)}{t('jobs.onMachines', { names: machine })}{/if}
+          {#if !isOwnError}{group.cause}{:else if !lines.includes(group.cause)}<code>{group.cause}</code>{/if}
+        </span>
+        <button type="button" class="link" onclick={() => onopen(group.first.index)}>{t('jobs.showOutput')}</button>
+      </p>
+      {#if lines !== ''}<pre class="code-block">{lines}</pre>{/if}
+    {/each}
+    {#if detail.job.source !== undefined && detail.job.counts.failed > 1}<p>
+        <button type="button" class="link" onclick={() => app.router.filter('tab', 'tasks')}
+          >{t('jobs.seeFailures')}</button
+        >
+      </p>{/if}
+  </section>
+{/if}

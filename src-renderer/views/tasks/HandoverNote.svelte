@@ -17,9 +17,9 @@
 </script>
 
 <div class="flex flex-wrap items-center gap-x-3 gap-y-2">
-  <p class="flex items-center gap-2">
-    {#if handover.state === 'done'}<LaptopCheck size={17} class="shrink-0" color="var(--good-ink)" />
-    {:else}<Laptop size={17} class="shrink-0" />{/if}
+  <p class="hint flex items-center gap-2">
+    {#if handover.state === 'done'}<LaptopCheck size={15} class="shrink-0" color="var(--good-ink)" />
+    {:else}<Laptop size={15} class="shrink-0" />{/if}
     {handover.words}
   </p>
   {#if handover.bytesLeft !== undefined}

@@ -2,46 +2,32 @@
   import Check from '@lucide/svelte/icons/check';
   import Undo from '@lucide/svelte/icons/undo-2';
   import type { ChangeReportView } from '../../../shared/contract/results.ts';
-  import type { Job } from '../../../shared/contract/job-views.ts';
-  import { t } from '../../../shared/language/i18n.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
+  import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
+  import type { ChangeAction, FolderChanges } from '../../state/folder-changes.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
   import { changeRows, plannedRows, type ChangeRow } from './change-rows.ts';
 
-  /** What a finished job of this machine has done to its folder. The two dry runs tell what is there now. */
-  const { job }: { job: Job } = $props();
+  const { changes }: { changes: FolderChanges } = $props();
   const app = useApp();
-  type Action = 'apply' | 'undo';
-  const selector = $derived(String(job.id));
-  const delivered = $derived(job.delivery?.delivered);
-  /** A summary that differs means that the folder was changed from elsewhere, such as the command line. */
-  const summary = $derived(job.delivery?.remarks?.join());
-  let reports = $state.raw<Record<Action, ChangeReportView> | null>(null);
-  let asked = $state<Action | null>(null);
+  const { reports, failure, touchesExistingFiles } = $derived(changes);
+  let asked = $state<ChangeAction | null>(null);
   const rows = $derived(reports === null ? [] : changeRows(reports));
-  let isOpen = $derived(job.source === undefined || reports?.apply.fileCount !== 0);
+  let isOpen = $derived(touchesExistingFiles);
 
-  async function read(): Promise<void> {
-    const request = { selector, dryRun: true };
-    const [apply, undo] = await Promise.all([app.client.results.apply(request), app.client.results.undo(request)]);
-    reports = { apply, undo };
+  async function ask(action: ChangeAction): Promise<void> {
+    await changes.read();
+    asked = changes.reports === null ? null : action;
   }
 
-  $effect(() => {
-    void [delivered, summary];
-    // The job's summary says why nothing can be applied yet, and an old job has no record.
-    if (app.connection.client !== null) read().catch(() => (reports = null));
-  });
-
-  const ask = (action: Action): Promise<unknown> => app.notices.attempt(() => read().then(() => (asked = action)));
-
-  async function carryOut(action: Action): Promise<void> {
+  async function carryOut(action: ChangeAction, selector: string): Promise<void> {
     const { fileCount: count, leftCount: left } = await app.client.results[action]({ selector });
     app.notices.good(
       action === 'undo' ? t('jobs.undone', { count }) : t('jobs.applied', { count }),
       left === 0 ? '' : t('jobs.filesLeft', { left }),
     );
-    await read();
+    await changes.read();
   }
 </script>
 
@@ -51,7 +37,7 @@
     0,
   )}
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <ul class="grid max-h-48 gap-1 overflow-y-auto" tabindex="0" aria-label={t('jobs.files')}>
+  <ul class="grid max-h-[32vh] gap-1 overflow-y-auto" tabindex="0" aria-label={t('jobs.files')}>
     {#each shown as { path, word, tone, note } (path)}
       <li class="flex items-baseline gap-2.5">
         <span class="chip tone-{tone} min-w-20 justify-center">{word}</span>
@@ -62,9 +48,14 @@
   </ul>
 {/snippet}
 
-{#if reports !== null && rows.length > 0}
-  <section class="card flex flex-wrap items-start gap-2 px-4.5 py-3" aria-label={t('jobs.changes')}>
-    <!-- The list of results already names the files of a job over files. -->
+{#if failure?.code === 'not-found'}<p class="hint">{translated(failure.message)}</p>
+{:else if failure !== null}<FailureCard
+    title={t('jobs.changesLoadFailed')}
+    {failure}
+    onretry={() => void changes.read()}
+  />
+{:else if reports !== null && rows.length > 0}
+  <section class="card flex flex-wrap items-start gap-2 px-3.5 py-2" aria-label={t('jobs.changes')}>
     <details class="min-w-0 grow basis-60" bind:open={isOpen}>
       <summary class="py-1.5 wrap-anywhere"
         ><strong>{t('jobs.changes')}</strong> <span class="hint">{reports.undo.folder}</span></summary
@@ -91,7 +82,7 @@
     words={{ keep: t('common.cancel'), act, acting: act }}
     tone="primary"
     failureTitle={t('common.actionFailed')}
-    run={() => carryOut(action)}
+    run={() => carryOut(action, String(reports[action].job))}
     onclose={() => (asked = null)}
   >
     <p class="wrap-anywhere">{t('jobs.changesEffect', { folder: reports[action].folder })}</p>

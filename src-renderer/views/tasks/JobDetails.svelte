@@ -2,12 +2,18 @@
   import type { Snippet } from 'svelte';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
+  import { formatNumber } from '../../format/bytes.ts';
+  import { formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ExplainPanel from './ExplainPanel.svelte';
   import { detailSections } from './job-tabs.ts';
   import JobCounts from './JobCounts.svelte';
   import JobDefinition from './JobDefinition.svelte';
+  import JobPriority from './JobPriority.svelte';
+  import { isAbridged } from './job-summary.ts';
   import JobTimeline from './JobTimeline.svelte';
+  import TimeSaved from './TimeSaved.svelte';
 
   interface Props {
     detail: JobDetail;
@@ -29,7 +35,28 @@
 </script>
 
 <div class="grid grid-cols-1 gap-2">
-  <div class="card card-body"><JobCounts {job} /></div>
+  <div class="card card-body grid grid-cols-1 gap-2">
+    <div class="flex flex-wrap items-center justify-between gap-3">
+      <JobCounts {job} />
+      {#if job.endedAt === null && !app.isObserver}<JobPriority {job} />{/if}
+    </div>
+    {#if job.endedAt !== null}<p class="hint">
+        {t('jobs.tookAndEnded', {
+          duration: formatDuration(job.endedAt - job.submittedAt),
+          time: formatClock(job.endedAt, app.clock.wallTime),
+        })}
+      </p>{:else if isAbridged(job)}<p class="hint">{jobStatusOf(job).text}</p>{/if}
+    {#if job.delivery !== null && job.delivery.delivered + job.delivery.pending > 0}
+      {@const { delivered, folder, pending } = job.delivery}
+      <p class="hint wrap-anywhere">
+        {t('jobs.deliveredTo', { tasks: delivered })} <code>{folder}</code>{pending > 0
+          ? t('jobs.deliveryPending', { pending: formatNumber(pending) })
+          : ''}.
+      </p>
+    {/if}
+    {#if detail.bottleneck !== undefined}<p class="hint">{detail.bottleneck} {detail.raceHint ?? ''}</p>{/if}
+    <TimeSaved {detail} />
+  </div>
   {#each detailSections as section (section)}
     {@const isOpen = app.router.route.filters['tab'] === section}
     <details open={isOpen}>

@@ -9,13 +9,14 @@
   import SegmentedBar from '../../components/SegmentedBar.svelte';
   import Skeleton from '../../components/Skeleton.svelte';
   import { formatNumber, unbrokenPercents } from '../../format/bytes.ts';
-  import { formatNameSummary } from '../../format/names.ts';
-  import { formatAge, formatAgo, formatClock } from '../../format/time.ts';
+  import { formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import PlannedJobs from './PlannedJobs.svelte';
   import NothingMatches from '../parts/NothingMatches.svelte';
   import PageHead from '../parts/PageHead.svelte';
-  import TaskStateBadge from '../parts/TaskStateBadge.svelte';
+  import IconButton from './IconButton.svelte';
+  import { formatRoughAge, needsReason } from './job-summary.ts';
+  import StateMark from './StateMark.svelte';
   import {
     countJobs,
     filterJobs,
@@ -55,10 +56,12 @@
 </script>
 
 <div class="page">
-  <PageHead title={t('common.tasks')} about={t('jobs.about')} source={app.jobs}>
-    <button type="button" class="button" onclick={() => app.router.go('peers', null, { as: 'timeline' })}
-      ><ChartNoAxesGantt size={15} />{t('common.timeline')}</button
-    >
+  <PageHead title={t('common.tasks')} source={app.jobs}>
+    <IconButton
+      icon={ChartNoAxesGantt}
+      label={t('common.timeline')}
+      onclick={() => app.router.go('peers', null, { as: 'timeline' })}
+    />
     <button type="button" class="button" onclick={() => app.router.go('tasks', 'saved')}
       ><Bookmark size={15} />{t('common.savedJobs')}</button
     >
@@ -102,7 +105,8 @@
       <input
         type="search"
         class="field search"
-        placeholder={t('jobs.filterPlaceholder')}
+        placeholder={t('jobs.filterJobs')}
+        title={t('jobs.filterPlaceholder')}
         aria-label={t('jobs.filterJobs')}
         value={search}
         oninput={(event) => app.router.filter('q', event.currentTarget.value)}
@@ -130,54 +134,56 @@
           <table class="table table-rows jobs">
             <thead
               ><tr
-                >{#if !app.isObserver}<RowCheck {selection} />{/if}<th scope="col">{t('jobs.job')}</th><th scope="col"
-                  >{t('common.state')}</th
-                ><th scope="col">{t('jobs.progress')}</th><th scope="col">{t('common.why')}</th><th scope="col"
-                  >{t('common.where')}</th
-                ><th scope="col">{t('common.from')}</th><th scope="col">{t('jobs.age')}</th></tr
+                >{#if !app.isObserver}<RowCheck {selection} />{/if}<th scope="col" class="job">{t('jobs.job')}</th><th
+                  scope="col">{t('jobs.progress')}</th
+                ><th scope="col" class="where">{t('common.where')}</th><th scope="col" class="age number"
+                  >{t('jobs.age')}</th
+                ></tr
               ></thead
             >
             <tbody>
               {#each found.slice(0, Math.min(shownMax, rows.count)) as job (job.id)}
+                {@const status = jobStatusOf(job)}
+                {@const hasBar = job.endedAt === null && job.taskCount > 1}
                 <tr data-row>
                   {#if !app.isObserver}<RowCheck {selection} row={job} name="{job.id} {jobTitle(job)}" />{/if}
-                  <td class="name first">
-                    <button type="button" class="row-link" onclick={() => app.router.go('tasks', String(job.id))}
-                      ><span class="id">{job.id}</span>{jobTitle(job)}</button
-                    >
-                    {#if job.command !== job.name && job.source?.recipe === undefined}<code
-                        class="command"
-                        title={job.command}>{job.command}</code
-                      >{/if}
+                  <td class="first">
+                    <div class="flex items-center gap-2.5">
+                      <StateMark kind={status.kind} />
+                      <button
+                        type="button"
+                        class="row-link truncate"
+                        title={job.command}
+                        onclick={() => app.router.go('tasks', String(job.id))}
+                        ><span class="id">{job.id}</span>{jobTitle(job)}</button
+                      >
+                      {#if job.submitter.id !== self}<span
+                          class="chip"
+                          title={t('jobs.forMachine', { name: job.submitter.name })}>{job.submitter.name}</span
+                        >{/if}
+                    </div>
                   </td>
-                  <td><TaskStateBadge kind={jobStatusOf(job).kind} /></td>
-                  <td class="progress wide">
-                    <SegmentedBar segments={jobSegments(job)} total={job.taskCount} />
-                    <span class="hint"
-                      >{t('common.partOfTotal', {
-                        part: formatNumber(job.counts.succeeded),
-                        total: formatNumber(job.taskCount),
-                      })}{job.counts.failed > 0
-                        ? t('jobs.failedSuffix', { failed: formatNumber(job.counts.failed) })
-                        : ''}</span
-                    >
+                  <td class="wide text-soft" class:minor={!needsReason(job) && !hasBar} title={status.text}>
+                    {#if needsReason(job)}<p class="reason">{unbrokenPercents(status.text)}</p>
+                    {:else if hasBar}<div class="flex items-center gap-3">
+                        <div class="w-32 flex-none">
+                          <SegmentedBar segments={jobSegments(job)} total={job.taskCount} />
+                        </div>
+                        <span class="hint truncate"
+                          >{formatNumber(job.counts.succeeded)}/{formatNumber(job.taskCount)}{job.counts.failed > 0
+                            ? t('jobs.failedSuffix', { failed: formatNumber(job.counts.failed) })
+                            : ''}</span
+                        >
+                      </div>{/if}
                   </td>
-                  <td class="text-soft wide" title={job.reason}
-                    ><span class="line-clamp-3">{unbrokenPercents(jobStatusOf(job).text)}</span></td
+                  <td
+                    class="hint truncate"
+                    class:minor={job.where.length === 0}
+                    title={job.where.map(({ name }) => name).join(', ')}
+                    >{job.where[0]?.name}{job.where.length > 1 ? ` +${job.where.length - 1}` : ''}</td
                   >
-                  <td class="where" class:minor={job.where.length === 0}
-                    >{job.where.length === 0
-                      ? '—'
-                      : formatNameSummary(
-                          job.where.map((node) => node.name),
-                          2,
-                        )}</td
-                  >
-                  <td class="from" class:minor={job.submitter.id === self}
-                    >{job.submitter.id === self ? t('common.here') : job.submitter.name}</td
-                  >
-                  <td class="whitespace-nowrap" title={formatClock(job.submittedAt, now)}
-                    >{job.endedAt === null ? formatAge(now - job.submittedAt) : formatAgo(job.endedAt, now)}</td
+                  <td class="hint number whitespace-nowrap" title={formatClock(job.submittedAt, now)}
+                    >{formatRoughAge(now - (job.endedAt ?? job.submittedAt))}</td
                   >
                 </tr>
               {/each}
@@ -209,34 +215,24 @@
   .order {
     width: auto;
   }
-  .name {
-    overflow-wrap: anywhere;
-  }
   @container (width > 780px) {
     /* Columns keep their places while the numbers in them change. */
     .jobs {
       table-layout: fixed;
     }
-    .jobs td {
-      padding-block: 8px;
+    .job {
+      width: 38%;
     }
-    .jobs th:nth-last-child(7) {
-      width: 24%;
+    .where {
+      width: 15%;
     }
-    .jobs th:nth-last-child(6) {
-      width: 118px;
+    .age {
+      width: 80px;
     }
-    .jobs th:nth-last-child(5) {
-      width: 13%;
-    }
-    .jobs th:nth-last-child(3) {
-      width: 11%;
-    }
-    .jobs th:nth-last-child(2) {
-      width: 10%;
-    }
-    .jobs th:nth-last-child(1) {
-      width: 96px;
+    .reason {
+      overflow: hidden;
+      text-overflow: ellipsis;
+      white-space: nowrap;
     }
   }
   .id {
@@ -244,19 +240,6 @@
     font-weight: 480;
     margin-inline-end: 7px;
     font-variant-numeric: tabular-nums;
-  }
-  .command {
-    display: block;
-    max-width: min(270px, 100%);
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
-    color: var(--text-faint);
-    font-size: 12px;
-  }
-  .where,
-  .from {
-    overflow-wrap: anywhere;
   }
   .more {
     padding: 10px 12px;

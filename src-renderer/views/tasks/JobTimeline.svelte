@@ -1,5 +1,7 @@
 <script lang="ts">
   import ChartNoAxesGantt from '@lucide/svelte/icons/chart-no-axes-gantt';
+  import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import ChevronUp from '@lucide/svelte/icons/chevron-up';
   import { untrack } from 'svelte';
   import type { JobDetail, Timeline } from '../../../shared/contract/job-views.ts';
   import { finalTaskStates } from '../../../shared/domain/task.ts';
@@ -9,16 +11,18 @@
   import { describeStrategy } from './strategy-labels.ts';
   import { taskName } from '../../state/task-text.ts';
   import TimelinePane from './TimelinePane.svelte';
+  import TimelineStrip from './TimelineStrip.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
     detail: JobDetail;
-    /** For the top of a job's page, where the tasks must stay in sight. */
+    /** For the top of a job's page: a strip that opens into the chart. */
     isCompact?: boolean;
     onopen: (index: number) => void;
   }
   const { detail, isCompact = false, onopen }: Props = $props();
   const app = useApp();
+  let isOpen = $state(false);
   const source = new TimelinePoller<Timeline>();
   const { id, name } = $derived(detail.job);
   const ended = $derived(finalTaskStates.has(detail.job.state));
@@ -49,21 +53,55 @@
   });
 </script>
 
-<TimelinePane
-  {timeline}
-  failure={source.failure}
-  {now}
-  {isCompact}
-  about={detail.job.taskCount > 1 && !detail.eachMachine ? describeStrategy(detail.job) : ''}
-  nameOf={({ task }) => detail.tasks.filter(({ index }) => index === task).map(taskName)[0]}
-  reasonOf={({ task, number }) =>
-    detail.tasks.find(({ index }) => index === task)?.attempts.find((each) => each.number === number)?.reason}
-  onopen={({ task }) => onopen(task)}
->
-  {#snippet nothing()}
-    {#if isCompact}<p class="hint px-4.5 py-3">{t('common.timelineEmptyHint')}</p>{:else}<EmptyState
-        icon={ChartNoAxesGantt}
-        title={t('jobs.timelineEmpty')}>{t('common.timelineEmptyHint')}</EmptyState
-      >{/if}
-  {/snippet}
-</TimelinePane>
+{#snippet chart()}<TimelinePane
+    {timeline}
+    failure={source.failure}
+    {now}
+    {isCompact}
+    about={!isCompact && detail.job.taskCount > 1 && !detail.eachMachine ? describeStrategy(detail.job) : ''}
+    nameOf={({ task }) => detail.tasks.filter(({ index }) => index === task).map(taskName)[0]}
+    reasonOf={({ task, number }) =>
+      detail.tasks.find(({ index }) => index === task)?.attempts.find((each) => each.number === number)?.reason}
+    onopen={({ task }) => onopen(task)}
+  >
+    {#snippet nothing()}
+      {#if isCompact}<p class="hint px-4.5 py-3">{t('common.timelineEmptyHint')}</p>{:else}<EmptyState
+          icon={ChartNoAxesGantt}
+          title={t('jobs.timelineEmpty')}>{t('common.timelineEmptyHint')}</EmptyState
+        >{/if}
+    {/snippet}
+  </TimelinePane>
+{/snippet}
+
+{#if !isCompact}{@render chart()}
+{:else if timeline === null ? source.failure !== null : timeline.attempts.task.length > 0}
+  <div class="lanes">
+    {#if isOpen || timeline === null}{@render chart()}
+    {:else}<section aria-label={t('common.timeline')}><TimelineStrip {timeline} {now} /></section>{/if}
+    <button
+      type="button"
+      class="button button-quiet button-small button-icon"
+      aria-expanded={isOpen}
+      aria-label={t('common.timeline')}
+      title={t('common.timeline')}
+      onclick={() => (isOpen = !isOpen)}
+      >{#if isOpen}<ChevronUp size={16} />{:else}<ChevronDown size={16} />{/if}</button
+    >
+  </div>
+{/if}
+
+<style>
+  .lanes {
+    position: relative;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    align-items: start;
+    gap: 6px;
+  }
+  /* The whole strip opens the chart. */
+  [aria-expanded='false']::after {
+    content: '';
+    position: absolute;
+    inset: 0;
+  }
+</style>

@@ -5,6 +5,7 @@
   import type { SkeinClient } from '../../../shared/contract/client.ts';
   import type { ResultSelection } from '../../../shared/contract/results.ts';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
+  import { isPicture, isVideo } from '../../../shared/domain/media-types.ts';
   import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
@@ -13,6 +14,7 @@
   import { showFile } from '../parts/show-file.ts';
   import InputFileList from './InputFileList.svelte';
   import ResultRow from './ResultRow.svelte';
+  import SpaceSaved from './SpaceSaved.svelte';
   import { waitFor } from '../../state/live-view.svelte.ts';
 
   const { detail, onopen }: { detail: JobDetail; onopen: (task: number) => void } = $props();
@@ -32,6 +34,9 @@
   /** Skein 0.4 lists its results, but not by input file. */
   const showsInputs = $derived(hasSource && !(lacksResults && hasFiles));
   const succeeded = $derived(detail.job.counts.succeeded);
+  /** Until the first results arrive, the input is the best guess of what they will be. */
+  const names = $derived(hasFiles ? results.files.map(({ name }) => name) : [detail.job.source?.firstFile ?? '']);
+  const isGallery = $derived(names.filter((name) => isPicture(name) || isVideo(name)).length > names.length / 2);
 
   $effect(() => {
     // Read these values so that the list reloads when more results arrive.
@@ -55,6 +60,7 @@
 
 <section
   class="card"
+  class:gallery={isGallery}
   aria-label={t('jobs.results')}
   hidden={!hasSource && !hasFiles && (results.failure === null || succeeded === 0)}
 >
@@ -66,7 +72,8 @@
   {:else if results.failure}<FailureCard title={t('jobs.resultsLoadFailed')} failure={results.failure} />
   {:else if results.files.length > 0}
     <div class="head">
-      <span
+      {#if isGallery && hasSource}<SpaceSaved job={detail.job} isIncomplete={results.isIncomplete} />{/if}
+      <span class="text-soft"
         >{t('common.fileCount', { count: results.files.length })}{results.next === null ? '' : ` ${t('jobs.andMore')}`}
         {#if results.folder === null}{t('jobs.resultsOn', { machine: results.at })}{:else}{t('jobs.in')}
           <code>{results.folder}</code>{/if}</span
@@ -129,6 +136,46 @@
     flex: 1;
     min-width: 200px;
     overflow-wrap: anywhere;
+  }
+  /* Pictures and films are tiles. The one that is open has a row to itself. */
+  .gallery :global(ul:has(> .file-row)) {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(min(168px, 45%), 1fr));
+    gap: 12px;
+    padding: 14px;
+    reading-flow: grid-order;
+  }
+  .gallery :global(.file-row) {
+    grid-column: 1 / -1;
+    padding: 0;
+    border: 0;
+  }
+  .gallery :global(.file-row:not(.open)) {
+    grid-column: auto;
+    grid-template-columns: minmax(0, 1fr);
+    align-content: start;
+    font-size: 12.5px;
+  }
+  .gallery :global(.file-row:not(.open) > :first-child) {
+    width: 100%;
+    height: auto;
+    aspect-ratio: 3 / 2;
+    border-radius: var(--radius-small);
+    background: var(--surface-sunken);
+  }
+  .gallery :global(.file-row:not(.open) > :nth-child(3)) {
+    position: absolute;
+    inset-block-start: 6px;
+    inset-inline-end: 6px;
+  }
+  .gallery :global(.file-row:not(.open) .row-link::after) {
+    content: '';
+    position: absolute;
+    inset: 0;
+  }
+  /* What has arrived comes before what is still being made. */
+  .gallery :global(.file-row:not(.result)) {
+    order: 1;
   }
   .more {
     padding: 10px 12px;

@@ -99,6 +99,11 @@
     max-width: 100%;
     max-height: 100%;
   }
+  .preview:not(.large) canvas {
+    width: 100%;
+    height: 100%;
+    object-fit: cover;
+  }
   .mark {
     display: grid;
     place-items: center;

@@ -33,17 +33,16 @@
   const isThere = $derived(file.state === 'there' || (file.state === 'changed' && isLocal));
 </script>
 
-<li class="file-row">
+<li class="file-row result" class:open={isOpen}>
   {#if !isThere}<span></span>{:else}<ResultPreview {selector} {file} onread={(read) => (preview = read)} />{/if}
   <div class="name">
     {#if !isThere}<span>{file.name}</span>
     {:else}<button type="button" class="row-link" aria-expanded={isOpen} onclick={() => (opened = isOpen ? '' : key)}
         >{file.name}</button
       >{/if}
-    <span class="hint"
-      >{input === undefined ? '' : `${input.name}, ${formatBytes(input.bytes)} → `}{formatBytes(
-        file.bytes,
-      )}{file.state === 'there'
+    <span class="hint" title={input?.name}
+      >{#if input !== undefined}<span class="origin">{`${input.name}, `}</span
+        >{`${formatBytes(input.bytes)} → `}{/if}{formatBytes(file.bytes)}{file.state === 'there'
         ? ''
         : file.state === 'changed'
           ? ` ${t('jobs.resultChanged')}`
@@ -92,6 +91,14 @@
   .acts {
     display: flex;
     gap: 6px;
+  }
+  :global(.gallery) .file-row:not(.open) .origin {
+    display: none;
+  }
+  @media (hover: hover) {
+    :global(.gallery) .file-row:not(.open, :hover, :focus-within) .acts {
+      opacity: 0;
+    }
   }
   .whole {
     grid-column: 1 / -1;

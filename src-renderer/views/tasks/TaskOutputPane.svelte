@@ -1,6 +1,7 @@
 <script lang="ts">
   import ArrowDown from '@lucide/svelte/icons/arrow-down';
   import Download from '@lucide/svelte/icons/download';
+  import TextWrap from '@lucide/svelte/icons/text-wrap';
   import { onDestroy, untrack } from 'svelte';
   import { VList, type VListHandle } from 'virtua/svelte';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
@@ -13,6 +14,8 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { findLines, linesMax, readWholeOutput, saveText, TaskOutput } from '../../state/task-output.svelte.ts';
   import { t, translatedTerm } from '../../../shared/language/i18n.ts';
+  import IconButton from './IconButton.svelte';
+  import { rowOf, selectedText } from './output-selection.ts';
 
   interface Props {
     detail: JobDetail;
@@ -56,8 +59,8 @@
   const marked = $derived(new Set(found));
   const fresh = $derived(output.lines.length - seen);
   const latest = $derived(attempts[0]?.number ?? 0);
-  /** Capped at what fills the tallest screen, because each change recalculates the style of every line. */
-  const linesInSight = $derived(Math.min(output.lines.length, 200));
+  /** The rows in which the selection starts and ends. They stay in the document, or scrolling would cut it short. */
+  let selectionEnds = $state.raw<readonly number[]>([]);
 
   const worker = $derived(attempts.find(({ number }) => number === (attempt ?? latest))?.node);
   const isWorkerAway = $derived(app.peers.view?.peers.some(({ id, state }) => id === worker?.id && state !== 'online'));
@@ -146,11 +149,23 @@
     isSavingAll = false;
   }
 
-  /** Only the lines in sight are in the document, so a selection of them all stands for the whole output. */
+  function keepSelection(): void {
+    const selection = getSelection();
+    selectionEnds = [selection?.anchorNode, selection?.focusNode].flatMap((node) => rowOf(node) ?? []);
+  }
+
   function copySelection(event: ClipboardEvent): void {
     const log = box?.querySelector('.log-list');
     const selection = getSelection();
-    if (!log || (selection?.anchorNode !== box && selection?.containsNode(log) !== true)) return;
+    if (!log || selection === null || selection.rangeCount === 0) return;
+    if (selection.anchorNode === box || selection.containsNode(log)) return copyAll(event);
+    const text = selectedText(log, selection.getRangeAt(0), output.lines);
+    if (text === null) return;
+    event.preventDefault();
+    event.clipboardData?.setData('text/plain', text);
+  }
+
+  function copyAll(event: ClipboardEvent): void {
     event.preventDefault();
     event.clipboardData?.setData('text/plain', plainText(output.lines));
     if (isPartlyShown) void app.notices.attempt(async () => navigator.clipboard.writeText(await readWhole()));
@@ -169,7 +184,7 @@
   }
 </script>
 
-<svelte:document oncopy={copySelection} onkeydown={selectAll} />
+<svelte:document oncopy={copySelection} onkeydown={selectAll} onselectionchange={keepSelection} />
 
 <section class="card pane" aria-label={t('jobs.output')}>
   <div class="tools">
@@ -224,9 +239,10 @@
             : t('jobs.notFound')
           : t('jobs.matchPosition', { position: formatNumber(at + 1), count: formatNumber(found.length) })}</span
       >{/if}
-    <button type="button" class="button button-small" aria-pressed={wrap} onclick={() => (wrap = !wrap)}
-      >{wrap ? t('jobs.doNotWrap') : t('jobs.wrap')}</button
+    <span class="hint end" class:invisible={output.hasLaterLines}
+      >{t('common.lineCount', { count: shownUpTo })}, {formatBytes(output.totalBytes)}</span
     >
+    <IconButton icon={TextWrap} label={t('jobs.wrap')} aria-pressed={wrap} onclick={() => (wrap = !wrap)} />
     {#if output.lines.length > 0}
       <CopyButton text={readWhole} label={t('jobs.copyOutput')} caption={t('common.copy')} />
       <button
@@ -242,13 +258,6 @@
         disabled={isSavingAll}
         onclick={saveAll}><Download size={14} />{t('jobs.saveAllOutput')}</button
       >{/if}
-    <span class="hint end" hidden={output.hasLaterLines}
-      >{t('common.lineCount', { count: shownUpTo })}, {formatBytes(output.totalBytes)} · {output.ended
-        ? t('jobs.ended')
-        : output.started && task?.attempts.length !== 0
-          ? t('jobs.live')
-          : t('jobs.waiting')}</span
-    >
   </div>
   {#if output.source === 'tail'}<p class="note">
       {t('jobs.outputTailOnly')}
@@ -277,13 +286,7 @@
     </p>{/if}
   {#if output.failure}<FailureCard title={t('jobs.outputLoadFailed')} failure={output.failure} />{/if}
 
-  <div
-    bind:this={box}
-    class="log"
-    class:whole={wrap}
-    style:--lines={linesInSight}
-    hidden={output.failure !== null && output.lines.length === 0}
-  >
+  <div bind:this={box} class="log" hidden={output.failure !== null && output.lines.length === 0}>
     {#if output.lines.length === 0}
       <p class="hint none">
         {emptyText()}
@@ -293,6 +296,7 @@
         bind:this={list}
         data={output.lines}
         itemSize={linePx}
+        keepMounted={selectionEnds}
         getKey={(_line, row) => row}
         onscroll={scrolled}
         onscrollend={keepAtEnd}
@@ -304,7 +308,7 @@
       >
         {#snippet children(line, row)}
           {@const isMarked = stream === 'both' && line.stream === 'stderr'}
-          <div class="line" class:wrap class:mark={marked.has(row)} class:here={found[at] === row}>
+          <div class="line" data-line={row} class:wrap class:mark={marked.has(row)} class:here={found[at] === row}>
             <span class="gutter" class:stderr={isMarked} title={isMarked ? t('jobs.standardError') : undefined}
               >{row + 1 + output.droppedLines}</span
             >
@@ -332,7 +336,7 @@
   .pane {
     display: flex;
     flex-direction: column;
-    max-height: 100%;
+    height: 100%;
     overflow: hidden;
   }
   .tools {
@@ -340,7 +344,7 @@
     flex-wrap: wrap;
     align-items: center;
     gap: 8px 10px;
-    padding: 10px 12px;
+    padding: 7px 10px;
     border-bottom: 1px solid var(--line);
   }
   .pick {
@@ -348,6 +352,8 @@
   }
   .find {
     width: 190px;
+    min-height: 30px;
+    padding-block: 3px;
   }
   .end {
     margin-inline-start: auto;
@@ -359,15 +365,12 @@
   }
   .log {
     position: relative;
-    flex: 0 1 max(80px, calc(var(--lines) * 20px + 20px));
+    flex: 1 1 0;
     min-height: 80px;
     background: var(--surface-sunken);
     font-family: var(--font-mono);
     font-size: 12.5px;
     line-height: 1.6;
-  }
-  .log.whole {
-    flex-basis: 100vh;
   }
   .log :global(.log-list:focus-visible) {
     outline-offset: -2px;

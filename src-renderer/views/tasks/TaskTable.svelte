@@ -1,12 +1,13 @@
 <script lang="ts">
   import { taskStatusOf } from '../../../shared/contract/task-status.ts';
-  import type { JobDetail } from '../../../shared/contract/job-views.ts';
+  import type { JobDetail, Task } from '../../../shared/contract/job-views.ts';
   import Meter from '../../components/Meter.svelte';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
   import { formatBytes, formatNumber, unbrokenPercents } from '../../format/bytes.ts';
   import { formatDuration } from '../../format/time.ts';
   import { tasksPerPage, useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
+  import StateMark from './StateMark.svelte';
   import { taskName, taskRemark } from '../../state/task-text.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { rowBudget } from '../../state/row-budget.svelte.ts';
@@ -26,18 +27,22 @@
     if (app.connection.client !== null && app.mayRead(detail.job))
       errors.find(app.connection.client, detail.job.id, detail.tasks).catch(() => undefined);
   });
-  const hasMemory = $derived(detail.tasks.some(({ attempts }) => attempts.at(-1)?.peakBytes !== undefined));
+  const hasMemory = $derived(
+    showsDetails && detail.tasks.some(({ attempts }) => attempts.at(-1)?.peakBytes !== undefined),
+  );
   /** The job's summary then says why. */
   const waitTogether = $derived(detail.job.taskCount > 1 && detail.eachMachine !== true);
   const last = $derived(Math.min(detail.tasksTotal, offset + detail.tasks.length));
   const rows = rowBudget(() => detail.tasks.length);
 
-  function formatRunTime({
-    assignedAt,
-    startedAt,
-    endedAt,
-    exitCode,
-  }: JobDetail['tasks'][number]['attempts'][number]): string {
+  /** Outside the details, the mark and the meter speak for a task that goes its way. */
+  function remarkOf(task: Task): string {
+    if (task.attempts.length === 0 && waitTogether) return '';
+    const isUneventful = ['running', 'fetching', 'delivering', 'queued', 'succeeded'].includes(taskStatusOf(task).kind);
+    return isUneventful && !showsDetails ? (task.progress?.text ?? '') : unbrokenPercents(taskRemark(task));
+  }
+
+  function formatRunTime({ assignedAt, startedAt, endedAt, exitCode }: Task['attempts'][number]): string {
     if (startedAt !== null) return formatDuration((endedAt ?? app.clock.wallTime) - startedAt);
     // Workers do not report the start of very short tasks.
     return endedAt === null || exitCode === null ? '—' : `< ${formatDuration(endedAt - assignedAt)}`;
@@ -47,8 +52,8 @@
 <section class="card" aria-label={t('jobs.tasksTitle')}>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="table-scroll table-stacks" tabindex="0" role="region" aria-label={t('jobs.tableOfTasks')}>
-    <table class="table table-rows" aria-rowcount={detail.tasksTotal + 1}>
-      <thead
+    <table class="table table-rows" class:brief={!showsDetails} aria-rowcount={detail.tasksTotal + 1}>
+      <thead class:visually-hidden={!showsDetails}
         ><tr aria-rowindex={1}
           ><th scope="col">{t('jobs.task')}</th><th scope="col">{t('common.state')}</th><th scope="col"
             >{t('jobs.remark')}</th
@@ -56,7 +61,7 @@
               >{t('jobs.attempt')}</th
             ><th scope="col" class="number">{t('common.token')}</th>{/if}{#if hasMemory}<th scope="col" class="number"
               >{t('common.memory')}</th
-            >{/if}<th scope="col" class="number">{t('common.time')}</th></tr
+            >{/if}{#if showsDetails}<th scope="col" class="number">{t('common.time')}</th>{/if}</tr
         ></thead
       >
       <tbody>
@@ -69,27 +74,29 @@
                 >{#if showsDetails}<span class="id">{detail.job.id}.{task.index}</span>{/if}{taskName(task)}</button
               ></td
             >
-            <td><TaskStateBadge {kind} /></td>
-            <td class="why wide" class:minor={kind === 'succeeded'}
-              >{#if errors.of(task) !== ''}<code class="error">{errors.of(task)}</code>{/if}{attempt === undefined &&
-              waitTogether
-                ? ''
-                : unbrokenPercents(taskRemark(task))}{#if showsDetails && attempt?.reason}<span class="hint block"
-                  >{attempt.reason}</span
-                >{/if}{#if task.progress}<span class="far"
-                  ><Meter share={task.progress.percent / 100} widthPx={140} glides /></span
-                >{/if}</td
+            <td class="state"
+              >{#if showsDetails}<TaskStateBadge {kind} />{:else}<StateMark {kind} />{/if}</td
             >
-            <td class="whitespace-nowrap">{attempt?.node.name === task.label ? '' : (attempt?.node.name ?? '—')}</td>
+            <td class="why wide" class:minor={kind === 'succeeded'}>
+              <div class="flex flex-wrap items-center gap-x-3">
+                {#if task.progress}<Meter share={task.progress.percent / 100} widthPx={140} glides />{/if}
+                {#if errors.of(task) !== ''}<code class="error">{errors.of(task)}</code>{/if}
+                <span>{remarkOf(task)}</span>
+              </div>
+              {#if showsDetails && attempt?.reason}<span class="hint">{attempt.reason}</span>{/if}
+            </td>
+            <td class="machine">{attempt?.node.name === task.label ? '' : attempt?.node.name}</td>
             {#if showsDetails}<td class="number">{attempt?.number ?? '—'}</td>
               <td class="number">{attempt?.token ?? '—'}</td>{/if}
             {#if hasMemory}<td class="number whitespace-nowrap" title={t('jobs.peakMemoryTooltip')}
                 >{attempt?.peakBytes === undefined ? '—' : formatBytes(attempt.peakBytes)}</td
               >{/if}
-            <td class="number whitespace-nowrap">{attempt === undefined ? '—' : formatRunTime(attempt)}</td>
+            {#if showsDetails}<td class="number whitespace-nowrap"
+                >{attempt === undefined ? '—' : formatRunTime(attempt)}</td
+              >{/if}
           </tr>
         {:else}<tr
-            ><td colspan={5 + Number(hasMemory) + 2 * Number(showsDetails)} class="hint">{t('jobs.noTasksOnPage')}</td
+            ><td colspan={4 + Number(hasMemory) + 3 * Number(showsDetails)} class="hint">{t('jobs.noTasksOnPage')}</td
             ></tr
           >{/each}
       </tbody>
@@ -132,6 +139,18 @@
     .why {
       min-width: 200px;
     }
+    .brief .name {
+      width: 24%;
+    }
+    .brief .state {
+      width: 22px;
+      padding-inline: 0;
+      line-height: 1;
+    }
+    .brief .machine {
+      color: var(--text-faint);
+      text-align: end;
+    }
   }
   .id {
     color: var(--text-faint);
@@ -143,13 +162,11 @@
     color: var(--text-soft);
   }
   .error {
-    display: block;
     color: var(--bad-ink);
     overflow-wrap: anywhere;
   }
-  .far {
-    display: block;
-    padding-block: 4px 2px;
+  .machine {
+    white-space: nowrap;
   }
   .pages {
     display: flex;

@@ -1,17 +1,32 @@
 <script lang="ts">
   import Timer from '@lucide/svelte/icons/timer';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
+  import { jobStatusOf } from '../../../shared/contract/task-status.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { formatAge } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { estimateAloneMs } from './time-saved.ts';
 
-  /** For a job of this machine that has succeeded. */
-  const { selector, tookMs }: { selector: string; tookMs: number } = $props();
+  const { detail }: { detail: JobDetail } = $props();
   const app = useApp();
   /** Smaller differences are within the error of the estimate. */
   const savedMsMin = 2_000;
   const self = $derived(app.overview.view?.self);
-  const timeline = $derived(app.connection.client?.tasks.timeline({ selector }).catch(() => null));
+  /** The estimate loads every attempt. */
+  const estimatedTasksMax = 20_000;
+  const { id, taskCount, source, delivery, submittedAt, endedAt } = $derived(detail.job);
+  const tookMs = $derived((endedAt ?? submittedAt) - submittedAt);
+  /** Its user has chosen where it runs, and did not mean to save time. */
+  const isOneCommand = $derived(detail.eachMachine === true || (taskCount === 1 && source === undefined));
+  const isEstimated = $derived(
+    jobStatusOf(detail.job).kind === 'succeeded' &&
+      delivery !== null &&
+      taskCount <= estimatedTasksMax &&
+      !isOneCommand,
+  );
+  const timeline = $derived(
+    isEstimated ? app.connection.client?.tasks.timeline({ selector: String(id) }).catch(() => null) : null,
+  );
 </script>
 
 {#await timeline then found}

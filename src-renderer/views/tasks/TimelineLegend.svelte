@@ -1,9 +1,17 @@
 <script lang="ts">
   import { drawBarShape, type TimelineColours } from './timeline-drawing.ts';
-  import { barKinds, type BarKind } from './timeline-rows.ts';
+  import { barKinds, type BarKind, type TimelineBar } from './timeline-rows.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
-  const { colours }: { colours: TimelineColours } = $props();
+  interface Props {
+    colours: TimelineColours;
+    /** The attempts that are drawn. */
+    bars: readonly TimelineBar[];
+    explainsThin: boolean;
+  }
+  const { colours, bars, explainsThin }: Props = $props();
+  const kinds = $derived(barKinds.filter((kind) => bars.some((bar) => bar.kind === kind)).toReversed());
+  const hasThin = $derived(explainsThin && bars.some(({ from, ran }) => ran === null || ran > from));
   const words: Readonly<Record<BarKind, string>> = {
     good: t('jobs.succeededInline'),
     busy: t('jobs.atWork'),
@@ -23,10 +31,10 @@
 </script>
 
 <ul>
-  {#each barKinds.toReversed() as kind (kind)}<li>
+  {#each kinds as kind (kind)}<li>
       <canvas aria-hidden="true" {@attach drawn(kind)}></canvas>{words[kind]}
     </li>{/each}
-  <li><span class="before" aria-hidden="true"></span>{t('jobs.legendStarting')}</li>
+  {#if hasThin}<li><span class="before" aria-hidden="true"></span>{t('jobs.legendStarting')}</li>{/if}
 </ul>
 
 <style>

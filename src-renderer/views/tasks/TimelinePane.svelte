@@ -21,14 +21,17 @@
   import { busyShare, jobRunsOf } from './timeline-job-runs.ts';
   import {
     barAt,
+    extentOf,
     isSameAttemptBar,
     isSameTask,
+    leastStretchMs,
     buildTimelineRows,
     ticksOf,
     type TimelineBar,
     type TimelineRow,
     type TimelineRange,
   } from './timeline-rows.ts';
+  import { describeRow } from './timeline-words.ts';
   import TimelineLegend from './TimelineLegend.svelte';
   import { t, translatedTerm } from '../../../shared/language/i18n.ts';
 
@@ -82,7 +85,6 @@
 
   /** The distance between axis labels, and the distance by which the pointer may miss a bar, in pixels. */
   const [tickPixels, reachPixels] = [96, 4];
-  const leastStretchMs = 20;
   /** A pause in a job that is shorter than this share of the time span does not split the job's label line. */
   const pauseShare = 1 / 60;
   /** The largest canvas dimension that browsers render. */
@@ -105,14 +107,8 @@
   let pointed = $state.raw<{ at: number; bar: TimelineBar | null } | null>(null);
   let dragged = false;
 
-  const begin = $derived(
-    lastMs === null ? bars.reduce((least, { from }) => Math.min(least, from), Infinity) : now - lastMs,
-  );
-  const all = $derived.by((): TimelineRange => {
-    if (lastMs !== null) return { from: begin, to: now };
-    const to = bars.reduce((most, bar) => Math.max(most, bar.to === Infinity ? now : bar.to), begin);
-    return { from: begin, to: Math.max(to, begin + leastStretchMs) };
-  });
+  const all = $derived(lastMs === null ? extentOf(bars, now) : { from: now - lastMs, to: now });
+  const begin = $derived(all.from);
   const stretch = $derived.by((): TimelineRange => {
     if (zoomed === null) return all;
     return zoomed.isLatest ? { from: all.to - (zoomed.to - zoomed.from), to: all.to } : zoomed;
@@ -299,21 +295,9 @@
       : t('jobs.cursorSomeIdle', { time: formatClock(at, now), count, names: formatNameSummary(idle) });
   }
 
-  function countWords({ id, counts, lanes }: TimelineRow): string {
-    const isAway = counts.busy > 0 && app.peers.view?.peers.some((peer) => peer.id === id && peer.state !== 'online');
-    if (isAway) return t('jobs.awayWithTasks', { count: counts.busy });
-    const copying = lanes.filter((lane) => ['fetching', 'uploading'].includes(lane.at(-1)?.state ?? '')).length;
-    const parts = [
-      counts.busy > copying ? t('jobs.busyCount', { count: counts.busy - copying }) : '',
-      copying > 0 ? t('jobs.copyingCount', { count: copying }) : '',
-      counts.good > 0 ? t('jobs.doneCount', { count: counts.good }) : '',
-      counts.bad > 0 ? t('jobs.testsFailedCount', { failed: counts.bad }) : '',
-      counts.moved > 0 ? t('jobs.movedCount', { moved: counts.moved }) : '',
-    ];
-    return (
-      parts.filter((part) => part !== '').join(', ') ||
-      (counts.stopped > 0 ? t('jobs.cancelled') : t('jobs.nothingRan'))
-    );
+  function countWords(row: TimelineRow): string {
+    const isAway = app.peers.view?.peers.some(({ id, state }) => id === row.id && state !== 'online');
+    return isAway && row.counts.busy > 0 ? t('jobs.awayWithTasks', { count: row.counts.busy }) : describeRow(row);
   }
 
   /** Describes for what share of the shown (and known) time a machine was busy, and how many attempts failed. */
@@ -335,7 +319,11 @@
   {:else if timeline === null}<Skeleton rows={isCompact ? 2 : 4} />
   {:else}
     {#if choice || bars.length > 0}<div class="head">
-        {#if colours && bars.length > 0}<TimelineLegend {colours} />{/if}
+        {#if colours && bars.length > 0}<TimelineLegend
+            {colours}
+            bars={bars.filter(({ from, to }) => from <= stretch.to && to >= stretch.from)}
+            explainsThin={!isCompact}
+          />{/if}
         <div class="acts">
           {@render choice?.()}
           {#if bars.length > 0}<div class="acts">
@@ -397,13 +385,12 @@
               ? t('jobs.chosenBecause', { reason })
               : ''}
           {:else if pointed}{momentWords(pointed.at)}
-          {:else if isCompact && about !== ''}{about}
           {:else}{t('jobs.timelineSummary', {
               attempts: bars.length,
               machines: rows.filter(({ lanes }) => lanes.length > 0).length,
               duration: formatDuration(all.to - all.from),
             })}{#if !timeline.isWhole}
-              {t('jobs.timelineTruncated', { time: formatClock(timeline.since, now) })}{/if}{/if}
+              {t('jobs.timelineTruncated', { time: formatClock(timeline.since, now) })}{/if}{#if about !== ''}. {about}{/if}{/if}
         </p>
         {#if chosen}<button type="button" class="button button-small" onclick={() => chosen && onopen(chosen)}
             >{t('jobs.itsOutput')}</button

@@ -59,7 +59,7 @@ export const jobActions: readonly JobAction[] = [
   },
   {
     label: t('common.remove'),
-    effect: t('jobs.removeJobsEffect'),
+    effect: `${t('jobs.removeJobsEffect')} ${t('jobs.removeJobsLosesUndo')}`,
     tone: 'danger',
     whyNot({ submitter, endedAt, delivery }, self) {
       if (submitter.id !== self) return t('jobs.removeThere', { name: submitter.name });

@@ -2,6 +2,7 @@ import type { JobRun } from './timeline-job-runs.ts';
 import {
   isSameAttemptBar,
   isSameTask,
+  moveBetween,
   spansOf,
   type TimelineBar,
   type BarKind,
@@ -161,7 +162,9 @@ function drawHandOvers(
   context.lineWidth = 1.5;
   for (const [at, { bar, y }] of inOrder.entries()) {
     const next = inOrder[at + 1];
-    if (next !== undefined) path(context, [xOf(bar.to), y, xOf(next.bar.from), next.y], true);
+    if (next === undefined) continue;
+    const { from, to } = moveBetween(bar, next.bar);
+    path(context, [xOf(from), y, xOf(to), next.y], true);
   }
 }
 

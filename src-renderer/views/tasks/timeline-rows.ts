@@ -96,6 +96,24 @@ export interface TimelineRange {
   readonly to: number;
 }
 
+export const leastStretchMs = 20;
+
+/** From the first of the attempts to the end of the last. */
+export function extentOf(bars: readonly TimelineBar[], now: number): TimelineRange {
+  const from = bars.reduce((least, bar) => Math.min(least, bar.from), Infinity);
+  const to = bars.reduce((most, bar) => Math.max(most, bar.to === Infinity ? now : bar.to), from + leastStretchMs);
+  return { from, to };
+}
+
+/**
+ * When a task left one attempt, and when it reached the next. The next may start before the first is known to have
+ * ended, so the move starts no later than it ends.
+ */
+export const moveBetween = (left: TimelineBar, next: TimelineBar): TimelineRange => ({
+  from: Math.min(left.to, Math.max(left.from, next.from)),
+  to: Math.max(left.from, next.from),
+});
+
 /** The spans to draw for a lane. Bars narrower than a pixel are merged, so there are never more spans than pixels. */
 export function spansOf(
   lane: readonly TimelineBar[],

@@ -1,0 +1,132 @@
+<script lang="ts">
+  import Copy from '@lucide/svelte/icons/copy-plus';
+  import Pause from '@lucide/svelte/icons/pause';
+  import Play from '@lucide/svelte/icons/play';
+  import Repeat from '@lucide/svelte/icons/repeat';
+  import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
+  import Trash from '@lucide/svelte/icons/trash';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
+  import type { Submission } from '../../../shared/contract/submission.ts';
+  import { rereadTasksOf, submitJob } from '../../../shared/contract/submit-job.ts';
+  import { finalTaskStates } from '../../../shared/domain/task.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
+  import Dialog from '../../components/Dialog.svelte';
+  import { formatNameSummary } from '../../format/names.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import CancelJob from './CancelJob.svelte';
+  import { duplicateJob } from './duplicate-job.ts';
+  import IconButton from './IconButton.svelte';
+  import RemoveJob from './RemoveJob.svelte';
+  import UploadAgain from './UploadAgain.svelte';
+
+  /** What can be done with a job. The main action comes last, and has a label. */
+  const { detail, isOwn }: { detail: JobDetail; isOwn: boolean } = $props();
+  const app = useApp();
+  const job = $derived(detail.job);
+  const selector = $derived(String(job.id));
+  const ended = $derived(finalTaskStates.has(job.state));
+  const unfinished = $derived(job.counts.failed + job.counts.cancelled);
+  /** Skein's own hold ends by itself; the user can only add theirs. */
+  const isHeld = $derived(job.held === true && job.heldAutomatically !== true);
+  let removing = $state(false);
+  let cancelling = $state(false);
+  /** The job to run again once its files have been uploaded anew. */
+  let awaitingUpload = $state.raw<Submission | null>(null);
+  /** The input files that changed since submission, and that a retry gets in their old state. */
+  let changedInputs = $state.raw<readonly string[]>([]);
+
+  /** Asks first if the retry would get other files than the user has now. */
+  async function checkAndRetry(): Promise<void> {
+    const preview = await app.notices.attempt(() => app.client.tasks.previewRetry({ selector }));
+    if (preview?.changedInputs !== undefined) changedInputs = preview.changedInputs.paths;
+    else if (preview !== null) await retry();
+  }
+
+  async function retry(): Promise<void> {
+    changedInputs = [];
+    const answer = await app.notices.attempt(() => app.client.tasks.retry({ selector }));
+    if (answer === null) return;
+    app.notices.good(t('jobs.tasksRetried', { tasks: answer.retried }));
+  }
+
+  async function runAgain(changes: { newOnly?: boolean } = {}): Promise<void> {
+    await app.notices.attempt(async () => {
+      const { submission, isUpload } = await app.client.tasks.asked({ selector });
+      if (submission === null) throw new Error(t('jobs.runAgainNotSubmitter'));
+      if (isUpload === true)
+        awaitingUpload = {
+          ...submission,
+          outputFolder: job.delivery?.folder ?? submission.outputFolder,
+          newOnly: unfinished > 0 && job.source !== undefined,
+        };
+      else {
+        const current = await rereadTasksOf(app.client, submission);
+        await submit({ ...current.submission, ...changes });
+        for (const warning of current.warnings) app.notices.good(translated(warning));
+      }
+    });
+    changedInputs = [];
+  }
+
+  async function submit(submission: Submission): Promise<void> {
+    awaitingUpload = null;
+    const submitted = await submitJob(app.client.tasks, { ...submission, skipOwnResults: true, mayReadInPlace: true });
+    app.router.go('tasks', String(submitted.job));
+  }
+
+  const toggleHold = (): unknown => app.notices.attempt(() => app.client.tasks.arrange({ selector, held: !isHeld }));
+</script>
+
+<div class="flex flex-wrap items-center gap-1">
+  <IconButton
+    icon={Copy}
+    label={t('jobs.duplicateAndEdit')}
+    disabled={app.isObserver}
+    onclick={() => void app.notices.attempt(() => duplicateJob(app, detail))}
+  />
+  {#if ended && isOwn}<IconButton icon={Trash} label={t('newJob.remove')} onclick={() => (removing = true)} />{/if}
+  {#if !app.isObserver && !ended}
+    <IconButton
+      icon={isHeld ? Play : Pause}
+      label={isHeld ? t('jobs.resumeJob') : t('jobs.hold')}
+      title={isHeld ? t('jobs.resumeJob') : `${t('jobs.hold')}: ${t('jobs.holdTooltip')}`}
+      onclick={toggleHold}
+    />
+    <button type="button" class="button button-danger ms-1" onclick={() => (cancelling = true)}
+      >{t('jobs.cancel')}</button
+    >
+  {:else if !app.isObserver}
+    {#if isOwn}<button
+        type="button"
+        class="button ms-1"
+        title={t('jobs.runAgainTooltip')}
+        onclick={() => void runAgain()}><Repeat size={15} />{t('jobs.runAgain')}</button
+      >{/if}
+    {#if unfinished > 0}<button
+        type="button"
+        class="button button-primary ms-1"
+        title={t('jobs.retryTooltip')}
+        onclick={() => void checkAndRetry()}
+        ><RotateCcw size={15} />{t('jobs.retryUnfinished', { count: unfinished })}</button
+      >{/if}
+  {/if}
+</div>
+
+{#if changedInputs.length > 0}
+  <Dialog title={t('jobs.filesChanged')} onclose={() => (changedInputs = [])}>
+    <p>{t('jobs.retryChangedFiles', { names: formatNameSummary(changedInputs) })}</p>
+    <div class="mt-4 flex flex-wrap justify-end gap-2">
+      <button type="button" class="button" onclick={() => void retry()}>{t('jobs.useOldFiles')}</button>
+      <button type="button" class="button button-primary" onclick={() => void runAgain({ newOnly: true })}
+        >{t('jobs.useCurrentFiles')}</button
+      >
+    </div></Dialog
+  >
+{/if}
+{#if awaitingUpload !== null}<UploadAgain
+    submission={awaitingUpload}
+    {submit}
+    onclose={() => (awaitingUpload = null)}
+  />{/if}
+{#if removing}<RemoveJob {job} onclose={() => (removing = false)} />{/if}
+{#if cancelling}<CancelJob {job} onclose={() => (cancelling = false)} />{/if}

@@ -1,0 +1,38 @@
+<script lang="ts">
+  import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
+  import type { JobDetail } from '../../../shared/contract/job-views.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import ReachMachine from '../peers/ReachMachine.svelte';
+  import DeferredResults from './DeferredResults.svelte';
+  import HandoverNote from './HandoverNote.svelte';
+  import OwnerSwitch from './OwnerSwitch.svelte';
+  import UnreturnedFiles from './UnreturnedFiles.svelte';
+
+  /** What the user must know or do about a job. Usually there is nothing. */
+  const { detail, isOwn }: { detail: JobDetail; isOwn: boolean } = $props();
+  const app = useApp();
+  const job = $derived(detail.job);
+  /** An unreachable machine that the job is waiting for. */
+  const absent = $derived.by(() => {
+    if (job.hint === undefined && job.unconfirmed === undefined) return undefined;
+    const involved = [job.submitter, ...job.where, ...(detail.on ?? [])].map(({ id }) => id);
+    return app.peers.view?.peers.find(({ id, state }) => state !== 'online' && involved.includes(id));
+  });
+</script>
+
+{#if detail.owner !== undefined}<OwnerSwitch {detail} owner={detail.owner} />
+{:else if job.hint !== undefined}<p class="hint">{job.hint}</p>{/if}
+{#if absent !== undefined && (absent.wakeable !== undefined || absent.away === undefined)}<div>
+    <ReachMachine peer={absent} />
+  </div>{/if}
+{#each detail.notices ?? [] as notice (notice)}
+  <p class="flex items-start gap-2"><TriangleAlert size={17} class="mt-0.5 shrink-0" />{notice}</p>
+{/each}
+{#if job.handover !== undefined}<HandoverNote handover={job.handover} />{/if}
+{#if job.delivery}
+  {#if job.delivery.error !== ''}<p class="text-bad">{job.delivery.error}</p>{/if}
+  {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint wrap-anywhere">{remark}</p>{/each}
+  <DeferredResults {job} />
+{:else if job.endedAt !== null && isOwn && detail.outputs.length === 0 && detail.createdFiles !== true}
+  <UnreturnedFiles {job} />
+{/if}

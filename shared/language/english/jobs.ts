@@ -105,7 +105,6 @@ export const jobs = {
   'jobs.plansLoadFailed': 'The planned jobs could not be read',
   'jobs.plansTitle': 'Planned on this machine',
   'jobs.over': 'Over',
-  'jobs.planWaiting': 'Waits for its turn',
   'jobs.next': 'Next',
   'jobs.noRunYet': 'No run yet',
   'jobs.runNow': 'Run now',

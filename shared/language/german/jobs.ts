@@ -108,7 +108,6 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.plansLoadFailed': 'Die geplanten Aufträge konnten nicht gelesen werden',
   'jobs.plansTitle': 'Auf diesem Rechner geplant',
   'jobs.over': 'Vorbei',
-  'jobs.planWaiting': 'Wartet, bis er dran ist',
   'jobs.next': 'Nächster Lauf',
   'jobs.noRunYet': 'Noch kein Lauf',
   'jobs.runNow': 'Jetzt starten',

@@ -61,9 +61,12 @@
       <p class="flex flex-wrap items-center gap-x-2">
         <CircleX size={16} class="shrink-0 text-(--bad-ink)" />
         <strong class="font-medium wrap-anywhere">{headingOf(group)}</strong>
-        <span class="hint grow wrap-anywhere">
-          {#if machine !== undefined && !group.cause.includes(machine)}{t('jobs.onMachines', { names: machine })}{/if}
-          {#if !isOwnError}{group.cause}{:else if !lines.includes(group.cause)}<code>{group.cause}</code>{/if}
+        <span class="hint flex grow flex-wrap items-baseline gap-x-2 wrap-anywhere">
+          {#if machine !== undefined && !group.cause.includes(machine)}<span
+              >{t('jobs.onMachines', { names: machine })}</span
+            >{/if}
+          {#if !isOwnError}<span>{group.cause}</span>{:else if !lines.includes(group.cause)}<code>{group.cause}</code
+            >{/if}
         </span>
         <button type="button" class="link" onclick={() => onopen(group.first.index)}>{t('jobs.showOutput')}</button>
       </p>

@@ -158,7 +158,7 @@
           {changes}
         />{/if}
     {/snippet}
-    <JobChain {job} />
+    <JobChain {job} isBrief={tab !== 'details'} />
     {#if showsLanes}<JobTimeline {detail} isCompact onopen={openOutput} />{/if}
     {#if tab === 'progress' && isReadable && !showsAnswers && (isAboutFiles || (ended && job.taskCount > 1))}
       <FailedItems {detail} onopen={openOutput} />

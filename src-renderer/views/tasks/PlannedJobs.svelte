@@ -1,4 +1,5 @@
 <script lang="ts">
+  import CalendarClock from '@lucide/svelte/icons/calendar-clock';
   import Check from '@lucide/svelte/icons/check';
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import Minus from '@lucide/svelte/icons/minus';
@@ -14,6 +15,7 @@
   import { formatMoment } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ConfirmDialog from '../parts/ConfirmDialog.svelte';
+  import IconButton from './IconButton.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   const app = useApp();
@@ -64,15 +66,16 @@
 
 {#if app.plans.failure}<FailureCard title={t('jobs.plansLoadFailed')} failure={app.plans.failure} />{/if}
 {#if plans.length > 0}
-  <section class="card" aria-labelledby="planned-title">
-    <div class="card-head"><h2 id="planned-title">{t('jobs.plansTitle')}</h2></div>
+  <section class="card" aria-label={t('jobs.plansTitle')}>
     <ul>
       {#each plans as plan (plan.id)}
         {@const last = plan.runs[0]}
         {@const failed = plan.watch?.failed ?? []}
         <li>
           <div class="what">
-            <strong title={plan.command}>{nameOf(plan)}</strong>
+            <span class="self-center text-(--text-faint)" title={t('jobs.plansTitle')}><CalendarClock size={16} /></span
+            >
+            <strong class="font-medium" title={plan.command}>{nameOf(plan)}</strong>
             <span class="hint"
               >{plan.when.type === 'watch' && plan.when.text.startsWith('(?i)*.')
                 ? t('jobs.newFilesIn', { folder: plan.folder })
@@ -87,9 +90,9 @@
                     ? t('jobs.over')
                     : plan.when.type === 'watch'
                       ? (plan.watch?.error ?? '') || t('jobs.watching')
-                      : t('jobs.planWaiting')}</span
+                      : ''}</span
               >
-            {:else}<span class="hint">{t('jobs.next')}</span> {formatMoment(plan.nextAt)}{/if}
+            {:else}<span class="hint" title={t('jobs.next')}>{formatMoment(plan.nextAt)}</span>{/if}
           </div>
           <div class="past">
             {#if last === undefined}<span class="hint">{(plan.step?.waits ?? '') || t('jobs.noRunYet')}</span>{:else}
@@ -108,8 +111,9 @@
                   >
                 {/each}
               </span>
-              <span class:text-bad={toneOf(last) === 'bad'}>{translated(planRunLabels[last.state])}</span>
-              {#if last.reason !== ''}<span class="hint">{last.reason}</span>{/if}
+              {#if last.reason !== ''}<span class="hint" class:text-bad={toneOf(last) === 'bad'}>{last.reason}</span>
+              {:else if toneOf(last) === 'bad'}<span class="text-bad">{translated(planRunLabels[last.state])}</span
+                >{/if}
             {/if}
           </div>
           <div class="acts">
@@ -121,29 +125,24 @@
                 >{t('jobs.retryFiles', { count: failed.length })}</button
               >
             {:else if plan.when.type !== 'watch' && plan.step?.isFeeding === undefined}
-              <button
-                type="button"
-                class="button button-small"
+              <IconButton
+                icon={Zap}
+                label={t('jobs.runNow')}
                 disabled={busy === plan.id || app.isObserver}
-                onclick={() => void runNow(plan)}><Zap size={14} />{t('jobs.runNow')}</button
-              >
+                onclick={() => void runNow(plan)}
+              />
             {/if}
-            {#if plan.state !== 'over'}<button
-                type="button"
-                class="button button-small"
+            {#if plan.state !== 'over'}<IconButton
+                icon={plan.state === 'paused' ? Play : Pause}
+                label={plan.state === 'paused' ? t('common.resume') : t('common.pause')}
                 disabled={busy === plan.id}
                 onclick={() => void pauseOrResume(plan)}
-                >{#if plan.state === 'paused'}<Play size={14} />{t('common.resume')}{:else}<Pause size={14} />{t(
-                    'common.pause',
-                  )}{/if}</button
-              >{/if}
-            <button
-              type="button"
-              class="button button-small button-quiet"
-              aria-label={t('common.removeNamed', { name: nameOf(plan) })}
-              title={t('common.remove')}
-              onclick={() => (removing = plan)}><Trash size={14} /></button
-            >
+              />{/if}
+            <IconButton
+              icon={Trash}
+              label={t('common.removeNamed', { name: nameOf(plan) })}
+              onclick={() => (removing = plan)}
+            />
           </div>
           {#each failed.slice(-runsShown) as { file, job, reason } (file)}<a class="failure" href="#/tasks/{job}"
               >{file}: {reason}</a
@@ -170,8 +169,7 @@
 <style>
   ul {
     display: grid;
-    grid-template-columns: minmax(0, 1.3fr) minmax(0, 1fr) minmax(0, 1.6fr) auto;
-    margin-block-start: 12px;
+    grid-template-columns: minmax(0, 1fr) fit-content(20%) minmax(0, 1.2fr) auto;
   }
   li {
     display: grid;
@@ -179,7 +177,9 @@
     grid-template-columns: subgrid;
     align-items: center;
     gap: 6px 16px;
-    padding: 10px 16px;
+    padding: 4px 8px 4px 14px;
+  }
+  li + li {
     border-block-start: 1px solid var(--line);
   }
   .failure {
@@ -189,7 +189,10 @@
     overflow-wrap: anywhere;
   }
   .what {
-    display: grid;
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    column-gap: 10px;
     overflow-wrap: anywhere;
   }
   .past {
@@ -220,8 +223,8 @@
   }
   .acts {
     display: flex;
+    align-items: center;
     justify-content: flex-end;
-    gap: 6px;
   }
   @media (max-width: 900px) {
     ul {

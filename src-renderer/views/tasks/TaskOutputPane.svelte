@@ -343,17 +343,21 @@
     display: flex;
     flex-wrap: wrap;
     align-items: center;
-    gap: 8px 10px;
+    gap: 6px 8px;
     padding: 7px 10px;
     border-bottom: 1px solid var(--line);
   }
   .pick {
-    max-width: 240px;
+    max-width: 190px;
   }
-  .find {
-    width: 190px;
+  .field {
     min-height: 30px;
     padding-block: 3px;
+  }
+  .find {
+    flex: 1 1 110px;
+    width: 0;
+    max-width: 220px;
   }
   .end {
     margin-inline-start: auto;

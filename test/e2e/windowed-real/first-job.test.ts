@@ -71,7 +71,7 @@ describe.skipIf(!isPossible)('two fresh machines, used with the mouse alone', ()
     await laptop.click('Start', card);
     await laptop.sees(/^20 files\s+in\s+\//, 120_000);
     await laptop.page.locator('main li canvas').first().waitFor();
-    await laptop.sees('The swarm saved');
+    await laptop.sees(/^[\d.]+ .iB saved$/);
     expect.soft(await laptop.screenshot('results')).toEqual([]);
     await laptop.click('Show in folder');
 

@@ -43,7 +43,10 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     const argv = ['sh', '-c', 'echo "the column total is missing" >&2; test ! -e {file}'];
     const { job } = await node.api.tasks.submit({ argv, cwd: work, each: { type: 'files', globs: ['*.csv'] } });
     await window.go(`#/tasks/${job}`);
-    await window.sees('Failed: a.csv and b.csv');
+    await window.sees('Retry 2 tasks');
+    const failure = window.page.getByRole('region', { name: 'Failed' });
+    await expect.poll(() => failure.innerText(), longTimeout).toMatch(/Failed: a.csv and b.csv\s+on studio/);
+    expect(await failure.locator('pre').innerText()).toBe('the column total is missing');
     expect.soft(await window.screenshot('failed-items')).toEqual([]);
   });
 
@@ -248,6 +251,7 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
       await window.sees('are still on attic');
       expect(await window.screenshot('deferred-results')).toEqual([]);
       await window.page.getByRole('button', { name: 'Fetch results' }).click();
+      await window.page.getByRole('tab', { name: 'Details' }).click();
       await window.sees('The results of 1 task are in');
       expect(await readFile(join(work, 'large', 'report.txt'), 'utf8')).toBe('done\n');
     } finally {
@@ -271,6 +275,49 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
       await expect.poll(lastLine).toBe(`${last}000`);
     }
     await window.inspect('long-output');
+  });
+
+  it('copy all lines of a selection that was scrolled', async () => {
+    const { page } = window;
+    const { job } = await node.api.tasks.submit({ argv: ['seq', '-f', 'row%g', '300'], cwd: work });
+    await window.go(`#/tasks/${job}`);
+    const line = (number: number) => page.getByRole('log').getByText(`row${number}`, { exact: true });
+    const { width = 0 } = (await line(299).boundingBox()) ?? {};
+    await line(299).click({ position: { x: width - 1, y: 8 } });
+    await page.mouse.wheel(0, -20_000);
+    await line(2).click({ position: { x: 1, y: 8 }, modifiers: ['Shift'] });
+    await window.press('Control+c');
+    // Skein’s pages may not read the clipboard.
+    const editor = await page.context().newPage();
+    await editor.setContent('<textarea autofocus></textarea>');
+    await editor.locator('textarea').press('Control+v');
+    const rows = Array.from({ length: 298 }, (_, at) => `row${at + 2}`);
+    expect(await editor.locator('textarea').inputValue()).toBe(rows.join('\n'));
+    await editor.close();
+  });
+
+  it('say what becomes of Undo before a job is removed, and still offer it at the job’s address', async () => {
+    const { page } = window;
+    await writeFile(join(work, 'old.log'), 'mine');
+    const each = { type: 'files' as const, globs: ['old.log'] };
+    const { job } = await node.api.tasks.submit({
+      argv: ['gzip', '{file}'],
+      each,
+      cwd: work,
+      createdFiles: true,
+      apply: true,
+    });
+    await window.go(`#/tasks/${job}`);
+    await page.getByRole('region', { name: 'Changes to your files' }).getByText('deleted').waitFor(longTimeout);
+    await window.inspect('changed-files');
+    await window.click('Remove…');
+    await window.sees('choose Undo first');
+    await window.click('Remove', page.getByRole('dialog'));
+    await page.getByRole('heading', { name: 'Tasks' }).waitFor();
+    await window.go(`#/tasks/${job}`);
+    await window.click('Undo');
+    await window.click('Undo', page.getByRole('dialog'));
+    await expect.poll(() => readFile(join(work, 'old.log'), 'utf8').catch(() => ''), longTimeout).toBe('mine');
   });
 
   it('caused no CSP violation or console error in the tests above', () => {

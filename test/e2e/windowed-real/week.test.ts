@@ -147,6 +147,7 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
       expect(await card.getByLabel('Size').inputValue()).toBe('800');
       await find();
       await laptop.click('Remove');
+      await laptop.sees('choose Undo first');
       await laptop.click('Remove', laptop.page.getByRole('dialog'));
       await expect.poll(() => laptop.page.locator('table.jobs tbody tr').count()).toBe(2);
       expect(await resultsIn('Downloads', 'Skein', 'Holiday')).toHaveLength(4);

@@ -2,7 +2,13 @@ import { describe, expect, it } from 'vitest';
 import type { SwarmTimeline } from '../../../shared/contract/job-views.ts';
 import type { TaskState } from '../../../shared/domain/task.ts';
 import { busyShare, jobRunsOf } from '../../../src-renderer/views/tasks/timeline-job-runs.ts';
-import { barAt, buildTimelineRows, spansOf, ticksOf } from '../../../src-renderer/views/tasks/timeline-rows.ts';
+import {
+  barAt,
+  buildTimelineRows,
+  moveBetween,
+  spansOf,
+  ticksOf,
+} from '../../../src-renderer/views/tasks/timeline-rows.ts';
 
 type Attempt = readonly [task: number, machine: number, state: TaskState, from: number, to: number | null];
 
@@ -41,6 +47,19 @@ describe('a timeline', () => {
     expect(studio?.counts.bad).toBe(1);
     expect(barAt(attic?.lanes[0] ?? [], 12, 3)?.task).toBe(0);
     expect(barAt(attic?.lanes[0] ?? [], 12, 1)).toBeNull();
+  });
+
+  it.each([
+    { lostAt: 10, move: { from: 10, to: 20 } },
+    { lostAt: 30, move: { from: 20, to: 20 } },
+    { lostAt: null, move: { from: 20, to: 20 } },
+  ])('draws a move forwards if the first attempt ends at $lostAt', ({ lostAt, move }) => {
+    const timeline = timelineOf([
+      [0, 0, 'lost', 0, lostAt],
+      [0, 1, 'succeeded', 20, 40],
+    ]);
+    const [left, next] = buildTimelineRows(timeline, null).flatMap(({ lanes }) => lanes.flat());
+    expect(left && next && moveBetween(left, next)).toEqual(move);
   });
 
   it('lists the jobs that ran on a machine, longest first, and gives its share of busy time', () => {

@@ -7,13 +7,10 @@
   import StorageCard from './StorageCard.svelte';
   import LeaveCard from './LeaveCard.svelte';
   import NotificationsCard from './NotificationsCard.svelte';
-  import PauseCard from './PauseCard.svelte';
-  import PolicyCard from './PolicyCard.svelte';
-  import SandboxCard from './SandboxCard.svelte';
+  import SharingGroup from './SharingGroup.svelte';
   import AutostartSwitch from './AutostartSwitch.svelte';
   import SwarmCard from './SwarmCard.svelte';
   import { t } from '../../../shared/language/i18n.ts';
-  import ManagementCard from './ManagementCard.svelte';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
 
   const app = useApp();
@@ -39,7 +36,7 @@
     if (section === undefined) return undefined;
     const sizes = new ResizeObserver(() => {
       const heading = document.getElementById(`${section}-title`);
-      heading?.setAttribute('tabindex', '-1');
+      if (heading?.tabIndex === -1) heading.setAttribute('tabindex', '-1');
       heading?.focus();
       heading?.scrollIntoView();
     });
@@ -66,10 +63,7 @@
   </div>
   <div id="settings-group" class="grid grid-cols-1 gap-(--gap)" role="tabpanel" aria-labelledby="tab-{group}">
     {#if group === 'sharing'}
-      <PolicyCard {policy} />
-      <PauseCard />
-      <SandboxCard />
-      <ManagementCard />
+      <SharingGroup {policy} />
     {:else if group === 'app'}
       <AutostartSwitch asCard />
       <NotificationsCard />

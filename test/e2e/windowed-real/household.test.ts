@@ -113,32 +113,99 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     await window.press('Escape');
   });
 
-  it('follows changes to the settings while they are edited, and saves only the edits', async () => {
+  it('saves each change to the sharing rules at once, and leaves all else as it was set elsewhere', async () => {
     const { page } = window;
-    const form = page.locator('section[aria-labelledby=policy-title]');
-    const chosen = (name: RegExp) => form.getByRole('radio', { name, checked: true }).waitFor();
+    const { policy } = desk.api;
     const always = { hours: '', onMains: false, nobodyHere: false };
-    await window.go('#/settings');
-    await form.getByLabel('Tags').fill('mine');
-    await form.getByLabel(/^Hours/).fill('weekends');
-    await desk.api.policy.set({ accepts: { from: 'nobody' }, tags: ['theirs'], when: { ...always, onMains: true } });
-    await chosen(/Nobody else/);
+    const typed = { memoryBytes: 1_234_567_890, filesPerSecond: 123_456_789 };
+    const stored = () => expect.poll(() => policy.get(), soon);
+    const open = (row: string) => page.locator('summary', { hasText: row }).first().press('Enter');
+    await page.getByRole('link', { name: 'Settings' }).click();
+    await open('Tags');
+    await page.getByLabel('Tag', { exact: true }).fill('mine');
+    await policy.set({ ...typed, tags: ['theirs'], when: { ...always, hours: 'Sat and Sun 6pm to noon' } });
+    await window.sees('6pm to noon');
+    await window.press('Enter');
+    await expect.poll(async () => (await policy.get()).tags.toSorted(), soon).toEqual(['mine', 'theirs']);
 
-    // A choice that was then also made elsewhere is no longer an edit.
-    await form.getByRole('radio', { name: /Every/ }).check();
-    await desk.api.policy.set({ accepts: { from: 'everyone' }, filesPerSecond: 700 * 1_024 ** 2 });
-    await expect.poll(() => form.getByLabel(/^Network/).inputValue(), soon).toMatch(/^700/);
-    expect.soft(await window.screenshot('settings-edited')).toEqual([]);
-    await desk.api.policy.set({ accepts: { from: 'nobody' } });
-    await chosen(/Nobody else/);
+    await open('When');
+    await page.getByLabel('Only on mains').check();
+    await window.click('Add hours…');
+    await window.click(/^Sat$/);
+    await window.click(/^Sun$/);
+    await page.getByLabel('From', { exact: true }).fill('18:30');
+    await window.inspect('settings-hours');
+    await page.getByLabel('From', { exact: true }).press('Enter');
+    await stored().toMatchObject({ when: { hours: 'Sat and Sun 6pm to noon, mon-fri 18:30-07:00', onMains: true } });
 
-    await form.getByRole('button', { name: 'Save' }).click();
-    await expect.poll(() => form.getByLabel('Tags').inputValue(), soon).toBe('mine, theirs');
-    expect(await desk.api.policy.get()).toMatchObject({
-      accepts: { from: 'nobody' },
-      when: { hours: 'weekends', onMains: true },
+    await open('Limits');
+    await page.getByLabel('Cores for others').fill('0');
+    await window.press('Tab');
+    await window.sees('Not changed. Enter a number from 1 to 1,024.');
+    await page.getByLabel('Cores for others').fill('2');
+    await window.press('Tab', 'Tab', 'Tab');
+    await stored().toMatchObject({ ...typed, cores: 2 });
+    await policy.set({ when: always, cores: null, memoryBytes: null, filesPerSecond: null });
+  });
+
+  it('asks before it allows everyone or any program, and shows the stored rule after a refusal', async () => {
+    const { page } = window;
+    const { policy } = desk.api;
+    const stored = () => expect.poll(() => policy.get(), soon);
+    const answer = (name: string) => window.click(name, page.getByRole('dialog'));
+    await page.getByRole('radio', { name: 'Everyone' }).press('ArrowDown');
+    await stored().toMatchObject({ accepts: { from: 'nobody' } });
+    await window.press('ArrowDown');
+    await page.getByRole('checkbox', { name: 'laptop' }).check();
+    const listed = { from: 'listed', members: [(await laptop.api.swarm.overview()).view.self.id] };
+    await stored().toMatchObject({ accepts: listed });
+    await page.getByRole('radio', { name: 'Machines I choose' }).press('ArrowDown');
+    await answer('Cancel');
+    await page.getByRole('radio', { name: 'Machines I choose', checked: true }).waitFor();
+    expect((await policy.get()).accepts).toEqual(listed);
+    await page.getByRole('radio', { name: 'Everyone' }).click();
+    await answer('Allow');
+    await stored().toMatchObject({ accepts: { from: 'everyone' } });
+
+    await page.locator('#programs-title').click();
+    await page.getByLabel('Program name').fill('./mine');
+    await window.press('Enter');
+    await window.sees(/“\.\/mine”/);
+    expect(await page.locator('#programs-title').innerText()).toMatch(/Any$/);
+    await page.getByLabel('Program name').fill('sleep');
+    await window.press('Enter');
+    await stored().toMatchObject({ only: ['sleep'] });
+    await window.click('Remove sleep');
+    await window.sees('Allow any program?');
+    expect((await policy.get()).only).toEqual(['sleep']);
+    await answer('Allow');
+    await stored().toMatchObject({ only: [] });
+  });
+
+  it('says whose tasks still run after “Nobody else”, and stops only those on this machine', async () => {
+    const { job } = await laptop.api.tasks.submit({
+      name: 'Long sleep',
+      argv: ['sleep', '100'],
+      cwd: swarm.folder,
+      each: { type: 'machines' },
     });
-    await desk.api.policy.set({ accepts: { from: 'everyone' }, when: always });
+    const selector = String(job);
+    const states = async () =>
+      (await laptop.api.tasks.show({ selector })).view.tasks
+        .map(({ state, attempts }) => `${attempts.at(-1)?.node.name} ${state}`)
+        .toSorted();
+    await expect.poll(states, soon).toEqual(['desk running', 'laptop running', 'studio running']);
+    await window.sees('Long sleep');
+    await window.page.getByRole('radio', { name: 'Nobody else' }).check();
+    await window.sees('Tasks of laptop are still running here');
+    await window.sees('No longer allowed, still running');
+    await window.inspect('settings-still-running');
+    await window.click('Stop “Long sleep”');
+    await window.click(/^Stop$/, window.page.getByRole('dialog'));
+    await expect.poll(states, soon).toEqual(['desk cancelled', 'laptop running', 'studio running']);
+    await window.page.getByRole('heading', { name: 'Running for others' }).waitFor({ state: 'detached' });
+    await laptop.api.tasks.cancel({ selector });
+    await desk.api.policy.set({ accepts: { from: 'everyone' } });
   });
 
   it('follows a machine’s role while its name is edited', async () => {

@@ -186,10 +186,10 @@ describe.skipIf(!hasChromium)('the window of a machine that is no admin', () => 
     await window.go('#/settings');
     await card.getByRole('radio').first().check();
     await expect.poll(() => policy.get()).toMatchObject({ accepts: { from: 'nobody' }, management: false });
-    await card.getByRole('button', { name: /^Save$/ }).waitFor({ state: 'detached' });
     await policy.set({ management: true });
-    await card.getByRole('spinbutton').fill('3');
-    await window.click(/^Save$/, card);
+    await window.page.locator('#limits-title').click();
+    await window.page.getByLabel('Tasks at the same time').fill('3');
+    await window.press('Enter');
     await expect.poll(() => policy.get()).toMatchObject({ slots: 3, management: true });
   });
 });

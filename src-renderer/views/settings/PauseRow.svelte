@@ -2,6 +2,7 @@
   import { formatAge, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
+  import SettingRow from './SettingRow.svelte';
 
   const app = useApp();
   const paused = $derived(app.overview.view?.self.paused ?? null);
@@ -19,20 +20,20 @@
     await app.notices.attempt(action);
     busy = false;
   }
+
+  const summary = $derived.by(() => {
+    if (paused === null) return t('settings.off');
+    if (paused.until === null) return t('common.untilIResume');
+    return t('settings.pausedUntil', {
+      time: formatClock(paused.until, app.clock.wallTime),
+      age: formatAge(Math.max(0, paused.until - app.clock.wallTime)),
+    });
+  });
 </script>
 
-<section class="card" aria-labelledby="pause-title">
-  <div class="card-head"><h2 id="pause-title">{t('common.pause')}</h2></div>
-  <div class="card-body flex flex-wrap items-center justify-between gap-3">
+<SettingRow section="pause" title={t('common.pause')} value={summary}>
+  <div class="flex flex-wrap gap-2" role="group" aria-label={t('common.pauseThisMachine')}>
     {#if paused}
-      <p>
-        {paused.until === null
-          ? t('settings.pausedIndefinitely')
-          : t('settings.pausedUntil', {
-              time: formatClock(paused.until, app.clock.wallTime),
-              age: formatAge(Math.max(0, paused.until - app.clock.wallTime)),
-            })}
-      </p>
       <button
         type="button"
         class="button button-primary"
@@ -40,15 +41,13 @@
         onclick={() => void change(() => app.client.policy.resume())}>{t('common.resume')}</button
       >
     {:else}
-      <p class="hint">{t('settings.pauseHint')}</p>
-      <div class="flex flex-wrap gap-2" role="group" aria-label={t('common.pauseThisMachine')}>
-        {#each spans as span (span.word)}<button
-            type="button"
-            class="button"
-            disabled={busy}
-            onclick={() => void change(() => app.client.policy.pause({ forMs: span.forMs }))}>{span.word}</button
-          >{/each}
-      </div>
+      {#each spans as span (span.word)}<button
+          type="button"
+          class="button"
+          disabled={busy}
+          onclick={() => void change(() => app.client.policy.pause({ forMs: span.forMs }))}>{span.word}</button
+        >{/each}
     {/if}
   </div>
-</section>
+  <p class="hint">{t('settings.pauseHint')}</p>
+</SettingRow>

@@ -1,0 +1,36 @@
+<script lang="ts">
+  import { describeAdminChange } from '../../../shared/contract/describe-change.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { formatClock } from '../../format/time.ts';
+  import { useApp } from '../../state/app.svelte.ts';
+  import ManagementSwitch from './ManagementSwitch.svelte';
+  import { PolledValue } from '../../state/polled-value.svelte.ts';
+  import SettingRow from './SettingRow.svelte';
+
+  const app = useApp();
+  const isManaged = $derived(app.overview.view?.self.managed === true);
+  const stored = new PolledValue((client) => client.management.changes(), 60_000);
+  const changes = $derived(stored.value ?? []);
+</script>
+
+<SettingRow
+  section="management"
+  title={t('settings.managementTitle')}
+  value={isManaged ? t('settings.on') : t('settings.off')}
+>
+  <ManagementSwitch />
+  <p class="hint">{t('settings.managementHint')}</p>
+  {#if changes.length > 0}
+    <details>
+      <summary>{t('settings.managementChanges', { count: changes.length })}</summary>
+      <ul class="mt-2 grid gap-1">
+        {#each changes as change (change)}
+          <li class="wrap-anywhere">
+            <span class="hint">{formatClock(change.at, app.clock.wallTime)}</span>
+            {translated(describeAdminChange(change, app.peers.view?.peers ?? []))}
+          </li>
+        {/each}
+      </ul>
+    </details>
+  {/if}
+</SettingRow>

@@ -1,0 +1,35 @@
+import type { Policy, PolicyChange } from '../../../shared/contract/peers.ts';
+import { noSharingConditions } from '../../../shared/domain/sharing-conditions.ts';
+
+export type PolicyEdit = Partial<Omit<Policy, 'saved' | 'paused' | 'keepBytes' | 'management'>>;
+
+/** Older nodes lack some of the fields. */
+export const withDefaults = (policy: Partial<Policy>): Policy => ({
+  accepts: { from: 'nobody' },
+  only: [],
+  saved: [],
+  asks: false,
+  answers: [],
+  cores: null,
+  memoryBytes: null,
+  slots: 1,
+  when: noSharingConditions,
+  wakes: false,
+  paused: null,
+  keepBytes: null,
+  filesPerSecond: null,
+  tags: [],
+  ...policy,
+});
+
+/** The node merges composite fields part by part, so it also gets the values that the edit started from. */
+export const toPolicyChange = ({ accepts, only, answers, when, tags }: Policy, edit: PolicyEdit): PolicyChange => ({
+  ...edit,
+  base: {
+    ...(edit.accepts && { accepts }),
+    ...(edit.only && { only }),
+    ...(edit.answers && { answers }),
+    ...(edit.when && { when }),
+    ...(edit.tags && { tags }),
+  },
+});

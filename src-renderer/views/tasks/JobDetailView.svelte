@@ -53,6 +53,7 @@
   );
   /** All that a single command has to show is what it prints, unless it has returned files. */
   const isOnlyOutput = $derived(job?.taskCount === 1 && isReadable && !isAboutFiles && !hasResults);
+  const isOnlyFiles = $derived(job?.taskCount === 1 && isReadable && hasResults);
   /** The initial tab is chosen once, so that it does not switch when a task ends or a file arrives. */
   let opening: JobPageTab | null = null;
   const tab = $derived.by(() => {
@@ -185,7 +186,7 @@
               onopen={openOutput}
             />{/if}
           {#if !leadsWithChanges && changes.failure === null}{@render changedFiles()}{/if}
-          {#if !isAboutFiles && !showsAnswers && job.state === 'succeeded'}{@render tasks()}{/if}
+          {#if !isAboutFiles && !showsAnswers && job.state === 'succeeded' && !isOnlyFiles}{@render tasks()}{/if}
           <!-- The list of files is in the order of their names, so these may be on any of its pages. -->
           {#if isAboutFiles && !ended && (job.source?.fileCount ?? 0) > tasksPerPage}
             {@const urgent = detail.tasks.filter(({ state }) => !['waiting', 'succeeded', 'cancelled'].includes(state))}

@@ -1,0 +1,44 @@
+import { describe, expect, it } from 'vitest';
+import type { Job } from '../../../shared/contract/job-views.ts';
+import type { InputFile } from '../../../shared/contract/results.ts';
+import { formatRoughAge, jobHeadline, needsReason } from '../../../src-renderer/views/tasks/job-summary.ts';
+import { readSizeChange } from '../../../src-renderer/views/tasks/space-saved.ts';
+import { jobs } from '../fake/demo-jobs.ts';
+
+const node = { id: 'desk', name: 'desk' };
+const all = jobs(false, 0, { desk: node, studio: node, render: node, laptop: node, attic: node });
+const running = all[0] as Job;
+
+describe('the summary of a job', () => {
+  it('has a reason only if the job waits or has failed', () => {
+    expect(all.filter(needsReason).map(({ state }) => state)).toEqual(['waiting', 'failed']);
+  });
+
+  it('counts for a running job, unless something hinders it', () => {
+    expect(jobHeadline({ ...running, endsAt: 300_000 }, 0)).toBe('228 of 480 done, 2 failed, about 5 min left');
+    for (const hindrance of [{ held: true }, { unconfirmed: 1 }, { hint: 'Resume desk.' }])
+      expect(jobHeadline({ ...running, ...hindrance, reason: 'the others wait' }, 0)).toBe('the others wait');
+  });
+
+  it('gives an age in one unit', () => {
+    expect([59_900, 61_000, 7_100_000].map(formatRoughAge)).toEqual(['59 s', '1 min', '1 h']);
+  });
+
+  it('compares sizes on all pages, but only of files that have results', async () => {
+    const file = (bytes: number, ...results: number[]): InputFile => ({
+      name: 'a.jpg',
+      bytes,
+      task: 0,
+      state: 'succeeded',
+      machines: [],
+      results: results.map((size) => ({ task: 0, path: 'a', name: 'a', place: '', bytes: size, state: 'there' })),
+    });
+    const files = [file(100, 10), file(500), file(200, 20, 5)];
+    const change = await readSizeChange(
+      ({ from = 0 }) => Promise.resolve({ files: files.slice(from, from + 2) }),
+      '1',
+      3,
+    );
+    expect(change).toEqual({ before: 300, after: 35 });
+  });
+});

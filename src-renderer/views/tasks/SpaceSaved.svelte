@@ -29,7 +29,7 @@
     do {
       change = await readSizeChange((request) => app.client.results.byInput(request, { signal }), selector, fileCount);
       await waitFor(refreshMs, signal);
-    } while (!isSettled && !signal.aborted);
+    } while (!signal.aborted && !isSettled);
   }
 </script>
 

@@ -77,7 +77,9 @@
       <li>
         <details>
           <summary class="line-row">
-            <look.icon size={14} class="flex-none" color="var(--{look.tone}-ink)" />
+            <span class="flex h-lh flex-none items-center" style:color="var(--{look.tone}-ink)"
+              ><look.icon size={14} /></span
+            >
             <span class="text">{line}<span class="rest">{rest}</span></span>
             <time class="hint" datetime={new Date(entry.at).toISOString()}>{shortTime(entry.at)}</time>
           </summary>
@@ -103,9 +105,6 @@
   }
   summary {
     align-items: start;
-  }
-  summary > :global(svg) {
-    height: 1lh;
   }
   .text {
     flex: 1;

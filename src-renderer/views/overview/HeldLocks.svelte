@@ -21,7 +21,9 @@
       {@const look = lockLabels[status.kind]}
       <li>
         <a class="line-row" href={formatRoute({ place: 'locks', item: name, filters: {} })} title={status.text}>
-          <look.icon size={14} class="flex-none" color="var(--{look.tone}-ink)" />
+          <span class="flex h-lh flex-none items-center" style:color="var(--{look.tone}-ink)"
+            ><look.icon size={14} /></span
+          >
           <span class="truncate">{name}</span>
           {#if waiters.length > 0}
             <span class="hint flex items-center" aria-hidden="true"><Hourglass size={11} />{waiters.length}</span>

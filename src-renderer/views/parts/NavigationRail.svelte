@@ -260,6 +260,11 @@
       display: block;
       font-size: 0;
     }
+    a,
+    h2 button {
+      gap: 0;
+      padding: 0 8px;
+    }
     h2 {
       margin: 0;
       align-self: center;

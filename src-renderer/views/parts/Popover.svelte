@@ -24,12 +24,18 @@
     panel.style.left = `${Math.max(marginPx, Math.min(button.left, innerWidth - width - marginPx))}px`;
   }
 
+  function close(): void {
+    if (isOpen) panel?.hidePopover();
+  }
+
   function followSize(content: HTMLElement): () => void {
     const observer = new ResizeObserver(place);
     observer.observe(content);
     return () => observer.disconnect();
   }
 </script>
+
+<svelte:window onhashchange={close} />
 
 <div
   {id}
@@ -40,7 +46,7 @@
   bind:this={panel}
   onbeforetoggle={({ newState }) => (isOpen = newState === 'open')}
 >
-  {#if isOpen}<div class="content" {@attach followSize}>{@render children(() => panel?.hidePopover())}</div>{/if}
+  {#if isOpen}<div class="content" {@attach followSize}>{@render children(close)}</div>{/if}
 </div>
 
 <style>

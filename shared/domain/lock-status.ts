@@ -17,6 +17,7 @@ interface Claim {
 }
 
 interface Holder extends Claim {
+  readonly node: { readonly name: string; readonly id?: string };
   readonly label: string;
   readonly keeps: boolean;
   readonly mode: (typeof lockModes)[number];
@@ -40,21 +41,25 @@ interface LockStatus {
 /** A label is often a whole command. */
 const labelCharsMax = 60;
 
-/** The status of a lock that every view and confirmation shows. */
-export function lockStatus(lock: LockFacts, hasCoordinator: boolean): LockStatus {
+/** Whether the user of the machine `self` took the lock by hand. What a program or a task holds there is not theirs to release. */
+export const isOwnHold = ({ keeps, node }: Pick<Holder, 'keeps' | 'node'>, self: string | undefined): boolean =>
+  keeps && self !== undefined && node.id === self;
+
+/** The status of a lock that every view and confirmation shows, as told to the user of the machine `self`. */
+export function lockStatus(lock: LockFacts, hasCoordinator: boolean, self?: string): LockStatus {
   const { holders, delays, waiters } = lock;
   // Without a coordinator, even a lock that looks free may have been granted on the other side of a partition.
   if (!hasCoordinator)
     return status('uncertain', [
       msg('lock.noCoordinator'),
-      holders.length === 0 ? msg('lock.lastFree') : msg('lock.lastHeld', { who: describeHolders(holders) }),
+      holders.length === 0 ? msg('lock.lastFree') : msg('lock.lastHeld', { who: describeHolders(holders, self) }),
       waiting(waiters),
     ]);
   if (holders.length > 0) {
     const absences = distinctTexts(holders.filter(({ reachable }) => !reachable).map(absence));
     const lost = delays.length === 0 ? '' : msg('lock.partlyDelayed', delayValues(delays));
     const kind = absences.length === 0 ? 'held' : 'held-offline';
-    return status(kind, [holding(lock), formatNameList(absences), lost, waiting(waiters)]);
+    return status(kind, [holding(lock, self), formatNameList(absences), lost, waiting(waiters)]);
   }
   if (delays.length > 0) {
     const hasRoom = delays.length < (lock.permits ?? 1);
@@ -81,8 +86,8 @@ function status(kind: LockStatusKind, clauses: readonly Text[]): LockStatus {
   return { kind, text: phrase`${capitalized(joined(present, '; '))}.` };
 }
 
-function holding({ holders, permits }: LockFacts): Text {
-  const who = describeHolders(holders);
+function holding({ holders, permits }: LockFacts, self: string | undefined): Text {
+  const who = describeHolders(holders, self);
   const held = holders.every(({ mode }) => isReader[mode])
     ? msg('lock.heldForReading', { who })
     : msg('lock.held', { who });
@@ -91,19 +96,23 @@ function holding({ holders, permits }: LockFacts): Text {
   return joined([joined([held, ...until], ', '), ...share], '; ');
 }
 
-function describeHolders(holders: readonly Holder[]): Text {
+function describeHolders(holders: readonly Holder[], self: string | undefined): Text {
   const [holder] = holders;
-  if (holder === undefined || holders.length > 1) return namesOf(holders);
-  const { job, keeps, label, node } = holder;
-  const who =
-    job !== undefined
-      ? msg('lock.jobOn', { job, machine: node.name })
-      : keeps
-        ? msg('lock.personAt', { machine: node.name })
-        : msg('lock.programOn', { machine: node.name });
-  const chars = [...label.replaceAll(/\s+/g, ' ').trim()];
+  if (holder === undefined || holders.length > 1)
+    return formatNameList(
+      distinctTexts(holders.map((each) => (isOwnHold(each, self) ? msg('lock.you') : nameOf(each)))),
+    );
+  const who = describeHolder(holder, self);
+  const chars = [...holder.label.replaceAll(/\s+/g, ' ').trim()];
   if (chars.length === 0) return who;
   return phrase`${who} (${chars.slice(0, labelCharsMax).join('')}${chars.length > labelCharsMax ? '…' : ''})`;
+}
+
+function describeHolder(holder: Holder, self: string | undefined): Text {
+  const { job, keeps, node } = holder;
+  if (job !== undefined) return msg('lock.jobOn', { job, machine: node.name });
+  if (isOwnHold(holder, self)) return msg('lock.you');
+  return msg(keeps ? 'lock.personAt' : 'lock.programOn', { machine: node.name });
 }
 
 function absence({ node: { name }, away }: Holder): Text {

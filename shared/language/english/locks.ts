@@ -87,4 +87,6 @@ export const locks = {
   'locks.recentTokens': 'Recent tokens',
   'locks.requestId': 'Request',
   'locks.takenFrom': 'Taken from',
+  'locks.you': 'You',
+  'locks.heldByYou': 'Held by you',
 };

@@ -92,4 +92,6 @@ export const locks: Record<keyof typeof english, string> = {
   'locks.recentTokens': 'Letzte Token',
   'locks.requestId': 'Anfrage',
   'locks.takenFrom': 'Betrifft',
+  'locks.you': 'Du',
+  'locks.heldByYou': 'Von dir gehalten',
 };

@@ -87,7 +87,7 @@ export function lockView(peer: LocksViewDependencies, lock: Lock): Unrendered<Lo
       remark: currentWording(tenure.remark),
     })),
   };
-  return { ...facts, status: lockStatus(facts, coordinator !== null) };
+  return { ...facts, status: lockStatus(facts, coordinator !== null, peer.self) };
 }
 
 /** The lock's waiters, without the queue positions that machines reserve for clients that may return. */

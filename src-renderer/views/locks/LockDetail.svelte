@@ -1,6 +1,7 @@
 <script lang="ts">
   import { failureOf } from '../../../shared/contract/client.ts';
   import type { Lock } from '../../../shared/contract/locks.ts';
+  import { isOwnHold } from '../../../shared/domain/lock-status.ts';
   import DetailPane from '../../components/DetailPane.svelte';
   import { formatAge, formatAgo, formatClock } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -44,7 +45,8 @@
 <DetailPane title={lock.name} label={t('locks.details', { name: lock.name })} onclose={close}>
   <div class="grid justify-items-start gap-2">
     <LockState {lock} />
-    <p class="wrap-anywhere">{lock.status.text}</p>
+    <!-- The lists below say all there is about a lock that is simply held. -->
+    {#if lock.status.kind !== 'held'}<p class="wrap-anywhere">{lock.status.text}</p>{/if}
   </div>
   <WaitForLock {lock} />
 
@@ -52,9 +54,13 @@
     <div class="grid gap-2">
       <h3>{lock.holders.length === 1 ? t('locks.holder') : t('locks.holders')}</h3>
       {#each lock.holders as holder (`${holder.token} ${holder.node.id} ${holder.owner}`)}
-        <section class="holder" aria-label={t('locks.heldBy', { name: holder.node.name })}>
+        {@const isOwn = isOwnHold(holder, app.overview.view?.self.id)}
+        <section
+          class="holder"
+          aria-label={isOwn ? t('locks.heldByYou') : t('locks.heldBy', { name: holder.node.name })}
+        >
           <div class="flex flex-wrap items-center gap-2">
-            <strong>{holder.node.name}</strong>
+            <strong>{isOwn ? t('locks.you') : holder.node.name}</strong>
             {@render jobLink(holder.job)}
             {#if formatLockMode(holder.mode, lock) !== ''}<span class="chip tone-accent"
                 >{formatLockMode(holder.mode, lock)}</span
@@ -64,7 +70,7 @@
           </div>
           <p class="hint">{t('locks.heldSince')} {formatClock(holder.since, now)} ({formatAge(now - holder.since)})</p>
           <div class="flex flex-wrap gap-2">
-            {#if holder.keeps && holder.node.id === app.overview.view?.self.id}<button
+            {#if isOwn}<button
                 type="button"
                 class="button button-primary button-small"
                 disabled={!app.canDecide}

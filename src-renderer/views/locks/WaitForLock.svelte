@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Lock } from '../../../shared/contract/locks.ts';
+  import { isOwnHold } from '../../../shared/domain/lock-status.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { useApp } from '../../state/app.svelte.ts';
@@ -13,7 +14,7 @@
   const ahead = $derived(
     [...lock.holders, ...lock.delays, ...lock.waiters.slice(0, position)].map(({ node }) => node.name),
   );
-  const isOwn = $derived(lock.holders.some(({ node, keeps }) => keeps && node.id === self));
+  const isOwn = $derived(lock.holders.some((holder) => isOwnHold(holder, self)));
 </script>
 
 {#if label !== undefined || !isOwn}

@@ -48,3 +48,13 @@ it('is uncertain without a coordinator, even if it was free', () => {
   expect(shown({}, false)).toMatch(/^uncertain: .*nobody held it when last seen/);
   expect(shown({ holders: [holder] }, false)).toMatch(/^uncertain: .*last held by a program on nas/);
 });
+
+it('calls the user who took a lock by hand “you”, on their machine only', () => {
+  const own = { ...holder, node: { id: 'n1', name: 'nas' }, label: '', keeps: true };
+  const seenFrom = (self: string, ...holders: Facts['holders']) =>
+    english(lockStatus({ name: 'disk', permits: null, holders, delays: [], waiters: [] }, true, self).text);
+  expect(seenFrom('n1', own)).toBe('Held by you, until it is released.');
+  expect(seenFrom('n2', own)).toBe('Held by someone at nas, until it is released.');
+  expect(seenFrom('n1', { ...own, keeps: false })).toBe('Held by a program on nas.');
+  expect(seenFrom('n1', own, { ...holder, node: waiter.node })).toBe('Held by you, desk.');
+});

@@ -43,6 +43,7 @@ export const coordination = {
   'lock.untilReleased': 'until it is released',
   'lock.permitsUsed': '{count} of {permits} shares in use',
   'lock.jobOn': 'a task of job {job} on {machine}',
+  'lock.you': 'you',
   'lock.personAt': 'someone at {machine}',
   'lock.programOn': 'a program on {machine}',
   'lock.holderUnreachable': '{name} cannot be reached from here',

@@ -48,6 +48,7 @@ export const coordination: Record<keyof typeof english, string> = {
   'lock.untilReleased': 'bis sie zurückgegeben wird',
   'lock.permitsUsed': '{count} von {permits} Anteilen belegt',
   'lock.jobOn': 'einer Aufgabe von Auftrag {job} auf {machine}',
+  'lock.you': 'dir',
   'lock.personAt': 'jemandem an {machine}',
   'lock.programOn': 'einem Programm auf {machine}',
   'lock.holderUnreachable': '{name} ist von hier nicht erreichbar',

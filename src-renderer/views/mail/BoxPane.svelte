@@ -6,7 +6,8 @@
   import FailureCard from '../../components/FailureCard.svelte';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
-  import ConfirmDialog from '../parts/ConfirmDialog.svelte';
+  import ClearMessages from '../parts/ClearMessages.svelte';
+  import MessageItem from '../parts/MessageItem.svelte';
   import { t } from '../../../shared/language/i18n.ts';
 
   interface Props {
@@ -17,11 +18,9 @@
   const { name, box }: Props = $props();
   const app = useApp();
   const shownMax = 50;
-  const charsMax = 2_000;
 
   let messages = $state.raw<readonly MailMessage[]>([]);
   let failure = $state.raw<Failure | null>(null);
-  let isClearing = $state(false);
   /** Changes whenever a message is added or removed, which triggers a reload. */
   const mark = $derived(box === null ? '' : `${box.messages} ${box.bytes} ${box.oldestAt}`);
 
@@ -50,44 +49,16 @@
           ? t('mail.newestShown', { shown: shownMax, messages: box.messages })
           : t('mail.theNewestFirst')}
       </p>
-      <button type="button" class="button" onclick={() => (isClearing = true)}>{t('mail.clear')}</button>
+      <ClearMessages
+        {name}
+        warning={t('mail.clearWarning', { messages: box.messages })}
+        clear={() => app.client.mail.clear({ box: name })}
+      />
     </div>
     <ul>
       {#each messages as { id, from, at, body } (id)}
-        <li>
-          <p class="hint">{from.name}, {formatAgo(at, app.clock.wallTime)}</p>
-          <pre class="verbatim">{body === ''
-              ? t('common.empty')
-              : body.length > charsMax
-                ? `${body.slice(0, charsMax)}…`
-                : body}</pre>
-        </li>
+        <MessageItem {body} charsMax={2_000}>{from.name}, {formatAgo(at, app.clock.wallTime)}</MessageItem>
       {/each}
     </ul>
   {/if}
 </DetailPane>
-
-{#if isClearing && box !== null}
-  <ConfirmDialog
-    title={t('mail.clearTitle', { name })}
-    words={{ keep: t('mail.keepThem'), act: t('mail.clearLabel'), acting: t('mail.clearing') }}
-    failureTitle={t('mail.clearFailed')}
-    run={async () => void (await app.client.mail.clear({ box: name }))}
-    onclose={() => (isClearing = false)}
-  >
-    <p>
-      {t('mail.clearWarning', { messages: box.messages })}
-    </p>
-  </ConfirmDialog>
-{/if}
-
-<style>
-  ul {
-    display: grid;
-    gap: 10px;
-  }
-  li {
-    border-block-start: 1px solid var(--line);
-    padding-block-start: 8px;
-  }
-</style>

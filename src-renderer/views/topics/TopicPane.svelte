@@ -8,6 +8,7 @@
   import { useApp } from '../../state/app.svelte.ts';
   import { Operation } from '../../state/operation.svelte.ts';
   import { TopicFeed } from '../../state/topic-feed.svelte.ts';
+  import MessageItem from '../parts/MessageItem.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
   const { name }: { name: string } = $props();
@@ -71,11 +72,8 @@
   <ol bind:this={list} tabindex="0" aria-label={t('topics.messagesOf', { name })} aria-live="polite">
     {#each feed.items as { id, news } (id)}
       {#if news.type === 'post'}
-        <li>
-          <p class="hint">{news.sender.name}, {formatClock(news.at, app.clock.wallTime)}</p>
-          <pre>{news.body}</pre>
-        </li>
-      {:else}<li class="hint">
+        <MessageItem body={news.body}>{news.sender.name}, {formatClock(news.at, app.clock.wallTime)}</MessageItem>
+      {:else}<li class="hint py-2">
           {news.sender
             ? t('topics.missedFrom', { count: news.count, name: news.sender.name })
             : t('topics.missed', { count: news.count })}
@@ -109,15 +107,7 @@
 
 <style>
   ol {
-    display: grid;
-    align-content: start;
-    gap: 10px;
     max-height: 46vh;
     overflow-y: auto;
-  }
-  pre {
-    white-space: pre-wrap;
-    overflow-wrap: anywhere;
-    font-family: inherit;
   }
 </style>

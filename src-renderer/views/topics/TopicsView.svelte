@@ -1,15 +1,11 @@
 <script lang="ts">
   import RadioTower from '@lucide/svelte/icons/radio-tower';
   import { topicOrderLabels } from '../../../shared/domain/topic-order.ts';
-  import EmptyState from '../../components/EmptyState.svelte';
-  import FailureCard from '../../components/FailureCard.svelte';
-  import ListWithDetail from '../../components/ListWithDetail.svelte';
-  import Skeleton from '../../components/Skeleton.svelte';
   import { formatNumber } from '../../format/bytes.ts';
   import { formatAgo } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import MessageForm from '../parts/MessageForm.svelte';
-  import PageHead from '../parts/PageHead.svelte';
+  import ListPage from '../parts/ListPage.svelte';
   import TopicPane from './TopicPane.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
@@ -27,8 +23,24 @@
   }
 </script>
 
-<div class="page">
-  <PageHead title={t('common.topics')} about={t('topics.about')} source={app.topics} {names}>
+<ListPage
+  title={t('common.topics')}
+  about={t('topics.about')}
+  source={app.topics}
+  failureTitle={t('topics.loadFailed')}
+  items={topics}
+  empty={{ icon: RadioTower, title: t('topics.emptyTitle'), hint: t('topics.emptyHint'), command: example }}
+  tableLabel={t('topics.tableOfTopics')}
+  columns={[
+    { title: t('topics.topic') },
+    { title: t('topics.order') },
+    { title: t('topics.aMinute'), class: 'number' },
+    { title: t('topics.kept'), class: 'number spare' },
+    { title: t('topics.last'), class: 'spare' },
+  ]}
+  opened={item}
+>
+  {#snippet actions()}
     <MessageForm
       title={t('queues.newMessage')}
       action={t('topics.tell')}
@@ -36,51 +48,17 @@
       disabled={app.isObserver}
       {send}
     />
-  </PageHead>
-  {#if app.topics.failure}<FailureCard title={t('topics.loadFailed')} failure={app.topics.failure} />{/if}
-  <ListWithDetail label={t('common.topics')} split={item !== null} detailPx={460}>
-    {#if topics === null}{#if !app.topics.failure}<Skeleton rows={4} />{/if}
-    {:else if topics.length === 0}
-      <EmptyState icon={RadioTower} title={t('topics.emptyTitle')} command={example}>
-        {t('topics.emptyHint')}
-      </EmptyState>
-    {:else}
-      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <div class="table-scroll" tabindex="0" role="region" aria-label={t('topics.tableOfTopics')}>
-        <table class="table table-rows">
-          <thead
-            ><tr
-              ><th scope="col">{t('topics.topic')}</th><th scope="col">{t('topics.order')}</th><th
-                scope="col"
-                class="number">{t('topics.aMinute')}</th
-              ><th scope="col" class="number spare">{t('topics.kept')}</th><th scope="col" class="spare"
-                >{t('topics.last')}</th
-              ></tr
-            ></thead
-          >
-          <tbody>
-            {#each topics as topic (topic.name)}
-              <tr data-row data-current={topic.name === item}>
-                <td
-                  ><button type="button" class="row-link" onclick={() => app.router.go('topics', topic.name)}
-                    >{topic.name}</button
-                  ></td
-                >
-                <td>{translated(topicOrderLabels[topic.order])}</td>
-                <td class="number">{formatNumber(topic.perMinute)}</td>
-                <td class="number spare">{formatNumber(topic.kept)}</td>
-                <td class="nowrap spare"
-                  >{formatAgo(topic.lastAt, app.clock.wallTime)}
-                  <span class="hint">{t('common.byName', { name: topic.lastBy.name })}</span></td
-                >
-              </tr>
-            {/each}
-          </tbody>
-        </table>
-      </div>
-    {/if}
-    {#snippet detail()}
-      {#if item !== null}{#key item}<TopicPane name={item} />{/key}{/if}
-    {/snippet}
-  </ListWithDetail>
-</div>
+  {/snippet}
+  {#snippet cells(topic)}
+    <td>{translated(topicOrderLabels[topic.order])}</td>
+    <td class="number">{formatNumber(topic.perMinute)}</td>
+    <td class="number spare">{formatNumber(topic.kept)}</td>
+    <td class="nowrap spare"
+      >{formatAgo(topic.lastAt, app.clock.wallTime)}
+      <span class="hint">{t('common.byName', { name: topic.lastBy.name })}</span></td
+    >
+  {/snippet}
+  {#snippet pane(name)}
+    <TopicPane {name} />
+  {/snippet}
+</ListPage>

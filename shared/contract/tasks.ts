@@ -149,6 +149,8 @@ export const tasks = {
       advice: z.optional(z.array(adviceSchema)),
       /** No machine in the swarm, online or offline, meets the job's requirements, so it would wait forever. */
       hopeless: z.optional(z.boolean()),
+      /** None of the machines that may run the job now has its program, so it would fail rather than wait. */
+      lacksProgram: z.optional(z.boolean()),
     }),
   ),
   /** Lists the retained jobs. */

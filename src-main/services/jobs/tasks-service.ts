@@ -5,13 +5,14 @@ import { unwrapResult, failureError } from '../../../shared/domain/failure.ts';
 import { readableName } from '../../../shared/domain/file-name-encoding.ts';
 import { jobId, type ContentHash, type JobId } from '../../../shared/domain/ids.ts';
 import { finalTaskStates } from '../../../shared/domain/task.ts';
-import type { Unrendered } from '../../../shared/language/message.ts';
+import { storedText, type Unrendered } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { Command } from '../../core/state-machine/command.ts';
 import { describeLeftOut, describeSoleFailing, successfulWorkers } from '../../core/tasks/describe-blame.ts';
 import { planGivingWay } from '../../core/tasks/fairness/give-way.ts';
 import { hasStarted, priorityOf, type Job } from '../../core/tasks/job.ts';
+import { whyNoWorkerHasExecutable } from '../../core/tasks/missing-executable.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { ChangeNotifier } from '../common/live-view.ts';
 import { nodeRef, parseJobSelector } from '../common/name-resolution.ts';
@@ -391,7 +392,10 @@ async function preview(
   const unschedulable = findUnmetRequirements(peer, job);
   const missing = await missingExecutables(peer, job);
   const workers = workersOf(peer);
-  const obstacle = jobObstacle(peer, job, workers);
+  // Such a job fails at once, so it does not wait for the machines that refuse it.
+  const notFound = unschedulable === null ? whyNoWorkerHasExecutable(job, workers) : null;
+  const obstacle =
+    notFound === null ? jobObstacle(peer, job, workers) : { reason: storedText(notFound), advice: undefined };
   return {
     taskCount: plan.taskCount,
     inputBytes: plan.inputBytes,
@@ -421,6 +425,7 @@ async function preview(
     obstacle: unschedulable?.words ?? obstacle?.reason,
     advice: obstacle?.advice,
     ...(unschedulable?.isHopeless === true ? { hopeless: true } : {}),
+    ...(notFound === null ? {} : { lacksProgram: true }),
   };
 }
 

@@ -1,3 +1,4 @@
+import { awaitsConsent } from '../../../../shared/domain/accept-limits.ts';
 import type { NodeId } from '../../../../shared/domain/ids.ts';
 import { executableRequirements } from '../../../../shared/domain/job-requirements.ts';
 import type { JobSpec } from '../../../../shared/domain/task.ts';
@@ -59,7 +60,11 @@ export async function probePlacementOutlook(
     (await probeRequiredExecutables(peer.programQueries, needed, [peer.self])).get(peer.self) === true
   )
     return job;
-  const able = workersOf(peer).filter((worker) => whyIneligible(job, worker) === null);
+  // No owner should be asked to approve a program that their machine does not have.
+  const able = workersOf(peer).filter((worker) => {
+    const why = whyIneligible(job, worker);
+    return why === null || awaitsConsent(why);
+  });
   const answers = await probeRequiredExecutables(
     peer.programQueries,
     needed,
@@ -96,7 +101,7 @@ export function outlookWarnings(peer: OutlookDependencies, job: PlacementOutlook
 
 /**
  * The machines that the job should skip because they lack its executable. If no machine has it, one is left in (a free
- * one if possible) to report the failure. With `eachMachine` none is skipped, since each reports for itself.
+ * one that needs no approval, if possible) to report the failure. With `eachMachine` none is skipped, since each reports for itself.
  */
 export function machinesToSkip(peer: OutlookDependencies, job: PlacementOutlook): readonly NodeId[] | undefined {
   if (job.spec.eachMachine === true) return undefined;
@@ -105,7 +110,8 @@ export function machinesToSkip(peer: OutlookDependencies, job: PlacementOutlook)
   const isNowhere = !workers.some((worker) => whyIneligible(job, worker) === null);
   const isFree = (worker: Worker): boolean =>
     hasCapacityFor(job, worker, peer.replica.state().tasks.takenOn(worker.node));
-  const left = isNowhere ? (lacking.find(isFree) ?? lacking[0]) : undefined;
+  const unasked = lacking.filter((worker) => !awaitsConsent(whyIneligible({ ...job, lacking: new Set() }, worker)));
+  const left = isNowhere ? (unasked.find(isFree) ?? unasked[0] ?? lacking[0]) : undefined;
   const nodes = lacking.flatMap(({ node }) => (node === left?.node ? [] : [node]));
   return nodes.length === 0 ? undefined : nodes;
 }

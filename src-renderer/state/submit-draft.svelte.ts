@@ -1,3 +1,4 @@
+import { SvelteSet } from 'svelte/reactivity';
 import type { ScheduleTime } from '../../shared/contract/plans.ts';
 import type { Submission } from '../../shared/contract/submission.ts';
 import { failureOf, type SkeinClient } from '../../shared/contract/client.ts';
@@ -101,8 +102,8 @@ export class SubmitDraft {
   /** The value of `cwd` before it was replaced by the folder of the picked files. */
   #ownCwd = '';
 
-  /** Whether the fields under “More” are shown. */
-  showsMore = $state(false);
+  /** The ids of the options that the form shows, in the order in which they were added. */
+  readonly shownOptions = new SvelteSet<string>();
   /** What the copy of another machine's job still lacks. */
   note = $state('');
 
@@ -154,7 +155,6 @@ export class SubmitDraft {
     this.notOn = [submission.notOn ?? []].flat().join(', ');
     this.prefer = [submission.prefer ?? []].flat().join(', ');
     this.#fillEach(each);
-    this.showsMore = true;
     if (schedule === undefined) return;
     this.when = schedule.when.type;
     this.time = schedule.when.text;
@@ -264,6 +264,7 @@ export class SubmitDraft {
     this.retries = 0;
     this.slots = 1;
     this.copied = {};
+    this.shownOptions.clear();
     this.memory = '';
   }
 }

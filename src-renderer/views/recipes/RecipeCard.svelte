@@ -204,12 +204,12 @@
     >
       {#if offer?.isRequired}<Download size={15} />{busy
           ? t('recipes.getting', { program: offer.name })
-          : t('recipes.getAndStart', { program: offer.name, size: offer.size })}
+          : t('recipes.getAndRun', { program: offer.name, size: offer.size })}
       {:else}<Play size={15} />{busy
           ? t('newJob.submitting')
           : withheld.length > 0
-            ? t('recipes.sendAndStart')
-            : t('recipes.start')}{/if}
+            ? t('recipes.sendAndRun')
+            : t('newJob.run')}{/if}
     </button>
     {#if mayQueue}<button
         type="button"

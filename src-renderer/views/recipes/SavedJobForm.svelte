@@ -1,6 +1,6 @@
 <script lang="ts">
   import Pencil from '@lucide/svelte/icons/pencil';
-  import Send from '@lucide/svelte/icons/send';
+  import Play from '@lucide/svelte/icons/play';
   import Trash from '@lucide/svelte/icons/trash';
   import { untrack } from 'svelte';
   import { failureOf } from '../../../shared/contract/client.ts';
@@ -139,7 +139,7 @@
       </p>{/if}
     <div class="flex flex-wrap items-center gap-2">
       <button type="submit" class="button button-primary" disabled={busy || read === null || files.coming !== null}
-        ><Send size={15} />{busy ? t('newJob.submitting') : t('newJob.submit')}</button
+        ><Play size={15} />{busy ? t('newJob.submitting') : t('newJob.run')}</button
       >
       {#if read?.steps.length === 1}<button type="button" class="button" onclick={() => recipe && edit(recipe)}
           ><Pencil size={15} />{t('newJob.changeMore')}</button

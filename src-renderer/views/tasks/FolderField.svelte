@@ -66,7 +66,7 @@
 
 <div class="grid gap-1">
   <label class="label" for="{id}-path">{label}</label>
-  <div class="flex gap-2">
+  <div class="row flex gap-2">
     <input
       id="{id}-path"
       class="field field-code"
@@ -82,7 +82,8 @@
       type="button"
       class="button choose"
       aria-label={t('newJob.chooseFor', { label })}
-      onclick={() => void choose()}><FolderOpen size={15} />{t('newJob.choose')}</button
+      title={t('newJob.choose')}
+      onclick={() => void choose()}><FolderOpen size={15} /><span>{t('newJob.choose')}</span></button
     >
   </div>
   <datalist id="{id}-recent">
@@ -116,7 +117,16 @@
   />{/if}
 
 <style>
+  .row {
+    container-type: inline-size;
+  }
   .choose {
     flex: none;
+  }
+  /* The path needs the room more. */
+  @container (max-width: 340px) {
+    .choose span {
+      display: none;
+    }
   }
 </style>

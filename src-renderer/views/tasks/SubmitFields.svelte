@@ -6,15 +6,13 @@
   import ChosenFiles from './ChosenFiles.svelte';
   import CommandField from './CommandField.svelte';
   import FolderField from './FolderField.svelte';
-  import MoreFields from './MoreFields.svelte';
+  import OptionFields from './OptionFields.svelte';
 
   const { draft, problems }: { draft: SubmitDraft; problems: readonly DraftProblem[] } = $props();
   const app = useApp();
   const wrong = (field: string): boolean => problems.some((problem) => problem.field === field);
-
-  $effect(() => {
-    if (problems.some(({ field }) => field !== 'command' && field !== 'globs')) draft.showsMore = true;
-  });
+  /** A list among the options takes the place of the files. */
+  const takesFiles = $derived(['once', 'files', 'machines'].includes(draft.each));
 
   /** Without files, the command runs once. */
   function setFiles(text: string): void {
@@ -38,37 +36,54 @@
         {t('newJob.itemPlaceholderHint')}
         <code>{'{file} {noext} {dir} {name} {stem} {ext} {line} {index}'}</code>
       </p>{/if}
+    {#if draft.each === 'machines'}<p class="hint">
+        <strong>{t('newJob.eachMachine')}:</strong>
+        {t('newJob.eachMachineHint')} <code>{'{machine}'}</code>
+        {t('newJob.eachMachineHintEnd')}
+      </p>{/if}
+    {#if takesFiles}
+      <div class="grid grid-cols-1 gap-1.5">
+        <label
+          ><span class="label"
+            >{t('newJob.eachFile')}
+            {#if !draft.hasFiles}<span class="hint">{t('newJob.filesIn')}</span>{/if}</span
+          ><textarea
+            class="field field-code resize-none"
+            rows={Math.min(4, draft.globs.split('\n').length)}
+            bind:value={() => (draft.each === 'files' ? draft.globs : ''), setFiles}
+            aria-invalid={wrong('globs')}
+            placeholder="*.png"
+            spellcheck="false"></textarea></label
+        >
+        <ChosenFiles
+          files={draft.files}
+          isUsed={draft.hasFiles}
+          ontake={(chosen) => void app.notices.attempt(() => draft.takeFiles(app.node, chosen))}
+          onleave={() => draft.leaveFiles(app.node)}
+        />
+      </div>
+      <SavedJobSuggestions names={draft.hasFiles ? draft.files.names : []} />
+    {/if}
+    <div class="folders">
+      <FolderField bind:value={draft.cwd} label={t('newJob.localFolder')} invalid={wrong('cwd')} />
+      <FolderField
+        bind:value={draft.outputFolder}
+        label={t('newJob.putResultsIn')}
+        otherwise={(draft.hasFiles ? draft.files.taken?.results : null) ??
+          (draft.cwd || t('newJob.resultsFolderPlaceholder'))}
+        mustBeWritable
+      />
+    </div>
     <label
-      ><span class="label"
-        >{t('newJob.filesLabel')}
-        {#if !draft.hasFiles}<span class="hint">{t('newJob.filesIn', { folder: draft.cwd })}</span>{/if}</span
-      ><textarea
-        class="field field-code"
-        rows="2"
-        bind:value={() => (draft.each === 'files' ? draft.globs : ''), setFiles}
-        aria-invalid={wrong('globs')}
-        placeholder="*.png"
-        spellcheck="false"></textarea></label
+      ><span class="label">{t('common.name')} <span class="hint">{t('newJob.optional')}</span></span><input
+        class="field"
+        bind:value={draft.name}
+        maxlength="120"
+        placeholder={t('newJob.holidayPhotos')}
+      /></label
     >
-    <ChosenFiles
-      files={draft.files}
-      isUsed={draft.hasFiles}
-      ontake={(chosen) => void app.notices.attempt(() => draft.takeFiles(app.node, chosen))}
-      onleave={() => draft.leaveFiles(app.node)}
-    />
-    <SavedJobSuggestions names={draft.hasFiles ? draft.files.names : []} />
-    <FolderField
-      bind:value={draft.outputFolder}
-      label={t('newJob.putResultsIn')}
-      otherwise={(draft.hasFiles ? draft.files.taken?.results : null) ??
-        (draft.cwd || t('newJob.resultsFolderPlaceholder'))}
-      mustBeWritable
-    />
   </section>
-  <details bind:open={draft.showsMore}>
-    <summary><strong>{t('newJob.more')}</strong> <span class="hint">{t('newJob.moreHint')}</span></summary>
-    {#if draft.showsMore}<MoreFields {draft} {problems} />{/if}
-  </details>
+  <OptionFields {draft} {problems} />
 </div>
 
 <style>
@@ -92,7 +107,12 @@
     color: var(--busy-ink);
     border-color: transparent;
   }
-  summary {
-    padding: 0 4px 12px;
+  .folders {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(260px, 100%), 1fr));
+    gap: 0 12px;
+    align-items: start;
+    /* The line below a folder's field already keeps the distance. */
+    margin-block-end: -4px;
   }
 </style>

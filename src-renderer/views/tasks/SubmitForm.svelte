@@ -1,7 +1,7 @@
 <script lang="ts">
   import ArrowLeft from '@lucide/svelte/icons/arrow-left';
   import FlaskConical from '@lucide/svelte/icons/flask-conical';
-  import Send from '@lucide/svelte/icons/send';
+  import Play from '@lucide/svelte/icons/play';
   import { failureOf } from '../../../shared/contract/client.ts';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
@@ -20,6 +20,7 @@
   let tried = $state(false);
   const operation = new Operation();
   const problems = $derived(draft.problems);
+  const isLater = $derived(draft.steps ? draft.steps.later !== undefined : draft.when !== 'now');
   const marginPx = 20;
 
   let tryButton = $state.raw<HTMLElement | null>(null);
@@ -74,6 +75,7 @@
 
   function press(event: KeyboardEvent): void {
     if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
+    if (document.querySelector('dialog[open]') !== null) return;
     event.preventDefault();
     void submit();
   }
@@ -118,14 +120,16 @@
         </ul>
       {/if}
       <div class="flex flex-wrap items-center gap-3">
-        <button type="submit" class="button button-primary" disabled={operation.busy}
-          ><Send size={15} />{draft.when !== 'now'
-            ? operation.busy
-              ? t('newJob.planning')
-              : t('newJob.plan')
-            : operation.busy
-              ? t('newJob.submitting')
-              : t('newJob.submit')}</button
+        <button
+          type="submit"
+          class="button button-primary"
+          disabled={operation.busy}
+          aria-keyshortcuts="Control+Enter Meta+Enter"
+          ><Play size={15} />{operation.busy
+            ? t('newJob.submitting')
+            : isLater
+              ? t('newJob.runLater')
+              : t('newJob.run')}<kbd aria-hidden="true">{t('common.ctrl')} Enter</kbd></button
         >
         {#if draft.steps === null && draft.each !== 'messages'}<button
             type="button"
@@ -135,7 +139,6 @@
             onclick={tryOne}
             ><FlaskConical size={15} />{draft.each === 'once' ? t('newJob.tryItFirst') : t('newJob.tryWithOne')}</button
           >{/if}
-        <span class="hint"><kbd class="kbd">{t('common.ctrl')}</kbd> <kbd class="kbd">Enter</kbd></span>
         {#if app.overview.view?.state === 'no-quorum'}<span class="text-bad">{t('newJob.noMajorityHint')}</span>{/if}
       </div>
       {#if app.trial.job && draft.steps === null}<TrialCard
@@ -159,6 +162,15 @@
     gap: var(--gap);
     position: sticky;
     min-width: 0;
+  }
+  kbd {
+    margin-inline-start: 4px;
+    padding: 0 5px;
+    border: 1px solid color-mix(in oklab, currentColor, transparent 55%);
+    border-radius: 5px;
+    font-family: inherit;
+    font-size: 11.5px;
+    font-weight: 400;
   }
   .problems {
     display: grid;

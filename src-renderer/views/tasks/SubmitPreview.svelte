@@ -53,7 +53,7 @@
 
 <div class="grid grid-cols-1 gap-1.5" aria-live="polite">
   {#if shown === null}<p class="hint">
-      {draft.problems.length > 0 ? t('newJob.previewEmpty') : t('newJob.looking')}
+      {draft.command === '' ? t('newJob.previewEmpty') : (draft.problems[0]?.message ?? t('newJob.looking'))}
     </p>
   {:else if 'failure' in shown && shown.failure.code === 'precondition-failed' && draft.gather !== ''}<p
       class="caution"
@@ -70,7 +70,10 @@
         ? t('newJob.noInputFiles')
         : t('newJob.inputSize', { size: formatBytes(shown.preview.inputBytes) })}.
     </p>
-    {#if shown.preview.obstacle !== undefined}<p class="caution">
+    {#if shown.preview.lacksProgram === true}<p class="caution">
+        {t('newJob.programNotFound', { reason: shown.preview.obstacle ?? '' })}
+      </p>
+    {:else if shown.preview.obstacle !== undefined}<p class="caution">
         {shown.preview.hopeless === true ? t('newJob.cannotRun') : t('newJob.itWouldWait')}: {shown.preview.obstacle}.
         {shown.preview.advice?.map(({ text }) => text).join(' ')}
       </p>{/if}

@@ -6,7 +6,8 @@
   import type { SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
 
-  const { draft, invalid }: { draft: SubmitDraft; invalid: boolean } = $props();
+  /** `id` is for the input that the option's label names. */
+  const { draft, id, invalid }: { draft: SubmitDraft; id: string; invalid: boolean } = $props();
   const app = useApp();
   const quietMs = 250;
   const kinds = [
@@ -51,62 +52,49 @@
   });
 </script>
 
-<section class="card form-section">
-  <div class="flex flex-wrap items-center justify-between gap-3">
-    <h2 id="when-title">{t('common.when')}</h2>
-    <div class="segments" role="group" aria-labelledby="when-title">
-      {#each kinds as { kind, word } (kind)}<button
-          type="button"
-          aria-pressed={draft.when === kind}
-          onclick={() => (draft.when = kind)}>{word}</button
-        >{/each}
-    </div>
+<select {id} class="field" bind:value={draft.when}>
+  {#each kinds as { kind, word } (kind)}<option value={kind}>{word}</option>{/each}
+</select>
+{#if draft.when === 'watch'}
+  <label
+    ><span class="label">{t('newJob.watchPattern')}</span><input
+      class="field"
+      bind:value={draft.time}
+      aria-invalid={invalid}
+      placeholder="inbox/*.pdf"
+      autocapitalize="off"
+      spellcheck="false"
+    /></label
+  >
+  <CheckBox checked={!draft.skipMissed} text={t('newJob.watchExisting')} onchange={(on) => (draft.skipMissed = !on)} />
+{:else if draft.when !== 'now'}
+  <label
+    ><span class="label">{draft.when === 'at' ? t('newJob.at') : t('newJob.every')}</span><input
+      class="field"
+      bind:value={draft.time}
+      aria-invalid={invalid}
+      maxlength="200"
+      placeholder={examples[draft.when][0]}
+      autocomplete="off"
+      autocapitalize="off"
+      spellcheck="false"
+    /></label
+  >
+  <div class="flex flex-wrap items-center gap-2">
+    {#each examples[draft.when] as example (example)}<button
+        type="button"
+        class="button button-small"
+        onclick={() => (draft.time = example)}>{example}</button
+      >{/each}
   </div>
-  {#if draft.when === 'watch'}
-    <label
-      ><span class="label">{t('newJob.watchPattern')}</span><input
-        class="field"
-        bind:value={draft.time}
-        aria-invalid={invalid}
-        placeholder="inbox/*.pdf"
-        autocapitalize="off"
-        spellcheck="false"
-      /></label
-    >
-    <CheckBox
-      checked={!draft.skipMissed}
-      text={t('newJob.watchExisting')}
-      onchange={(on) => (draft.skipMissed = !on)}
-    />
-  {:else if draft.when !== 'now'}
-    <label
-      ><span class="label">{draft.when === 'at' ? t('newJob.at') : t('newJob.every')}</span><input
-        class="field"
-        bind:value={draft.time}
-        aria-invalid={invalid}
-        maxlength="200"
-        placeholder={examples[draft.when][0]}
-        autocomplete="off"
-        autocapitalize="off"
-        spellcheck="false"
-      /></label
-    >
-    <div class="flex flex-wrap items-center gap-2">
-      {#each examples[draft.when] as example (example)}<button
-          type="button"
-          class="button button-small"
-          onclick={() => (draft.time = example)}>{example}</button
-        >{/each}
-    </div>
-    <p class="hint" class:text-bad={answer !== null && 'wrong' in answer} aria-live="polite">
-      {#if answer === null}{t('newJob.scheduleFilesHint')}
-      {:else if 'wrong' in answer}{answer.wrong}
-      {:else}{t('newJob.nextRuns', { times: answer.next.map((at) => formatMoment(at)).join(' · ') })}{draft.when ===
-        'every'
-          ? ' · …'
-          : ''}{/if}
-    </p>
-    <CheckBox checked={!draft.skipMissed} text={t('newJob.catchUp')} onchange={(on) => (draft.skipMissed = !on)} />
-    {#if draft.when === 'every'}<CheckBox bind:checked={draft.overlap} text={t('newJob.allowOverlap')} />{/if}
-  {/if}
-</section>
+  <p class="hint" class:text-bad={answer !== null && 'wrong' in answer} aria-live="polite">
+    {#if answer === null}{t('newJob.scheduleFilesHint')}
+    {:else if 'wrong' in answer}{answer.wrong}
+    {:else}{t('newJob.nextRuns', { times: answer.next.map((at) => formatMoment(at)).join(' · ') })}{draft.when ===
+      'every'
+        ? ' · …'
+        : ''}{/if}
+  </p>
+  <CheckBox checked={!draft.skipMissed} text={t('newJob.catchUp')} onchange={(on) => (draft.skipMissed = !on)} />
+  {#if draft.when === 'every'}<CheckBox bind:checked={draft.overlap} text={t('newJob.allowOverlap')} />{/if}
+{/if}

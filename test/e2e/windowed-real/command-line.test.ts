@@ -117,8 +117,9 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
   });
 
   it('moves a line into a fresh long form, where it means the same', async () => {
-    await window.openWholeForm();
-    await window.click(/^Numbers$/);
+    await window.go('#/tasks/new');
+    await window.click('Add option');
+    await window.page.getByRole('option', { name: 'Numbers' }).click();
     await type('boris', 'echo row {index} | cat');
     await window.click(/^More$/);
     await window.sees('1 task');
@@ -138,6 +139,22 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     await type('boris', 'uname');
     await window.sees('Can run on boris');
     await policy.set({ only: [] });
+  });
+
+  it('says that a mistyped program is missing, and asks no owner for it', async () => {
+    const { api } = nodeOf('anna');
+    await nodeOf('boris').api.policy.set({ asks: true });
+    await nodeOf('carla').api.policy.set({ accepts: { from: 'nobody' } });
+    await type('boris', 'uname');
+    await window.sees('it waits for approval from the owner of boris');
+    await type('Any', 'unmae');
+    await window.sees('It would fail: none of anna, boris has unmae. Check the spelling');
+    expect(await api.tasks.preview({ argv: ['unmae'], cwd: home })).not.toHaveProperty('advice.0');
+    const { job } = await api.tasks.submit({ argv: ['unmae'], cwd: home });
+    const state = async () => (await api.tasks.show({ selector: String(job) })).view.job.state;
+    await expect.poll(state, patiently).toBe('failed');
+    await nodeOf('boris').api.policy.set({ asks: false });
+    await nodeOf('carla').api.policy.set({ accepts: { from: 'everyone' } });
   });
 
   it('sends a chosen folder without its parent, and applies and undoes the changes', async () => {

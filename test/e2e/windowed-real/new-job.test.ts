@@ -18,6 +18,12 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
   let node: NodeProcess;
   let window: RealWindow;
 
+  async function addOption(search: string): Promise<void> {
+    await window.click('Add option');
+    await window.page.keyboard.type(search);
+    await window.press('Enter');
+  }
+
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'skein-new-job-'));
     person = join(folder, 'person');
@@ -77,8 +83,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
         .locator('form')
         .locator('input:visible:not([type=file], [type=radio]), textarea:visible, select:visible')
         .count(),
-    ).toBe(3);
-    await page.getByText('More', { exact: true }).click();
+    ).toBe(5);
     expect(await page.getByLabel('Folder on this machine', { exact: true }).inputValue()).toBe(person);
   }, 120_000);
 
@@ -87,7 +92,6 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     const notes = join(folder, 'notes');
     await mkdir(join(notes, 'more'), { recursive: true });
     for (const name of ['a.txt', 'b.txt', 'more/c.txt']) await writeFile(join(notes, name), `${name} has words\n`);
-    await page.getByRole('button', { name: 'Each file' }).click();
     const [chooser] = await Promise.all([
       page.waitForEvent('filechooser'),
       page.getByRole('button', { name: 'Choose a folder…' }).click(),
@@ -114,7 +118,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
 
   it('puts the results in the Downloads folder, and reruns the job with the files as they are now', async () => {
     const { page } = window;
-    await page.getByRole('button', { name: 'Submit', exact: true }).click();
+    await page.getByRole('button', { name: 'Run', exact: true }).click();
     await window.sees(/^3 files\s+in\s/);
     const results = join(person, 'Downloads', 'Skein');
     expect((await readdir(join(results, 'notes'))).toSorted()).toEqual(['a.txt.gz', 'b.txt.gz', 'more']);
@@ -141,14 +145,13 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
   it('suggests a saved job that matches the chosen files, and runs it with them', async () => {
     const { page } = window;
     await window.go('#/tasks/new');
-    await page.getByRole('button', { name: 'Each file' }).click();
     const note = { name: 'letter.txt', mimeType: 'text/plain', buffer: Buffer.from('dear all\n') };
     await page.getByLabel('Files for the job').setInputFiles(note);
     await page.getByRole('button', { name: 'Use “word counts”' }).click();
     await window.sees('letter.txt');
     await window.sees('wc -w');
     expect.soft(await window.screenshot('saved-job-files')).toEqual([]);
-    await page.getByRole('button', { name: 'Submit', exact: true }).click();
+    await page.getByRole('button', { name: 'Run', exact: true }).click();
     await window.sees(/letter\.txt, .* → /);
     const count = await readFile(join(person, 'Downloads', 'Skein', 'letter.count'), 'utf8');
     expect(count.trim()).toBe('2 letter.txt');
@@ -168,7 +171,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await card.getByText('Do this for every new file').click();
     await card.getByRole('combobox', { name: 'Folder to watch' }).fill(inbox);
     expect.soft(await window.screenshot('recipe-watch')).toEqual([]);
-    await window.click('Start', card);
+    await window.click(/^Run$/, card);
     await window.sees('first.count');
     await writeFile(join(inbox, 'later.txt'), 'one two');
     await expect.poll(() => readFile(join(inbox, 'later.count'), 'utf8'), longTimeout).toBe('2 later.txt\n');
@@ -199,10 +202,26 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
     await page.getByLabel('Allow damaged files').check();
     await page.getByRole('button', { name: 'Change more…' }).click();
     await window.sees(/--allow-damaged/);
-    expect(await page.getByLabel('Allow damaged files').isChecked()).toBe(true);
-    await page.getByLabel('Packages from conda-forge').fill('imagemagick');
-    await page.keyboard.press('Tab');
-    await page.getByLabel('Get the newest versions').check();
+    expect(await page.getByRole('checkbox', { name: 'Allow damaged files' }).isChecked()).toBe(true);
+    await addOption('conda');
+    await page.keyboard.type('imagemagick numpy');
+    await window.sees(/--with imagemagick/);
+    await addOption('newest');
     await window.sees(/--solve-again/);
+  }, 120_000);
+
+  it('keeps an option while it is retyped, and takes its value along when it is removed', async () => {
+    const { page } = window;
+    const command = () => page.locator('pre.code-block').innerText();
+    await addOption('retries');
+    await window.press('Control+a', '3');
+    await expect.poll(command).toContain('--retries 3');
+    await window.press('Backspace', '2');
+    await expect.poll(command).toContain('--retries 2');
+    expect.soft(await window.screenshot('new-job-options')).toEqual([]);
+    await window.click('Remove: Retries');
+    expect(await command()).not.toContain('--retries');
+    expect(await page.getByRole('spinbutton').count()).toBe(0);
+    expect(await window.focused()).toBe('Add option');
   }, 120_000);
 });

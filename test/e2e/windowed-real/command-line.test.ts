@@ -145,11 +145,13 @@ describe.skipIf(!hasChromium)('the command line of the window, where carla has n
     const { api } = nodeOf('anna');
     await nodeOf('boris').api.policy.set({ asks: true });
     await nodeOf('carla').api.policy.set({ accepts: { from: 'nobody' } });
-    await type('boris', 'uname');
-    await window.sees('it waits for approval from the owner of boris');
+    const obstacleOn = (on: string) => async () =>
+      (await api.tasks.preview({ argv: ['uname'], cwd: home, on })).obstacle;
+    await expect.poll(obstacleOn('boris'), patiently).toBe('it waits for approval from the owner of boris');
+    await expect.poll(obstacleOn('carla'), patiently).toContain('does not accept work');
     await type('Any', 'unmae');
     await window.sees('It would fail: none of anna, boris has unmae. Check the spelling');
-    expect(await api.tasks.preview({ argv: ['unmae'], cwd: home })).not.toHaveProperty('advice.0');
+    expect((await api.tasks.preview({ argv: ['unmae'], cwd: home })).advice).toBeUndefined();
     const { job } = await api.tasks.submit({ argv: ['unmae'], cwd: home });
     const state = async () => (await api.tasks.show({ selector: String(job) })).view.job.state;
     await expect.poll(state, patiently).toBe('failed');

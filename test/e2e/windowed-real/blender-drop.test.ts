@@ -40,10 +40,10 @@ it.skipIf(!isPossible)(
     const card = laptop.page.getByRole('form', { name: 'Render a Blender file' });
     await card.getByText('Runs on desk').waitFor();
     expect(await card.getByLabel('Format').inputValue()).toBe('scene');
-    await laptop.click('Start', card);
+    await laptop.click(/^Run$/, card);
     await laptop.sees(join(cwd, 'Short/assets/sky.png'), 150_000);
     expect.soft(await laptop.screenshot('blender')).toEqual([]);
-    await laptop.click('Send them and start', card);
+    await laptop.click('Send them and run', card);
     await laptop.sees(/^9 files\s+in\s+\//, 150_000);
     expect(sh(`cd Downloads/Skein/Short/film; ${pixelsOfResults}`)).toBe(
       sh(`cd Short/film; ${renderLocally}; ${pixelsOfResults}`),

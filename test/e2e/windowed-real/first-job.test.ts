@@ -68,7 +68,7 @@ describe.skipIf(!isPossible)('two fresh machines, used with the mouse alone', ()
     await card.getByText(/Runs on (desk and laptop|laptop and desk)/).waitFor();
     expect(await card.textContent()).toContain('20 files');
     expect.soft(await laptop.screenshot('recipes')).toEqual([]);
-    await laptop.click('Start', card);
+    await laptop.click(/^Run$/, card);
     await laptop.sees(/^20 files\s+in\s+\//, 120_000);
     await laptop.page.locator('main li canvas').first().waitFor();
     await laptop.sees(/^[\d.]+ .iB saved$/);
@@ -102,7 +102,7 @@ describe.skipIf(!isPossible)('two fresh machines, used with the mouse alone', ()
     await card.getByText('Not on laptop').waitFor();
     expect(await card.textContent()).toContain('sudo apt install ffmpeg');
     expect.soft(await laptop.screenshot('recipes-video')).toEqual([]);
-    await laptop.click('Start', card);
+    await laptop.click(/^Run$/, card);
     await laptop.page.getByRole('button', { name: 'Beach-1080p.mp4', exact: true }).waitFor({ timeout: 120_000 });
     const streams = sh('ffprobe -v error -show_entries stream=codec_name -of csv=p=0 Beach-1080p.mp4', results);
     expect(streams).toBe('h264\naac\n');

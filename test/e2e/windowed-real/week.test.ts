@@ -97,7 +97,7 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
         'ffmpeg -v error -f lavfi -i testsrc2=s=160x90:d=30:r=10 -f lavfi -i sine=r=8000:d=30 -preset ultrafast -g 20 Wedding.mov',
       );
       await laptop.drop(join(folder, 'Wedding.mov'));
-      await laptop.click('Start', laptop.page.getByRole('form', { name: 'Convert video' }));
+      await laptop.click(/^Run$/, laptop.page.getByRole('form', { name: 'Convert video' }));
       await laptop.page.getByRole('heading', { name: 'Convert video · Wedding.mov' }).waitFor(patiently);
       await expect.poll(() => laptop.page.locator('.file-row').count(), patiently).toBe(1);
       await laptop.inspect('film');
@@ -115,7 +115,7 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
       await laptop.drop(join(folder, 'Holiday'));
       const card = laptop.page.getByRole('form', { name: 'Shrink photos' });
       await card.getByLabel('Size').selectOption('800');
-      await laptop.click('Start', card);
+      await laptop.click(/^Run$/, card);
       await laptop.sees('IMG_5.JPG could not be read');
       await expect
         .poll(() => laptop.page.locator('.file-row .row-link').allTextContents(), patiently)
@@ -162,7 +162,7 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
       await card.getByRole('checkbox').first().check();
       await card.locator('input.field').fill(join(folder, 'Camera'));
       await laptop.inspect('queue');
-      await laptop.click('Queue it for nas', card);
+      await laptop.click('Run later on nas', card);
       await laptop.sees('Shrink photos · first.jpg');
       await nodes.nas.start();
       sh('cp Holiday/IMG_2.JPG Camera/second.jpg');
@@ -213,7 +213,7 @@ describe.skipIf(!(hasChromium && isUsable('convert') && isUsable('ffmpeg')))(
       sh('ffmpeg -v error -i Wedding.mov -t 1 -c copy Toast.mov');
       await laptop.page.getByRole('button', { name: 'Invite', exact: true }).waitFor();
       await laptop.drop(join(folder, 'Toast.mov'));
-      await laptop.click('Start', laptop.page.getByRole('form', { name: 'Convert video' }));
+      await laptop.click(/^Run$/, laptop.page.getByRole('form', { name: 'Convert video' }));
       await laptop.sees('Toast-1080p.mp4');
       expect(laptop.consoleErrors).toEqual([]);
     });

@@ -169,7 +169,9 @@ describe.skipIf(!hasChromium)('the job pages, on one real node', () => {
     await window.go(`#/tasks/${job}`);
     await window.sees('a.csv.gz and b.csv.gz');
     await page.getByRole('button', { name: 'Run again and bring back {file}.gz' }).click();
-    await expect.poll(() => page.getByLabel('Bring back').inputValue(), longTimeout).toBe('{file}.gz');
+    await expect
+      .poll(() => page.getByRole('textbox', { name: 'Bring back' }).inputValue(), longTimeout)
+      .toBe('{file}.gz');
     await expect.poll(() => page.getByRole('textbox', { name: 'Command' }).inputValue()).toBe('gzip -k {file}');
   });
 

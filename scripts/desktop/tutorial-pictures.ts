@@ -41,7 +41,7 @@ async function shrinkPhotos(desktop: Desktop, app: RunningApp): Promise<void> {
   await recipe.getByText(/Runs on .* and /).waitFor();
   await sleep(1_000);
   await desktop.screenshot(join(pictures, 'app-recipes.png'));
-  await clickWithMouse(desktop, recipe.getByRole('button', { name: 'Start' }));
+  await clickWithMouse(desktop, recipe.getByRole('button', { name: 'Run', exact: true }));
   await page.getByText(/^8 files\s+in\s+\//).waitFor();
   await page.mouse.move(700, 550);
   await page.mouse.wheel(0, 300);

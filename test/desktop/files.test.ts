@@ -93,7 +93,7 @@ test('the results of a read-only folder go where the user says, and the card rem
   const card = (await app.page()).getByRole('form', { name: 'Shrink photos' });
   await card.getByLabel('Save the results in', { exact: true }).fill(join(computer.folder, 'Small'));
   await card.getByLabel('Format').selectOption('jpg');
-  await card.getByRole('button', { name: 'Start' }).click();
+  await card.getByRole('button', { name: 'Run', exact: true }).click();
   await expect.poll(() => sh('ls Small')).toBe('a-small.jpg\n');
   await computer.launchAgain(['c.jpg']);
   expect(await card.getByLabel('Format').inputValue()).toBe('jpg');

@@ -107,7 +107,7 @@ test('a folder that is dragged from the file manager starts a job on both machin
   const recipe = page.getByRole('form', { name: 'Shrink photos' });
   await recipe.getByText(/Runs on (anna and boris|boris and anna)/).waitFor();
   expect(await recipe.innerText()).toContain('6 files');
-  await recipe.getByRole('button', { name: 'Start' }).click();
+  await recipe.getByRole('button', { name: 'Run', exact: true }).click();
   for (const machine of machines) await expect.poll(() => startedOn(machine)).toHaveLength(1);
 });
 
@@ -153,10 +153,13 @@ test('Locks shows who holds a lock and who waits, and follows as it is handed ov
   const token = (await hold(boris)).trim();
   const waiting = hold(anna);
   for (const viewer of machines)
-    await expect.poll(await rowOf(viewer, 'Locks', 'printer')).toMatch(/Held by someone at boris.*anna waits/);
+    await expect
+      .poll(await rowOf(viewer, 'Locks', 'printer'))
+      .toMatch(viewer === boris ? /Held by you.*anna waits/ : /Held by someone at boris.*anna waits/);
   await boris.computer.skein('lock', 'release', 'printer', '--token', token);
   await waiting;
-  for (const { app } of machines) await app.sees('Held by someone at anna, until it is released.');
+  for (const viewer of machines)
+    await viewer.app.sees(`Held by ${viewer === anna ? 'you' : 'someone at anna'}, until it is released.`);
 });
 
 test('another member’s task gets none of the app’s open files, with or without the sandbox', async () => {

@@ -105,7 +105,7 @@ afterAll(async () => {
 async function getAndStart(path: string, recipe: string, program: string) {
   await laptop.drop(join(folder, path));
   const card = laptop.page.getByRole('form', { name: recipe });
-  const button = new RegExp(`^Get ${program} \\(\\d+ MB\\) and start`);
+  const button = new RegExp(`^Get ${program} \\(\\d+ MB\\) and run`);
   await card.getByRole('button', { name: button }).waitFor();
   expect(await laptop.screenshot(`get-${program.toLowerCase()}`)).toEqual([]);
   await laptop.click(button, card);

@@ -72,7 +72,7 @@ for name in bad.jpg .secret.jpg .old/c.jpg .DS_Store ._a.jpg; do echo broken > H
     await desk.drop(join(folder, 'Phone', 'Holiday'));
     await card.getByText('3 files').waitFor();
     await desk.inspect('second-drop');
-    await desk.click('Start', card);
+    await desk.click(/^Run$/, card);
     await desk.sees('For this machine');
     await desk.close();
     const paths = ['Holiday/.', 'Holiday/.old/.', 'Holiday/.secret.jpg', 'Holiday/.DS_Store'];

@@ -39,15 +39,6 @@ export class RealWindow {
     await this.page.evaluate((hash) => (location.hash = hash), route);
   }
 
-  /** Opens the form for a command, with the fields under “More”. */
-  async openWholeForm(): Promise<void> {
-    await this.go('#/tasks/new');
-    await this.page
-      .locator('form details')
-      .first()
-      .evaluate((more) => more.setAttribute('open', ''));
-  }
-
   async sees(text: string | RegExp, withinMs = 60_000): Promise<void> {
     await expect(this.page.getByText(text).first().waitFor({ timeout: withinMs })).resolves.toBeUndefined();
   }

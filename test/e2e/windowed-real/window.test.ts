@@ -133,7 +133,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     const work = join(folder, 'odd names');
     await mkdir(work);
     for (const name of sixty) await writeFile(join(work, name), name);
-    await studio.openWholeForm();
+    await studio.go('#/tasks/new');
     const command = `sh -c 'sleep 0.4; cat < "$1" > "$1.done"' sh {file}`;
     await page.getByRole('textbox', { name: 'Command' }).fill(command);
     await page.getByRole('combobox', { name: 'Folder on this machine' }).fill(work);
@@ -191,7 +191,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
 
   it('prefills the form with a folder, validates the typed path, and lets the user choose another', async () => {
     const { page } = studio;
-    await studio.openWholeForm();
+    await studio.go('#/tasks/new');
     const field = page.getByRole('combobox', { name: 'Folder on this machine' });
     await expect.poll(() => field.inputValue(), longTimeout).not.toBe('');
     await field.fill(join(folder, 'nowhere'));
@@ -216,7 +216,9 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByRole('combobox', { name: 'Folder on this machine' }).fill(work);
     await page.getByLabel('Name (optional)').fill('Compress the recordings');
     await page.getByLabel('names or patterns in').fill('*.txt');
-    await page.getByLabel('Bring back').fill('{stem}.gz');
+    await studio.click('Add option');
+    await page.getByRole('option', { name: 'Bring back' }).click();
+    await page.getByRole('textbox', { name: 'Bring back' }).fill('{stem}.gz');
     await studio.sees('12 tasks');
     expect.soft(await studio.screenshot('new-job')).toEqual([]);
     await studio.press('Control+Enter');

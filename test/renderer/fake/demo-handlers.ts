@@ -35,6 +35,8 @@ import {
 } from './demo-swarm.ts';
 import { msg } from '../../../shared/language/msg.ts';
 
+const noChanges = { job: 211, folder: '/home/ada/sweep', files: [], fileCount: 0, left: [], leftCount: 0 };
+
 const demoVerdicts: Readonly<Record<string, { readonly verdict: string; readonly doneInMs?: number }>> = {
   'ada-desk': { verdict: 'free, but others would finish sooner: 3 of 8 slots used', doneInMs: 410_000 },
   'render-box': { verdict: 'full: 12 of 12 slots used', doneInMs: 134_000 },
@@ -206,7 +208,7 @@ export function demoHandlers(
     },
     'swarm.recoverObject': () => ({ objected: 1 }),
     'peers.watch': live(() => ({
-      peers: demoPeers(variant, now()).map(withDemoTasks),
+      peers: demoPeers(variant, now()).map((peer) => withDemoTasks(peer, nodes.desk)),
       versions: variant === 'full' ? demoVersions : null,
     })),
     'outages.watch': live(() => demoOutages(unplugged, openedAt)),
@@ -363,12 +365,14 @@ export function demoHandlers(
     'tasks.readOutput': (input) => output(Number(field(field(input, 'from'), 'stdout') ?? 0)),
     'tasks.lastErrors': () => ({ errors: [{ task: 1, text: 'Conversion failed: no room left for frame 9,211' }] }),
     'results.list': () => ({ folder: '/home/ada/sweep', files: sweepResults, next: null }),
+    'results.apply': () => noChanges,
+    'results.undo': () => noChanges,
     'results.read': () => ({ base64: btoa('exposure,warmth\n0.3,12\n'), totalBytes: 23 }),
     'locks.list': () => frame({ locks: demoLocks(variant, now()) }, 1),
     'locks.watch': live(() => ({
       locks: demoLocks(variant, now()).map((lock) => ({
         ...lock,
-        status: lockStatus(lock, lock.status.kind !== 'uncertain'),
+        status: lockStatus(lock, lock.status.kind !== 'uncertain', nodes.desk.id),
       })),
     })),
     'locks.forceRelease': () => {

@@ -268,11 +268,11 @@ export function demoTimeline(now: number, { render, studio, attic }: Nodes): Tim
 }
 
 /** Gives a machine as many tasks of the running job as it has slots in use. */
-export function withDemoTasks(peer: Peer): Peer {
+export function withDemoTasks(peer: Peer, submitter: Node): Peer {
   const available = peer.state === 'online';
   const first = Array.from({ length: Math.min(4, peer.running) }, (_, index) => ({
     ...{ job: 214, index, name: 'Reel 4, proxies', label: `A004_C${peer.running}${index}.mov` },
-    submitter: { id: 'ada-desk', name: 'ada-desk' },
+    submitter,
     ...(available ? { state: 'running' as const, percent: 80 - 23 * index } : { state: 'unknown' as const }),
   }));
   return { ...peer, available, assigned: { count: peer.running, first } };

@@ -520,7 +520,10 @@ export function demoLocks(variant: DemoVariant, now: number): Lock[] {
       remark: '',
     })),
   };
-  return [...plain, graphics, lost].map((lock) => ({ ...lock, status: english(lockStatus(lock, !uncertain)) }));
+  return [...plain, graphics, lost].map((lock) => ({
+    ...lock,
+    status: english(lockStatus(lock, !uncertain, nodes.desk.id)),
+  }));
 }
 
 export const demoJobs = (variant: DemoVariant, now: number) =>

@@ -51,16 +51,19 @@ export function roomPeers(count: number, conditions = usual): Peer[] {
     const status = machineStatus(facts, now);
     const available = status.kind === 'idle' || status.kind === 'working';
     const load = 0.02 + (0.85 * tasks) / peer.slots! + (at % 7) / 100;
-    const described = withDemoTasks({
-      ...peer,
-      state: presence === 'online' || presence === 'never-seen' ? presence : 'unreachable',
-      ...((presence === 'asleep' || presence === 'off') && { away: presence }),
-      ...(presence === 'asleep' && { wakeable: { wokenAgoMs: null, times: 0 } }),
-      ...(!available && { accepts: english(msg('placement.runsNoTasks')) }),
-      lastSeen: presence === 'never-seen' ? null : now - (presence === 'online' ? 0 : at * 600_000),
-      running: tasks,
-      load,
-    });
+    const described = withDemoTasks(
+      {
+        ...peer,
+        state: presence === 'online' || presence === 'never-seen' ? presence : 'unreachable',
+        ...((presence === 'asleep' || presence === 'off') && { away: presence }),
+        ...(presence === 'asleep' && { wakeable: { wokenAgoMs: null, times: 0 } }),
+        ...(!available && { accepts: english(msg('placement.runsNoTasks')) }),
+        lastSeen: presence === 'never-seen' ? null : now - (presence === 'online' ? 0 : at * 600_000),
+        running: tasks,
+        load,
+      },
+      nodes.desk,
+    );
     return {
       ...described,
       status: { ...status, text: english(status.text) },

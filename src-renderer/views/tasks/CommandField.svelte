@@ -12,9 +12,11 @@
     placeholder: string;
     /** Shown beside the field. */
     children?: Snippet;
+    /** Shown below the field. */
+    hint?: Snippet;
   }
   /** A command, and the machines that run it. */
-  const { draft, invalid, placeholder, children }: Props = $props();
+  const { draft, invalid, placeholder, children, hint }: Props = $props();
   const app = useApp();
   const id = $props.id();
   let field = $state<HTMLTextAreaElement>();
@@ -88,6 +90,7 @@
       autocomplete="off"
       autocapitalize="off"></textarea>{@render children?.()}
   </div>
+  {#if hint}<div class="mt-1.5">{@render hint()}</div>{/if}
 </div>
 <div class="chips" role="radiogroup" aria-labelledby="{id}-on">
   <span class="hint" id="{id}-on">{t('newJob.runOn')}</span>

@@ -1,14 +1,16 @@
 <script lang="ts">
   import CircleX from '@lucide/svelte/icons/circle-x';
+  import ScrollText from '@lucide/svelte/icons/scroll-text';
   import { t } from '../../../shared/language/i18n.ts';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
   import { readLastLines } from '../../state/last-lines.ts';
-  import { describeFileFailure, failureCause, isExplainedBy } from '../../../shared/contract/job-title.ts';
+  import { describeFileFailure, failureCause } from '../../../shared/contract/job-title.ts';
   import { failedTasksOf, groupFailures, type FailureGroup } from '../../../shared/contract/failure-groups.ts';
   import { formatNameSummary } from '../../format/names.ts';
   import { taskName } from '../../state/task-text.ts';
+  import IconButton from './IconButton.svelte';
 
   /** Names the first items that failed, by cause. A page of tasks starts with the failed ones. */
   const { detail, onopen }: { detail: JobDetail; onopen: (index: number) => void } = $props();
@@ -35,15 +37,13 @@
     return () => abort.abort();
   });
 
-  const headingOf = ({ first, names }: FailureGroup): string =>
-    detail.job.source !== undefined && names.length === 1
-      ? describeFileFailure(names.join(), errors.isUnreadable(first))
-      : t('jobs.itemsFailed', {
-          names: formatNameSummary(
-            names.map((label) => taskName({ index: 0, label })),
-            5,
-          ),
-        });
+  /** The cause leads, unless plain words about the one file that failed say more than its program does. */
+  function wordsOf({ first, names, cause }: FailureGroup): { headline: string; remark: string } {
+    if (detail.job.source !== undefined && names.length === 1)
+      return { headline: describeFileFailure(names.join(), errors.isUnreadable(first)), remark: cause };
+    const items = names.map((label) => taskName({ index: 0, label }));
+    return { headline: cause, remark: t('jobs.itemsFailed', { names: formatNameSummary(items, 5) }) };
+  }
 
   $effect(() => {
     // Without its error line, a file is still named.
@@ -56,20 +56,21 @@
   <section class="card grid grid-cols-1 gap-2 px-3.5 py-2.5" aria-label={t('common.failed')}>
     {#each groups as group, at (group.first.index)}
       {@const machine = group.first.attempts.at(-1)?.node.name}
-      {@const isOwnError = isExplainedBy(group.first, errors.of(group.first))}
+      {@const { headline, remark } = wordsOf(group)}
       {@const lines = at === 0 ? lastLines : ''}
-      <p class="flex flex-wrap items-center gap-x-2">
-        <CircleX size={16} class="shrink-0 text-(--bad-ink)" />
-        <strong class="font-medium wrap-anywhere">{headingOf(group)}</strong>
-        <span class="hint flex grow flex-wrap items-baseline gap-x-2 wrap-anywhere">
-          {#if machine !== undefined && !group.cause.includes(machine)}<span
-              >{t('jobs.onMachines', { names: machine })}</span
-            >{/if}
-          {#if !isOwnError}<span>{group.cause}</span>{:else if !lines.includes(group.cause)}<code>{group.cause}</code
-            >{/if}
-        </span>
-        <button type="button" class="link" onclick={() => onopen(group.first.index)}>{t('jobs.showOutput')}</button>
-      </p>
+      <div class="flex items-start gap-2">
+        <CircleX size={16} class="mt-0.5 shrink-0 text-(--bad-ink)" />
+        <div class="min-w-0 grow wrap-anywhere">
+          <p class="font-semibold">{headline}</p>
+          <p class="flex flex-wrap gap-x-1 text-soft">
+            {#if !lines.includes(remark)}<span>{remark}</span>{/if}
+            {#if machine !== undefined && !group.cause.includes(machine)}<span
+                >{t('jobs.onMachines', { names: machine })}</span
+              >{/if}
+          </p>
+        </div>
+        <IconButton icon={ScrollText} label={t('jobs.showOutput')} onclick={() => onopen(group.first.index)} />
+      </div>
       {#if lines !== ''}<pre class="code-block">{lines}</pre>{/if}
     {/each}
     {#if detail.job.source !== undefined && detail.job.counts.failed > 1}<p>

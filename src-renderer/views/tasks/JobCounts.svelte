@@ -3,7 +3,6 @@
   import type { Job } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { formatNumber } from '../../format/bytes.ts';
-  import { formatNameSummary } from '../../format/names.ts';
 
   const { job }: { job: Job } = $props();
   const { counts } = $derived(jobStatusOf(job));
@@ -18,9 +17,7 @@
 <dl class="counts">
   <div>
     <dt>{t('jobs.succeeded')}</dt>
-    <dd>
-      {t('common.partOfTotal', { part: formatNumber(job.counts.succeeded), total: formatNumber(job.taskCount) })}
-    </dd>
+    <dd>{formatNumber(job.counts.succeeded)}</dd>
   </div>
   <div>
     <dt>{t('jobs.active')}</dt>
@@ -41,17 +38,6 @@
   <div hidden={job.refusedResults === 0}>
     <dt title={t('jobs.refusedResultsTooltip')}>{t('jobs.refusedResults')}</dt>
     <dd>{formatNumber(job.refusedResults)}</dd>
-  </div>
-  <div>
-    <dt>{t('common.where')}</dt>
-    <dd>
-      {job.where.length === 0
-        ? '—'
-        : formatNameSummary(
-            job.where.map((node) => node.name),
-            4,
-          )}
-    </dd>
   </div>
   <!-- Last, so that the others stay in place when these come and go. -->
   {#each occasional as [name, label] (name)}

@@ -9,7 +9,7 @@
   import { t, translated, translatedTerm } from '../../../shared/language/i18n.ts';
   import { describeStrategy } from './strategy-labels.ts';
 
-  const { detail }: { detail: JobDetail } = $props();
+  const { detail, namesPriority }: { detail: JobDetail; namesPriority: boolean } = $props();
   const command = $derived(quoteShellCommand(detail.argv));
   const env = $derived(Object.entries(detail.env));
 </script>
@@ -45,8 +45,8 @@
     <dd>{describeStrategy(detail.job)}</dd>
     {#if detail.job.after !== undefined}<dt>{t('jobs.beginsAfter')}</dt>
       <dd>{detail.job.after.join(', ')}</dd>{/if}
-    <dt>{t('common.priority')}</dt>
-    <dd>{translatedTerm(detail.job.priority ?? 'normal')}</dd>
+    {#if namesPriority}<dt>{t('common.priority')}</dt>
+      <dd>{translatedTerm(detail.job.priority ?? 'normal')}</dd>{/if}
     <dt>{t('common.filesAndOutput')}</dt>
     <dd>{detail.job.private === true ? t('jobs.private') : t('jobs.forEveryMachine')}</dd>
     <dt>{t('common.lock')}</dt>

@@ -13,13 +13,16 @@
   import { tasksPerPage, useApp } from '../../state/app.svelte.ts';
   import { FolderChanges } from '../../state/folder-changes.svelte.ts';
   import StaleChip from '../parts/StaleChip.svelte';
+  import DeliveredResults from './DeliveredResults.svelte';
   import FailedItems from './FailedItems.svelte';
   import IconButton from './IconButton.svelte';
+  import { buildJobChain } from './job-chain.ts';
   import { jobPageTabs, linkedTab, type JobPageTab } from './job-tabs.ts';
   import JobActions from './JobActions.svelte';
   import JobChain from './JobChain.svelte';
   import JobChanges from './JobChanges.svelte';
   import JobDetails from './JobDetails.svelte';
+  import JobNeighbours from './JobNeighbours.svelte';
   import JobNotes from './JobNotes.svelte';
   import JobProgress from './JobProgress.svelte';
   import JobTimeline from './JobTimeline.svelte';
@@ -84,6 +87,11 @@
   });
   /** Files that were only added are in the list of results. */
   const leadsWithChanges = $derived(changes.touchesExistingFiles || tab === 'output');
+  const chain = $derived(
+    job === null ? [] : buildJobChain(job, app.jobs.view?.jobs ?? [], app.plans.view?.plans ?? []),
+  );
+
+  $effect(() => app.followHere(app.plans, (client, signal) => client.plans.watch(undefined, { signal })));
 
   $effect(() => {
     const from = offset;
@@ -117,6 +125,7 @@
         <IconButton icon={ArrowLeft} label={t('common.allJobs')} onclick={() => app.router.go('tasks')} />
         <!-- A job without a name is called by its command, which may be a whole script. -->
         <h1 class="me-2 line-clamp-2 wrap-anywhere" tabindex="-1" {title}>{title}</h1>
+        {#if job !== null && !isGone}<JobNeighbours {job} {chain} />{/if}
         {#if !isGone}<StaleChip of={app.job} />{/if}
       </div>
       {#if detail !== null && !isGone}<JobActions {detail} {isOwn} />{/if}
@@ -124,7 +133,7 @@
     {#if detail !== null && !isGone}
       <section class="grid grid-cols-1 gap-2" aria-label={t('jobs.summary')}>
         <div class="flex flex-wrap items-center gap-x-4 gap-y-2">
-          <JobProgress {detail} namesMachines={!showsLanes && !showsAnswers} />
+          <JobProgress {detail} namesMachines={!showsAnswers} />
           <div class="segments" role="tablist" aria-label={t('jobs.detailTabs')}>
             {#each tabs as entry (entry)}
               <button
@@ -159,7 +168,6 @@
           {changes}
         />{/if}
     {/snippet}
-    <JobChain {job} isBrief={tab !== 'details'} />
     {#if showsLanes}<JobTimeline {detail} isCompact onopen={openOutput} />{/if}
     {#if tab === 'progress' && isReadable && !showsAnswers && (isAboutFiles || (ended && job.taskCount > 1))}
       <FailedItems {detail} onopen={openOutput} />
@@ -180,7 +188,9 @@
           {#if !isReadable}<p class="hint">{t('jobs.privateHint', { name: job.submitter.name })}</p>{/if}
           {#if showsAnswers}<MachineAnswers {detail} onopen={openOutput} />{/if}
           <!-- Until all has gone well, the tasks matter more than their results. -->
-          {#if !isAboutFiles && !showsAnswers && job.state !== 'succeeded'}{@render tasks()}{/if}
+          {#if !isAboutFiles && !showsAnswers && job.state !== 'succeeded'}{#if ended}<DeliveredResults
+                {job}
+              />{/if}{@render tasks()}{/if}
           {#if isReadable && (isAboutFiles || job.delivery !== null || returnsFiles(detail))}<ResultList
               {detail}
               onopen={openOutput}
@@ -200,6 +210,7 @@
           >
         </section>{/if}
     </div>
+    {#if tab === 'details'}<JobChain {job} {chain} />{/if}
   {/if}
 </div>
 

@@ -3,9 +3,9 @@
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { jobStatusOf } from '../../../shared/contract/task-status.ts';
-  import { formatNumber } from '../../format/bytes.ts';
-  import { formatClock, formatDuration } from '../../format/time.ts';
+  import { formatAge, formatClock, formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
+  import DeliveredResults from './DeliveredResults.svelte';
   import ExplainPanel from './ExplainPanel.svelte';
   import { detailSections } from './job-tabs.ts';
   import JobCounts from './JobCounts.svelte';
@@ -26,6 +26,7 @@
   const { detail, taskIndex, tasks, onopen }: Props = $props();
   const app = useApp();
   const { job } = $derived(detail);
+  const maySetPriority = $derived(job.endedAt === null && !app.isObserver);
   const titles = {
     tasks: t('jobs.tasksTitle'),
     timeline: t('common.timeline'),
@@ -38,22 +39,19 @@
   <div class="card card-body grid grid-cols-1 gap-2">
     <div class="flex flex-wrap items-center justify-between gap-3">
       <JobCounts {job} />
-      {#if job.endedAt === null && !app.isObserver}<JobPriority {job} />{/if}
+      {#if maySetPriority}<JobPriority {job} />{/if}
     </div>
     {#if job.endedAt !== null}<p class="hint">
         {t('jobs.tookAndEnded', {
           duration: formatDuration(job.endedAt - job.submittedAt),
           time: formatClock(job.endedAt, app.clock.wallTime),
         })}
-      </p>{:else if isAbridged(job)}<p class="hint">{jobStatusOf(job).text}</p>{/if}
-    {#if job.delivery !== null && job.delivery.delivered + job.delivery.pending > 0}
-      {@const { delivered, folder, pending } = job.delivery}
-      <p class="hint wrap-anywhere">
-        {t('jobs.deliveredTo', { tasks: delivered })} <code>{folder}</code>{pending > 0
-          ? t('jobs.deliveryPending', { pending: formatNumber(pending) })
-          : ''}.
-      </p>
-    {/if}
+      </p>{:else}<p class="hint">
+        {isAbridged(job) ? `${jobStatusOf(job).text} · ` : ''}{t('jobs.soFar', {
+          duration: formatAge(app.clock.wallTime - job.submittedAt),
+        })}
+      </p>{/if}
+    <DeliveredResults {job} />
     {#if detail.bottleneck !== undefined}<p class="hint">{detail.bottleneck} {detail.raceHint ?? ''}</p>{/if}
     <TimeSaved {detail} />
   </div>
@@ -74,7 +72,7 @@
         {:else if section === 'explain'}<ExplainPanel
             selector={job.taskCount === 1 ? `${job.id}` : `${job.id}.${taskIndex}`}
           />
-        {:else}<JobDefinition {detail} />{/if}
+        {:else}<JobDefinition {detail} namesPriority={!maySetPriority} />{/if}
       {/if}
     </details>
   {/each}

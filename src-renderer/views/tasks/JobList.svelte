@@ -73,7 +73,6 @@
   </PageHead>
   {#if app.jobs.failure}<FailureCard title={t('jobs.loadFailed')} failure={app.jobs.failure} />{/if}
 
-  <PlannedJobs />
   {#if jobs === null}<section class="card"><Skeleton rows={6} /></section>
   {:else if jobs.length === 0}
     <section class="card">
@@ -157,9 +156,8 @@
                         onclick={() => app.router.go('tasks', String(job.id))}
                         ><span class="id">{job.id}</span>{jobTitle(job)}</button
                       >
-                      {#if job.submitter.id !== self}<span
-                          class="chip"
-                          title={t('jobs.forMachine', { name: job.submitter.name })}>{job.submitter.name}</span
+                      {#if job.submitter.id !== self}<span class="hint truncate"
+                          >{t('jobs.fromMachine', { name: job.submitter.name })}</span
                         >{/if}
                     </div>
                   </td>
@@ -203,6 +201,7 @@
       {/if}
     </section>
   {/if}
+  {#if tab !== 'failed'}<PlannedJobs {search} />{/if}
   <SelectedJobs {selection} />
 </div>
 

@@ -4,11 +4,11 @@
   import { t } from '../../../shared/language/i18n.ts';
   import SegmentedBar from '../../components/SegmentedBar.svelte';
   import { formatNameSummary } from '../../format/names.ts';
-  import { formatAge, formatDuration } from '../../format/time.ts';
+  import { formatDuration } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import { jobSegments } from './job-filters.ts';
-  import { jobHeadline } from './job-summary.ts';
+  import { formatRoughAge, jobHeadline } from './job-summary.ts';
 
   /** One line: a job's state, how far it is, and where it runs. */
   const { detail, namesMachines }: { detail: JobDetail; namesMachines: boolean } = $props();
@@ -38,7 +38,10 @@
     </div>{/if}
   <p class="font-medium wrap-anywhere tabular-nums">{headline}</p>
   {#if places !== ''}<span class="hint">{places}</span>{/if}
-  <span class="hint tabular-nums"
-    >{job.endedAt === null ? formatAge(now - job.submittedAt) : formatDuration(job.endedAt - job.submittedAt)}</span
-  >
+  {#if job.endedAt !== null}<span class="hint"
+      >{t('jobs.took', { duration: formatDuration(job.endedAt - job.submittedAt) })}</span
+    >
+  {:else if job.endsAt === undefined}<span class="hint tabular-nums"
+      >{t('jobs.soFar', { duration: formatRoughAge(now - job.submittedAt) })}</span
+    >{/if}
 </div>

@@ -1,15 +1,21 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import X from '@lucide/svelte/icons/x';
-  import { tick } from 'svelte';
+  import { tick, type Snippet } from 'svelte';
   import { t } from '../../../shared/language/i18n.ts';
   import type { DraftProblem, SubmitDraft } from '../../state/submit-draft.svelte.ts';
   import { jobOptions, type JobOption } from './job-options.ts';
   import OptionField from './OptionField.svelte';
   import OptionPicker from './OptionPicker.svelte';
 
+  interface Props {
+    draft: SubmitDraft;
+    problems: readonly DraftProblem[];
+    /** The form's buttons, which share the last row. */
+    actions: Snippet;
+  }
   /** The options that were added or have a value, and the button that adds more. */
-  const { draft, problems }: { draft: SubmitDraft; problems: readonly DraftProblem[] } = $props();
+  const { draft, problems, actions }: Props = $props();
   const id = $props.id();
   const groups = $derived(jobOptions(draft));
   const options = $derived(groups.flatMap((group) => group.options));
@@ -54,11 +60,16 @@
       >
     </div>
   {/each}
-  <div class="flex flex-wrap items-center gap-x-3 gap-y-1">
-    <button type="button" class="button" aria-haspopup="dialog" bind:this={addButton} onclick={() => (isPicking = true)}
-      ><Plus size={15} />{t('newJob.addOption')}</button
+  <div class="flex flex-wrap items-center gap-3">
+    <button
+      type="button"
+      class="button"
+      title={t('newJob.moreHint')}
+      aria-haspopup="dialog"
+      bind:this={addButton}
+      onclick={() => (isPicking = true)}><Plus size={15} />{t('newJob.addOption')}</button
     >
-    {#if shown.length === 0}<span class="hint">{t('newJob.moreHint')}</span>{/if}
+    {@render actions()}
   </div>
 </section>
 

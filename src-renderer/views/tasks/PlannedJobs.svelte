@@ -18,13 +18,14 @@
   import IconButton from './IconButton.svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
 
+  const { search }: { search: string } = $props();
   const app = useApp();
   const runsShown = 5;
   /** Workflow steps that already have a job are left out, because the job list shows them. */
   const plans = $derived(
-    (app.plans.view?.plans ?? []).filter(
-      ({ step, runs }) => step === undefined || runs.every(({ job }) => job === null),
-    ),
+    (app.plans.view?.plans ?? [])
+      .filter(({ step, runs }) => step === undefined || runs.every(({ job }) => job === null))
+      .filter(({ name, command }) => `${name} ${command}`.toLowerCase().includes(search.trim().toLowerCase())),
   );
   let removing = $state.raw<Plan | null>(null);
   /** The id of the plan whose request is in flight. */
@@ -66,36 +67,25 @@
 
 {#if app.plans.failure}<FailureCard title={t('jobs.plansLoadFailed')} failure={app.plans.failure} />{/if}
 {#if plans.length > 0}
-  <section class="card" aria-label={t('jobs.plansTitle')}>
+  <section class="card" aria-labelledby="plans-title">
+    <h2 id="plans-title" class="hint px-3.5 py-2 font-semibold">{t('jobs.plansTitle')}</h2>
     <ul>
       {#each plans as plan (plan.id)}
         {@const last = plan.runs[0]}
         {@const failed = plan.watch?.failed ?? []}
+        {@const waits = last === undefined ? (plan.step?.waits ?? '') : ''}
         <li>
           <div class="what">
-            <span class="self-center text-(--text-faint)" title={t('jobs.plansTitle')}><CalendarClock size={16} /></span
-            >
+            <span class="self-center text-(--text-faint)"><CalendarClock size={16} /></span>
             <strong class="font-medium" title={plan.command}>{nameOf(plan)}</strong>
-            <span class="hint"
-              >{plan.when.type === 'watch' && plan.when.text.startsWith('(?i)*.')
-                ? t('jobs.newFilesIn', { folder: plan.folder })
-                : translated(describePlanTrigger(plan.when))}</span
-            >
-          </div>
-          <div class="next">
-            {#if plan.nextAt === null}<span class="hint"
-                >{plan.state === 'paused'
-                  ? t('common.paused')
-                  : plan.state === 'over'
-                    ? t('jobs.over')
-                    : plan.when.type === 'watch'
-                      ? (plan.watch?.error ?? '') || t('jobs.watching')
-                      : ''}</span
-              >
-            {:else}<span class="hint" title={t('jobs.next')}>{formatMoment(plan.nextAt)}</span>{/if}
+            {#if waits === ''}<span class="hint"
+                >{plan.when.type === 'watch' && plan.when.text.startsWith('(?i)*.')
+                  ? t('jobs.newFilesIn', { folder: plan.folder })
+                  : translated(describePlanTrigger(plan.when))}</span
+              >{/if}
           </div>
           <div class="past">
-            {#if last === undefined}<span class="hint">{(plan.step?.waits ?? '') || t('jobs.noRunYet')}</span>{:else}
+            {#if last === undefined}<span class="hint">{waits || t('jobs.noRunYet')}</span>{:else}
               <span class="runs">
                 {#each plan.runs.slice(0, runsShown).toReversed() as run (run.dueAt)}
                   {@const tone = toneOf(run)}
@@ -115,6 +105,18 @@
               {:else if toneOf(last) === 'bad'}<span class="text-bad">{translated(planRunLabels[last.state])}</span
                 >{/if}
             {/if}
+          </div>
+          <div class="next">
+            {#if plan.nextAt === null}<span class="hint"
+                >{plan.state === 'paused'
+                  ? t('common.paused')
+                  : plan.state === 'over'
+                    ? t('jobs.over')
+                    : plan.when.type === 'watch'
+                      ? (plan.watch?.error ?? '') || t('jobs.watching')
+                      : ''}</span
+              >
+            {:else}<span class="hint" title={t('jobs.next')}>{formatMoment(plan.nextAt)}</span>{/if}
           </div>
           <div class="acts">
             {#if failed.length > 0}<button
@@ -169,7 +171,7 @@
 <style>
   ul {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) fit-content(20%) minmax(0, 1.2fr) auto;
+    grid-template-columns: calc(38% + 38px) minmax(0, 1fr) fit-content(20%) auto;
   }
   li {
     display: grid;
@@ -178,8 +180,6 @@
     align-items: center;
     gap: 6px 16px;
     padding: 4px 8px 4px 14px;
-  }
-  li + li {
     border-block-start: 1px solid var(--line);
   }
   .failure {
@@ -225,6 +225,11 @@
     display: flex;
     align-items: center;
     justify-content: flex-end;
+  }
+  @media (hover: hover) and (min-width: 901px) {
+    li:not(:hover, :focus-within) .acts > :global(.button-icon) {
+      opacity: 0;
+    }
   }
   @media (max-width: 900px) {
     ul {

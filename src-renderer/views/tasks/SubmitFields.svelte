@@ -1,4 +1,5 @@
 <script lang="ts">
+  import type { Snippet } from 'svelte';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import type { DraftProblem, SubmitDraft } from '../../state/submit-draft.svelte.ts';
@@ -8,7 +9,12 @@
   import FolderField from './FolderField.svelte';
   import OptionFields from './OptionFields.svelte';
 
-  const { draft, problems }: { draft: SubmitDraft; problems: readonly DraftProblem[] } = $props();
+  interface Props {
+    draft: SubmitDraft;
+    problems: readonly DraftProblem[];
+    actions: Snippet;
+  }
+  const { draft, problems, actions }: Props = $props();
   const app = useApp();
   const wrong = (field: string): boolean => problems.some((problem) => problem.field === field);
   /** A list among the options takes the place of the files. */
@@ -23,19 +29,22 @@
 
 <div class="grid gap-4 min-w-0">
   <section class="card form-section">
-    <CommandField {draft} invalid={wrong('command')} placeholder={'cwebp -q 80 {file} -o {stem}.webp'} />
-    {#if draft.argv.ok && draft.argv.argv.length > 0 && draft.shell === null}
-      <ol class="argv" aria-label={t('newJob.parsedArguments')}>
-        {#each draft.argv.argv as argument, at (at)}<li class:hole={/\{[\w .]*\}/.test(argument)}>
-            {argument === '' ? t('common.empty') : argument}
-          </li>{/each}
-      </ol>
-    {:else if !draft.argv.ok}<p class="text-bad">{translated(draft.argv.message)}</p>
-    {:else}<p class="hint">
-        {t('newJob.commandHint')} <code>{'{}'}</code>
-        {t('newJob.itemPlaceholderHint')}
-        <code>{'{file} {noext} {dir} {name} {stem} {ext} {line} {index}'}</code>
-      </p>{/if}
+    <CommandField {draft} invalid={wrong('command')} placeholder={'cwebp -q 80 {file} -o {stem}.webp'}>
+      {#snippet hint()}
+        {#if draft.argv.ok && draft.argv.argv.length > 0 && draft.shell === null}
+          <ol class="argv" aria-label={t('newJob.parsedArguments')}>
+            {#each draft.argv.argv as argument, at (at)}<li class:hole={/\{[\w .]*\}/.test(argument)}>
+                {argument === '' ? t('common.empty') : argument}
+              </li>{/each}
+          </ol>
+        {:else if !draft.argv.ok}<p class="text-bad">{translated(draft.argv.message)}</p>
+        {:else}<p class="hint">
+            {t('newJob.commandHint')} <code>{'{}'}</code>
+            {t('newJob.itemPlaceholderHint')}
+            <code>{'{file} {noext} {dir} {name} {stem} {ext} {line} {index}'}</code>
+          </p>{/if}
+      {/snippet}
+    </CommandField>
     {#if draft.each === 'machines'}<p class="hint">
         <strong>{t('newJob.eachMachine')}:</strong>
         {t('newJob.eachMachineHint')} <code>{'{machine}'}</code>
@@ -83,7 +92,7 @@
       /></label
     >
   </section>
-  <OptionFields {draft} {problems} />
+  <OptionFields {draft} {problems} {actions} />
 </div>
 
 <style>

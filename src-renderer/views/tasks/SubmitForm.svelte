@@ -21,7 +21,6 @@
   const operation = new Operation();
   const problems = $derived(draft.problems);
   const isLater = $derived(draft.steps ? draft.steps.later !== undefined : draft.when !== 'now');
-  const marginPx = 20;
 
   let tryButton = $state.raw<HTMLElement | null>(null);
 
@@ -58,21 +57,6 @@
     tryButton?.focus();
   }
 
-  /**
-   * Keeps the side column sticky. If it is taller than the window, its bottom stays visible, because the buttons are
-   * there.
-   */
-  function staysInReach(side: HTMLElement): () => void {
-    const view = side.closest('main');
-    const place = (): void => {
-      const room = (view?.clientHeight ?? 0) - side.offsetHeight;
-      side.style.insetBlockStart = `${Math.min(marginPx, room - marginPx)}px`;
-    };
-    const sizes = new ResizeObserver(place);
-    for (const element of [side, view]) if (element !== null) sizes.observe(element);
-    return () => sizes.disconnect();
-  }
-
   function press(event: KeyboardEvent): void {
     if (event.key !== 'Enter' || !(event.ctrlKey || event.metaKey)) return;
     if (document.querySelector('dialog[open]') !== null) return;
@@ -82,6 +66,39 @@
 </script>
 
 <svelte:window onkeydown={press} />
+
+{#snippet actions()}
+  {#if operation.failure}<div class="order-first w-full">
+      <FailureCard title={t('newJob.submitFailed')} failure={operation.failure} scrollsIntoView />
+    </div>{/if}
+  {#if tried && problems.length > 0 && draft.steps === null}
+    <ul class="problems order-first w-full" role="alert">
+      {#each problems as problem (problem.field + problem.message)}<li>{problem.message}</li>{/each}
+    </ul>
+  {/if}
+  <div class="ms-auto flex flex-wrap items-center justify-end gap-3">
+    {#if app.overview.view?.state === 'no-quorum'}<span class="text-bad">{t('newJob.noMajorityHint')}</span>{/if}
+    {#if draft.steps === null && draft.each !== 'messages'}<button
+        type="button"
+        class="button"
+        title={t('newJob.trialTooltip')}
+        bind:this={tryButton}
+        onclick={tryOne}
+        ><FlaskConical size={15} />{draft.each === 'once' ? t('newJob.tryItFirst') : t('newJob.tryWithOne')}</button
+      >{/if}
+    <button
+      type="submit"
+      class="button button-primary"
+      disabled={operation.busy}
+      aria-keyshortcuts="Control+Enter Meta+Enter"
+      ><Play size={15} />{operation.busy
+        ? t('newJob.submitting')
+        : isLater
+          ? t('newJob.runLater')
+          : t('newJob.run')}<kbd aria-hidden="true">{t('common.ctrl')} Enter</kbd></button
+    >
+  </div>
+{/snippet}
 
 <div class="page">
   <PageHead title={t('recipes.ownCommand')}>
@@ -97,11 +114,16 @@
       void submit();
     }}
   >
-    {#if draft.steps}<SubmitSteps {draft} steps={draft.steps} />{:else}<SubmitFields
-        {draft}
-        problems={tried ? problems : []}
-      />{/if}
-    <div class="side" {@attach staysInReach}>
+    {#if draft.steps}<div class="flex min-w-0 flex-wrap gap-4">
+        <div class="order-first w-full"><SubmitSteps {draft} steps={draft.steps} /></div>
+        {@render actions()}
+      </div>{:else}<SubmitFields {draft} problems={tried ? problems : []} {actions} />{/if}
+    <div class="side">
+      {#if app.trial.job && draft.steps === null}<TrialCard
+          {draft}
+          isAwaited={() => document.activeElement === tryButton}
+          onclose={closeTrial}
+        />{/if}
       {#if draft.steps === null}
         <section class="card" aria-labelledby="placement-title">
           <div class="card-head"><h2 id="placement-title">{t('newJob.previewTitle')}</h2></div>
@@ -109,43 +131,6 @@
         </section>
       {/if}
       <JobAsText {draft} />
-      {#if operation.failure}<FailureCard
-          title={t('newJob.submitFailed')}
-          failure={operation.failure}
-          scrollsIntoView
-        />{/if}
-      {#if tried && problems.length > 0 && draft.steps === null}
-        <ul class="problems" role="alert">
-          {#each problems as problem (problem.field + problem.message)}<li>{problem.message}</li>{/each}
-        </ul>
-      {/if}
-      <div class="flex flex-wrap items-center gap-3">
-        <button
-          type="submit"
-          class="button button-primary"
-          disabled={operation.busy}
-          aria-keyshortcuts="Control+Enter Meta+Enter"
-          ><Play size={15} />{operation.busy
-            ? t('newJob.submitting')
-            : isLater
-              ? t('newJob.runLater')
-              : t('newJob.run')}<kbd aria-hidden="true">{t('common.ctrl')} Enter</kbd></button
-        >
-        {#if draft.steps === null && draft.each !== 'messages'}<button
-            type="button"
-            class="button"
-            title={t('newJob.trialTooltip')}
-            bind:this={tryButton}
-            onclick={tryOne}
-            ><FlaskConical size={15} />{draft.each === 'once' ? t('newJob.tryItFirst') : t('newJob.tryWithOne')}</button
-          >{/if}
-        {#if app.overview.view?.state === 'no-quorum'}<span class="text-bad">{t('newJob.noMajorityHint')}</span>{/if}
-      </div>
-      {#if app.trial.job && draft.steps === null}<TrialCard
-          {draft}
-          isAwaited={() => document.activeElement === tryButton}
-          onclose={closeTrial}
-        />{/if}
     </div>
   </form>
 </div>
@@ -161,6 +146,7 @@
     display: grid;
     gap: var(--gap);
     position: sticky;
+    inset-block-start: 20px;
     min-width: 0;
   }
   kbd {

@@ -55,6 +55,11 @@
   /** The end of the part that is shown, unless it is the newest. It is reset when another output is chosen. */
   let lastLine = $derived.by((): number | undefined => void [selector, attempt, stream]);
   const shownUpTo = $derived(output.droppedLines + output.lines.length);
+  const extent = $derived(
+    output.hasLaterLines
+      ? undefined
+      : `${t('common.lineCount', { count: shownUpTo })}, ${formatBytes(output.totalBytes)}`,
+  );
   const found = $derived(findLines(output.lines, search));
   const marked = $derived(new Set(found));
   const fresh = $derived(output.lines.length - seen);
@@ -189,7 +194,7 @@
 <section class="card pane" aria-label={t('jobs.output')}>
   <div class="tools">
     {#if detail.tasks.length > 1}
-      <label class="pick"
+      <label class="max-w-60"
         ><span class="visually-hidden">{t('jobs.task')}</span>
         <select class="field" value={String(index)} onchange={(event) => onpick(Number(event.currentTarget.value))}>
           {#if !detail.tasks.some((entry) => entry.index === index)}<option value={String(index)}
@@ -202,7 +207,7 @@
       </label>
     {/if}
     {#if attempts.length > 1}
-      <label class="pick"
+      <label class="max-w-34"
         ><span class="visually-hidden">{t('jobs.whichRun')}</span>
         <select class="field" bind:value={picked}>
           <option value="latest">{t('jobs.latestAttempt')}</option>
@@ -239,15 +244,15 @@
             : t('jobs.notFound')
           : t('jobs.matchPosition', { position: formatNumber(at + 1), count: formatNumber(found.length) })}</span
       >{/if}
-    <span class="hint end" class:invisible={output.hasLaterLines}
-      >{t('common.lineCount', { count: shownUpTo })}, {formatBytes(output.totalBytes)}</span
-    >
+    <!-- The list holds only the lines in sight, so a screen reader cannot count them. -->
+    <span class="relative ms-auto"><span class="visually-hidden">{extent}</span></span>
     <IconButton icon={TextWrap} label={t('jobs.wrap')} aria-pressed={wrap} onclick={() => (wrap = !wrap)} />
     {#if output.lines.length > 0}
-      <CopyButton text={readWhole} label={t('jobs.copyOutput')} caption={t('common.copy')} />
+      <CopyButton text={readWhole} label={t('jobs.copyOutput')} />
       <button
         type="button"
         class="button button-small"
+        title={extent}
         onclick={() => void app.notices.attempt(async () => saveText(await readWhole(), `job-${selector}.txt`))}
         ><Download size={14} />{t('jobs.saveOutput')}</button
       >
@@ -347,20 +352,15 @@
     padding: 7px 10px;
     border-bottom: 1px solid var(--line);
   }
-  .pick {
-    max-width: 190px;
-  }
   .field {
     min-height: 30px;
     padding-block: 3px;
+    text-overflow: ellipsis;
   }
   .find {
     flex: 1 1 110px;
     width: 0;
     max-width: 220px;
-  }
-  .end {
-    margin-inline-start: auto;
   }
   .note {
     padding: 7px 14px;

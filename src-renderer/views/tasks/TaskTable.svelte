@@ -1,6 +1,7 @@
 <script lang="ts">
   import { taskStatusOf } from '../../../shared/contract/task-status.ts';
   import type { JobDetail, Task } from '../../../shared/contract/job-views.ts';
+  import { isExplainedBy } from '../../../shared/contract/job-title.ts';
   import Meter from '../../components/Meter.svelte';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
   import { formatBytes, formatNumber, unbrokenPercents } from '../../format/bytes.ts';
@@ -9,7 +10,7 @@
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
   import StateMark from './StateMark.svelte';
   import { taskName, taskRemark } from '../../state/task-text.ts';
-  import { t } from '../../../shared/language/i18n.ts';
+  import { t, taskStatusLabel } from '../../../shared/language/i18n.ts';
   import { rowBudget } from '../../state/row-budget.svelte.ts';
 
   interface Props {
@@ -38,7 +39,9 @@
   /** Outside the details, the mark and the meter speak for a task that goes its way. */
   function remarkOf(task: Task): string {
     if (task.attempts.length === 0 && waitTogether) return '';
-    const isUneventful = ['running', 'fetching', 'delivering', 'queued', 'succeeded'].includes(taskStatusOf(task).kind);
+    const { kind } = taskStatusOf(task);
+    if (!showsDetails && (kind === 'fetching' || kind === 'delivering')) return taskStatusLabel(kind);
+    const isUneventful = ['running', 'queued', 'succeeded'].includes(kind);
     return isUneventful && !showsDetails ? (task.progress?.text ?? '') : unbrokenPercents(taskRemark(task));
   }
 
@@ -55,8 +58,8 @@
     <table class="table table-rows" class:brief={!showsDetails} aria-rowcount={detail.tasksTotal + 1}>
       <thead class:visually-hidden={!showsDetails}
         ><tr aria-rowindex={1}
-          ><th scope="col">{t('jobs.task')}</th><th scope="col">{t('common.state')}</th><th scope="col"
-            >{t('jobs.remark')}</th
+          ><th scope="col">{t('jobs.task')}</th>{#if showsDetails}<th scope="col">{t('common.state')}</th>{/if}<th
+            scope="col">{t('jobs.remark')}</th
           ><th scope="col">{t('common.machine')}</th>{#if showsDetails}<th scope="col" class="number"
               >{t('jobs.attempt')}</th
             ><th scope="col" class="number">{t('common.token')}</th>{/if}{#if hasMemory}<th scope="col" class="number"
@@ -68,20 +71,22 @@
         {#each detail.tasks.slice(0, rows.count) as task, row (task.index - offset)}
           {@const attempt = task.attempts.at(-1)}
           {@const { kind } = taskStatusOf(task)}
+          {@const hasOwnCause = !showsDetails && kind === 'failed' && isExplainedBy(task, errors.of(task))}
           <tr data-row aria-rowindex={offset + row + 2}>
-            <td class="name first"
-              ><button type="button" class="row-link" onclick={() => onopen(task.index)}
-                >{#if showsDetails}<span class="id">{detail.job.id}.{task.index}</span>{/if}{taskName(task)}</button
-              ></td
-            >
-            <td class="state"
-              >{#if showsDetails}<TaskStateBadge {kind} />{:else}<StateMark {kind} />{/if}</td
-            >
+            <td class="name first">
+              <div class="flex items-center gap-2.5">
+                <button type="button" class="row-link" onclick={() => onopen(task.index)}
+                  >{#if showsDetails}<span class="id">{detail.job.id}.{task.index}</span>{/if}{taskName(task)}</button
+                >
+                {#if !showsDetails}<span class="order-first flex"><StateMark {kind} /></span>{/if}
+              </div>
+            </td>
+            {#if showsDetails}<td><TaskStateBadge {kind} /></td>{/if}
             <td class="why wide" class:minor={kind === 'succeeded'}>
               <div class="flex flex-wrap items-center gap-x-3">
                 {#if task.progress}<Meter share={task.progress.percent / 100} widthPx={140} glides />{/if}
                 {#if errors.of(task) !== ''}<code class="error">{errors.of(task)}</code>{/if}
-                <span>{remarkOf(task)}</span>
+                <span class:visually-hidden={hasOwnCause}>{remarkOf(task)}</span>
               </div>
               {#if showsDetails && attempt?.reason}<span class="hint">{attempt.reason}</span>{/if}
             </td>
@@ -96,7 +101,7 @@
               >{/if}
           </tr>
         {:else}<tr
-            ><td colspan={4 + Number(hasMemory) + 3 * Number(showsDetails)} class="hint">{t('jobs.noTasksOnPage')}</td
+            ><td colspan={3 + Number(hasMemory) + 4 * Number(showsDetails)} class="hint">{t('jobs.noTasksOnPage')}</td
             ></tr
           >{/each}
       </tbody>
@@ -140,12 +145,7 @@
       min-width: 200px;
     }
     .brief .name {
-      width: 24%;
-    }
-    .brief .state {
-      width: 22px;
-      padding-inline: 0;
-      line-height: 1;
+      width: 28%;
     }
     .brief .machine {
       color: var(--text-faint);

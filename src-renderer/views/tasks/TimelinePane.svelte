@@ -322,7 +322,7 @@
         {#if colours && bars.length > 0}<TimelineLegend
             {colours}
             bars={bars.filter(({ from, to }) => from <= stretch.to && to >= stretch.from)}
-            explainsThin={!isCompact}
+            explainsThin={!isCompact && lastMs === null}
           />{/if}
         <div class="acts">
           {@render choice?.()}

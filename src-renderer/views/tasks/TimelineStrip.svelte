@@ -4,12 +4,13 @@
   import { barKinds, buildTimelineRows, extentOf, spansOf, type BarKind, type TimelineRow } from './timeline-rows.ts';
   import { describeRow } from './timeline-words.ts';
 
-  /** A job's lanes at a glance: one thin row for each machine. */
+  /** A job's lanes at a glance: one thin row for each machine that has run a task. */
   const { timeline, now }: { timeline: SwarmTimeline; now: number } = $props();
   const rowsMax = 12;
   /** The width of a row in the units of its drawing, which is then stretched. */
   const units = 600;
-  const rows = $derived(buildTimelineRows(timeline, null));
+  const tickUnits = 2;
+  const rows = $derived(buildTimelineRows(timeline, null).filter(({ lanes }) => lanes.length > 0));
   const extent = $derived(
     extentOf(
       rows.flatMap(({ lanes }) => lanes.flat()),
@@ -17,11 +18,14 @@
     ),
   );
 
-  /** All lanes of a machine lie on top of each other. */
+  /** All lanes of a machine lie on top of each other, so a failure is a tick at its end: it would hide the rest. */
   const outlineOf = ({ lanes }: TimelineRow, kind: BarKind): string =>
     lanes
       .flatMap((lane) => spansOf(lane, extent, units, now))
       .filter(({ bar }) => bar.kind === kind)
+      .map(({ x, width }) =>
+        kind === 'bad' ? { x: Math.max(0, x + width - tickUnits), width: tickUnits } : { x, width },
+      )
       .map(({ x, width }) => `M${x} 0h${width > 3 ? width - 1 : width}v1H${x}z`)
       .join('');
 </script>

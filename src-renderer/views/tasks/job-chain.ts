@@ -12,11 +12,11 @@ export interface JobChainLink {
   readonly waits: string;
   /** The length of the longest chain of dependencies before this entry. */
   readonly depth: number;
-}
-
-interface GraphNode extends Omit<JobChainLink, 'depth'> {
+  /** The keys of the entries that this one depends on. */
   readonly before: readonly string[];
 }
+
+type GraphNode = Omit<JobChainLink, 'depth'>;
 
 /** Stops collecting a chain beyond this size. */
 const linksMax = 100;
@@ -61,6 +61,19 @@ export function buildJobChain(job: Job, jobs: readonly Job[], plans: readonly Pl
   };
   for (const key of [...own].filter((each) => depthOf(each) === 0)) show(key);
   return shown;
+}
+
+/** The entries of a chain that come directly before and after a job. */
+export function neighboursOf(
+  job: Job,
+  chain: readonly JobChainLink[],
+): Record<'earlier' | 'later', readonly JobChainLink[]> {
+  const own = String(job.id);
+  const awaited = chain.find(({ key }) => key === own)?.before ?? [];
+  return {
+    earlier: chain.filter(({ key }) => awaited.includes(key)),
+    later: chain.filter(({ before }) => before.includes(own)),
+  };
 }
 
 const jobNode = (job: Job): GraphNode => ({

@@ -1,7 +1,7 @@
 export const jobPageTabs = ['progress', 'output', 'details'] as const;
 export type JobPageTab = (typeof jobPageTabs)[number];
 
-export const detailSections = ['tasks', 'timeline', 'explain', 'definition'] as const;
+export const detailSections = ['explain', 'timeline', 'tasks', 'definition'] as const;
 
 /** The tab that a link's `tab` names. It may also name a section of the details, or the results. */
 export function linkedTab(name: string | undefined): JobPageTab | undefined {

@@ -47,6 +47,7 @@ export function jobs(uncertain: boolean, now: number, nodes: Nodes): Job[] {
         ? 'this job needs a majority of the machines, and no coordinator is reachable'
         : '228 of 480 done, 36 running, about 25 min left, files being transferred: 1.2 GiB of 3.0 GiB, 46.0 MiB/s, 40 s left',
       transfer: { bytes: 1.2 * 2 ** 30, total: 3 * 2 ** 30, bytesPerSecond: 46 * 2 ** 20 },
+      ...(uncertain ? {} : { endsAt: now + 25 * minuteMs }),
     },
     {
       ...common,

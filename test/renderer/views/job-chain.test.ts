@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Plan } from '../../../shared/contract/plans.ts';
-import { buildJobChain } from '../../../src-renderer/views/tasks/job-chain.ts';
+import { buildJobChain, neighboursOf } from '../../../src-renderer/views/tasks/job-chain.ts';
 import { demoJobs } from '../fake/demo-swarm.ts';
 
 it('lists only the jobs and steps of one dependency chain, each below its dependency', () => {
@@ -20,4 +20,13 @@ it('lists only the jobs and steps of one dependency chain, each below its depend
   expect(shown(4)).toEqual(['3 0', '4 1', '5 2', 'plan 2 1 It waits.']);
   expect(shown(5)).toEqual(shown(4));
   expect(shown(7)).toEqual(['7 0']);
+
+  const beside = (id: number) => {
+    const own = jobs.find((each) => each.id === id) ?? some;
+    const { earlier, later } = neighboursOf(own, buildJobChain(own, jobs, plans));
+    return [earlier, later].map((links) => links.map(({ key }) => key));
+  };
+  expect(beside(4)).toEqual([['3'], ['5']]);
+  expect(beside(3)).toEqual([[], ['4', '5', 'plan 2']]);
+  expect(beside(7)).toEqual([[], []]);
 });

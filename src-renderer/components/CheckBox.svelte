@@ -25,10 +25,7 @@
     align-items: baseline;
   }
   input {
-    width: 16px;
-    height: 16px;
     flex: none;
     translate: 0 3px;
-    accent-color: var(--accent-fill);
   }
 </style>

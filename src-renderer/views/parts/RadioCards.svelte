@@ -41,9 +41,6 @@
   }
   input[type='radio'] {
     flex: none;
-    width: 16px;
-    height: 16px;
     margin-top: 2px;
-    accent-color: var(--accent-fill);
   }
 </style>

@@ -46,11 +46,6 @@
     padding-inline-end: 6px;
     user-select: none;
   }
-  input {
-    width: 16px;
-    height: 16px;
-    accent-color: var(--accent-fill);
-  }
   @container (max-width: 780px) {
     :global(.table-stacks) .check {
       width: 22px;

@@ -98,8 +98,5 @@
   }
   input {
     flex: none;
-    width: 16px;
-    height: 16px;
-    accent-color: var(--accent-fill);
   }
 </style>

@@ -1,9 +1,9 @@
 <script lang="ts">
   import { parseSavedJobEntry } from '../../../shared/domain/accept-limits.ts';
-  import { isCommandLauncher } from '../../../shared/domain/command-launchers.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { PolledValue } from '../../state/polled-value.svelte.ts';
   import AllowMoreDialog from './AllowMoreDialog.svelte';
+  import LauncherWarning from './LauncherWarning.svelte';
   import NameAdder from './NameAdder.svelte';
   import RemovableChips from './RemovableChips.svelte';
   import SavedChoices from './SavedChoices.svelte';
@@ -15,7 +15,6 @@
   const known = new PolledValue((client) => client.peers.knownPrograms(), 600_000);
   const { only, saved } = $derived(rules.shown);
   const programs = $derived(only.filter((entry) => parseSavedJobEntry(entry) === null));
-  const launchers = $derived(programs.filter(isCommandLauncher));
   const suggestions = $derived((known.value ?? []).map(({ name }) => name).filter((name) => !only.includes(name)));
   const summary = $derived(
     [
@@ -35,9 +34,7 @@
 
 <SettingRow section="programs" title={t('settings.programs')} value={summary.join(' · ')}>
   <RemovableChips items={programs} onremove={remove} />
-  {#if launchers.length > 0}<p class="caution">
-      {t('settings.launchersWarning', { programs: launchers.join(` ${t('common.and')} `), count: launchers.length })}
-    </p>{/if}
+  <LauncherWarning allowed={programs} />
   <NameAdder
     label={t('settings.addProgram')}
     {suggestions}

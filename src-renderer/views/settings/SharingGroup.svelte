@@ -7,6 +7,7 @@
   import type { PolledValue } from '../../state/polled-value.svelte.ts';
   import AccessChoice from './AccessChoice.svelte';
   import ApprovalRow from './ApprovalRow.svelte';
+  import LauncherWarning from './LauncherWarning.svelte';
   import LimitsRow from './LimitsRow.svelte';
   import ManagementRow from './ManagementRow.svelte';
   import PauseRow from './PauseRow.svelte';
@@ -23,7 +24,7 @@
   const app = useApp();
   // svelte-ignore state_referenced_locally
   const rules = new SharingRules(policy, reportSaved);
-  const { accepts } = $derived(rules.shown);
+  const { accepts, only } = $derived(rules.shown);
   const self = $derived(app.overview.view?.self.id ?? '');
   const jobs = $derived(jobsOfOthersOn(self, app.jobs.view?.jobs ?? []));
   let lastNotice: number | undefined;
@@ -44,7 +45,9 @@
   <div class="card-body grid gap-3">
     {#if policy.value !== null}
       <AccessChoice {rules} />
-      {#if accepts.from !== 'nobody'}<p class="hint">{t('settings.rightsHint')}</p>{/if}
+      {#if accepts.from !== 'nobody'}
+        <LauncherWarning allowed={only} />
+        <p class="hint">{t('settings.rightsHint')}</p>{/if}
     {:else if policy.failure}
       <FailureCard title={t('settings.policyLoadFailed')} failure={policy.failure} onretry={() => policy.refresh()} />
     {:else}<Skeleton rows={3} />{/if}

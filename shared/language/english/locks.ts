@@ -82,7 +82,6 @@ export const locks = {
   'locks.heldOffline': 'holder offline',
   'locks.awaited': 'reserved',
   'locks.technicalDetails': 'Details',
-  'locks.whoHasIt': 'Who has it',
   'locks.holderGone': '{name} no longer holds it.',
   'locks.recentTokens': 'Recent tokens',
   'locks.requestId': 'Request',

@@ -102,7 +102,6 @@ export const machines = {
   'machines.pinging': 'Waiting for an answer…',
   'machines.ping': 'Ping',
   'machines.removeAction': 'Remove from the swarm…',
-  'machines.about': 'A peer is a machine of this swarm.',
   'machines.nameSystemState': 'Name, tag, status, system…',
   'machines.filterMachines': 'Filter machines',
   'machines.loadFailed': 'The list of machines could not be read',

@@ -14,7 +14,6 @@ export const overview = {
   'overview.resultsIn': 'results in {folder}',
   'overview.latestJobs': 'Latest jobs',
   'overview.running': 'Running',
-  'overview.lastKnown': 'last known',
   'overview.succeededCount': '{succeeded} succeeded',
   'overview.freeSlots': 'Room for',
   'overview.picture': 'Picture',

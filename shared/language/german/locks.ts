@@ -87,7 +87,6 @@ export const locks: Record<keyof typeof english, string> = {
   'locks.heldOffline': 'Inhaber offline',
   'locks.awaited': 'vorgemerkt',
   'locks.technicalDetails': 'Details',
-  'locks.whoHasIt': 'Wer sie hat',
   'locks.holderGone': '{name} hält sie nicht mehr.',
   'locks.recentTokens': 'Letzte Token',
   'locks.requestId': 'Anfrage',

@@ -105,7 +105,6 @@ export const machines: Record<keyof typeof english, string> = {
   'machines.pinging': 'Wartet auf Antwort…',
   'machines.ping': 'Anpingen',
   'machines.removeAction': 'Aus dem Schwarm entfernen…',
-  'machines.about': 'Die Rechner (Peers) dieses Schwarms.',
   'machines.nameSystemState': 'Name, Schlagwort, Status …',
   'machines.filterMachines': 'Rechner filtern',
   'machines.loadFailed': 'Die Liste der Rechner konnte nicht gelesen werden',

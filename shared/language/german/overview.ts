@@ -16,7 +16,6 @@ export const overview: Record<keyof typeof english, string> = {
   'overview.resultsIn': 'Ergebnisse in {folder}',
   'overview.latestJobs': 'Letzte Aufträge',
   'overview.running': 'Läuft',
-  'overview.lastKnown': 'zuletzt bekannt',
   'overview.succeededCount': '{succeeded} gelungen',
   'overview.freeSlots': 'Platz für',
   'overview.picture': 'Bild',

@@ -43,12 +43,12 @@
 </script>
 
 <DetailPane title={lock.name} label={t('locks.details', { name: lock.name })} onclose={close}>
-  <div class="grid justify-items-start gap-2">
+  <div class="flex flex-wrap items-center justify-between gap-2">
     <LockState {lock} />
-    <!-- The lists below say all there is about a lock that is simply held. -->
-    {#if lock.status.kind !== 'held'}<p class="wrap-anywhere">{lock.status.text}</p>{/if}
+    <WaitForLock {lock} />
   </div>
-  <WaitForLock {lock} />
+  <!-- The lists below say all there is about a lock that is simply held. -->
+  {#if lock.status.kind !== 'held'}<p class="wrap-anywhere">{lock.status.text}</p>{/if}
 
   {#if lock.holders.length > 0}
     <div class="grid gap-2">

@@ -6,6 +6,7 @@
   import FilterField from '../parts/FilterField.svelte';
   import NothingMatches from '../parts/NothingMatches.svelte';
   import ListPage from '../parts/ListPage.svelte';
+  import { holderNames } from '../parts/lock-labels.ts';
   import ForceRelease from './ForceRelease.svelte';
   import type { LockHolderView } from './format-lock.ts';
   import LockDetail from './LockDetail.svelte';
@@ -46,11 +47,10 @@
   tableLabel={t('locks.tableOfLocks')}
   columns={[
     { title: t('common.lock') },
-    { title: t('common.state') },
-    { title: t('locks.whoHasIt') },
+    { title: t('overview.heldBy') },
+    { title: t('common.waiting'), class: 'number' },
     { title: t('locks.heldFor'), class: 'number spare' },
   ]}
-  stacks
   opened={opened?.name ?? null}
 >
   {#snippet actions()}
@@ -65,9 +65,15 @@
     >
   {/snippet}
   {#snippet cells(lock)}
-    <td><LockState {lock} /></td>
-    <td class="wide"><p class="sentence">{lock.status.text}</p></td>
-    <td class="number whitespace-nowrap spare minor"
+    <td>
+      <span class="flex flex-wrap items-center gap-x-2">
+        {#if lock.holders.length > 0}<span>{holderNames(lock.holders, app.overview.view?.self.id ?? '')}</span>{/if}
+        {#if lock.status.kind !== 'held'}<LockState {lock} />{/if}
+      </span>
+      <span class="sr-only">{lock.status.text}</span>
+    </td>
+    <td class="number">{lock.waiters.length}</td>
+    <td class="number whitespace-nowrap spare"
       >{lock.holder ? formatAge(app.clock.wallTime - lock.holder.since) : '—'}</td
     >
   {/snippet}
@@ -86,11 +92,3 @@
 
 {#if taking}<TakeLock onclose={() => app.router.filter('take', '')} />{/if}
 {#if releasing}<ForceRelease {...releasing} onclose={() => (releasing = null)} />{/if}
-
-<style>
-  .sentence {
-    padding-block: 6px;
-    overflow-wrap: anywhere;
-    white-space: normal;
-  }
-</style>

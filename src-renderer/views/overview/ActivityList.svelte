@@ -1,5 +1,6 @@
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import CircleX from '@lucide/svelte/icons/circle-x';
   import Crown from '@lucide/svelte/icons/crown';
   import GitCommitHorizontal from '@lucide/svelte/icons/git-commit-horizontal';
   import ListChecks from '@lucide/svelte/icons/list-checks';
@@ -12,7 +13,7 @@
   import { formatAgo, formatClock, formatMinute } from '../../format/time.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { t } from '../../../shared/language/i18n.ts';
-  import { splitEntry } from './summaries.ts';
+  import { reportsFailure, splitEntry } from './summaries.ts';
 
   type Activity = Overview['activity'][number];
   const { activity }: { activity: readonly Activity[] } = $props();
@@ -21,11 +22,12 @@
     coordinator: { icon: Crown, tone: 'warn' },
     member: { icon: Monitor, tone: 'quiet' },
     task: { icon: ListChecks, tone: 'accent' },
-    lock: { icon: LockKeyhole, tone: 'busy' },
+    lock: { icon: LockKeyhole, tone: 'accent' },
     config: { icon: GitCommitHorizontal, tone: 'quiet' },
     refused: { icon: ShieldX, tone: 'bad' },
     policy: { icon: Shield, tone: 'quiet' },
   };
+  const failureLook = { icon: CircleX, tone: 'bad' };
   const kinds = ['all', 'task', 'coordinator', 'member', 'lock'] as const;
   const words = {
     all: t('overview.workAndMachines'),
@@ -72,7 +74,7 @@
   </div>
   <ol class="max-h-80 overflow-y-auto" aria-label={t('overview.activityNewestFirst')}>
     {#each shown as entry (entry.id)}
-      {@const look = looks[entry.kind]}
+      {@const look = reportsFailure(entry) ? failureLook : looks[entry.kind]}
       {@const [line, rest] = splitEntry(entry)}
       <li>
         <details>

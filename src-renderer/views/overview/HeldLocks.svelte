@@ -3,8 +3,7 @@
   import type { Lock } from '../../../shared/contract/locks.ts';
   import { t } from '../../../shared/language/i18n.ts';
   import { formatRoute } from '../../state/router.svelte.ts';
-  import { lockLabels } from '../parts/lock-labels.ts';
-  import { holderNames } from './summaries.ts';
+  import { holderNames, lockLabels } from '../parts/lock-labels.ts';
 
   /** The locks that are held or awaited. `self` is this machine's id. */
   const { locks, self }: { locks: readonly Lock[]; self: string } = $props();
@@ -24,13 +23,12 @@
           <span class="flex h-lh flex-none items-center" style:color="var(--{look.tone}-ink)"
             ><look.icon size={14} /></span
           >
-          <span class="truncate">{name}</span>
+          <span class="flex-1 truncate">{name}</span>
+          {#if status.kind !== 'held'}<span class="sr-only">{look.word}</span>{/if}
           {#if waiters.length > 0}
             <span class="hint flex items-center" aria-hidden="true"><Hourglass size={11} />{waiters.length}</span>
           {/if}
-          <span class="ms-auto max-w-1/2 flex-none truncate text-soft"
-            >{status.kind === 'held' ? holderNames(holders, self) : look.word}</span
-          >
+          <span class="w-26 flex-none truncate text-end text-soft">{holderNames(holders, self)}</span>
         </a>
       </li>
     {/each}

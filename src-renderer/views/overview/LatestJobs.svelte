@@ -32,6 +32,7 @@
 <ul aria-label={t('overview.latestJobs')}>
   {#each jobs.slice(0, shownMax) as job (job.id)}
     {@const { kind } = jobStatusOf(job)}
+    {@const isLastKnown = kind === 'unreachable' && app.overview.view?.state === 'no-quorum'}
     <li>
       <a
         class="line-row"
@@ -39,10 +40,10 @@
         title="{newsOf(job)} · {ageOf(job)}"
       >
         <span class="flex-1 truncate">{jobTitle(job)}</span>
-        {#if kind === 'running' && job.taskCount > 1}
+        {#if (kind === 'running' || isLastKnown) && job.taskCount > 1}
           <span class="hint tabular-nums">{formatNumber(job.counts.succeeded)}/{formatNumber(job.taskCount)}</span>
           <span class="w-18 flex-none"><SegmentedBar segments={jobSegments(job)} total={job.taskCount} /></span>
-        {:else}
+        {:else if !isLastKnown}
           <TaskStateBadge {kind} />
         {/if}
       </a>

@@ -52,8 +52,8 @@
 
     <div class="columns">
       <section class="card flex flex-col" aria-labelledby="machines-title">
-        <div class="card-head justify-between">
-          <h2 id="machines-title" class="self-start">{t('common.peers')}</h2>
+        <div class="card-head justify-end">
+          <h2 id="machines-title" class="sr-only">{t('common.peers')}</h2>
           <div class="segments" role="group" aria-label={t('common.showMachinesAs')}>
             {#each shapes as { id, name, icon: Icon } (id)}
               <button
@@ -88,11 +88,10 @@
   .machines {
     display: grid;
     gap: 12px;
-    grid-template-columns: repeat(auto-fit, minmax(min(290px, 100%), 1fr));
+    grid-template-columns: repeat(auto-fit, minmax(min(220px, 100%), 1fr));
   }
   .compact {
     gap: 8px;
-    grid-template-columns: repeat(auto-fit, minmax(min(215px, 100%), 1fr));
   }
   .page {
     grid-template-rows: auto 1fr;

@@ -24,7 +24,7 @@
         <tr data-row>
           <td
             ><button type="button" class="row-link" onclick={() => onopen(peer.id)}>{peer.name}</button
-            >{#if peer.self}<span class="hint"> {t('common.you')}</span>{/if}</td
+            >{#if peer.self}<span class="hint ms-1">{t('common.you')}</span>{/if}</td
           >
           <td><PeerState {peer} full /></td>
           <td>{peer.coordinator ? t('common.coordinator') : translatedTerm(peer.role)}</td>

@@ -197,13 +197,13 @@
     min-width: 0;
     min-height: 18px;
     padding: 0 6px;
-    color: var(--busy-ink);
+    color: var(--accent-ink);
     background: none;
-    outline: 1px dashed var(--busy-fill);
+    outline: 1px dashed var(--accent-fill);
     outline-offset: -1px;
   }
   .holders {
-    background: var(--busy-wash);
+    background: var(--accent-wash);
     outline: none;
   }
 </style>

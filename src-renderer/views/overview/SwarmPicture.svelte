@@ -56,8 +56,11 @@
     missing: t('overview.missingLine'),
     flow: t('overview.flowLine'),
   };
+  /** In a larger swarm the direct lines would be one grey mesh, so only those of the machine pointed at are drawn. */
+  const meshMachinesMax = 24;
+  const standingEdges = $derived(edges.filter(({ kind }) => kind !== 'direct' || peers.length <= meshMachinesMax));
   const drawn = $derived([
-    ...kinds.filter((kind) => edges.some((edge) => edge.kind === kind)),
+    ...kinds.filter((kind) => standingEdges.some((edge) => edge.kind === kind)),
     ...(flows.length > 0 ? (['flow'] as const) : []),
   ]);
   const sentenceOf = {
@@ -111,14 +114,15 @@
 >
   <svg aria-hidden="true">
     {#each kinds as kind (kind)}
-      {@const some = edges.filter((edge) => edge.kind === kind)}
+      {@const isOfKind = (edge: Edge) => edge.kind === kind}
+      {@const some = standingEdges.filter(isOfKind)}
       <path
         class={kind}
         d={pathOf(some)}
         opacity={pointed === null ? 1 : 0.25}
         style:--width={Math.min(1.3, 8 / some.length ** 0.66)}
       />
-      <path class="{kind} pointed" d={pathOf(some.filter(touches(pointed)))} />
+      <path class="{kind} pointed" d={pathOf(edges.filter(isOfKind).filter(touches(pointed)))} />
     {/each}
     {#each flows as flow (flow.from.id + flow.to.id)}
       {@const { path, x, y, angle } = between(flow, 0.7 * radius)}

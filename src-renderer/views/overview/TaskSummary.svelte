@@ -30,9 +30,8 @@
 </script>
 
 <section class="card pb-2" aria-labelledby="tasks-title">
-  <div class="card-head justify-between">
+  <div class="card-head">
     <h2 id="tasks-title">{t('common.tasks')}</h2>
-    {#if overview.state === 'no-quorum'}<span class="hint">{t('overview.lastKnown')}</span>{/if}
   </div>
   <dl>
     {#each cells as { label, value, isBad, note } (label)}
@@ -42,14 +41,14 @@
       </div>
     {/each}
   </dl>
-  {#if tasks.unreachable}<p class="hint px-4 pb-1">{t('overview.unconfirmed', { count: tasks.unreachable })}</p>{/if}
-  {#if jobs.length > 0}<LatestJobs {jobs} />{:else}<p class="hint px-4 pb-2">{t('overview.noJobsYet')}</p>{/if}
   {#if overview.insight !== ''}
     <details>
       <summary class="line-row text-warn"><Lightbulb size={14} />{t('overview.whyTasksWait')}</summary>
       <p class="px-4 pb-1 text-soft">{overview.insight}</p>
     </details>
   {/if}
+  {#if tasks.unreachable}<p class="hint px-4 pb-1">{t('overview.unconfirmed', { count: tasks.unreachable })}</p>{/if}
+  {#if jobs.length > 0}<LatestJobs {jobs} />{:else}<p class="hint px-4 pb-2">{t('overview.noJobsYet')}</p>{/if}
 </section>
 
 <style>

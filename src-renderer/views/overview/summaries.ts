@@ -1,8 +1,6 @@
 import type { Job } from '../../../shared/contract/job-views.ts';
-import type { Lock } from '../../../shared/contract/locks.ts';
 import type { Overview } from '../../../shared/contract/swarm.ts';
-import { t } from '../../../shared/language/i18n.ts';
-import { formatNameSummary } from '../../format/names.ts';
+import { translatedTerm } from '../../../shared/language/i18n.ts';
 
 const failureFreshMs = 15 * 60_000;
 
@@ -10,14 +8,21 @@ const failureFreshMs = 15 * 60_000;
 export const hasFreshFailure = (jobs: readonly Pick<Job, 'counts' | 'endedAt'>[], now: number): boolean =>
   jobs.some(({ counts, endedAt }) => counts.failed > 0 && (endedAt === null || now - endedAt < failureFreshMs));
 
-/** The machines that hold a lock. This one is “you”, unless it only runs a task that holds it. */
-export function holderNames(holders: readonly Pick<Lock['holders'][number], 'node' | 'job'>[], self: string): string {
-  const names = holders.map(({ node, job }) => (node.id === self && job === undefined ? t('overview.you') : node.name));
-  return formatNameSummary([...new Set(names)]);
-}
+type Entry = Pick<Overview['activity'][number], 'kind' | 'text'>;
+
+/** The window's wording of an entry about a job: the outcome, the job's quoted name or its number, and the rest. */
+const jobEntry = /^([^·“„]+) · (?:[“„](.*)[”“]|([^,]+))(.*)$/s;
 
 /** Splits an entry into its line and what only its explanation adds. An election gives its reasons after a colon. */
-export function splitEntry({ kind, text }: Pick<Overview['activity'][number], 'kind' | 'text'>): [string, string] {
+export function splitEntry({ kind, text }: Entry): [string, string] {
+  const [, outcome, name, unnamed, rest = ''] = jobEntry.exec(text) ?? [];
+  if (outcome !== undefined)
+    return [`${outcome.charAt(0).toUpperCase()}${outcome.slice(1)} · ${name ?? unnamed}`, rest];
   const colon = kind === 'coordinator' ? text.indexOf(': ') : -1;
   return colon < 0 ? [text, ''] : [text.slice(0, colon), text.slice(colon)];
+}
+
+export function reportsFailure({ text }: Entry): boolean {
+  const outcome = jobEntry.exec(text)?.[1] ?? '';
+  return ['failed', 'timed-out'].some((state) => outcome.endsWith(translatedTerm(state)));
 }

@@ -67,7 +67,7 @@ export interface Point {
 }
 
 /**
- * Places machines on the left and right arcs of an ellipse, in evenly spaced rows. Their labels then lie outside, where no
+ * Places machines on a left and a right arc, in evenly spaced rows. Their labels then lie outside, where no
  * line crosses them, and stay horizontal however many there are.
  */
 export function placeOnArcs(count: number, width: number, height: number): (Point & { readonly isLeft: boolean })[] {
@@ -77,7 +77,7 @@ export function placeOnArcs(count: number, width: number, height: number): (Poin
   return Array.from({ length: count }, (_, at) => {
     const isLeft = at < leftCount;
     const share = isLeft ? (at + 0.5) / leftCount : (at - leftCount + 0.5) / (count - leftCount);
-    const reach = count === 1 ? 0 : reachMax * Math.sqrt(1 - 3.6 * (share - 0.5) ** 2);
+    const reach = count === 1 ? 0 : reachMax * (1 - 3 * (share - 0.5) ** 2);
     return { x: width / 2 + (isLeft ? -reach : reach), y: share * height, isLeft };
   });
 }

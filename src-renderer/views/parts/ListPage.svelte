@@ -22,8 +22,6 @@
     tableLabel: string;
     /** The first column has the names, and `cells` renders the others. */
     columns: readonly { title: string; class?: string }[];
-    /** Whether a row becomes several lines in a narrow window. */
-    stacks?: boolean;
     /** The name of the item whose details are open. */
     opened: string | null;
     actions: Snippet;
@@ -45,7 +43,6 @@
     empty,
     tableLabel,
     columns,
-    stacks = false,
     opened,
     actions,
     cells,
@@ -68,7 +65,7 @@
       {@render noMatch?.()}
     {:else}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <div class="table-scroll" class:table-stacks={stacks} tabindex="0" role="region" aria-label={tableLabel}>
+      <div class="table-scroll" tabindex="0" role="region" aria-label={tableLabel}>
         <table class="table table-rows">
           <thead>
             <tr>
@@ -78,7 +75,7 @@
           <tbody>
             {#each shown as item (item.name)}
               <tr data-row data-current={item.name === opened}>
-                <td class="first" class:whitespace-nowrap={stacks}>
+                <td>
                   <button
                     type="button"
                     class="row-link"

@@ -27,7 +27,7 @@
   }
   const { peers, openedId, selection }: Props = $props();
   const app = useApp();
-  const coordinator = $derived(app.peers.view?.peers.find((peer) => peer.coordinator));
+  const hasMemory = $derived(peers.some((peer) => memoryShare(peer) !== null));
   const order = $derived(parseOrder(app.router.route.filters['sort']));
 
   const loads = new MachineLoads();
@@ -60,13 +60,6 @@
 {/snippet}
 
 <div class="machines">
-  <p class="hint legend">
-    <span
-      ><span class="mark crown"><Crown size={14} /></span>
-      {coordinator ? `${coordinator.name} ${t('overview.coordinates')}` : t('overview.noCoordinator')}</span
-    >
-    <span aria-hidden="true"><span class="mark"><Wrench size={13} /></span> {t('machines.allowsManagement')}</span>
-  </p>
   <table class="table table-rows" aria-label={t('machines.tableOfMachines')}>
     <thead>
       <tr>
@@ -74,7 +67,7 @@
         {@render head('name', t('common.machine'))}
         {@render head('status', t('app.status'))}
         {@render head('processor', t('machines.processor'))}
-        {@render head('memory', t('common.memory'))}
+        {#if hasMemory}{@render head('memory', t('common.memory'))}{/if}
         {@render head('accepts', t('machines.runsForOthers'))}
         {@render head('system', t('machines.system'))}
         {@render head('version', t('common.version'))}
@@ -92,11 +85,17 @@
               onclick={() => app.router.go('peers', peer.id, app.router.route.filters)}>{peer.name}</button
             >
             {#if peer.self}<span class="hint">{t('common.you')}</span>{/if}
-            {#if peer.coordinator}<span class="mark crown" role="img" aria-label={t('common.coordinator')}
-                ><Crown size={14} /></span
+            {#if peer.coordinator}<span
+                class="mark crown"
+                role="img"
+                aria-label={t('common.coordinator')}
+                title={t('common.coordinator')}><Crown size={14} /></span
               >{/if}
-            {#if peer.managed}<span class="mark" role="img" aria-label={t('machines.allowsManagement')}
-                ><Wrench size={13} /></span
+            {#if peer.managed}<span
+                class="mark"
+                role="img"
+                aria-label={t('machines.allowsManagement')}
+                title={t('machines.allowsManagement')}><Wrench size={13} /></span
               >{/if}<PinChip pin={peer.pin} small />
             <span class="hint note truncate">{noteOf(peer)}</span>
           </td>
@@ -114,11 +113,11 @@
               /></span
             >
           </td>
-          <td class="memory">
-            <span class="share"
-              ><span>{formatShare(memory)}</span>{#if memory !== null}<Meter share={memory} widthPx={40} />{/if}</span
-            >
-          </td>
+          {#if hasMemory}<td class="memory">
+              <span class="share"
+                ><span>{formatShare(memory)}</span>{#if memory !== null}<Meter share={memory} widthPx={40} />{/if}</span
+              >
+            </td>{/if}
           <td class="accepts hint">{takesTasks(peer.status) ? peer.accepts : '—'}</td>
           <td class="system">{systemName(peer.os) || '—'}</td>
           <td class="version">
@@ -145,6 +144,10 @@
   td {
     padding: 4px 8px;
     overflow-wrap: anywhere;
+  }
+  /* Room for a second line, whether or not a row has one. */
+  td {
+    height: calc(var(--row) + 10px);
   }
   th button {
     display: inline-flex;
@@ -193,13 +196,6 @@
   .share > span {
     flex: 0 0 40px;
     text-align: end;
-  }
-  .legend {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 4px 18px;
-    padding: 8px 14px;
-    border-bottom: 1px solid var(--line);
   }
   @container (width < 960px) {
     .accepts {

@@ -5,10 +5,11 @@
   import { t } from '../../../shared/language/i18n.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { formatRoute, type PageId } from '../../state/router.svelte.ts';
+  import { taskCaption } from '../parts/assigned-tasks.ts';
   import { lockLabels } from '../parts/lock-labels.ts';
   import TaskStateBadge from '../parts/TaskStateBadge.svelte';
 
-  /** The tasks assigned to a machine and the locks that it holds. `detailed` adds whom each task runs for. */
+  /** The tasks assigned to a machine and the locks that it holds. `detailed` adds each task's job and submitter. */
   const { peer, detailed = false, tasksMax }: { peer: Peer; detailed?: boolean; tasksMax?: number } = $props();
   const app = useApp();
   const locksShownMax = 4;
@@ -26,13 +27,13 @@
       <li class:mb-1={detailed}>
         <a class="task" href={link('tasks', String(task.job))} title={task.name}>
           <span class="truncate"
-            >{task.label ?? task.name}
-            <span class="hint" class:second-line={detailed}
-              >{task.label === null ? '' : task.name}
-              {#if detailed && task.submitter}{task.label === null ? '' : '· '}{t('machines.forMachine', {
-                  name: task.submitter.name,
-                })}{/if}</span
-            ></span
+            >{detailed ? (task.label ?? task.name) : taskCaption(task, peer)}
+            {#if detailed}<span class="hint second-line"
+                >{task.label === null ? '' : task.name}
+                {#if task.submitter}{task.label === null ? '' : '· '}{t('machines.forMachine', {
+                    name: task.submitter.name,
+                  })}{/if}</span
+              >{/if}</span
           >
           {#if task.percent !== undefined}<span class="chip tone-accent">{Math.round(task.percent)} %</span>
           {:else if task.keepRunning && taskStatusOf(task).kind === 'running'}<span class="chip tone-good"
@@ -42,7 +43,7 @@
         </a>
       </li>
     {/each}
-    {#if more > 0}<li class="hint">{t('common.andCountMore', { count: more })}</li>{/if}
+    {#if detailed && more > 0}<li class="hint">{t('common.andCountMore', { count: more })}</li>{/if}
   </ul>{/if}
 {#if locks.length > 0}
   <ul class="flex flex-wrap gap-1" aria-label={t('overview.locksOf', { name: peer.name })}>

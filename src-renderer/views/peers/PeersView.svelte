@@ -51,7 +51,7 @@
 </script>
 
 <div class="page">
-  <PageHead title={t('common.peers')} about={t('machines.about')} source={app.peers}>
+  <PageHead title={t('common.peers')} source={app.peers}>
     <div class="segments" role="group" aria-label={t('common.showMachinesAs')}>
       <button type="button" aria-pressed={shape === 'table'} onclick={() => app.router.filter('as', '')}
         >{t('common.table')}</button

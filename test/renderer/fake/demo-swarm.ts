@@ -3,7 +3,9 @@ import type { Peer } from '../../../shared/contract/peers.ts';
 import type { ConsentRequest } from '../../../shared/contract/peers.ts';
 import type { Overview, PairingRequest } from '../../../shared/contract/swarm.ts';
 import { lockStatus } from '../../../shared/domain/lock-status.ts';
-import { english } from '../../../shared/language/message.ts';
+import { translated } from '../../../shared/language/i18n.ts';
+import { english, phrase } from '../../../shared/language/message.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { jobs } from './demo-jobs.ts';
 
 /**
@@ -269,12 +271,25 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
     insight:
       'ben-laptop has room for tasks while job 214 waits: ben-laptop may not run it: its owner does not accept work from the submitting machine.',
     activity: [
-      { id: 12, at: now - 4 * secondMs, kind: 'task', text: '“Thumbnails” has succeeded, 26 of 26 tasks done' },
+      {
+        id: 12,
+        at: now - 4 * secondMs,
+        kind: 'task',
+        text: translated(
+          msg('swarm.jobEnded', {
+            name: msg('term.quoted', { name: 'Thumbnails' }),
+            outcome: 'succeeded',
+            done: phrase`, ${msg('swarm.tasksDone', { succeeded: 26, taskCount: 26 })}`,
+          }),
+        ),
+      },
       {
         id: 11,
         at: now - 31 * secondMs,
         kind: 'refused',
-        text: 'A result of task 88 of “OCR, archive box 17” came too late and was not used',
+        text: translated(
+          msg('swarm.lateResultRefused', { number: 88, name: msg('term.quoted', { name: 'OCR, archive box 17' }) }),
+        ),
       },
       {
         id: 10,
@@ -292,7 +307,14 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         id: 8,
         at: now - 9 * minuteMs,
         kind: 'task',
-        text: 'Task 41 failed: “Colour sweep” on studio-mac',
+        text: translated(
+          msg('swarm.taskEnded', {
+            number: 41,
+            state: 'failed',
+            name: msg('term.quoted', { name: 'Colour sweep' }),
+            machine: 'studio-mac',
+          }),
+        ),
       },
       {
         id: 7,
@@ -324,8 +346,9 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         coordinator: null,
         insight: '',
         self: { ...full.self, role: 'candidate', running: 1 },
-        message:
-          'No majority for 180 s: too few machines are online to elect a coordinator. render-box and studio-mac are missing. Jobs continue on the machines that are online; locks, queues and values wait.',
+        message: translated(
+          phrase`${msg('swarm.noMajority', { seconds: 180 })} ${msg('swarm.severalMissing', { names: 'render-box and studio-mac' })} ${msg('node.onlyJobsContinue')}`,
+        ),
         members: { total: 5, reachable: 1 },
         quorum: {
           ...full.quorum,

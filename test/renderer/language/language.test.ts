@@ -27,7 +27,7 @@ test.each([
     'kein Rechner darf es ausführen (attic: führt keine Aufgaben aus; farm: sein Besitzer hat nein gesagt; und andere)',
   ],
   ['running on attic, 18 %: frame 432', 'läuft auf attic, 18 %: frame 432'],
-  ['“Thumbnails” has succeeded, 26 of 26 tasks done', '„Thumbnails“ ist gelungen, 26 von 26 Aufgaben fertig'],
+  ['“Thumbnails” has succeeded, 26 of 26 tasks done', 'gelungen · „Thumbnails“, 26 von 26 Aufgaben fertig'],
   ['runs only ffmpeg, lame for others', 'führt für andere nur ffmpeg, lame aus'],
   [
     'running on attic: earliest finish of 3 machines, in about 4 min (4 of 12 slots used, other load 5 %)',

@@ -76,7 +76,8 @@ test('every message of the node is recognised from its English text and shown in
       ...values,
       t: (parts) => parts.join(''),
     });
-  const shape = (text: string): string => fillTemplate(text, () => '{}');
+  // An optional clause is left out of the sample, so it tells no two messages apart.
+  const shape = (text: string): string => fillTemplate(text, (name) => (sampleValues(text)[name] === '' ? '' : '{}'));
   const entries = [...Object.entries(nodeMessages), ...Object.entries(reworded)] as [NodeMessageId, string][];
   const wrong = [...Map.groupBy(entries, ([, text]) => shape(text)).values()].flatMap((sameText) => {
     // Messages with the same English text cannot be told apart, so the translation of any of them is right.

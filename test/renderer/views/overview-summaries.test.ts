@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
-import { hasFreshFailure, holderNames, splitEntry } from '../../../src-renderer/views/overview/summaries.ts';
+import { translated } from '../../../shared/language/i18n.ts';
+import { msg } from '../../../shared/language/msg.ts';
+import { hasFreshFailure, reportsFailure, splitEntry } from '../../../src-renderer/views/overview/summaries.ts';
 import { otherSubmitters, taskCaption } from '../../../src-renderer/views/parts/assigned-tasks.ts';
+import { holderNames } from '../../../src-renderer/views/parts/lock-labels.ts';
 import { demoJobs } from '../fake/demo-swarm.ts';
 
 const anna = { id: 'a', name: 'anna' };
@@ -17,7 +20,7 @@ it('counts a failure as fresh while its job runs, and briefly afterwards', () =>
 });
 
 it('calls this machine “you” as the holder of a lock, unless a task holds it', () => {
-  expect(holderNames([{ node: anna }, { node: anna }, { node: boris }], anna.id)).toBe('you and boris');
+  expect(holderNames([{ node: boris }, { node: anna }, { node: anna }], anna.id)).toBe('you +1');
   expect(holderNames([{ node: anna, job: 7 }], anna.id)).toBe('anna');
 });
 
@@ -27,6 +30,29 @@ it('leaves only the reasons of an election to the explanation', () => {
     ': it won',
   ]);
   expect(splitEntry({ kind: 'task', text: '“x” has ended: failed' })).toEqual(['“x” has ended: failed', '']);
+});
+
+const name = msg('term.quoted', { name: 'OCR: what failed' });
+const ended = (state: string) => msg('swarm.endedAs', { state });
+
+it.each([
+  [msg('swarm.jobEnded', { name, outcome: 'succeeded', done: '' }), 'Succeeded · OCR: what failed', false],
+  [msg('swarm.jobEnded', { name, outcome: ended('failed'), done: '' }), 'Failed · OCR: what failed', true],
+  [
+    msg('swarm.jobEnded', { name: msg('node.job', { job: 7 }), outcome: ended('cancelled'), done: '' }),
+    'Cancelled · job 7',
+    false,
+  ],
+  [
+    msg('swarm.taskEnded', { name, number: 4, machine: 'anna', state: 'failed' }),
+    'Task 4 failed · OCR: what failed',
+    true,
+  ],
+  [msg('swarm.lateResultRefused', { name, number: 4 }), 'Late result · OCR: what failed', false],
+])('puts the outcome first in an entry about a job (%#)', (message, line, isFailure) => {
+  const entry = { kind: 'task', text: translated(message) } as const;
+  expect(splitEntry(entry)[0]).toBe(line);
+  expect(reportsFailure(entry)).toBe(isFailure);
 });
 
 it.each([

@@ -1,10 +1,18 @@
 import type { NodeMessageId } from './messages.ts';
 
 /**
- * What the window shows in place of a message that names a command or a flag. Translations are only shown in the window, so they
- * follow these texts. As there, `<t>` marks a value that is a message itself, and a flag stands for its field (`field-labels.ts`).
+ * What the window shows in place of a message that names a command or a flag, or must fit one line. Translations are only shown in
+ * the window, so they follow these texts. As there, `<t>` marks a value that is a message itself, and a flag stands for its field
+ * (`field-labels.ts`).
  */
 export const inWindow: Partial<Record<NodeMessageId, string>> = {
+  'swarm.jobEnded': '<t>{outcome}</t> · <t>{name}</t><t>{done}</t>',
+  'swarm.endedAs': '<t>{state}</t>',
+  'swarm.taskEnded': 'Task {number} <t>{state}</t> · <t>{name}</t> on {machine}',
+  'swarm.lateResultRefused': 'Late result · <t>{name}</t>, task {number}: it was not used',
+  'swarm.noMajority': 'No majority for {seconds} s.',
+  'node.onlyJobsContinue': 'Jobs go on; locks, queues and values wait.',
+  'disk.fullButRunning': 'Disk full in {folder}: <t>{space}</t>. This machine takes no new work.',
   'blender.losesLayers':
     '{format} holds only the final picture of {scene}, without these layers and passes: {layers}. The scene’s own format keeps them.',
   'blender.allowOutside': 'To send them, start the job from its card.',

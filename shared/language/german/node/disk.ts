@@ -31,8 +31,7 @@ export const disk: Record<keyof typeof english, string> = {
   'disk.reservingSpace': 'Zurücklegen von Platz in',
   'disk.freeAndNeeded': '{free} frei, {needed} nötig',
   'disk.asOf': 'von {time}',
-  'disk.fullButRunning':
-    'Die Platte von {folder} ist voll: <t>{space}</t>. Dieser Rechner nimmt keine neue Arbeit an und koordiniert nicht; abbrechen, freigeben und aufräumen geht noch. Schaff dort etwas Platz: Dann geht es von selbst weiter.',
+  'disk.fullButRunning': 'Kein Platz in {folder}: <t>{space}</t>. Dieser Rechner nimmt keine neue Arbeit an.',
   'disk.fullAndHalted':
     'Die Platte von {folder} ist voll: <t>{space}</t>. Dieser Rechner zeigt, was er wusste<t>{since}</t>, und macht nicht mit. Schaff dort etwas Platz: Dann geht es von selbst weiter.',
   'disk.halted':

@@ -8,8 +8,7 @@ export const node: Record<keyof typeof english, string> = {
     'Kein anderer Rechner hat eine Kopie. Spiel {journal} aus einer Sicherung zurück. Oder verschiebe es und {swarmFile} in einen anderen Ordner, um mit einem neuen Schwarm zu beginnen.',
   'node.andMore': 'und {count} weitere',
   'node.askForOtherRole': 'Bitte einen Admin um eine andere Rolle.',
-  'node.onlyJobsContinue':
-    'Aufträge laufen auf den erreichbaren Rechnern weiter; Sperren, Warteschlangen und Werte warten.',
+  'node.onlyJobsContinue': 'Aufträge laufen weiter; Sperren, Warteschlangen und Werte warten.',
   'node.everythingWaits': 'Neue Aufgaben, Sperren, Warteschlangen und Werte warten.',
   'node.privateJob': 'Auftrag {id} ist privat: Nur {name} und die Rechner, die ihn ausführen, sehen ihn.',
   'node.readOnSubmitter': 'Lies ihn auf {name}.',

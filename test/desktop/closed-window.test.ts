@@ -39,7 +39,7 @@ test('the tray shows progress without changing its menu, which would close it', 
 test('a click on the tray opens the window, with progress for the taskbar; closing asks nothing and ends the page', async () => {
   // The panel has only this icon.
   await computer.desktop.run('xdotool', 'mousemove', '24', '14', 'click', '1');
-  await app.sees('2 of 4 done');
+  await app.sees('2/4');
   expect((await app.recorded('setProgressBar')).at(-1)).toBe(0.5);
   await app.closeWindow();
   await expect.poll(() => app.pageCount()).toBe(0);

@@ -116,7 +116,7 @@ test('in mid-job, Peers and Tasks show on both machines who works on which photo
     for (const worker of machines) {
       const { name } = worker.computer.desktop;
       await expect.poll(await rowOf(viewer, 'Peers', name)).toContain('Working on 1 task');
-      await expect.poll(await rowOf(viewer, 'Tasks', 'Holiday 2026')).toContain('0 of 6 done, 2 running');
+      await expect.poll(await rowOf(viewer, 'Tasks', 'Holiday 2026')).toContain('0/6');
       await viewer.app.click(/Holiday 2026$/);
       const [photo = 'none'] = await startedOn(worker);
       const item = (await viewer.app.page()).getByRole('listitem').filter({ hasText: photo });
@@ -141,9 +141,7 @@ test('the results are the bytes that the same command gives locally', async () =
 
 test('afterwards, Tasks shows the job as succeeded, and Peers shows idle machines', async () => {
   for (const viewer of machines) {
-    await expect
-      .poll(await rowOf(viewer, 'Tasks', 'Holiday 2026'))
-      .toMatch(/all 6 tasks succeeded\s+(anna and boris|boris and anna)/);
+    await expect.poll(await rowOf(viewer, 'Tasks', 'Holiday 2026')).toMatch(/succeeded.+(anna|boris) \+1/s);
     for (const name of ['anna', 'boris']) await expect.poll(await rowOf(viewer, 'Peers', name)).toContain('Idle');
   }
 });
@@ -217,7 +215,7 @@ test('the coordinator is replaced under a running job, and Activity says how', a
     viewer.computer.desktop.name,
     `until [ -e ${viewer.computer.folder}/go-on ]; do sleep 0.2; done; echo finished`,
   );
-  await page.getByRole('region', { name: 'Timeline' }).getByText('1 under way').waitFor();
+  await page.getByRole('region', { name: 'Summary' }).getByText('running', { exact: true }).waitFor();
   // The app would restart a node that was killed.
   process.kill(pid ?? NaN, 'SIGSTOP');
   await viewer.app.visit('Overview');

@@ -92,7 +92,7 @@ describe.skipIf(!isPossible)('two fresh machines, used with the mouse alone', ()
     for (const name of ['desk', 'laptop'])
       await laptop.page
         .getByRole('list', { name: 'Machines of the swarm' })
-        .getByRole('link', { name: new RegExp(`^${name}`) })
+        .getByRole('button', { name: new RegExp(`^${name}`) })
         .getByText('Say hello')
         .waitFor();
 

@@ -253,12 +253,12 @@ describe.skipIf(!hasChromium)('the window in a household of three machines', () 
     await window.go('#/overview?as=work');
     await card('laptop').getByRole('link', { name: 'Backup running' }).waitFor();
     await card('studio').getByRole('link', { name: 'Render running' }).waitFor();
-    await expect.poll(() => figure('Tasks running'), soon).toBe('2');
+    await expect.poll(() => figure('Running'), soon).toBe('2');
 
     // Without a majority, the log cannot record that the machines are gone.
     await Promise.all([laptop.kill(), studio.kill()]);
     await card('laptop').getByRole('link', { name: 'Backup unreachable' }).waitFor();
-    await expect.poll(() => figure('Tasks running'), soon).toBe('0');
+    await expect.poll(() => figure('Running'), soon).toBe('0');
     expect(await figure('Room for')).toBe('2');
     await window.page.getByRole('status').filter({ hasText: 'No majority' }).getByRole('button').waitFor();
     expect.soft(await window.screenshot('machines-lost')).toEqual([]);

@@ -38,7 +38,7 @@ describe.skipIf(!hasChromium)('the form for a new job in a browser, on one real 
       text: "about: Counts words\ncommand: sh -c 'wc -w {file} > {stem}.count'\neach-file: '*.txt'\noutput: '{stem}.count'\n",
     });
     window = await RealWindow.open(browser, node.address);
-    await window.sees('How it is chosen');
+    await window.sees('Activity');
     await window.go('#/tasks/new');
     await window.sees('The same on the command line');
   }, 240_000);

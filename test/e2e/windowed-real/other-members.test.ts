@@ -73,7 +73,7 @@ for name in bad.jpg .secret.jpg .old/c.jpg .DS_Store ._a.jpg; do echo broken > H
     await card.getByText('3 files').waitFor();
     await desk.inspect('second-drop');
     await desk.click(/^Run$/, card);
-    await desk.sees('For this machine');
+    await desk.page.getByRole('heading', { name: /^Shrink photos ·/ }).waitFor();
     await desk.close();
     const paths = ['Holiday/.', 'Holiday/.old/.', 'Holiday/.secret.jpg', 'Holiday/.DS_Store'];
     expect(await nodes.desk.api.files.expand({ folder, paths })).toEqual({

@@ -28,8 +28,8 @@ describe.skipIf(!hasChromium)('sending between the windows of two machines', () 
     const [first, second] = swarm.nodes;
     ada = await RealWindow.open(browser, first?.address ?? '');
     ben = await RealWindow.open(browser, second?.address ?? '');
-    await ada.sees('How it is chosen');
-    await ben.sees('How it is chosen');
+    await ada.sees('Activity');
+    await ben.sees('Activity');
   }, 240_000);
 
   afterAll(async () => {

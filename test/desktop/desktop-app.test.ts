@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import type { Policy } from '../../shared/contract/peers.ts';
 import { Computer, inspectableExecutable } from './computer.ts';
 import type { InspectedApp } from './inspected-app.ts';
 
@@ -193,41 +194,58 @@ test('an invitation that is clicked inside a swarm says what to do', async () =>
   await expect.poll(() => page.locator(':focus').innerText()).toBe('Leave the swarm');
 });
 
-test('a restriction applies at once, and other changes are never dropped without a question', async () => {
-  const answer = (name: string) => page.getByRole('dialog').getByRole('button', { name }).click();
+const answerDialog = (name: string) => page.getByRole('dialog').getByRole('button', { name }).click();
+
+async function openStorage(): Promise<void> {
+  page = await app.visit('Settings');
+  await page.getByRole('tab', { name: 'Storage' }).click();
+}
+
+test('a restriction applies at once, and everyone is let in only after a question', async () => {
   const accepted = async () => JSON.stringify(JSON.parse(await computer.skein('accept', '--json')));
   await app.visit('Settings');
   await page.getByLabel('Nobody else').check();
   await expect.poll(accepted).toContain('"from":"nobody"');
-  await app.sees('The restriction is in force.');
+  await app.sees('Saved.');
 
   await page.getByLabel('Everyone in the swarm').check();
+  await app.sees('Run work from everyone?');
+  expect(await accepted()).toContain('"from":"nobody"');
+  await answerDialog('Allow');
+  await expect.poll(accepted).toContain('"from":"everyone"');
+});
+
+test('unsaved changes are never dropped without a question', async () => {
+  const limit = async () => (JSON.parse(await computer.skein('accept', '--json')) as Policy).keepBytes ?? null;
+  await openStorage();
+  await app.click('My own');
   await app.pick('tray', 'Submit files…');
-  await answer('Discard');
+  await answerDialog('Discard');
   await app.sees('Shrink photos');
 
-  await app.visit('Settings');
-  await page.getByLabel('Everyone in the swarm').check();
-  await page.getByRole('tab', { name: 'Storage' }).click();
-  await answer('Keep editing');
+  await openStorage();
+  await app.click('My own');
+  await page.getByLabel('Limit in GiB').fill('7');
+  await page.getByRole('tab', { name: 'Sharing' }).click();
+  await answerDialog('Keep editing');
   await computer.desktop.run('wmctrl', '-c', 'Test flock');
   expect(await app.answer('Keep editing')).toContain('Your settings are not saved');
   await app.visit('Locks');
-  expect(await accepted()).toContain('"from":"nobody"');
-  await answer('Save');
+  expect(await limit()).toBeNull();
+  await answerDialog('Save');
   await page.waitForURL(/locks$/);
-  expect(await accepted()).toContain('"from":"everyone"');
+  expect(await limit()).toBe(7 * 1_024 ** 3);
 });
 
 test('“Close without saving” discards the changes', async () => {
-  await app.visit('Settings');
-  await page.getByLabel('Only these programs').fill('hostname');
+  await openStorage();
+  await page.getByLabel('Limit in GiB').fill('9');
   await computer.desktop.run('wmctrl', '-c', 'Test flock');
   await app.answer('Close without saving');
   await expect.poll(() => app.pageCount()).toBe(0);
   await app.pick('tray', 'Open Skein');
-  page = await app.visit('Settings');
-  expect(await page.getByLabel('Only these programs').inputValue()).toBe('');
+  await openStorage();
+  expect(await page.getByLabel('Limit in GiB').inputValue()).toBe('7');
   await app.visit('Locks');
 });
 

@@ -140,6 +140,9 @@
   .chip input {
     position: absolute;
     inset: 0;
+    width: 100%;
+    height: 100%;
+    border: 0;
     border-radius: inherit;
     appearance: none;
     cursor: pointer;

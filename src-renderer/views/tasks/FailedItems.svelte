@@ -1,7 +1,8 @@
 <script lang="ts">
   import CircleX from '@lucide/svelte/icons/circle-x';
   import ScrollText from '@lucide/svelte/icons/scroll-text';
-  import { t } from '../../../shared/language/i18n.ts';
+  import { t, translated } from '../../../shared/language/i18n.ts';
+  import { storedText } from '../../../shared/language/stored-text.ts';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LastErrors } from '../../state/last-errors.svelte.ts';
@@ -45,6 +46,13 @@
     return { headline: cause, remark: t('jobs.itemsFailed', { names: formatNameSummary(items, 5) }) };
   }
 
+  /** A program that a signal has ended cannot say why, whatever it wrote last. */
+  function killedRemark({ first, cause }: FailureGroup): string {
+    const outcome = translated(storedText(first.reason));
+    const isKilled = (first.attempts.at(-1)?.exitCode ?? 0) > 128;
+    return isKilled && !cause.includes(outcome) ? outcome : '';
+  }
+
   $effect(() => {
     // Without its error line, a file is still named.
     if (app.connection.client !== null)
@@ -57,6 +65,7 @@
     {#each groups as group, at (group.first.index)}
       {@const machine = group.first.attempts.at(-1)?.node.name}
       {@const { headline, remark } = wordsOf(group)}
+      {@const killed = killedRemark(group)}
       {@const lines = at === 0 ? lastLines : ''}
       <div class="flex items-start gap-2">
         <CircleX size={16} class="mt-0.5 shrink-0 text-(--bad-ink)" />
@@ -68,6 +77,7 @@
                 >{t('jobs.onMachines', { names: machine })}</span
               >{/if}
           </p>
+          {#if killed !== ''}<p class="text-soft">{killed}</p>{/if}
         </div>
         <IconButton icon={ScrollText} label={t('jobs.showOutput')} onclick={() => onopen(group.first.index)} />
       </div>

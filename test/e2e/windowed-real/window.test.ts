@@ -367,7 +367,8 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     await page.getByRole('button', { name: 'Submit it for any machine…' }).click();
     await studio.sees('Run my own command');
     await studio.press('Control+Enter');
-    await studio.sees(/succeeded on (studio|render-box)/);
+    const summary = () => page.getByRole('region', { name: 'Summary' }).innerText();
+    await expect.poll(summary, longTimeout).toMatch(/succeeded\s+on (studio|render-box)/);
     await of(2).api.policy.set({ accepts: { from: 'everyone' } });
   });
 

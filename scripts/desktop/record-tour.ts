@@ -54,7 +54,7 @@ async function tour({ laptop, plugIn }: Machines, page: Page, caption: Caption):
   await page.getByText(`${fileCount} tasks`).first().waitFor();
   await sleep(1_000);
   await page.keyboard.press('Control+Enter');
-  await page.getByRole('button', { name: 'Zoom in' }).waitFor();
+  await page.getByRole('region', { name: 'Timeline' }).waitFor();
   caption('The coordinator assigns the tasks, and each machine fills its lane');
   await sleep(5_000);
   const job = page.url();

@@ -43,8 +43,6 @@ async function shrinkPhotos(desktop: Desktop, app: RunningApp): Promise<void> {
   await desktop.screenshot(join(pictures, 'app-recipes.png'));
   await clickWithMouse(desktop, recipe.getByRole('button', { name: 'Run', exact: true }));
   await page.getByText(/^8 files\s+in\s+\//).waitFor();
-  await page.mouse.move(700, 550);
-  await page.mouse.wheel(0, 300);
   await sleep(2_500);
   await desktop.screenshot(join(pictures, 'app-results.png'));
 }

@@ -187,6 +187,69 @@ describe.skipIf(!hasChromium)('the window on a fake backend, in Chromium', () =>
     await page.context().close();
   });
 
+  test('says that the changes of a job cannot be read, and offers Undo once they can', async () => {
+    const ready = 'The changes to your files could not be read';
+    const { page, complaints } = await open({
+      name: 'changes',
+      route: '#/tasks/211',
+      ready,
+      variant: 'unreadable-changes',
+    });
+    const card = page.getByRole('alert').filter({ hasText: ready });
+    const undo = page.getByRole('button', { name: 'Undo' });
+    expect(await card.innerText()).toContain('could not be read (EIO)');
+    expect(await undo.count()).toBe(0);
+    await card.getByRole('button', { name: 'Try again' }).click();
+    await page.getByText('index.csv').waitFor();
+    expect(await undo.isEnabled()).toBe(true);
+    expect(await card.count()).toBe(0);
+    expect(complaints).toEqual([]);
+    await page.context().close();
+  }, 120_000);
+
+  test('marks the work of others that runs on after a restriction, and asks before it stops it', async () => {
+    const ready = 'Running for others';
+    const { page, complaints } = await open({ name: 'hosting', route: '#/settings', ready, variant: 'hosting' });
+    const row = page.getByRole('region', { name: ready }).getByRole('listitem');
+    expect(await row.innerText()).toMatch(/^Reel 4, proxies\s+studio-mac\s+Stop$/);
+    await page.getByLabel('Nobody else').check();
+    await page.getByText('Tasks of studio-mac are still running here').waitFor();
+    await row.getByText('No longer allowed, still running').waitFor();
+    await row.getByRole('button', { name: 'Stop “Reel 4, proxies”' }).click();
+    await page.getByRole('dialog').getByText('studio-mac can retry them').waitFor();
+    expect(await violationsOf(page)).toEqual([]);
+    expect(complaints).toEqual([]);
+    await page.context().close();
+  }, 120_000);
+
+  test('finds an option of the job form by keyboard, in an accessible list that fits 320 pixels', async () => {
+    const { page, complaints } = await open({ name: 'options', route: '#/tasks/new', ready: 'Add option' });
+    await page.getByRole('button', { name: 'Add option' }).press('Enter');
+    const picker = page.getByRole('dialog', { name: 'Add option' });
+    await picker.getByRole('option', { name: 'Retries' }).waitFor();
+    expect(await violationsOf(page)).toEqual([]);
+    await page.emulateMedia({ colorScheme: 'dark' });
+    await expect.poll(() => violationsOf(page, 'color-contrast')).toEqual([]);
+    await page.setViewportSize({ width: 320, height: 640 });
+    expect(await picker.evaluate((dialog) => dialog.scrollWidth - dialog.clientWidth)).toBe(0);
+    await page.keyboard.type('nothing like this');
+    await picker.getByText('No option matches.').waitFor();
+    expect(await violationsOf(page)).toEqual([]);
+    await picker.getByRole('combobox').fill('retries');
+    await page.keyboard.press('Enter');
+    await page.getByRole('spinbutton', { name: 'Retries' }).and(page.locator(':focus')).waitFor();
+    expect(complaints).toEqual([]);
+    await page.context().close();
+  }, 120_000);
+
+  test('offers the options of the job form in German', async () => {
+    const { page } = await load({ name: 'options', route: '#/tasks/new', ready: '' }, 'de-AT');
+    await page.getByRole('button', { name: 'Option hinzufügen' }).click();
+    await page.getByRole('dialog').getByRole('option').first().waitFor();
+    expect(await findUntranslatedText(page)).toEqual([]);
+    await page.context().close();
+  }, 120_000);
+
   test('uses the language chosen in its settings', async () => {
     const { page } = await open({ name: 'language', route: '#/settings/app', ready: 'Appearance' });
     await page.getByLabel('Language / Sprache').selectOption('Deutsch');

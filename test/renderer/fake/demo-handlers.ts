@@ -1,6 +1,7 @@
 import { lockStatus } from '../../../shared/domain/lock-status.ts';
 import type { FakeHandlers } from './fake-transport.ts';
 import { fakeFailure } from './fake-transport.ts';
+import type { Job } from '../../../shared/contract/job-views.ts';
 import { submissionSchema } from '../../../shared/contract/submission.ts';
 import { formatJobFile } from '../../../src-main/services/job-files/write-job.ts';
 import { demoConsensus, demoLog, demoRecovery } from './demo-consensus.ts';
@@ -19,6 +20,7 @@ import { demoListeners, demoPosts, demoTopics } from './demo-topics.ts';
 import { demoServices } from './demo-services.ts';
 import { demoValues } from './demo-values.ts';
 import {
+  activityVariants,
   demoJobs,
   demoDiskUsage,
   demoLocks,
@@ -27,6 +29,7 @@ import {
   demoPeers,
   demoQuestion,
   demoRequest,
+  drillVariants,
   nodes,
   type RecoveryVariant,
   type ActivityVariant,
@@ -59,7 +62,20 @@ const diskFull = {
   }),
 };
 
-const isUnplugged = (shown: string): shown is DrillVariant => /^(un)?plugged$|^own-plug$/.test(shown);
+const isUnplugged = (shown: string): shown is DrillVariant => drillVariants.some((each) => each === shown);
+const isActivity = (shown: string): shown is ActivityVariant => activityVariants.some((each) => each === shown);
+
+/** Lets the other members' jobs run on this machine too. */
+const hostedHere = (job: Job): Job =>
+  job.submitter.id === nodes.desk.id || job.endedAt !== null ? job : { ...job, where: [...job.where, nodes.desk] };
+
+function failToRead(): never {
+  throw fakeFailure({
+    code: 'disk-failed',
+    message: '/home/ada/.local/state/skein could not be read (EIO).',
+    hint: 'Check the disk and the permissions of this folder.',
+  });
+}
 
 /** Handlers for the whole contract over the demonstration data. Live views send a frame a second. */
 export function demoHandlers(
@@ -69,17 +85,7 @@ export function demoHandlers(
   let changedPolicy = {};
   let freed: object | null = null;
   const asked = shown === 'asked' || shown === 'asking' ? shown : null;
-  const variant =
-    shown === 'asked' || shown === 'asking'
-      ? 'no-quorum'
-      : shown === 'sending' ||
-          shown === 'joining' ||
-          shown === 'joined' ||
-          shown === 'lending' ||
-          shown === 'disk-full' ||
-          isUnplugged(shown)
-        ? 'full'
-        : shown;
+  const variant = shown === 'asked' || shown === 'asking' ? 'no-quorum' : isActivity(shown) ? 'full' : shown;
   const unplugged = isUnplugged(shown) ? shown : null;
   const openedAt = now();
   const recoveries = asked === null ? [] : [demoRecovery(asked)];
@@ -323,7 +329,10 @@ export function demoHandlers(
           '716.8 MiB are kept for a week so that 1 failed job can be run again.',
         ],
       }),
-    'tasks.watchChanges': live(() => ({ jobs: demoJobs(variant, now()), gone: [] })),
+    'tasks.watchChanges': live(() => {
+      const jobs = demoJobs(variant, now());
+      return { jobs: shown === 'hosting' ? jobs.map(hostedHere) : jobs, gone: [] };
+    }),
     'tasks.watchOne': (input, signal) => {
       jobOf(input);
       return frames((sequence) => frame(detail(input), sequence), signal);
@@ -383,20 +392,24 @@ export function demoHandlers(
       });
     },
   };
+  if (shown === 'unreadable-changes') return { ...handlers, 'results.undo': undoThatFailsOnce() };
   if (variant !== 'error') return handlers;
-  const broken = () => {
-    throw fakeFailure({
-      code: 'disk-failed',
-      message: '/home/ada/.local/state/skein could not be read (EIO).',
-      hint: 'Check the disk and the permissions of this folder.',
-    });
-  };
   return {
     ...handlers,
-    'tasks.watchChanges': broken,
-    'locks.watch': broken,
-    'peers.watch': broken,
-    'policy.get': broken,
+    'tasks.watchChanges': failToRead,
+    'locks.watch': failToRead,
+    'peers.watch': failToRead,
+    'policy.get': failToRead,
+  };
+}
+
+/** A dry run of Undo that fails at first, and then finds a file that the job has replaced. */
+function undoThatFailsOnce(): () => unknown {
+  let calls = 0;
+  return () => {
+    calls += 1;
+    if (calls === 1) failToRead();
+    return { ...noChanges, files: [{ path: 'index.csv', action: 'replace' }], fileCount: 1 };
   };
 }
 

@@ -34,10 +34,21 @@ export type RecoveryVariant = 'asked' | 'asking';
 
 /**
  * Variants of `full` in which users send files, a machine asks to join, this machine has just joined, a job awaits
- * approval, or a drill is running or over.
+ * approval, another member's job runs here, a job's changes cannot be read, or a drill is running or over.
  */
-export type ActivityVariant = 'sending' | 'joining' | 'joined' | 'lending' | 'disk-full' | DrillVariant;
-export type DrillVariant = 'unplugged' | 'plugged' | 'own-plug';
+export type ActivityVariant = (typeof activityVariants)[number];
+export type DrillVariant = (typeof drillVariants)[number];
+export const drillVariants = ['unplugged', 'plugged', 'own-plug'] as const;
+export const activityVariants = [
+  'sending',
+  'joining',
+  'joined',
+  'lending',
+  'hosting',
+  'unreadable-changes',
+  'disk-full',
+  ...drillVariants,
+] as const;
 
 /** The nearby machines seen by a machine that has no swarm. */
 export const demoNearby = [

@@ -80,7 +80,7 @@ test('the tray shows the status and has a complete menu', async () => {
   expect(await app.labels('tray')).toEqual(
     expect.arrayContaining([
       'Open Skein',
-      'Submit files…',
+      'Run a job on files…',
       'Pause this machine',
       'Running here',
       'My tasks',
@@ -219,7 +219,7 @@ test('unsaved changes are never dropped without a question', async () => {
   const limit = async () => (JSON.parse(await computer.skein('accept', '--json')) as Policy).keepBytes ?? null;
   await openStorage();
   await app.click('My own');
-  await app.pick('tray', 'Submit files…');
+  await app.pick('tray', 'Run a job on files…');
   await answerDialog('Discard');
   await app.sees('Shrink photos');
 

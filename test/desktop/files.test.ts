@@ -56,7 +56,7 @@ test('a thousand files arrive, and nothing has started by itself', async () => {
   await app.visit('Locks');
   await computer.launchAgain(names);
   await expect.poll(selection).toMatch(/ 99\d (more|others)/);
-  expect(await app.labels('tray')).toContain('Nothing submitted from here yet');
+  expect(await app.labels('tray')).toContain('Nothing run from here yet');
 });
 
 test('the file manager offers Skein, which is the default only for its own links', async () => {

@@ -364,7 +364,7 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
     });
     await studio.go(`#/tasks/${job}`);
     await studio.sees('Let attic accept work from the submitting machine. That can be done on attic.');
-    await page.getByRole('button', { name: 'Submit it for any machine…' }).click();
+    await page.getByRole('button', { name: 'Run it on any machine…' }).click();
     await studio.sees('Run my own command');
     await studio.press('Control+Enter');
     const summary = () => page.getByRole('region', { name: 'Summary' }).innerText();

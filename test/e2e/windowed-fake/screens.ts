@@ -82,7 +82,7 @@ export const screens: readonly Screen[] = [
   { name: 'values', route: '#/values/render%2Fquality', ready: 'Stays' },
   { name: 'values-empty', route: '#/values', ready: 'No values yet', variant: 'empty' },
   { name: 'overview-work', route: '#/overview?as=work', ready: 'Last seen' },
-  { name: 'disk-full', route: '#/overview', ready: 'Free up disk space', variant: 'disk-full' },
+  { name: 'disk-full', route: '#/overview', ready: 'Disk full in', variant: 'disk-full' },
   { name: 'overview-table', route: '#/overview?as=table', ready: 'worker' },
   {
     name: 'locks-no-majority',

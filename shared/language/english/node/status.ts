@@ -57,6 +57,7 @@ export const status = {
   'status.neededForMajority': 'this job needs a majority, and the others have none without it',
   'status.onlySubmitterAssigns': 'only it may start the tasks of this job',
   'status.runsUnmovableTask': 'it runs a task that no other machine can take over',
+  'status.holdsAwaitedLock': 'it holds the lock {lock}, which the job waits for',
   'status.noDeputy': 'no other machine can take over this job now',
   'status.inputsNotCopied': 'Keep this machine on until {name} has a copy of the job.',
   'status.inputCopyDelayed':

@@ -61,6 +61,7 @@ export const status: Record<keyof typeof english, string> = {
   'status.neededForMajority': 'dieser Auftrag braucht eine Mehrheit, und ohne ihn haben die anderen keine',
   'status.onlySubmitterAssigns': 'nur er darf die Aufgaben dieses Auftrags starten',
   'status.runsUnmovableTask': 'auf ihm läuft eine Aufgabe, die kein anderer Rechner übernehmen kann',
+  'status.holdsAwaitedLock': 'er hält die Sperre {lock}, auf die der Auftrag wartet',
   'status.noDeputy': 'kein anderer Rechner kann diesen Auftrag gerade übernehmen',
   'status.inputsNotCopied': 'Lass diesen Rechner an, bis {name} eine Kopie des Auftrags hat.',
   'status.inputCopyDelayed':

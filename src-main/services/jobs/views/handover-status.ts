@@ -3,6 +3,7 @@ import type { JobId, NodeId } from '../../../../shared/domain/ids.ts';
 import { byteAmount } from '../../../../shared/domain/byte-sizes.ts';
 import { storedText, type Text, type Unrendered } from '../../../../shared/language/message.ts';
 import { msg } from '../../../../shared/language/msg.ts';
+import type { Lock } from '../../../core/locks/records.ts';
 import { quorumOf, findVoter } from '../../../core/paxos/voters.ts';
 import { jobDependenciesOf } from '../../../core/tasks/job-dependencies.ts';
 import { traitsOf } from '../../../core/tasks/job-kinds.ts';
@@ -54,11 +55,18 @@ export function handoverStatus(
   const runsHere = state.tasks.openOn(peer.self).some(({ key }) => key.job === job.id);
   const hasAllStarted = job.counts.waiting + job.counts.assigned + job.counts.fetching === 0;
   if (hasAllStarted && !runsHere && (isAgreed || !traitsOf(job.spec).isExclusive)) return done();
+  const lock = job.spec.lock === null ? null : state.locks.get(job.spec.lock);
+  if (!hasAllStarted && lock !== null && holdsLockAgainst(peer.self, lock, job.id))
+    return needed(msg('status.holdsAwaitedLock', { lock: lock.name }));
   if (view.needsSubmitter(job)) return needed(msg('status.onlySubmitterAssigns'));
   if (runsHere && (!traitsOf(job.spec).mayRepeat || job.spec.eachMachine === true))
     return needed(msg('status.runsUnmovableTask'));
   return copyStatus(peer, job, job.taskCount);
 }
+
+/** Whether the machine holds the lock for something other than the job's own tasks. */
+export const holdsLockAgainst = (machine: NodeId, { holders }: Lock, job: JobId): boolean =>
+  holders.some(({ node, owner }) => node === machine && !owner.startsWith(`attempt:${job}.`));
 
 /** Whether another machine's job, whose submitter is away, would continue without this machine's copy of its inputs. */
 export function holderStatus(peer: HandoverDependencies, job: Job): Unrendered<JobView>['handover'] {

@@ -17,12 +17,16 @@ export interface Answer {
   readonly isCut: boolean;
 }
 
+interface Printed extends Pick<Answer, 'text' | 'isCut'> {
+  readonly isLost: boolean;
+}
+
 const answerBytesMax = 65_536;
 const tasksMax = 1_000;
 
 export class MachineAnswers {
-  /** By task and attempt, the answers that cannot change any more. */
-  readonly #final = new Map<string, Answer>();
+  /** By task and attempt, the output that cannot change any more. A task's status still can, as its results arrive. */
+  readonly #final = new Map<string, Printed>();
 
   /** Returns the groups, the largest first. */
   async read(client: SkeinClient, job: number): Promise<readonly (readonly Answer[])[]> {
@@ -35,10 +39,17 @@ export class MachineAnswers {
   }
 
   async #answerOf(client: SkeinClient, task: Task): Promise<Answer> {
+    const { text, isCut, isLost } = await this.#printedBy(client, task);
+    const isSilent = finalTaskStates.has(task.state) && text === '';
+    const remark = taskRemark(task) || (isLost ? t('jobs.outputGone') : isSilent ? t('jobs.itWroteNothing') : '');
+    return { task, text, remark, isCut };
+  }
+
+  async #printedBy(client: SkeinClient, task: Task): Promise<Printed> {
     const attempt = task.attempts.at(-1);
     const key = `${task.index}.${attempt?.number}`;
     const known = this.#final.get(key);
-    if (known !== undefined) return { ...known, task };
+    if (known !== undefined) return known;
     // One machine that cannot be reached must not hide the others.
     const output =
       attempt === undefined || task.unconfirmed === true
@@ -52,15 +63,13 @@ export class MachineAnswers {
     const text = plainText(lines.all.sort((one, other) => other.stream.localeCompare(one.stream)));
     const hasEnded = finalTaskStates.has(task.state);
     const isLost = hasEnded && attempt !== undefined && (output === null || output.source === 'none');
-    const remark =
-      taskRemark(task) || (isLost ? t('jobs.outputGone') : hasEnded && text === '' ? t('jobs.itWroteNothing') : '');
     const isCut =
       output !== null &&
       (output.next.stdout + output.next.stderr < output.totalBytes ||
         output.parts.some(({ missingBytes }) => missingBytes > 0));
-    const answer = { task, text, remark, isCut };
-    if (hasEnded && output !== null && !isLost && (output.ended || isCut)) this.#final.set(key, answer);
-    return answer;
+    const printed = { text, isCut, isLost };
+    if (hasEnded && output !== null && !isLost && (output.ended || isCut)) this.#final.set(key, printed);
+    return printed;
   }
 }
 

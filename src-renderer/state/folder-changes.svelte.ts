@@ -39,6 +39,11 @@ export class FolderChanges {
     return apply.fileCount > 0 || undo.files.some(({ action }) => action !== 'delete');
   }
 
+  /** Differs after an undo or apply, once that has ended: the node answers dry runs only then. */
+  get folderVersion(): string {
+    return [this.reports?.apply.fileCount, this.reports?.undo.fileCount].join();
+  }
+
   async read(): Promise<void> {
     const read = (this.#reads += 1);
     const outcome = await this.#dryRuns().then(

@@ -5,6 +5,8 @@ import { readableName } from '../../shared/domain/file-name-encoding.ts';
 
 const pieceBytes = 1_048_576;
 
+export const isPresent = ({ state }: ResultFile): boolean => state !== 'gone';
+
 /** The result files of one job, loaded page by page. */
 export class JobResultList {
   /** The results folder; null if the results are on another machine. */

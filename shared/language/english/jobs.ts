@@ -285,6 +285,7 @@ export const jobs = {
   'jobs.changesEffect':
     'This will happen in {folder}. Skein keeps a copy of what it replaces or deletes, so you can take it back.',
   'jobs.applied': '{count, plural, one {# change} other {# changes}} applied.',
+  'jobs.partlyUndone': 'This job was partly undone.',
   'jobs.undone': '{count, plural, one {# change} other {# changes}} undone.',
   'jobs.filesLeft':
     '{left, plural, one {# file was left as it is} other {# files were left as they are}}. The list says why.',

@@ -292,6 +292,7 @@ export const jobs: Record<keyof typeof english, string> = {
   'jobs.changesEffect':
     'Das geschieht in {folder}. Skein behält eine Kopie von allem, was es ersetzt oder löscht; du kannst es also zurücknehmen.',
   'jobs.applied': '{count, plural, one {# Änderung} other {# Änderungen}} übernommen.',
+  'jobs.partlyUndone': 'Dieser Auftrag wurde teilweise rückgängig gemacht.',
   'jobs.undone': '{count, plural, one {# Änderung} other {# Änderungen}} rückgängig gemacht.',
   'jobs.filesLeft':
     '{left, plural, one {# Datei blieb, wie sie ist} other {# Dateien blieben, wie sie sind}}. Die Liste sagt, warum.',

@@ -19,13 +19,15 @@
 
   interface Props {
     job: Job;
+    /** The files are read again when this differs. */
+    folderVersion: string;
     /** Whether another machine that has the results may still get more. */
     isIncomplete: boolean;
     lacksResults: boolean;
     onopen: (task: number) => void;
   }
   /** A row for each input file: its progress, and then its results. */
-  let { job, isIncomplete, lacksResults = $bindable(), onopen }: Props = $props();
+  let { job, folderVersion, isIncomplete, lacksResults = $bindable(), onopen }: Props = $props();
   const app = useApp();
   const refreshMs = 1_000;
   let opened = $state('');
@@ -43,7 +45,7 @@
 
   $effect(() => {
     const { client } = app.connection;
-    void from;
+    void [from, folderVersion];
     if (client === null || (app.paused && untrack(() => files) !== null)) return;
     const abort = new AbortController();
     follow(client, from, settled === null, abort.signal).catch((error: unknown) => {

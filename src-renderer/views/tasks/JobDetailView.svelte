@@ -85,6 +85,7 @@
     // Remarks that differ mean that the folder was changed from elsewhere, such as the command line.
     return { selector, version: [job.delivery.delivered, job.delivery.remarks].join() };
   });
+  const folderVersion = $derived(changes.folderVersion);
   /** Files that were only added are in the list of results. */
   const leadsWithChanges = $derived(changes.touchesExistingFiles || tab === 'output');
   const chain = $derived(
@@ -147,7 +148,7 @@
             {/each}
           </div>
         </div>
-        <JobNotes {detail} {isOwn} />
+        <JobNotes {detail} {isOwn} dryRuns={changes.reports} />
       </section>
     {/if}
   </header>
@@ -193,6 +194,7 @@
               />{/if}{@render tasks()}{/if}
           {#if isReadable && (isAboutFiles || job.delivery !== null || returnsFiles(detail))}<ResultList
               {detail}
+              {folderVersion}
               onopen={openOutput}
             />{/if}
           {#if !leadsWithChanges && changes.failure === null}{@render changedFiles()}{/if}

@@ -3,13 +3,19 @@
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import ReachMachine from '../peers/ReachMachine.svelte';
+  import { deliveryRemark, type DryRuns } from './change-rows.ts';
   import DeferredResults from './DeferredResults.svelte';
   import HandoverNote from './HandoverNote.svelte';
   import OwnerSwitch from './OwnerSwitch.svelte';
   import UnreturnedFiles from './UnreturnedFiles.svelte';
 
+  interface Props {
+    detail: JobDetail;
+    isOwn: boolean;
+    dryRuns: DryRuns | null;
+  }
   /** What the user must know or do about a job. Usually there is nothing. */
-  const { detail, isOwn }: { detail: JobDetail; isOwn: boolean } = $props();
+  const { detail, isOwn, dryRuns }: Props = $props();
   const app = useApp();
   const job = $derived(detail.job);
   /** An unreachable machine that the job is waiting for. */
@@ -31,7 +37,9 @@
 {#if job.handover !== undefined}<HandoverNote handover={job.handover} />{/if}
 {#if job.delivery}
   {#if job.delivery.error !== ''}<p class="text-bad">{job.delivery.error}</p>{/if}
-  {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint wrap-anywhere">{remark}</p>{/each}
+  {#each job.delivery.remarks ?? [] as remark (remark)}<p class="hint wrap-anywhere">
+      {deliveryRemark(remark, dryRuns)}
+    </p>{/each}
   <DeferredResults {job} />
 {:else if job.endedAt !== null && isOwn && detail.outputs.length === 0 && detail.createdFiles !== true}
   <UnreturnedFiles {job} />

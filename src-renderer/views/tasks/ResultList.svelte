@@ -9,7 +9,7 @@
   import CopyButton from '../../components/CopyButton.svelte';
   import FailureCard from '../../components/FailureCard.svelte';
   import { useApp } from '../../state/app.svelte.ts';
-  import { JobResultList, saveResults } from '../../state/job-result-list.svelte.ts';
+  import { isPresent, JobResultList, saveResults } from '../../state/job-result-list.svelte.ts';
   import { t, translated } from '../../../shared/language/i18n.ts';
   import { showFile } from '../parts/show-file.ts';
   import InputFileList from './InputFileList.svelte';
@@ -17,7 +17,13 @@
   import SpaceSaved from './SpaceSaved.svelte';
   import { waitFor } from '../../state/live-view.svelte.ts';
 
-  const { detail, onopen }: { detail: JobDetail; onopen: (task: number) => void } = $props();
+  interface Props {
+    detail: JobDetail;
+    /** The files are read again when this differs. */
+    folderVersion: string;
+    onopen: (task: number) => void;
+  }
+  const { detail, folderVersion, onopen }: Props = $props();
   const app = useApp();
   const results = new JobResultList();
   const desktop = window.skein;
@@ -31,6 +37,7 @@
   const pollMs = 1_500;
   let lacksResults = $state(false);
   const hasFiles = $derived(results.files.length > 0 && results.failure === null);
+  const presentCount = $derived(results.files.filter(isPresent).length);
   /** Skein 0.4 lists its results, but not by input file. */
   const showsInputs = $derived(hasSource && !(lacksResults && hasFiles));
   const succeeded = $derived(detail.job.counts.succeeded);
@@ -39,8 +46,8 @@
   const isGallery = $derived(names.filter((name) => isPicture(name) || isVideo(name)).length > names.length / 2);
 
   $effect(() => {
-    // Read these values so that the list reloads when more results arrive.
-    void [delivered, succeeded, isAway, hasEnded];
+    // Read these values so that the list reloads when results arrive or are undone.
+    void [delivered, succeeded, isAway, hasEnded, folderVersion];
     const abort = new AbortController();
     if (app.connection.client !== null) void follow(app.connection.client, abort.signal);
     return () => abort.abort();
@@ -70,11 +77,15 @@
       >
     </p>
   {:else if results.failure}<FailureCard title={t('jobs.resultsLoadFailed')} failure={results.failure} />
-  {:else if results.files.length > 0}
+  {:else if presentCount > 0 || (hasFiles && results.next !== null)}
     <div class="head">
-      {#if isGallery && hasSource}<SpaceSaved job={detail.job} isIncomplete={results.isIncomplete} />{/if}
+      {#if isGallery && hasSource}<SpaceSaved
+          job={detail.job}
+          {folderVersion}
+          isIncomplete={results.isIncomplete}
+        />{/if}
       <span class="text-soft"
-        >{t('common.fileCount', { count: results.files.length })}{results.next === null ? '' : ` ${t('jobs.andMore')}`}
+        >{t('common.fileCount', { count: presentCount })}{results.next === null ? '' : ` ${t('jobs.andMore')}`}
         {#if results.folder === null}{t('jobs.resultsOn', { machine: results.at })}{:else}{t('jobs.in')}
           <code>{results.folder}</code>{/if}</span
       >
@@ -102,7 +113,7 @@
     </div>
   {/if}
   {#if hasSource}<div hidden={!showsInputs}>
-      <InputFileList job={detail.job} isIncomplete={results.isIncomplete} bind:lacksResults {onopen} />
+      <InputFileList job={detail.job} {folderVersion} isIncomplete={results.isIncomplete} bind:lacksResults {onopen} />
     </div>{/if}
   {#if hasFiles && !showsInputs}
     <ul>

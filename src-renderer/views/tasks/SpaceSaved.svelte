@@ -8,7 +8,7 @@
   import { readSizeChange, type SizeChange } from './space-saved.ts';
 
   /** How much smaller a job's results are than the files that they were made from. */
-  const { job, isIncomplete }: { job: Job; isIncomplete: boolean } = $props();
+  const { job, folderVersion, isIncomplete }: { job: Job; folderVersion: string; isIncomplete: boolean } = $props();
   const app = useApp();
   const selector = $derived(String(job.id));
   const fileCount = $derived(job.source?.fileCount ?? 0);
@@ -18,7 +18,7 @@
   let change = $state.raw<SizeChange | null>(null);
 
   $effect(() => {
-    void isSettled;
+    void [isSettled, folderVersion];
     const abort = new AbortController();
     // The list of files reports what cannot be read.
     if (app.connection.client !== null) untrack(() => follow(abort.signal).catch(() => undefined));

@@ -1,6 +1,9 @@
 import type { ChangeReportView } from '../../../shared/contract/results.ts';
-import { t } from '../../../shared/language/i18n.ts';
+import { t, translated } from '../../../shared/language/i18n.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import { naturalOrder } from '../../format/names.ts';
+
+export type DryRuns = Readonly<Record<'apply' | 'undo', ChangeReportView>>;
 
 export interface ChangeRow {
   readonly path: string;
@@ -32,10 +35,7 @@ function merged(...lists: readonly ChangeRow[][]): readonly ChangeRow[] {
 }
 
 /** A job's changes: the opposite of what undoing it would do, and what applying it would still do. */
-export function changeRows({
-  apply,
-  undo,
-}: Readonly<Record<'apply' | 'undo', ChangeReportView>>): readonly ChangeRow[] {
+export function changeRows({ apply, undo }: DryRuns): readonly ChangeRow[] {
   const row = (path: string, action: keyof typeof tones, note: string): ChangeRow => ({
     path,
     word: t('jobs.changeDone', { action }),
@@ -63,3 +63,14 @@ export const plannedRows = (report: ChangeReportView, by: 'apply' | 'undo'): rea
     })),
     leftRows(report),
   );
+
+/** The node records only that a job was undone. The dry runs tell whether something was left. */
+export function deliveryRemark(remark: string, reports: DryRuns | null): string {
+  if (reports === null) return remark;
+  const { apply, undo } = reports;
+  if (remark !== translated(msg('changes.undone', { job: undo.job }))) return remark;
+  // A file that was restored and then edited is left by both.
+  const editedSince = new Set(apply.left.map(({ path }) => path));
+  const hasRest = undo.fileCount > 0 || undo.left.some(({ path }) => !editedSince.has(path));
+  return hasRest ? t('jobs.partlyUndone') : remark;
+}

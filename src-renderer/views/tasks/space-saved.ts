@@ -1,7 +1,8 @@
 import type { SkeinClient } from '../../../shared/contract/client.ts';
+import { isPresent } from '../../state/job-result-list.svelte.ts';
 
 export interface SizeChange {
-  /** The size of the input files that have results, and that of their results. */
+  /** The size of the input files whose results are still there, and that of their results. */
   readonly before: number;
   readonly after: number;
 }
@@ -17,8 +18,9 @@ export async function readSizeChange(
     if (files.length === 0) break;
     from += files.length;
     for (const { bytes, results } of files) {
-      if (results.length > 0) change.before += bytes;
-      for (const result of results) change.after += result.bytes;
+      const present = results.filter(isPresent);
+      if (present.length > 0) change.before += bytes;
+      for (const result of present) change.after += result.bytes;
     }
   }
   return change;

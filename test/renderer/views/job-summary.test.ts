@@ -24,7 +24,7 @@ describe('the summary of a job', () => {
     expect([59_900, 61_000, 7_100_000].map(formatRoughAge)).toEqual(['59 s', '1 min', '1 h']);
   });
 
-  it('compares sizes on all pages, but only of files that have results', async () => {
+  it('compares sizes on all pages, but only of files whose results are still there', async () => {
     const file = (bytes: number, ...results: number[]): InputFile => ({
       name: 'a.jpg',
       bytes,
@@ -33,11 +33,13 @@ describe('the summary of a job', () => {
       machines: [],
       results: results.map((size) => ({ task: 0, path: 'a', name: 'a', place: '', bytes: size, state: 'there' })),
     });
-    const files = [file(100, 10), file(500), file(200, 20, 5)];
+    const undone = file(900, 90);
+    const gone = undone.results.map((result) => ({ ...result, state: 'gone' as const }));
+    const files = [file(100, 10), file(500), file(200, 20, 5), { ...undone, results: gone }];
     const change = await readSizeChange(
       ({ from = 0 }) => Promise.resolve({ files: files.slice(from, from + 2) }),
       '1',
-      3,
+      files.length,
     );
     expect(change).toEqual({ before: 300, after: 35 });
   });

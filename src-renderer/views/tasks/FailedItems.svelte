@@ -2,7 +2,7 @@
   import CircleX from '@lucide/svelte/icons/circle-x';
   import ScrollText from '@lucide/svelte/icons/scroll-text';
   import { t, translated } from '../../../shared/language/i18n.ts';
-  import { storedText } from '../../../shared/language/stored-text.ts';
+  import { storedText } from '../../../shared/language/message.ts';
   import type { JobDetail } from '../../../shared/contract/job-views.ts';
   import { useApp } from '../../state/app.svelte.ts';
   import { LastErrors } from '../../state/last-errors.svelte.ts';

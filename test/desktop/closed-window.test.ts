@@ -25,7 +25,9 @@ test('a hidden start draws no page', async () => {
 
 test('the tray shows progress without changing its menu, which would close it', async () => {
   await computer.desktop.run('sh', '-c', 'printf "%s\n" a b c d >lines; touch turn');
-  const script = `cd ${computer.folder}; until [ -e all ] || rm turn 2>/dev/null; do sleep 0.1; done; [ $0 != d ] || { echo '<b>disk</b> & more' >&2; exit 3; }`;
+  // The tasks may run in any order. The first one that ends after `all` was made fails.
+  const script = `cd ${computer.folder}; until [ -e all ] || rm turn 2>/dev/null; do sleep 0.1; done
+    if [ -e all ] && mkdir failed 2>/dev/null; then echo '<b>disk</b> & more' >&2; exit 3; fi`;
   await computer.skein('submit', '--name', 'letters', '--each-line', 'lines', '--', 'sh', '-c', script, '{}');
   await app.traySays('25 % done; 1 task here');
   const menus = () => app.inMain(({ calls }) => calls['setContextMenu']?.length);
@@ -49,7 +51,7 @@ test('a click on the tray opens the window, with progress for the taskbar; closi
 
 test('a notification says what failed and why, and a click leads there, also after a garbage collection', async () => {
   await computer.desktop.run('touch', 'all');
-  await expect.poll(notifications).toContain('d could not be processed.\n&lt;b&gt;disk&lt;/b&gt; &amp; more');
+  await expect.poll(notifications).toMatch(/\b[a-d] could not be processed\.\n&lt;b&gt;disk&lt;\/b&gt; &amp; more/);
   expect(notifications()).toContain('1 of 4 tasks failed: “letters”');
   await app.send('HeapProfiler.collectGarbage');
   await app.inMain(({ receivers }) => receivers['show']?.deref()?.emit('click'));

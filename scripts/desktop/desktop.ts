@@ -11,7 +11,7 @@ import { installPackages, mayInstallPackages } from '../tools/system-tools.ts';
 
 const packages = [
   ...['xvfb', 'xfwm4', 'xfce4-panel', 'xfce4-notifyd', 'thunar', 'dbus-x11', 'xdg-utils', 'p7zip-full'],
-  ...['locales-all', 'fonts-liberation', 'adwaita-icon-theme', 'librsvg2-common'],
+  ...['locales-all', 'fonts-liberation', 'fonts-noto-core', 'adwaita-icon-theme', 'librsvg2-common'],
   ...['xdotool', 'wmctrl', 'xclip', 'x11-utils', 'socat', 'curl', 'imagemagick', 'iproute2', 'bubblewrap'],
   // Chromium depends on all the other libraries that Electron needs.
   ...['chromium', 'libnotify4'],

@@ -83,7 +83,7 @@ export class TestSwarm {
       membership: own,
       listenHost: options.listenHost ?? '127.0.0.1',
       mdns: false,
-      topics: ['news'],
+      topics: ['news', 'load'],
       resumableServices: ['resumable'],
       logger: quiet,
       cable,

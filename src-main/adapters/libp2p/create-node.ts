@@ -30,6 +30,7 @@ import {
   dialTimeoutMs,
   handshakeAllowanceMs,
   gossipFrameBytesMax,
+  gossipIdsMax,
   providerValidityMs,
   streamWindowBytesMax,
 } from './limits.ts';
@@ -59,21 +60,23 @@ export interface NodeOptions {
 }
 
 /**
- * Turns off gossipsub's mesh forwarding. Members are fully connected, so a publisher reaches all of them directly; with
- * forwarding, each member would receive and send every message six more times.
+ * A publisher sends to all members directly, and `GossipRounds` makes up for what gets lost, by IHAVE and IWANT. There is
+ * no mesh, with which every member would receive each message several times.
  */
-const floodOnlyGossip = {
+const lazyGossip = {
   floodPublish: true,
   D: 0,
   Dlo: 0,
   Dhi: 0,
   Dscore: 0,
   Dout: 0,
+  // `GossipRounds` chooses who gets IHAVE, in place of a random sample.
   Dlazy: 0,
   gossipFactor: 0,
-  // Without a mesh, the heartbeat only has to expire old messages.
+  // The rate when idle, which only has to expire old messages.
   heartbeatInterval: 30_000,
-  mcacheLength: 1,
+  // In heartbeats: at least three seconds in which a message can be asked for.
+  mcacheLength: 14,
   mcacheGossip: 1,
 };
 
@@ -133,18 +136,23 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
         maxInboundDataLength: gossipFrameBytesMax,
         maxInboundStreams: 4,
         maxOutboundStreams: 4,
-        ...floodOnlyGossip,
+        ...lazyGossip,
         decodeRpcLimits: {
           maxSubscriptions: 128,
           maxMessages: 256,
-          maxIhaveMessageIDs: 1_000,
-          maxIwantMessageIDs: 1_000,
+          maxIhaveMessageIDs: gossipIdsMax,
+          maxIwantMessageIDs: gossipIdsMax,
           maxIdontwantMessageIDs: 1_000,
           maxControlMessages: 256,
           maxPeerInfos: 0,
         },
-        // Machines on one home network share an address, and the default would grey-list the eleventh.
-        scoreParams: { IPColocationFactorWeight: 0, decayInterval: 30_000 },
+        scoreParams: {
+          // Machines on one home network share an address, and the default would grey-list the eleventh.
+          IPColocationFactorWeight: 0,
+          // The default would grey-list a member that answers IWANT late three times, as on bad Wi-Fi.
+          behaviourPenaltyWeight: 0,
+          decayInterval: 30_000,
+        },
       }),
       dht: (components: KadDHTComponents) => {
         limitDatastore(components.datastore, (id) => id === options.identity.id || options.isMember?.(id) !== false);

@@ -1,13 +1,20 @@
 import { TopicValidatorResult } from '@libp2p/gossipsub';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
-import type { Broadcast } from '../../ports/broadcast.ts';
+import type { Broadcast, SubscribeOptions } from '../../ports/broadcast.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { SkeinNode } from './create-node.ts';
+import { GossipRounds } from './gossip-rounds.ts';
 import { keepGossipStreamsOpen } from './gossip-streams.ts';
 import { gossipBytesMax } from './limits.ts';
 
 type GossipHandler = (from: NodeId, bytes: Uint8Array) => void;
+
+/**
+ * Nothing is published on this topic; a member subscribes to say that it takes IHAVE. Versions up to 0.7 stop listening
+ * to a peer after three announcements that it did not honour in time, so they get none.
+ */
+const takesAnnouncements = 'skein/ihave/1';
 
 /** Broadcast over gossipsub. Every message is signed by its publisher, who must be a member when it arrives. */
 export class Libp2pGossip implements Broadcast {
@@ -16,7 +23,10 @@ export class Libp2pGossip implements Broadcast {
   readonly #logger: Logger;
   readonly #allowed: Set<string>;
   readonly #handlers = new Map<string, GossipHandler[]>();
+  /** With the swarm's prefix. */
+  readonly #passedOn = new Set<string>();
   #node: SkeinNode | null = null;
+  #rounds: GossipRounds | null = null;
 
   constructor(options: {
     readonly swarm: SwarmId;
@@ -27,7 +37,7 @@ export class Libp2pGossip implements Broadcast {
     this.#prefix = `/skein/${options.swarm.slice(0, 16)}/`;
     this.#isMember = options.isMember;
     this.#logger = options.logger;
-    this.#allowed = new Set(options.topics);
+    this.#allowed = new Set([...options.topics, takesAnnouncements]);
   }
 
   /** The topic names with the swarm's prefix. Read once, when the libp2p node is created. */
@@ -45,8 +55,9 @@ export class Libp2pGossip implements Broadcast {
   }
 
   /** A topic that was not listed in the options must be subscribed to before `start`. */
-  subscribe(topic: string, handler: GossipHandler): void {
+  subscribe(topic: string, handler: GossipHandler, options?: SubscribeOptions): void {
     this.#allowed.add(topic);
+    if (options?.passOn === true) this.#passedOn.add(this.#prefix + topic);
     this.#handlers.set(topic, [...(this.#handlers.get(topic) ?? []), handler]);
     if (this.#node !== null) this.#join(this.#node, topic);
   }
@@ -54,6 +65,10 @@ export class Libp2pGossip implements Broadcast {
   attach(node: SkeinNode): void {
     this.#node = node;
     keepGossipStreamsOpen(node);
+    this.#rounds = new GossipRounds(node, {
+      isPassedOn: (topic) => this.#passedOn.has(topic),
+      peers: () => node.services.pubsub.getSubscribers(this.#prefix + takesAnnouncements).map(String),
+    });
     for (const topic of this.#allowed) this.#join(node, topic);
     node.services.pubsub.addEventListener('message', ({ detail }) => {
       if (detail.type !== 'signed' || !detail.topic.startsWith(this.#prefix)) return;
@@ -65,6 +80,7 @@ export class Libp2pGossip implements Broadcast {
   }
 
   detach(): void {
+    this.#rounds?.stop();
     this.#node = null;
   }
 

@@ -43,10 +43,12 @@ export const syncTimeoutMs = 15_000;
 
 /**
  * The largest gossip payload. Released versions stop reading a peer's gossip after a frame above 64 KiB. Sender, topic
- * and signature take about 250 bytes of a frame, and each piggybacked graft or prune about 60. With our settings
- * gossipsub never sends IHAVE lists, so it never has to answer IWANT with a batch of messages.
+ * and signature take about 250 bytes of a frame, and each piggybacked graft or prune about 60. Those versions get no
+ * IHAVE lists, and IWANT is answered with one message per frame.
  */
 export const gossipBytesMax = 63 * 1_024;
+/** The most ids in an IHAVE or IWANT list. Gossipsub handles no more in one heartbeat. */
+export const gossipIdsMax = 5_000;
 /** The largest gossip frame accepted. Released versions may send larger frames than they accept. */
 export const gossipFrameBytesMax = 1_024 * 1_024;
 /** The largest signed record, with its value in base64. Released versions refuse larger ones. */

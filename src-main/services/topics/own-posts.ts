@@ -6,7 +6,7 @@ import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { LineLog } from '../../store/line-log.ts';
 import { decodePosts, encodePost, type AddressedPost } from './post-codec.ts';
-import { charsMax, itemsMax, topicsMax } from './topic-history.ts';
+import { charsMax, itemsMax, rememberedTopicsMax, topicsMax } from './topic-history.ts';
 
 /** The time within which an accepted post is on disk, as docs/topics.md states it. */
 const windowMs = 200;
@@ -52,6 +52,8 @@ export class OwnPosts {
   readonly #options: OwnPostsOptions;
   /** The topic with the latest post comes last. */
   readonly #topics = new Map<string, StoredTopic>();
+  /** The latest topics, in the same order. The others keep only the last message of each run. */
+  readonly #recent = new Set<string>();
   #retainedBytes = 0;
   /** Null unless the file is known to be intact. The next write then replaces it, which also syncs its folder. */
   #fileBytes: number | null = null;
@@ -196,18 +198,30 @@ export class OwnPosts {
       run.earlier.push(run.latest);
       run.latest = latest;
     }
-    this.#trim(topic);
+    this.#trim(topic, itemsMax);
+    this.#recent.delete(first.topic);
+    this.#recent.add(first.topic);
+    this.#trimOldTopics();
+  }
+
+  #trimOldTopics(): void {
+    for (const name of this.#recent) {
+      if (this.#recent.size <= topicsMax) break;
+      this.#recent.delete(name);
+      const topic = this.#topics.get(name);
+      if (topic !== undefined) this.#trim(topic, 0);
+    }
     for (const [name, oldest] of this.#topics) {
-      if (this.#topics.size <= topicsMax) break;
+      if (this.#topics.size <= rememberedTopicsMax) break;
       for (const message of messagesOf(oldest)) this.#retainedBytes -= message.bytes;
       this.#topics.delete(name);
     }
   }
 
-  #trim(topic: StoredTopic): void {
+  #trim(topic: StoredTopic, countMax: number): void {
     for (const [source, { earlier, latest }] of topic.runs) {
       const isTooOld = topic.runs.size > runsMax;
-      while (isTooOld || topic.count > itemsMax || topic.chars > charsMax) {
+      while (isTooOld || topic.count > countMax || topic.chars > charsMax) {
         const oldest = earlier.shift();
         if (oldest === undefined) break;
         topic.count -= oldest.count;

@@ -20,6 +20,8 @@ export type TopicHistoryItem =
   | { readonly type: 'missed'; readonly sender: NodeId; readonly count: number };
 
 export const topicsMax = 200;
+/** Of this many topics, a machine still knows how far they have got when it has dropped their history. */
+export const rememberedTopicsMax = 2_000;
 export const itemsMax = 1_000;
 export const charsMax = 1_024 * 1_024;
 

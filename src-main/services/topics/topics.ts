@@ -33,14 +33,12 @@ import {
 import { PostNumbers } from './post-numbers.ts';
 import { SubscriberCounts } from './subscriber-counts.ts';
 import type { Subscription } from './subscription.ts';
-import { TopicHistory, topicsMax, type TopicHistoryItem } from './topic-history.ts';
+import { rememberedTopicsMax, TopicHistory, topicsMax, type TopicHistoryItem } from './topic-history.ts';
 
 export const postsTopic = 'skein/posts/1';
 /** Posts with the order `total` are stored as changes of one key per topic. */
 const keyPrefix = 'skein/topics/';
 
-/** How many evicted topics keep their marks, so that their posts are not fetched and delivered again. */
-const evictedMax = 2_000;
 const reviewMs = 200;
 const firstPollMs = 500;
 const idlePollMs = 5_000;
@@ -84,7 +82,10 @@ export class Topics {
   readonly listeners: SubscriberCounts;
   readonly #options: TopicsOptions;
   readonly #topics = new Map<string, Topic>();
+  /** Evicted topics keep their marks, so that their posts are not fetched and delivered again. */
   readonly #evicted = new Map<string, TopicOrderBuffer>();
+  /** The marks of fetched posts for which there was no room. They are fetched again only once they are wanted. */
+  readonly #declined = new Map<string, Record<string, number>>();
   readonly #subscriptions = new Set<Subscription>();
   readonly #own: OwnPosts;
   readonly #numbers = { ordered: new PostNumbers(), unordered: new PostNumbers() };
@@ -109,16 +110,19 @@ export class Topics {
     this.#options = options;
     this.#own = new OwnPosts({ ...options, self: options.signer.id });
     this.#lastPostAt = this.#lastCatchUpAt = options.clock.now();
-    options.broadcast.subscribe(postsTopic, (from, bytes) => {
+    const receive = (from: NodeId, bytes: Uint8Array): void => {
       for (const received of decodePosts(options.swarm, bytes, from))
         if (this.#mayPublish(received)) this.#accept(received);
-    });
+    };
+    options.broadcast.subscribe(postsTopic, receive, { passOn: true });
     options.rpc.serve(requests.missedPosts, ({ marks }, { peer }) => {
       if (this.#lacksPostsOf(peer, marks)) this.#toAsk.add(peer);
       return { posts: this.#postsAfter(marks) };
     });
     this.listeners = new SubscriberCounts({
-      ...{ self: options.signer.id, rpc: options.rpc, connected: options.connected },
+      self: options.signer.id,
+      rpc: options.rpc,
+      connected: options.connected,
       countHere: (name) => this.#subscribersOf(name).length,
     });
   }
@@ -169,6 +173,8 @@ export class Topics {
       );
     }
     this.#subscriptions.add(subscription);
+    if ([...this.#declined.keys()].some((name) => subscription.follows(name)))
+      for (const node of this.#options.connected()) this.#toAsk.add(node);
     return () => this.#subscriptions.delete(subscription);
   }
 
@@ -266,6 +272,7 @@ export class Topics {
     if (known !== undefined) return known;
     const topic: Topic = { feed: this.#evicted.get(name) ?? new TopicOrderBuffer(), history: new TopicHistory() };
     this.#evicted.delete(name);
+    this.#declined.delete(name);
     this.#makeRoom();
     this.#topics.set(name, topic);
     return topic;
@@ -280,7 +287,7 @@ export class Topics {
       this.#evicted.set(name, feed);
     }
     for (const name of this.#evicted.keys()) {
-      if (this.#evicted.size <= evictedMax) break;
+      if (this.#evicted.size <= rememberedTopicsMax) break;
       this.#evicted.delete(name);
     }
   }
@@ -406,7 +413,7 @@ export class Topics {
       try {
         const { posts } = await rpc.ask(requests.missedPosts, node, { marks: this.#marks() });
         for (const post of posts.flatMap((value) => parseSignedPosts(swarm, value)))
-          if (this.#mayPublish(post)) this.#acceptPast(post);
+          if (this.#mayPublish(post)) this.#acceptFetched(post);
       } catch (cause) {
         this.#toAsk.add(node);
         logger.debug('could not fetch missed posts', { cause: String(cause) });
@@ -417,11 +424,17 @@ export class Topics {
   /** What this machine has read, as far as it fits in a request. The posts of the other topics are sent again. */
   #marks(): Marks {
     let bytes = JSON.stringify({ marks: {} }).length;
-    const names = [...this.#topics.keys(), ...[...this.#evicted.keys()].reverse()];
-    const all = names.map((name) => [name, this.#feedOf(name)?.marks ?? {}] as const);
+    const names = new Set([...this.#topics.keys(), ...[...this.#evicted.keys()].reverse(), ...this.#declined.keys()]);
+    const all = [...names].map((name) => [name, this.#marksOf(name)] as const);
     const fits = (entry: object): boolean =>
       (bytes += Buffer.byteLength(JSON.stringify(entry))) <= requests.missedPosts.request.bytesMax;
     return Object.fromEntries(all.filter(fits));
+  }
+
+  #marksOf(name: string): Readonly<Record<string, number>> {
+    const read = this.#feedOf(name)?.marks ?? {};
+    const declined = this.#declined.get(name);
+    return declined === undefined || this.#wantsPast(name) ? read : { ...read, ...declined };
   }
 
   /** Whether a member's marks name posts of its own that this machine has not read. */
@@ -440,10 +453,17 @@ export class Topics {
     return this.#topics.has(name) || this.#topics.size < topicsMax || this.#subscribersOf(name).length > 0;
   }
 
+  #acceptFetched({ topic: name, post }: AddressedPost): void {
+    if (this.#wantsPast(name)) return this.#acceptPast({ topic: name, post });
+    if (this.#declined.size >= rememberedTopicsMax && !this.#declined.has(name)) return;
+    const number = Math.max(post.number, this.#marksOf(name)[post.source] ?? 0);
+    this.#declined.set(name, { ...this.#declined.get(name), [post.source]: number });
+  }
+
   /** Accepts a post from a catch-up or from the disk. What it replies to may come from another machine, a little later. */
   #acceptPast({ topic: name, post }: AddressedPost): void {
     const { source, clock } = this.#options;
-    if (post.source === source || isUnordered(post) || !this.#wantsPast(name)) return;
+    if (post.source === source || isUnordered(post)) return;
     if (this.#feedOf(name)?.hasRead(post) === true) return;
     const news = this.#topic(name).feed.accept(post, clock.now(), () => true);
     this.#deliver(name, news, true);

@@ -1,7 +1,8 @@
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { NodeId, SwarmId } from '../../../shared/domain/ids.ts';
 import type { TopicOrder } from '../../../shared/domain/topic-order.ts';
 import { systemClock } from '../../../src-main/adapters/system/system-clock.ts';
+import type { PeerRpc } from '../../../src-main/services/common/peer-rpc.ts';
 import { PostNumbers } from '../../../src-main/services/topics/post-numbers.ts';
 import { Subscription, type SubscriptionRequest } from '../../../src-main/services/topics/subscription.ts';
 import { Topics } from '../../../src-main/services/topics/topics.ts';
@@ -17,6 +18,7 @@ class Machine {
   readonly signer = createSigner();
   log = new MemoryLog();
   topics!: Topics;
+  rpc!: PeerRpc;
   isCutOff = false;
   #hear: (from: NodeId, bytes: Uint8Array) => void = () => undefined;
   #runs = 0;
@@ -27,13 +29,14 @@ class Machine {
     const others = () => (ada.isCutOff || ben.isCutOff ? [] : [this === ada ? ben : ada]);
     this.log = new MemoryLog(this.log.text);
     if (this.#runs > 0) void this.topics.stop();
+    this.rpc = network.rpcOf(signer.id);
     this.topics = new Topics({
       ...{ signer, swarm: swarm as SwarmId, source: `${signer.id}#1.${++this.#runs}`, clock, log: this.log },
       broadcast: {
         publish: (_topic, bytes) => others().forEach((other) => other.#hear(signer.id, bytes)),
         subscribe: (_topic, hear) => void (this.#hear = hear),
       },
-      rpc: network.rpcOf(signer.id),
+      rpc: this.rpc,
       replica: new LocalReplica(),
       logger: silentLogger,
       connected: () => others().map((other) => other.signer.id),
@@ -225,6 +228,47 @@ test('a family may have more topics than a machine retains', async () => {
   ada.isCutOff = false;
   await hears(heard, [...numbered(250), 'again']);
   expect(ben.topics.histories.size).toBe(200);
+});
+
+test.each([
+  ['is still running', false],
+  ['has restarted', true],
+])(
+  'a family that was away gets the last post of 250 topics, and the count of others, if the publisher %s',
+  async (_how, restarts) => {
+    const heard = ben.listen('home/', { prefix: true });
+    ada.isCutOff = true;
+    await pass(6_000);
+    for (const body of ['dropped', 'dropped too']) await ada.publish(body, 'home/0');
+    for (const name of numbered(250)) await ada.publish(name, `home/${name}`);
+    if (restarts) await ada.boot();
+    ada.isCutOff = false;
+    await waitFor(async () => {
+      await pass(500);
+      expect(heard.toSorted()).toEqual([2, ...numbered(250)].toSorted());
+    });
+  },
+);
+
+test('posts for which there is no room are fetched once, and again when a family resumes', async () => {
+  ada.isCutOff = true;
+  for (const name of numbered(250)) await ada.publish(name, `home/${name}`);
+  await ben.boot();
+  ada.isCutOff = false;
+  await waitFor(() => pass(500).then(() => expect(ben.topics.histories.size).toBe(200)));
+  const asked = vi.spyOn(ben.rpc, 'ask');
+  await waitFor(() => pass(500).then(() => expect(asked).toHaveResolved()));
+  expect(asked).toHaveLastResolvedWith({ posts: [] });
+  const heard = ben.listen('home/', { prefix: true, cursor: {} });
+  await waitFor(() => pass(500).then(() => expect(heard.toSorted()).toEqual(numbered(250).toSorted())));
+});
+
+test('a family that resumes on a restarted publisher is told of the topics that have left the history', async () => {
+  ada.isCutOff = true;
+  for (const name of numbered(250)) await ada.publish(name, `home/${name}`);
+  await ada.boot();
+  const heard = ada.listen('home/', { prefix: true, cursor: {} });
+  await hears(heard, [...numbered(50).map(() => 1), ...numbered(250).slice(50)]);
 });
 
 test('a subscriber that starts with its machine gets no old posts, unless it asks for them', async () => {

@@ -49,14 +49,40 @@ import uuid
 import warnings
 import weakref
 
+# The procedures that leave nothing behind. Any other is a write.
+READS = frozenset("""
+    swarm/overview swarm/watch swarm/invitations swarm/requests swarm/recoverPlan swarm/diagnose
+    peers/list peers/watch peers/ping peers/loads peers/links peers/knownPrograms peers/programs peers/closest
+    outages/watch outages/preview
+    policy/get policy/offers policy/questions
+    startup/get
+    host/process host/watch host/log
+    management/about management/changes
+    tasks/inputWanted tasks/findProject tasks/feed tasks/watchSubmission tasks/reading tasks/dryRun tasks/preview tasks/list tasks/watch tasks/watchChanges tasks/show tasks/watchOne tasks/timeline tasks/swarmTimeline tasks/previewRetry tasks/asked tasks/findByFile tasks/explain tasks/readLog tasks/readOutput tasks/giveWay tasks/lastErrors tasks/unaskedFiles
+    plans/times plans/list plans/watch plans/show
+    jobFiles/read jobFiles/reread jobFiles/write jobFiles/saved
+    locks/list locks/watch locks/hold locks/show locks/guard locks/barrier
+    kv/get kv/range kv/watch kv/usage
+    files/places files/look files/expand
+    disk/kept
+    sandbox/get
+    consensus/status consensus/watch consensus/log consensus/watchLog
+    services/list services/watch services/offer services/forward
+    queues/list queues/watch queues/show queues/take queues/begin
+    topics/list topics/watch topics/listeners topics/subscribe
+    table/own table/get table/place table/lookup table/known table/find
+    mail/list mail/watch mail/show mail/read
+    sending/list sending/watch
+    results/list results/byInput results/read results/download
+""".split())
+
+
 RETRY_SECONDS = 0.2
 RESTART_SECONDS = 30
 # Windows takes two seconds to report a refused connection.
 DIAL_SECONDS = 3
 # A node that runs reports a timeout itself, so that it cannot cross an answer. Its caller waits this much longer.
 ANSWER_SECONDS = 1
-# Procedures that change nothing. Any other counts as a write.
-READS = re.compile("/(get|range|list|show|usage|overview|explain|preview|read|watch)")
 BROKEN = (ConnectionError, http.client.HTTPException)
 # Needs no descriptor of its own. Windows has only `select`.
 Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
@@ -171,7 +197,7 @@ class Connection:
 
     def ask(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Any:
         """Calls a procedure, such as `kv/get`, and returns its result."""
-        deadline = self._deadline(timeout, procedure, not READS.search(procedure))
+        deadline = self._deadline(timeout, procedure, _is_write(procedure, given))
         naming = self._naming_job(given, deadline) if procedure in ("tasks/submit", "tasks/submitPrivate") else contextlib.nullcontext()
         with naming, _whole():
             connection = self._connect(RESTART_SECONDS, deadline)
@@ -259,6 +285,12 @@ class Connection:
                 time.sleep(RETRY_SECONDS)
             if check is not None:
                 check(patience + time.monotonic() - until)
+
+
+def _is_write(procedure: str, given: dict[str, Any]) -> bool:
+    if procedure == "management/call":
+        procedure = str(given.get("procedure")).replace(".", "/")
+    return procedure not in READS
 
 
 def _dial(host: str, port: int, check: Check | None) -> Line:
@@ -751,8 +783,14 @@ class LockRequest(Operation):
     def check(self, silence: float = 0) -> None:
         if self.lock is not None:
             silence_limit(SILENCE_SECONDS)(silence)
-        else:
+            return
+        try:
             super().check()
+        except SkeinError as error:
+            if error.code != "timed-out":
+                raise
+            # A node that works reports the timeout first, so this one says nothing about the lock's holder.
+            raise SkeinError(error.code, f"The node did not answer the request for {self._awaited} in time.", "See: skein status") from None
 
 
 class Locks(Client):
@@ -818,6 +856,14 @@ class Locks(Client):
                 return bool(json.load(answer).get("isHeld", True))
         return False
 
+    def _find_outage(self) -> str | None:
+        """A barrier is silent while it waits, so only a question tells absent participants from a node that cannot see them."""
+        try:
+            with self._begin("kv/usage", {}, Deadline(ANSWER_SECONDS, "the node")) as answer:
+                return "no majority of the voters is reachable" if json.load(answer)["provenance"]["consistency"] == "stale" else None
+        except (SkeinError, *BROKEN):
+            return "the node does not answer"
+
     @contextlib.contextmanager
     def barrier(self, name: str, parties: int, *, timeout: float | None = None, stop: threading.Event | None = None) -> Iterator[None]:
         """Enters the block once `parties` participants have arrived, and leaves it once all have finished theirs."""
@@ -825,8 +871,15 @@ class Locks(Client):
         awaited = f"{parties} participants at the barrier {name}"
 
         def states(operation: Operation) -> Generator[Any, None, None]:
-            for given["state"] in operation.follow("locks/barrier", lambda: given):
-                yield given["state"]
+            try:
+                for given["state"] in operation.follow("locks/barrier", lambda: given):
+                    yield given["state"]
+            except SkeinError as error:
+                outage = self._find_outage() if error.code == "timed-out" else None
+                if outage is None:
+                    raise
+                progress = " All had arrived, and this one has finished." if given.get("isDone") else ""
+                raise SkeinError(error.code, f"Timed out at the barrier {name}: {outage}.{progress}", "See: skein status") from None
             raise operation.stopped()
 
         inside = Operation(self._monitor, stop, timeout, awaited)

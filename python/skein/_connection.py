@@ -8,7 +8,6 @@ import itertools
 import json
 import os
 import pathlib
-import re
 import selectors
 import socket
 import sys
@@ -19,14 +18,14 @@ import warnings
 import weakref
 from typing import Any, Callable, Iterable, Iterator, cast
 
+from ._reads import READS
+
 RETRY_SECONDS = 0.2
 RESTART_SECONDS = 30
 # Windows takes two seconds to report a refused connection.
 DIAL_SECONDS = 3
 # A node that runs reports a timeout itself, so that it cannot cross an answer. Its caller waits this much longer.
 ANSWER_SECONDS = 1
-# Procedures that change nothing. Any other counts as a write.
-READS = re.compile("/(get|range|list|show|usage|overview|explain|preview|read|watch)")
 BROKEN = (ConnectionError, http.client.HTTPException)
 # Needs no descriptor of its own. Windows has only `select`.
 Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
@@ -141,7 +140,7 @@ class Connection:
 
     def ask(self, procedure: str, *, timeout: float | None = None, **given: Any) -> Any:
         """Calls a procedure, such as `kv/get`, and returns its result."""
-        deadline = self._deadline(timeout, procedure, not READS.search(procedure))
+        deadline = self._deadline(timeout, procedure, _is_write(procedure, given))
         naming = self._naming_job(given, deadline) if procedure in ("tasks/submit", "tasks/submitPrivate") else contextlib.nullcontext()
         with naming, _whole():
             connection = self._connect(RESTART_SECONDS, deadline)
@@ -229,6 +228,12 @@ class Connection:
                 time.sleep(RETRY_SECONDS)
             if check is not None:
                 check(patience + time.monotonic() - until)
+
+
+def _is_write(procedure: str, given: dict[str, Any]) -> bool:
+    if procedure == "management/call":
+        procedure = str(given.get("procedure")).replace(".", "/")
+    return procedure not in READS
 
 
 def _dial(host: str, port: int, check: Check | None) -> Line:

@@ -8,7 +8,7 @@ import os
 import threading
 from typing import Any, Callable, Generator, Iterator, TypeVar
 
-from ._connection import ANSWER_SECONDS, BROKEN, RETRY_SECONDS, SkeinError, _hang_up
+from ._connection import ANSWER_SECONDS, BROKEN, RETRY_SECONDS, Deadline, SkeinError, _hang_up
 from ._handlers import run_handler
 from ._outages import Client, Operation, log, silence_limit
 
@@ -41,8 +41,14 @@ class LockRequest(Operation):
     def check(self, silence: float = 0) -> None:
         if self.lock is not None:
             silence_limit(SILENCE_SECONDS)(silence)
-        else:
+            return
+        try:
             super().check()
+        except SkeinError as error:
+            if error.code != "timed-out":
+                raise
+            # A node that works reports the timeout first, so this one says nothing about the lock's holder.
+            raise SkeinError(error.code, f"The node did not answer the request for {self._awaited} in time.", "See: skein status") from None
 
 
 class Locks(Client):
@@ -108,6 +114,14 @@ class Locks(Client):
                 return bool(json.load(answer).get("isHeld", True))
         return False
 
+    def _find_outage(self) -> str | None:
+        """A barrier is silent while it waits, so only a question tells absent participants from a node that cannot see them."""
+        try:
+            with self._begin("kv/usage", {}, Deadline(ANSWER_SECONDS, "the node")) as answer:
+                return "no majority of the voters is reachable" if json.load(answer)["provenance"]["consistency"] == "stale" else None
+        except (SkeinError, *BROKEN):
+            return "the node does not answer"
+
     @contextlib.contextmanager
     def barrier(self, name: str, parties: int, *, timeout: float | None = None, stop: threading.Event | None = None) -> Iterator[None]:
         """Enters the block once `parties` participants have arrived, and leaves it once all have finished theirs."""
@@ -115,8 +129,15 @@ class Locks(Client):
         awaited = f"{parties} participants at the barrier {name}"
 
         def states(operation: Operation) -> Generator[Any, None, None]:
-            for given["state"] in operation.follow("locks/barrier", lambda: given):
-                yield given["state"]
+            try:
+                for given["state"] in operation.follow("locks/barrier", lambda: given):
+                    yield given["state"]
+            except SkeinError as error:
+                outage = self._find_outage() if error.code == "timed-out" else None
+                if outage is None:
+                    raise
+                progress = " All had arrived, and this one has finished." if given.get("isDone") else ""
+                raise SkeinError(error.code, f"Timed out at the barrier {name}: {outage}.{progress}", "See: skein status") from None
             raise operation.stopped()
 
         inside = Operation(self._monitor, stop, timeout, awaited)

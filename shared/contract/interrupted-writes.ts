@@ -1,25 +1,7 @@
 import { ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { FailureError, makeFailure, type Failure } from '../domain/failure.ts';
 import { msg } from '../language/msg.ts';
-import type { SkeinContract } from './contract.ts';
-
-/** The procedures whose effect reaches other machines or programs, and outlasts the call. */
-const writes: { readonly [Area in keyof SkeinContract]?: readonly (keyof SkeinContract[Area])[] } = {
-  kv: ['put', 'compareAndSet', 'delete', 'transact'],
-  locks: ['acquire', 'release', 'downgrade', 'forceRelease'],
-  mail: ['send', 'withdraw', 'confirm', 'clear'],
-  peers: ['pin'],
-  plans: ['add', 'addWorkflow', 'follow', 'pause', 'resume', 'now', 'retry', 'remove'],
-  queues: ['put', 'settle', 'purge', 'retry'],
-  sending: ['send'],
-  services: ['call'],
-  table: ['put', 'remove'],
-  tasks: ['submit', 'submitPrivate', 'cancel', 'retry', 'arrange', 'remove'],
-  topics: ['publish'],
-};
-
-export const isWrite = ([area = '', name = '']: readonly string[]): boolean =>
-  (writes as Record<string, readonly string[] | undefined>)[area]?.includes(name) === true;
+import { isWrite } from './writes.ts';
 
 const interrupted = makeFailure('unknown-outcome', msg('node.writeInterrupted'), msg('log.checkStateFirst'));
 
@@ -36,7 +18,7 @@ export const withInterruptedWrites = (
   lost?: { readonly aborted: boolean },
 ): ClientLink<ClientContext> => ({
   call(path, input, options) {
-    if (!isWrite(path) || lost?.aborted === true) return link.call(path, input, options);
+    if (!isWrite(path, input) || lost?.aborted === true) return link.call(path, input, options);
     return link.call(path, input, options).catch((cause: unknown) => {
       const isAnswer =
         cause instanceof ORPCError || (cause instanceof FailureError && cause.failure.code !== 'not-running');

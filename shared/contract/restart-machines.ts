@@ -118,7 +118,7 @@ class MachineRestart {
     if (this.#machine.self) this.#options.onOwnRestart?.(true);
     await host.restart(installed ? { installed } : undefined).catch((error: unknown) => {
       // Only the answer may have been lost.
-      if (!['peer-unreachable', 'not-running'].includes(failureOf(error).code)) throw error;
+      if (!['peer-unreachable', 'not-running', 'unknown-outcome'].includes(failureOf(error).code)) throw error;
       this.#remarks.push(failureOf(error).message);
     });
     this.isMissing = true;

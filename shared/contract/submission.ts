@@ -2,7 +2,7 @@ import * as z from 'zod/mini';
 import { jobFields, type JobFieldName } from '../domain/job-fields.ts';
 import { jobDependenciesMax } from '../domain/job-dependencies.ts';
 import { requirementsMax } from '../domain/job-requirements.ts';
-import { assigners, argvLengthMax, jobPriorities, placementPolicies, taskMemoryMin } from '../domain/task.ts';
+import { argvLengthMax, jobPriorities, placementPolicies, taskMemoryMin } from '../domain/task.ts';
 import { copiedFieldSchemas, eachSchema, intInRange, text } from './submission-fields.ts';
 import { reusedTasksSchema, workflowSchema } from './workflow.ts';
 import { interactiveModes } from '../domain/attach.ts';
@@ -147,7 +147,10 @@ export const submissionSchema = z.object({
   /** Places the job's waiting tasks before or after those of other jobs. Needs feature level 3. */
   priority: z.optional(z.enum(jobPriorities)),
   /** Which machine assigns the job's tasks to workers; the coordinator by default. Needs feature level 32. */
-  assign: z.optional(z.enum(assigners)),
+  assign: z.optional(z.enum(jobFields.assign.kind.words)).check(
+    // Earlier releases read stored submissions, and know the default only by its absence.
+    z.overwrite((way) => (way === 'coordinator' ? undefined : way)),
+  ),
   /** The standard input of every task: a local file, or data streamed with `feed` while it runs. Needs feature level 32. */
   stdin: z.optional(
     z.discriminatedUnion('type', [

@@ -56,6 +56,8 @@ export interface ServiceEndpoint {
   readonly speaks: 'http' | 'tcp';
   /** Calls are idempotent: one that may have started can be retried on another instance. */
   readonly isRepeatable: boolean;
+  /** False if the instance is known to be an HTTP server. */
+  readonly mayBeCommand: boolean;
   /** Why this instance was selected, to complete “it was chosen as …”. */
   readonly reason: Text;
   /** Opens the connection. Rejects with a FailureError if nothing has been sent. */

@@ -59,6 +59,18 @@ describe('values', () => {
     }
     expect(colours).toEqual(['red', 'green', null]);
   });
+
+  it('are reported from the call of changes() on, however it is called and however late they are read', async () => {
+    const watches = [
+      await skein.changes('reply/'),
+      skein.changes('reply/'),
+      skein.changes(undefined, { key: 'reply/1' }),
+      skein.changes({ prefix: 'reply/' }),
+    ];
+    await skein.put('reply/1', 'first');
+    await skein.put('reply/1', 'second');
+    for (const changes of watches) expect(await take(1, changes)).toMatchObject([{ entry: { value: 'first' } }]);
+  });
 });
 
 describe('a lock', () => {
@@ -94,6 +106,12 @@ describe('a lock', () => {
 });
 
 describe('a job', () => {
+  it('may name the coordinator as its assigner', async () => {
+    const job = await skein.submit(['true'], { assign: 'coordinator', cwd: swarm.folder });
+    const { state, assign } = await job.done();
+    expect([state, assign]).toEqual(['succeeded', undefined]);
+  });
+
   it('runs over files and brings them back', async () => {
     for (const name of ['one.txt', 'two.txt']) await writeFile(join(swarm.folder, name), `${name}\n`);
     const job = await skein.submit(['cat', '{file}'], { files: '*.txt', cwd: swarm.folder });

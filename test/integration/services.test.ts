@@ -1,7 +1,7 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { readFile, rm } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { connect, createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -277,6 +277,22 @@ except skein.SkeinError as error:
   const cwd = fileURLToPath(new URL('../../examples/python', import.meta.url));
   const running = spawn('python3', ['-B', '-c', python, nodeAt(0).home, join(home, 'py')], { cwd });
   expect(await text(running.stdout)).toBe('unknown-outcome');
+}, 60_000);
+
+it('a command whose call without input is cut off does not run again, and no client invites a retry', async () => {
+  const ledger = join(swarm.folder, 'paid');
+  // Each run kills its `skein serve`, whose process id it reads from a file.
+  const script = 'echo paid >>"$0"; kill -9 "$(cat "$1")"';
+  for (const node of [nodeAt(1), nodeAt(2)]) {
+    const pidFile = join(swarm.folder, `${node.name}.serve`);
+    await writeFile(pidFile, String(skein(node, 'serve', 'pay', '--', 'sh', '-c', script, ledger, pidFile).pid));
+  }
+  await waitForInstances('pay', ['ben', 'cleo']);
+  const [code, , error] = await call(nodeAt(0), '', '-n', 'pay', '--json');
+  expect([code, JSON.parse(error)]).toMatchObject([1, { error: { code: 'UNKNOWN_OUTCOME', retryable: false } }]);
+  expect(await readFile(ledger, 'utf8')).toBe('paid\n');
+  await expect((await clientOf(nodeAt(0))).call('pay')).rejects.toMatchObject({ code: 'unknown-outcome' });
+  expect(await readFile(ledger, 'utf8')).toBe('paid\npaid\n');
 }, 60_000);
 
 const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));

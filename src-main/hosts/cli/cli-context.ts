@@ -82,6 +82,7 @@ export interface CliContext {
   /** The connection to the node, opened on first use and reopened after it was lost. */
   node(): Promise<NodeConnection>;
   hasConnected(): boolean;
+  hasSentWrite(): boolean;
   failureOf(error: unknown): Failure;
   close(): void;
 }
@@ -97,6 +98,7 @@ export interface ContextOptions {
 export function createContext(world: CliEnvironment, options: ContextOptions): CliContext {
   let connection: NodeConnection | null = null;
   let connecting: Promise<NodeConnection> | null = null;
+  let hasSentWrite = false;
   const closing = new AbortController();
   const connect = async (): Promise<NodeConnection> => {
     // Imported lazily so that commands which need no node do not pay for loading the module.
@@ -106,6 +108,7 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
       options.home,
       (warning) => context.note(`skein: ${warning}`),
       closing.signal,
+      () => (hasSentWrite = true),
     ));
   };
   const context: CliContext = {
@@ -145,6 +148,7 @@ export function createContext(world: CliEnvironment, options: ContextOptions): C
       return (connecting ??= connect().finally(() => (connecting = null)));
     },
     hasConnected: () => connection !== null,
+    hasSentWrite: () => hasSentWrite,
     failureOf(error) {
       if (error instanceof FailureError) return error.failure;
       if (connection !== null) return connection.failureOf(error);

@@ -44,8 +44,16 @@ const byFailure: Readonly<Partial<Record<FailureCode, number>>> = {
 
 export const exitCodeOf = (failure: Failure): number => byFailure[failure.code] ?? exitCodes.error;
 
-/** Whether the failure is transient, so that retrying the same command may succeed. */
-export function isRetryable(failure: Failure): boolean {
+interface CommandFailure extends Failure {
+  readonly mayHaveTakenEffect?: boolean;
+}
+
+/** Marks a failure that keeps its code, on which scripts rely, although the request may have been carried out. */
+export const unsafeToRetry = (failure: Failure): CommandFailure => ({ ...failure, mayHaveTakenEffect: true });
+
+/** Whether the failure is transient, so that retrying the same command is safe and may succeed. */
+export function isRetryable(failure: CommandFailure): boolean {
+  if (failure.mayHaveTakenEffect === true) return false;
   const code = exitCodeOf(failure);
   return code === exitCodes.unavailable || code === exitCodes.timedOut;
 }

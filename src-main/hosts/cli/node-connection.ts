@@ -1,5 +1,7 @@
+import type { ClientContext, ClientLink } from '@orpc/client';
 import { createSkeinClient, failureOf, type SkeinClient } from '../../../shared/contract/client.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
+import { isWrite } from '../../../shared/contract/writes.ts';
 import { failureError, type Failure } from '../../../shared/domain/failure.ts';
 import type { OutputLocation } from './bulk-output.ts';
 import { controlPath, notRunning } from './control-socket-path.ts';
@@ -27,6 +29,7 @@ export async function connectToNode(
   home: string,
   onWarning?: (warning: string) => void,
   signal?: AbortSignal,
+  onWrite?: () => void,
 ): Promise<NodeConnection> {
   const channel = await openChannel(home, onWarning, signal);
   const lost = new AbortController();
@@ -39,8 +42,14 @@ export async function connectToNode(
       'Update both to the same release, then restart the node: skein daemon stop, skein daemon start',
     );
   }
+  const link: ClientLink<ClientContext> = {
+    call(path, input, options) {
+      if (isWrite(path, input)) onWrite?.();
+      return channel.link.call(path, input, options);
+    },
+  };
   return {
-    client: createSkeinClient(channel.link, lost.signal),
+    client: createSkeinClient(link, lost.signal),
     closed: channel.closed,
     lost: lost.signal,
     output: async function* (location, signal) {

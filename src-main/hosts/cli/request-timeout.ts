@@ -5,8 +5,6 @@ import { FailureError, type Failure } from '../../../shared/domain/failure.ts';
 import { Cancellation, unlessAborted } from '../operations/cancellation.ts';
 import type { CliContext } from './cli-context.ts';
 
-/** Any other command may change something. */
-const reads = /^(status|ps|show|services|get|range|watch|list|peek|sub|logs|history|explain|doctor)$/;
 /** These ask no node, or have their own use for `--timeout` in all their subcommands. */
 const exempt = /^(help|version|completion|run|service|uninstall|recover)$/;
 const withTimeout = new WeakSet<Command>();
@@ -38,7 +36,7 @@ export async function withRequestTimeout(
 }
 
 function timeoutFailure(timeout: string, command: Command, context: CliContext): Failure {
-  if (context.hasConnected() && !reads.test(command.name()))
+  if (context.hasSentWrite())
     return {
       code: 'unknown-outcome',
       message: `the request was not confirmed within ${timeout}, and may still take effect`,

@@ -15,7 +15,7 @@ import { encodeTarget } from '../call-target.ts';
 import { answerMs } from '../operations/cancellation.ts';
 import { writeAndFlush, type CliContext } from './cli-context.ts';
 import { controlPath, notRunning } from './control-socket-path.ts';
-import { exitCodes } from './exit-codes.ts';
+import { exitCodes, unsafeToRetry } from './exit-codes.ts';
 import { forwardableStdin } from './standard-input.ts';
 import { readingStdin } from './unfinished-files.ts';
 
@@ -58,7 +58,7 @@ export async function callService(context: CliContext, request: ServiceCallReque
     } catch (cause) {
       stop.signal.throwIfAborted();
       const isLate = timeoutMs > 0 && performance.now() - sentAt >= timeoutMs;
-      throw new FailureError(isLate ? callTimedOutFailure(timeoutMs) : truncatedResponse, { cause });
+      throw new FailureError(isLate ? callTimedOutFailure(timeoutMs) : callInterruptedFailure(request.name), { cause });
     }
     const commandExit = response.headers[serviceCallHeaders.exitCode] ?? response.trailers[serviceCallHeaders.exitCode];
     if (commandExit !== undefined) return Number(commandExit);
@@ -70,6 +70,9 @@ export async function callService(context: CliContext, request: ServiceCallReque
     if (isRedirect(status) && location !== undefined)
       context.note(`  Redirects are not followed. It points to: ${location}`);
     return exitCodes.error;
+  } catch (error) {
+    const isTimeout = error instanceof FailureError && error.failure.code === 'timed-out';
+    throw isTimeout ? new FailureError(unsafeToRetry(error.failure), { cause: error }) : error;
   } finally {
     endWait?.();
     // A web server may accept an upload before it has read it. In every other case the remaining input is not needed.
@@ -120,9 +123,3 @@ async function readFailure(response: IncomingMessage): Promise<Failure> {
 }
 
 const interrupted = (): FailureError => failureError('cancelled', 'the call was cancelled');
-
-const truncatedResponse: Failure = {
-  code: 'peer-unreachable',
-  message: 'the response was cut off',
-  hint: 'See who offers the service now: skein services',
-};

@@ -4,7 +4,7 @@ import { createResumingLink } from '../operations/resuming-link.ts';
 import type { Contract, KvChange } from './contract.ts';
 import { framesOf, retryIdempotent, type NodeLink } from './node-link.ts';
 import { SkeinError } from './skein-error.ts';
-import type { ChangesOptions, HeldLock, Skein } from './skein.ts';
+import type { Changes, ChangesOptions, HeldLock, Skein } from './skein.ts';
 
 export function createKvMethods(
   api: Contract,
@@ -32,10 +32,9 @@ export function createKvMethods(
       return answer?.type === 'deleted' && answer.previous > 0;
     },
     watch: (key, { signal } = {}) => watch(link, key, link.withCloseSignal(signal)),
-    changes(options = {}) {
-      if (typeof options !== 'object') throw new TypeError('changes() takes options, such as { prefix }');
-      const { signal, ...range } = options;
-      return changes(api, range, link.withCloseSignal(signal));
+    changes(prefix?: string | ChangesOptions, options: ChangesOptions = {}) {
+      if (typeof prefix === 'object') return startChanges(api, link, prefix);
+      return startChanges(api, link, prefix === undefined ? options : { ...options, prefix });
     },
   };
 }
@@ -72,7 +71,8 @@ async function* watch(
       const revision = entry?.revision ?? 0;
       if (revision !== lastRevision) yield entry?.value ?? null;
       lastRevision = revision;
-      for await (const change of changes(api, { key, fromRevision: provenance.slot + 1 }, signal)) {
+      const subscribe = () => api.kv.watch({ key, fromRevision: provenance.slot + 1 }, { signal });
+      for await (const change of changesOf(framesOf(subscribe, signal))) {
         lastRevision = change.type === 'put' ? change.entry.revision : 0;
         yield change.type === 'put' ? change.entry.value : null;
       }
@@ -84,12 +84,31 @@ async function* watch(
   }
 }
 
-async function* changes(
-  api: Contract,
-  range: Omit<ChangesOptions, 'signal'>,
-  signal: AbortSignal,
+/** Subscribes at once. The result can be iterated as it is, or awaited first. */
+function startChanges(api: Contract, link: NodeLink, { signal: cancelled, ...range }: ChangesOptions): Changes {
+  const signal = link.withCloseSignal(cancelled);
+  const subscribed = api.kv.watch(range, { signal });
+  link.holdWritesUntil(subscribed);
+  const reader = changesOf(framesOf(() => subscribed, signal));
+  const iterator: AsyncIterableIterator<KvChange> = {
+    next: () => reader.next(),
+    return() {
+      // A generator that has not been started would leave the subscription open.
+      subscribed.then((frames) => frames.return?.()).catch(() => undefined);
+      return reader.return();
+    },
+    [Symbol.asyncIterator]: () => iterator,
+  };
+  const begun = subscribed.then(() => iterator);
+  // A program that does not await the result gets the failure when it reads.
+  begun.catch(() => undefined);
+  return Object.assign(begun, iterator);
+}
+
+async function* changesOf(
+  frames: AsyncIterable<{ readonly changes: readonly KvChange[] }>,
 ): AsyncGenerator<KvChange, void, void> {
-  for await (const frame of framesOf(() => api.kv.watch(range, { signal }), signal)) yield* frame.changes;
+  for await (const frame of frames) yield* frame.changes;
 }
 
 const hasCode = (error: unknown, code: SkeinError['code']): boolean =>

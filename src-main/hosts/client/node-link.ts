@@ -2,8 +2,8 @@ import { setMaxListeners } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createORPCClient, ORPCError, type ClientContext, type ClientLink } from '@orpc/client';
 import { failureOf } from '../../../shared/contract/client.ts';
-import { isWrite } from '../../../shared/contract/interrupted-writes.ts';
 import { contractVersion } from '../../../shared/contract/version.ts';
+import { isWrite } from '../../../shared/contract/writes.ts';
 import { FailureError, toFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { controlPath, notRunning } from '../cli/control-socket-path.ts';
 import { openTextChannel, type NodeChannel } from '../cli/text-channel.ts';
@@ -19,6 +19,8 @@ const framesMax = 1_000;
 const redialMs = 100;
 const waitMsDefault = 30_000;
 const endTimeoutMs = 5_000;
+/** A watch may wait through an outage, but the writes behind it must fail in time. */
+const watchStartMsMax = 30_000;
 /** The maximum number of tries for an idempotent call that loses its connection. */
 const idempotentTriesMax = 5;
 
@@ -32,6 +34,7 @@ export class NodeLink implements ClientLink<ClientContext> {
   readonly #waitMs: number;
   readonly #closing = new AbortController();
   readonly #resuming: ClientLink<ClientContext>;
+  readonly #startingWatches = new Set<Promise<unknown>>();
   #channel: Promise<Channel> | null = null;
 
   constructor(home: string, { waitMs = waitMsDefault, onStatus, onWarning = emitWarning }: ConnectOptions) {
@@ -86,8 +89,21 @@ export class NodeLink implements ClientLink<ClientContext> {
     const procedure = path.join('.');
     if (createCursor(procedure, input) !== null)
       return this.#resuming.call(path, input, { context: {}, signal: this.withCloseSignal(signal) });
+    const writes = isWrite(path, input);
+    if (writes) await this.awaitWatches(signal);
     const answer = callOn(await this.open(signal), path, input, signal);
-    return signal !== undefined && isWrite(path) ? answer.catch(unconfirmed(procedure)) : answer;
+    return signal !== undefined && writes ? answer.catch(unconfirmed(procedure)) : answer;
+  }
+
+  /** Makes this client's later writes wait until a watch has begun, so that it sees them even if nobody awaits it. */
+  holdWritesUntil(begun: Promise<unknown>): void {
+    const settled = Promise.race([begun.catch(() => undefined), pause(watchStartMsMax, undefined, { ref: false })]);
+    this.#startingWatches.add(settled);
+    void settled.then(() => this.#startingWatches.delete(settled));
+  }
+
+  async awaitWatches(signal: AbortSignal | undefined): Promise<void> {
+    if (this.#startingWatches.size > 0) await unlessAborted(Promise.all(this.#startingWatches), signal);
   }
 
   /** Makes one connection attempt, shared by all calls that wait for a channel. */

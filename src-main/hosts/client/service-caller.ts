@@ -46,6 +46,7 @@ export class ServiceCaller {
     if (on !== undefined) request.headers.set(serviceCallHeaders.on, encodeMachine(on));
     if (policy !== undefined) request.headers.set(serviceCallHeaders.policy, policy);
     if (timeoutMs !== undefined) request.headers.set(serviceCallHeaders.timeoutMs, String(timeoutMs));
+    await this.#link.awaitWatches(signal);
     if (isStream(body)) return callByHttp(this.#link, { service, request, body, signal });
     // The node buffers a body of known length, so that it can resend it to another machine.
     const { bytes, type } = await encodeBody(body);

@@ -35,6 +35,9 @@ export interface ChangesOptions extends Cancellable {
   readonly fromRevision?: number | undefined;
 }
 
+/** Iterate it directly, or await it first to know that the watch has begun before another program writes. */
+export type Changes = AsyncIterable<KvChange> & Promise<AsyncIterable<KvChange>>;
+
 export interface HeldLock {
   readonly name: string;
   /**
@@ -173,7 +176,10 @@ export interface CallOptions extends Cancellable {
   readonly policy?: Parameters<Contract['services']['forward']>[0]['policy'];
 }
 
-type OfferFields = Omit<Parameters<Contract['services']['offer']>[0], 'name' | 'target' | 'speaks' | 'checkPath'>;
+type OfferFields = Omit<
+  Parameters<Contract['services']['offer']>[0],
+  'name' | 'target' | 'speaks' | 'checkPath' | 'isCommand'
+>;
 
 /** Aborting `signal` cancels the wait for the registration, but does not close an offer that has been made. */
 export interface OfferOptions extends OfferFields, Cancellable {
@@ -217,10 +223,12 @@ export interface Skein {
    */
   watch(key: string, options?: Cancellable): AsyncIterable<string | null>;
   /**
-   * Yields every change to one key, to keys with a prefix, or to all keys. Fails with `precondition-failed` if the
-   * changes since the last one read are no longer retained, for example after a long disconnection.
+   * Yields every change after this call: to keys with a prefix, to one `key`, or to all keys. Fails with
+   * `precondition-failed` if the changes since the last one read are no longer retained, for example after a long
+   * disconnection.
    */
-  changes(options?: ChangesOptions): AsyncIterable<KvChange>;
+  changes(prefix?: string, options?: Omit<ChangesOptions, 'prefix'>): Changes;
+  changes(options?: ChangesOptions): Changes;
 
   /**
    * Acquires the lock, runs `work`, releases the lock and returns the result of `work`. Fails with `unknown-outcome` if

@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring';
-import { serviceCallHeaders } from '../../../shared/contract/service-calls.ts';
+import { callInterruptedFailure, serviceCallHeaders } from '../../../shared/contract/service-calls.ts';
 import { FailureError } from '../../../shared/domain/failure.ts';
 import type { ServiceCalls, ServiceEndpoint } from '../../api/service-interfaces.ts';
 
@@ -35,11 +35,26 @@ export interface FailoverRequest<Reply extends UpstreamResponse> {
 
 /**
  * Tries one instance after another, as long as retrying is safe. A free instance is preferred; if there is none, the
- * call waits at a busy one. Throws the error of the last attempt.
+ * call waits at a busy one. Once an instance may have carried the call out, every failure is `unknown-outcome`, whatever
+ * later attempts ran into.
  */
 export async function callWithFailover<Reply extends UpstreamResponse>(
   calls: ServiceCalls,
   request: FailoverRequest<Reply>,
+): Promise<Reply> {
+  const progress = { wasCutOff: false };
+  try {
+    return await tryInstances(calls, request, progress);
+  } catch (cause) {
+    throw progress.wasCutOff ? new FailureError(callInterruptedFailure(request.service), { cause }) : cause;
+  }
+}
+
+/** Throws the error of the last attempt. */
+async function tryInstances<Reply extends UpstreamResponse>(
+  calls: ServiceCalls,
+  request: FailoverRequest<Reply>,
+  progress: { wasCutOff: boolean },
 ): Promise<Reply> {
   const { service, headerOf, method, isKept, begin, hasLeft, isOver } = request;
   const wanted = {
@@ -73,7 +88,8 @@ export async function callWithFailover<Reply extends UpstreamResponse>(
       couldHaveWaited ||= answer.isBusy && !mayWait;
     } catch (error) {
       route.end(hasLeft());
-      const mayRepeat = isKept && (route.isRepeatable || safeMethods.has(method));
+      progress.wasCutOff ||= isConnected;
+      const mayRepeat = isKept && isHarmlessToRepeat(route, method);
       if (isOver() || (isConnected && !mayRepeat)) throw error;
       failure = error instanceof Error ? error : new Error(String(error));
     }
@@ -81,6 +97,10 @@ export async function callWithFailover<Reply extends UpstreamResponse>(
   if (busy !== null) return busy;
   throw failure ?? new Error('no instance of the service is available');
 }
+
+/** HTTP promises that a GET changes nothing. A command makes no such promise: for it, a GET is just a call without input. */
+const isHarmlessToRepeat = ({ isRepeatable, mayBeCommand }: ServiceEndpoint, method: string): boolean =>
+  isRepeatable || (!mayBeCommand && safeMethods.has(method));
 
 /** Headers cannot hold every character, so a machine's name may be percent-encoded. */
 const decodeMachine = (header: string | undefined): string | undefined => header && unescape(header);

@@ -11,5 +11,5 @@ export function parseTimeoutHeader(header: string | string[] | undefined): numbe
 export function callFailure(error: unknown, timedOutAfterMs: number | null): Failure {
   if (timedOutAfterMs !== null) return callTimedOutFailure(timedOutAfterMs);
   if (error instanceof FailureError) return error.failure;
-  return { code: 'peer-unreachable', message: `The call broke off: ${String(error)}` };
+  return { code: 'peer-unreachable', message: `The call could not be sent: ${String(error)}` };
 }

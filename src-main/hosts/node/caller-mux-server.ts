@@ -139,7 +139,7 @@ class ProxiedCall {
       await answer.forward();
     } catch (error) {
       if (this.#isCancelled) return;
-      const isBroken = isAnswered && !this.#isTimedOut && !(error instanceof FailureError);
+      const isBroken = isAnswered && !this.#isTimedOut && !(error instanceof CommandFailedError);
       const failure = isBroken ? callInterruptedFailure(name) : callFailure(error, this.#isTimedOut ? timeoutMs : null);
       sendFailure(this.#mux, this.#callId, failure);
     } finally {
@@ -239,11 +239,14 @@ const headOf = ({ statusCode, statusMessage, rawHeaders }: IncomingMessage): str
   ...headersToLines(headersFromLines(rawHeaders, 0)),
 ];
 
+/** Any other error during a response, such as that of a lost connection, leaves the outcome open. */
+class CommandFailedError extends FailureError {}
+
 /** Yields the response body, then throws if the trailer shows that the service's command failed after starting to write. */
 async function* wholeBody(message: IncomingMessage, service: string): AsyncGenerator<Uint8Array, void> {
   yield* message as AsyncIterable<Uint8Array>;
   const exitCode = message.trailers[serviceCallHeaders.exitCode] ?? '0';
-  if (exitCode !== '0') throw new FailureError(truncatedResponseFailure(service, exitCode));
+  if (exitCode !== '0') throw new CommandFailedError(truncatedResponseFailure(service, exitCode));
 }
 
 const sendFailure = (mux: CallMux, call: number, failure: Failure): void =>

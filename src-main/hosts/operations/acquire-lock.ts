@@ -79,9 +79,9 @@ async function waitWithinTimeout<Result>(
   request: (node: Connection, attempt: Attempt) => Promise<Result | undefined>,
 ): Promise<Result> {
   const call = new Cancellation(signal);
-  const timedOut = (): Error => reconnector.access.toError(timeoutFailure(name, waitMs));
+  // A node that works reports the timeout first, so this deadline says nothing about the lock's holder.
   call.abortAfter(waitMs === undefined ? (wait === false ? tryMs : undefined) : waitMs + answerMs, () =>
-    unanswered === undefined ? timedOut() : reconnector.access.toError(unanswered),
+    reconnector.access.toError(unanswered ?? noAnswer(name, waitMs)),
   );
   let startedAt: number | undefined;
   const attempt = (node: Connection, progress: Progress): Promise<Result | undefined> => {
@@ -89,7 +89,8 @@ async function waitWithinTimeout<Result>(
     startedAt ??= now;
     const leftMs = waitMs && Math.max(1, waitMs - (now - startedAt));
     return request(node, { waitMs: leftMs, call, progress }).catch((error: unknown) => {
-      if (reconnector.hasCode(error, 'timed-out')) call.abort(leftMs === waitMs ? error : timedOut());
+      if (reconnector.hasCode(error, 'timed-out'))
+        call.abort(leftMs === waitMs ? error : reconnector.access.toError(notGranted(name, waitMs ?? 0)));
       throw error;
     });
   };
@@ -118,11 +119,14 @@ function attend(events: HoldEvents, call: Cancellation): Pick<Grant, 'lost' | 'r
   };
 }
 
-const timeoutFailure = (name: string, waitMs: number | undefined): Failure =>
-  waitMs === undefined
-    ? { code: 'no-coordinator', message: `the request for the lock ${name} got no answer`, hint: 'See: skein status' }
-    : {
-        code: 'timed-out',
-        message: msg('coordination.lockTimedOut', { name, waitMs }),
-        hint: msg('coordination.seeHolder'),
-      };
+const noAnswer = (name: string, waitMs: number | undefined): Failure => ({
+  code: waitMs === undefined ? 'no-coordinator' : 'timed-out',
+  message: `The node did not answer the request for the lock ${name} in time.`,
+  hint: 'See: skein status',
+});
+
+const notGranted = (name: string, waitMs: number): Failure => ({
+  code: 'timed-out',
+  message: msg('coordination.lockTimedOut', { name, waitMs }),
+  hint: msg('coordination.seeHolder'),
+});

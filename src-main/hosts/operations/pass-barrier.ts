@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { BarrierState } from '../../../shared/contract/barrier.ts';
 import type { Failure } from '../../../shared/domain/failure.ts';
-import { Cancellation } from './cancellation.ts';
+import { answerMs, Cancellation, unlessAborted } from './cancellation.ts';
 import type { Reconnector } from './reconnector.ts';
 
 interface BarrierOptions {
@@ -64,11 +64,38 @@ export async function passBarrier<Result>(
       return place === 'finished' && unfinished === 0;
     });
     return result;
+  } catch (error) {
+    const isTimeout = !signal.aborted && (error === inside.signal.reason || error === leaving.signal.reason);
+    const outage = isTimeout ? await findOutage(reconnector) : null;
+    if (outage === null) throw error;
+    throw reconnector.access.toError(cutOff(barrier, outage, leaving.signal.aborted));
   } finally {
     inside.end();
     leaving.end();
   }
 }
+
+/** A barrier is silent while it waits, so only a question tells absent participants from a node that cannot see them. */
+async function findOutage({ access }: Reconnector): Promise<string | null> {
+  const probe = new Cancellation(undefined);
+  const { signal } = probe;
+  probe.abortAfter(answerMs, () => new Error('no answer'));
+  try {
+    const { client } = await unlessAborted(access.connect(signal), signal);
+    const { provenance } = await client.kv.usage(undefined, { signal });
+    return provenance.consistency === 'stale' ? 'no majority of the voters is reachable' : null;
+  } catch {
+    return 'the node does not answer';
+  } finally {
+    probe.detach();
+  }
+}
+
+const cutOff = ({ name }: Pick<BarrierOptions, 'name'>, outage: string, hasFinished: boolean): Failure => ({
+  code: 'timed-out',
+  message: `Timed out at the barrier ${name}: ${outage}.${hasFinished ? ' All had arrived, and this one has finished.' : ''}`,
+  hint: 'See: skein status',
+});
 
 const notArrived = ({ name, parties }: Pick<BarrierOptions, 'name' | 'parties'>): Failure => ({
   code: 'timed-out',

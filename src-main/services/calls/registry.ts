@@ -16,6 +16,8 @@ export interface ServiceRegistration {
   readonly tags: readonly string[];
   /** Whether a call that may already have started can be retried on another instance. */
   readonly isRepeatable: boolean;
+  /** Whether each call runs a command. Releases before 0.8 do not say. */
+  readonly isCommand?: boolean | undefined;
 }
 
 /** One instance of a service: a process on one machine. */
@@ -33,8 +35,13 @@ export const registryPrefix = 'skein/services/';
 export const serviceInstanceKey = (service: string, node: NodeId, number: number): KvKey =>
   kvKey(`${registryPrefix}${service}/${node}/${number}`);
 
-export const encodeRegistration = ({ speaks, version, tags, isRepeatable }: ServiceRegistration): string =>
-  JSON.stringify({ v: 1, speaks, version, tags, isRepeatable });
+export const encodeRegistration = ({
+  speaks,
+  version,
+  tags,
+  isRepeatable,
+  isCommand = false,
+}: ServiceRegistration): string => JSON.stringify({ v: 1, speaks, version, tags, isRepeatable, isCommand });
 
 /** All instances, or those of one service. Invalid entries under the prefix are skipped. */
 export function listServiceInstances({ kv }: SwarmStateView, service?: string): readonly ServiceInstance[] {
@@ -71,6 +78,7 @@ const registrationSchema = z.object({
   version: orElse(z.string(), ''),
   tags: validElements(z.string()),
   isRepeatable: flag,
+  isCommand: z.optional(z.boolean()),
 });
 
 const parseRegistration = (text: string): ServiceRegistration | null =>

@@ -35,6 +35,7 @@ export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>)
       const { id, node, speaks, isRepeatable } = instance;
       yield {
         ...{ instance: id, machine: nodeRef(membership, node).name, speaks, isRepeatable, reason, isOnlyOne, end },
+        mayBeCommand: instance.isCommand !== false,
         open: () => serviceRouter.open(instance),
       };
     }

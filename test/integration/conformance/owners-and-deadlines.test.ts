@@ -48,6 +48,8 @@ describe.each(clients)('in %s', { timeout: 120_000 }, (client) => {
       const unsent = call === 'send' ? /"NOT_RUNNING"/ : /"TIMED_OUT"|^(timed-out|TimeoutError)$/m;
       expect(program.errors()).toMatch(isSentWrite ? /^unknown-outcome$/m : unsent);
       expect(program.lines()).not.toContain('ran');
+      if (call === 'lock' || call === 'barrier') expect(program.errors()).toMatch(/node (does|did) not answer/);
+      if (call === 'call' && client === 'cli') expect(program.errors()).toContain('"retryable":false');
     });
     // The node reads the request only now.
     if (call === 'lock') await skein.lock(name, () => null, { waitMs: 45_000 });
@@ -100,6 +102,10 @@ it('a persistent lock that is granted after its caller gave up is released', asy
     await expect(acquiring).rejects.toMatchObject({ code: 'unknown-outcome', name: 'TimeoutError' });
   });
   await skein.lock('late', () => null, { waitMs: 45_000 });
+}, 120_000);
+
+it('a barrier whose node answers names the missing participants', async () => {
+  await expect(skein.barrier('lonely', 2, () => null, { waitMs: 500 })).rejects.toThrow(/2 participants/);
 }, 120_000);
 
 it('any command can have a timeout', async () => {

@@ -20,7 +20,7 @@ function spawnChild() {
 const timed = (call) => async () => {
   await work('ready');
   await call({ signal: AbortSignal.timeout(1_000) }).catch((error) =>
-    console.error(typeof error.code === 'string' ? error.code : error.name),
+    console.error(`${typeof error.code === 'string' ? error.code : error.name}\n${error.message}`),
   );
   await skein.close();
 };
@@ -82,7 +82,7 @@ const operations = {
   frozen_put: timed((limit) => skein.put(name, '1', limit)),
   frozen_send: timed((limit) => skein.send('laptop', name, '1', limit)),
   frozen_lock: timed(() => skein.lock(name, () => say('ran'), { waitMs: 1_000 })),
-  frozen_barrier: timed((limit) => skein.barrier(name, 2, () => null, limit)),
+  frozen_barrier: timed(() => skein.barrier(name, 2, () => null, { waitMs: 1_000 })),
   frozen_subscribe: timed(async (limit) => {
     for await (const event of await skein.subscribe(name, limit)) say(event.type);
     limit.signal.throwIfAborted();

@@ -133,7 +133,7 @@ def timed():
     try:
         TIMED[operation]()
     except SkeinError as error:
-        print(error.code, file=sys.stderr)
+        print(error.code, error, sep="\n", file=sys.stderr)
 
 
 (timed if operation in TIMED else globals()[operation])()

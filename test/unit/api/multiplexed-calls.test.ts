@@ -23,6 +23,7 @@ import { waitFor } from '../../wait-for.ts';
 interface Instance {
   readonly name: string;
   readonly isRepeatable: boolean;
+  readonly mayBeCommand: boolean;
   readonly port: number;
   /** Stops the instance abruptly, like a crash. */
   readonly kill: () => void;
@@ -65,8 +66,9 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-const routeTo = ({ name, isRepeatable, port, told }: Instance): ServiceEndpoint => ({
+const routeTo = ({ name, isRepeatable, mayBeCommand, port, told }: Instance): ServiceEndpoint => ({
   ...{ instance: name, machine: name, speaks: 'http', isRepeatable, reason: '', isOnlyOne: programs.length === 1 },
+  mayBeCommand,
   open: () => localSockets.connect({ port }, 1_000),
   end: (succeeded) => void told.push(succeeded),
 });
@@ -74,7 +76,7 @@ const routeTo = ({ name, isRepeatable, port, told }: Instance): ServiceEndpoint 
 async function start(
   name: string,
   handler: ServiceHandlerConfig['handler'],
-  { slots = 1_000, isRepeatable = false } = {},
+  { slots = 1_000, isRepeatable = false, mayBeCommand = false } = {},
 ): Promise<Instance> {
   const answering: ServiceHandlerConfig = { handler, onError: () => undefined, slots: new CallSlots(slots) };
   const sockets = new Set<Duplex>();
@@ -88,7 +90,7 @@ async function start(
     for (const socket of sockets) socket.destroy();
   };
   ends.push(kill);
-  const program = { name, isRepeatable, kill, port: (server.address() as AddressInfo).port, told: [] };
+  const program = { name, isRepeatable, mayBeCommand, kill, port: (server.address() as AddressInfo).port, told: [] };
   programs.push(program);
   return program;
 }
@@ -185,9 +187,38 @@ it('retries only repeatable calls when an instance dies', async () => {
   const [careful, read] = [answerTo('order', { headers }), answerTo('', { headers, method: 'GET' })];
   await waitFor(() => expect(asked.length).toBe(2));
   ben.kill();
-  await expect(careful).rejects.toMatchObject({ code: 'peer-unreachable' });
+  await expect(careful).rejects.toMatchObject({ code: 'unknown-outcome' });
   expect(await read).toBe('');
   expect(ben.told.slice(-2)).toEqual([false, false]);
+});
+
+/** Starts an instance that dies as soon as it has got a call. */
+async function startDying(options: Parameters<typeof start>[2]): Promise<void> {
+  const die = (): Promise<Response> => {
+    instance.kill();
+    return new Promise(() => undefined);
+  };
+  const instance = await start('ben', die, options);
+}
+
+it('repeats a call without input at another instance of a command only if that is repeatable', async () => {
+  await startDying({ mayBeCommand: true });
+  const cleo = await start('cleo', echo, { mayBeCommand: true });
+  await expect(answerTo('', { method: 'GET' })).rejects.toMatchObject({ code: 'unknown-outcome' });
+  expect(cleo.told).toEqual([]);
+
+  programs = [];
+  await startDying({ mayBeCommand: true, isRepeatable: true });
+  programs.push(cleo);
+  expect(await answerTo('', { method: 'GET' })).toBe('');
+});
+
+it('a call that was cut off has an unknown outcome, also if the next instance is unreachable', async () => {
+  await startDying({ isRepeatable: true });
+  (await start('cleo', echo)).kill();
+  await expect(answerTo('order')).rejects.toMatchObject({ code: 'unknown-outcome' });
+  // Now the call reaches neither.
+  await expect(answerTo('order')).rejects.toMatchObject({ code: 'peer-unreachable' });
 });
 
 it('delivers a response of any length in full, with backpressure', async () => {

@@ -6,6 +6,7 @@ import { loadProgram } from '../../../scripts/reference/commands.ts';
 import { variableGroups } from '../../../scripts/reference/environment.ts';
 import { documentedFiles } from '../../../scripts/reference/files.ts';
 import { handWrittenNames, referenceFolder, renderReference } from '../../../scripts/reference/pages.ts';
+import { pythonReadsFile, renderPythonReads } from '../../../scripts/reference/python-reads.ts';
 import { submissionSchema } from '../../../shared/contract/submission.ts';
 import { homeFiles } from '../../../src-main/hosts/home-folder.ts';
 import { swarmHome } from '../../../src-main/services/swarm/swarm-home.ts';
@@ -48,6 +49,12 @@ it('the Python executor accepts exactly the fields of a submission', () => {
   const [, listed = ''] = /^FIELDS = """([^"]*)/m.exec(readFileSync(join(root, 'python/skein/_job.py'), 'utf8')) ?? [];
   expect(listed.match(/\w+/g), 'update FIELDS in python/skein/_job.py, and run `npm run reference`').toEqual(
     Object.keys(submissionSchema.shape).sort(),
+  );
+});
+
+it('Python knows which procedures of the contract write', () => {
+  expect(readFileSync(pythonReadsFile, 'utf8').replaceAll('\r\n', '\n'), 'run `npm run reference`').toBe(
+    renderPythonReads(),
   );
 });
 

@@ -410,7 +410,7 @@ function specOf(
     ...(submission.workflow?.handOn === undefined ? {} : { handOn: submission.workflow.handOn }),
     ...(submission.memoryBytes === undefined ? {} : { memoryBytes: submission.memoryBytes }),
     ...(submission.priority === undefined ? {} : { priority: submission.priority }),
-    ...(submission.assign === undefined ? {} : { assign: submission.assign }),
+    ...(submission.assign === undefined || submission.assign === 'coordinator' ? {} : { assign: submission.assign }),
     ...(claimedMessages === null || claimedMessages.claimed === null ? {} : { messages: claimedMessages.claimed }),
   };
   checkSpecSize(spec);

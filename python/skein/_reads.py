@@ -1,0 +1,30 @@
+"""Generated from shared/contract/writes.ts by “npm run reference”."""
+
+from __future__ import annotations
+
+# The procedures that leave nothing behind. Any other is a write.
+READS = frozenset("""
+    swarm/overview swarm/watch swarm/invitations swarm/requests swarm/recoverPlan swarm/diagnose
+    peers/list peers/watch peers/ping peers/loads peers/links peers/knownPrograms peers/programs peers/closest
+    outages/watch outages/preview
+    policy/get policy/offers policy/questions
+    startup/get
+    host/process host/watch host/log
+    management/about management/changes
+    tasks/inputWanted tasks/findProject tasks/feed tasks/watchSubmission tasks/reading tasks/dryRun tasks/preview tasks/list tasks/watch tasks/watchChanges tasks/show tasks/watchOne tasks/timeline tasks/swarmTimeline tasks/previewRetry tasks/asked tasks/findByFile tasks/explain tasks/readLog tasks/readOutput tasks/giveWay tasks/lastErrors tasks/unaskedFiles
+    plans/times plans/list plans/watch plans/show
+    jobFiles/read jobFiles/reread jobFiles/write jobFiles/saved
+    locks/list locks/watch locks/hold locks/show locks/guard locks/barrier
+    kv/get kv/range kv/watch kv/usage
+    files/places files/look files/expand
+    disk/kept
+    sandbox/get
+    consensus/status consensus/watch consensus/log consensus/watchLog
+    services/list services/watch services/offer services/forward
+    queues/list queues/watch queues/show queues/take queues/begin
+    topics/list topics/watch topics/listeners topics/subscribe
+    table/own table/get table/place table/lookup table/known table/find
+    mail/list mail/watch mail/show mail/read
+    sending/list sending/watch
+    results/list results/byInput results/read results/download
+""".split())

@@ -1,0 +1,65 @@
+import type { SkeinContract } from './contract.ts';
+
+/**
+ * The procedures that leave nothing behind once their call or connection has ended. Any other is a write, so that one
+ * that is forgotten here is never reported as not carried out. Every client decides by this table; `npm run reference`
+ * copies it for Python. It stands apart from the schemas because clients do not load those.
+ */
+export const reads: { readonly [Area in keyof SkeinContract]: readonly (keyof SkeinContract[Area])[] } = {
+  swarm: ['overview', 'watch', 'invitations', 'requests', 'recoverPlan', 'diagnose'],
+  peers: ['list', 'watch', 'ping', 'loads', 'links', 'knownPrograms', 'programs', 'closest'],
+  outages: ['watch', 'preview'],
+  policy: ['get', 'offers', 'questions'],
+  startup: ['get'],
+  host: ['process', 'watch', 'log'],
+  management: ['about', 'changes'],
+  tasks: [
+    'inputWanted',
+    'findProject',
+    'feed',
+    'watchSubmission',
+    'reading',
+    'dryRun',
+    'preview',
+    'list',
+    'watch',
+    'watchChanges',
+    'show',
+    'watchOne',
+    'timeline',
+    'swarmTimeline',
+    'previewRetry',
+    'asked',
+    'findByFile',
+    'explain',
+    'readLog',
+    'readOutput',
+    'giveWay',
+    'lastErrors',
+    'unaskedFiles',
+  ],
+  plans: ['times', 'list', 'watch', 'show'],
+  jobFiles: ['read', 'reread', 'write', 'saved'],
+  locks: ['list', 'watch', 'hold', 'show', 'guard', 'barrier'],
+  kv: ['get', 'range', 'watch', 'usage'],
+  files: ['places', 'look', 'expand'],
+  disk: ['kept'],
+  sandbox: ['get'],
+  consensus: ['status', 'watch', 'log', 'watchLog'],
+  services: ['list', 'watch', 'offer', 'forward'],
+  queues: ['list', 'watch', 'show', 'take', 'begin'],
+  topics: ['list', 'watch', 'listeners', 'subscribe'],
+  table: ['own', 'get', 'place', 'lookup', 'known', 'find'],
+  mail: ['list', 'watch', 'show', 'read'],
+  sending: ['list', 'watch'],
+  results: ['list', 'byInput', 'read', 'download'],
+};
+
+/** Whether a call may have an effect that outlasts it. `management.call` has that of the procedure that it passes on. */
+export function isWrite([area = '', name = '']: readonly string[], input?: unknown): boolean {
+  if (area === 'management' && name === 'call' && namesProcedure(input)) return isWrite(input.procedure.split('.'));
+  return (reads as Record<string, readonly string[] | undefined>)[area]?.includes(name) !== true;
+}
+
+const namesProcedure = (input: unknown): input is { readonly procedure: string } =>
+  typeof input === 'object' && input !== null && 'procedure' in input && typeof input.procedure === 'string';

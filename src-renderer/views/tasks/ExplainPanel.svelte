@@ -28,9 +28,9 @@
     <div class="grid gap-4">
       <p class="sentence">{explained.sentence}</p>
       <div class="grid gap-1">
-        <h3>
+        <h2 class="text-[12.5px] text-soft">
           {isTimed ? t('jobs.explainByFinish') : isFar ? t('jobs.explainByDistance') : t('common.machines')}
-        </h3>
+        </h2>
         <ul class="machines">
           {#each explained.machines as machine (machine.node.id)}
             <li>
@@ -49,7 +49,7 @@
       </div>
       {#if explained.history.length > 0}
         <div class="grid gap-1">
-          <h3>{t('common.whatHappened')}</h3>
+          <h2 class="text-[12.5px] text-soft">{t('common.whatHappened')}</h2>
           <ol class="history">
             {#each explained.history as line, at (at)}<li>{line}</li>{/each}
           </ol>

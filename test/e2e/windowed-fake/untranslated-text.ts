@@ -4,13 +4,14 @@ import type { Page } from 'playwright-core';
 const englishWords =
   /\b(the|and|of|to|is|are|not|for|with|by|from|has|have|it|its|were|this|that|or|yes|you|your|which|when|while|until|after|before|machines?|jobs?|tasks?|locks?|slots?|waiting|running|failed|succeeded|done|here|there|one|other|more|than|some|what|who|why|how|only|free|held|never|next|open|left|ago)\b/i;
 
-/** User input in the demo data (names, notes, messages), which is not translated. */
+/** User input and programs' output in the demo data, which is not translated. */
 const userInput = new Set([
   'Unit tests on every system',
   'Back up the pictures',
   'Small copies of a reel, to edit with',
   'ask at the desk',
   'it hangs',
+  'Conversion failed: no room left for frame 9,211',
   'warm-3/a portrait whose name is longer than any phone is wide, by far.csv',
 ]);
 

@@ -4,7 +4,7 @@ import type { ConsentRequest } from '../../../shared/contract/peers.ts';
 import type { Overview, PairingRequest } from '../../../shared/contract/swarm.ts';
 import { lockStatus } from '../../../shared/domain/lock-status.ts';
 import { translated } from '../../../shared/language/i18n.ts';
-import { english, phrase } from '../../../shared/language/message.ts';
+import { english, joined, phrase } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { demoActivity } from './demo-activity.ts';
 import { jobs } from './demo-jobs.ts';
@@ -298,7 +298,7 @@ export function demoOverview(variant: DemoVariant, now: number): Overview {
         insight: '',
         self: { ...full.self, role: 'candidate', running: 1 },
         message: translated(
-          phrase`${msg('swarm.noMajority', { seconds: 180 })} ${msg('swarm.severalMissing', { names: 'render-box and studio-mac' })} ${msg('node.onlyJobsContinue')}`,
+          phrase`${msg('swarm.noMajority', { seconds: 180 })} ${msg('swarm.severalMissing', { names: joined(['render-box', 'studio-mac'], ' and ') })} ${msg('node.onlyJobsContinue')}`,
         ),
         members: { total: 5, reachable: 1 },
         quorum: {

@@ -2,27 +2,34 @@ import { openJournal } from '../adapters/disk/segment-journal.ts';
 import { localSockets } from '../adapters/system/local-sockets.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { lineLogs } from '../formats/records.ts';
+import { OwnServiceInstances } from '../services/calls/own-service-instances.ts';
 import { ServiceConnector } from '../services/calls/service-connector.ts';
+import { ServiceDirectory } from '../services/calls/service-directory.ts';
 import { ServiceRegistrar } from '../services/calls/service-registrar.ts';
 import { ServiceRouter } from '../services/calls/service-router.ts';
 import { levelViewOf } from '../services/common/feature-level-view.ts';
 import { OwnDhtRecords } from '../services/dht/own-dht-records.ts';
+import { RecordHandover } from '../services/dht/record-handover.ts';
 import { IncomingMail } from '../services/mail/incoming-mail.ts';
 import { MailStore } from '../services/mail/mail-store.ts';
 import type { Mail } from '../services/mail/mail.ts';
 import { OutgoingMail } from '../services/mail/outgoing-mail.ts';
 import type { SessionManager } from '../services/replica/session-manager.ts';
 import type { FileParts, MachineParts, MessagingParts, SchedulingParts } from '../services/running-peer.ts';
+import { advertisedCapacity } from '../services/swarm/advertised-capacity.ts';
 import type { HintExchange } from '../services/swarm/peer-hints.ts';
 import { Topics } from '../services/topics/topics.ts';
 import { LineLog } from '../store/line-log.ts';
 import type { StackWithJobs } from './job-logs.ts';
 import type { MachineContext } from './machine.ts';
 import { createMessageParts } from './queues.ts';
+import { capacityContextOf } from './scheduling.ts';
 import { createSendingParts } from './sending.ts';
 
 export interface AllMessagingParts extends MessagingParts {
   readonly connector: ServiceConnector;
+  readonly ownInstances: OwnServiceInstances;
+  readonly recordHandover: RecordHandover;
 }
 
 export async function openMessagingParts(
@@ -36,6 +43,12 @@ export async function openMessagingParts(
     mail: await createMailParts(machine, stack),
     ...createMessageParts(machine, stack, parts),
     topics: await createTopics(machine, stack),
+    recordHandover: new RecordHandover({
+      copies: stack.network.dht.copies,
+      rpc: stack.rpc,
+      clock: systemClock,
+      transport: stack.network.transport,
+    }),
     dhtRecords: await OwnDhtRecords.open({
       home: stack.home.root,
       clock: systemClock,
@@ -104,11 +117,19 @@ async function createTopics(
 
 /** Builds the components for service calls and port forwarding. */
 function createCallParts(
-  { changes }: MachineContext,
-  { self, replica, network, rpc, nameOf }: StackWithJobs,
+  machine: MachineContext,
+  stack: StackWithJobs,
   sessionManager: SessionManager,
   hints: HintExchange,
-): Pick<AllMessagingParts, 'serviceRegistrar' | 'connector' | 'serviceRouter'> {
+): Pick<AllMessagingParts, 'serviceRegistrar' | 'connector' | 'serviceRouter' | 'ownInstances'> {
+  const { self, replica, network, rpc, nameOf, roleOf } = stack;
+  const ownInstances = new OwnServiceInstances({
+    table: network.dht,
+    transport: network.transport,
+    rpc,
+    clock: systemClock,
+    slots: () => advertisedCapacity(machine, capacityContextOf(stack)).slots,
+  });
   const common = {
     self,
     replica,
@@ -117,6 +138,7 @@ function createCallParts(
     sockets: localSockets,
     rpc,
     bulk: network.bulk,
+    ownInstances,
   };
   const serviceRegistrar = new ServiceRegistrar(common);
   const connector = new ServiceConnector({
@@ -124,10 +146,11 @@ function createCallParts(
     nameOf,
   });
   const serviceRouter = new ServiceRouter({
-    ...common,
+    directory: new ServiceDirectory({ ...common, table: network.dht, peers: () => network.peers(), roleOf }),
+    clock: systemClock,
     connector,
     roundTripMs: (node) => (node === self ? 0 : hints.roundTripMs(node)),
-    changed: () => changes.changed(),
+    changed: () => machine.changes.changed(),
   });
-  return { serviceRegistrar, connector, serviceRouter };
+  return { serviceRegistrar, connector, serviceRouter, ownInstances };
 }

@@ -22,6 +22,7 @@ export async function startParts(stack: StackWithJobs, parts: PeerParts): Promis
   unwrapResult(await stack.start());
   for (const part of [
     parts.connector,
+    parts.ownInstances,
     parts.hints,
     parts.reports,
     parts.jobs,
@@ -42,6 +43,7 @@ export async function startParts(stack: StackWithJobs, parts: PeerParts): Promis
     parts.resultQueuePublisher,
     parts.topics,
     parts.dhtRecords,
+    parts.recordHandover,
     parts.autoWaker,
   ])
     part.start();
@@ -69,6 +71,8 @@ export async function stopParts(stack: StackWithJobs, parts: PeerParts, unsubscr
     parts.mail.incoming,
     parts.resultQueuePublisher,
     parts.dhtRecords,
+    parts.recordHandover,
+    parts.ownInstances,
     parts.hints,
     parts.reports,
     parts.autoWaker,

@@ -412,7 +412,14 @@ export const lineLogs = {
   },
   fileHashes: { file: '.skein-hashes', about: 'the blobs of the inputs that were last read, by their sizes and times' },
   ownPosts: { file: '.skein-posts', about: 'the recent posts that this machine has published on topics' },
+  heldDhtRecords: {
+    file: '.skein-table',
+    about: 'the records and removals that this machine holds for the hash table',
+  },
 } satisfies Record<string, HomeEntry>;
+
+/** A line of `heldDhtRecords`: when the owner last published the record, and the record as it was signed. */
+export const heldDhtRecordLine = z.tuple([timeField, z.string()], z.unknown());
 
 export const machineEntries: readonly HomeEntry[] = [
   ...Object.values(machineRecords),
@@ -436,6 +443,7 @@ export const swarmEntries: readonly HomeEntry[] = [
   lineLogs.submission,
   lineLogs.manifestParts,
   lineLogs.ownPosts,
+  lineLogs.heldDhtRecords,
   { file: 'journal/', about: 'the consensus log, its snapshots and this machine’s votes' },
   { file: 'suspect/', about: 'the last three journals that were quarantined as untrustworthy' },
   { file: 'attempts/', about: 'the working folders and output of tasks that run or ran here' },

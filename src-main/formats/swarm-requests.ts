@@ -2,8 +2,10 @@
 import * as z from 'zod/mini';
 import { loadStepsSchema, loadMinutesMax } from '../../shared/contract/machine-load.ts';
 import { drillMsMin, drillMsMax, drillReportSchema } from '../../shared/contract/outage-drills.ts';
+import { serviceNameSchema } from '../../shared/contract/services.ts';
 import { transferTextCharsMax } from '../../shared/domain/user-transfer.ts';
 import { msg } from '../../shared/language/msg.ts';
+import { dhtRecordsMax } from '../core/machine/limits.ts';
 import { workersMay, adminsMay } from '../core/state-machine/permissions.ts';
 import { numberedReportSchema } from './machine-report.ts';
 import { message, noObservers, defineRequest, anyMember, permittedTo, explained } from './request-type.ts';
@@ -23,6 +25,7 @@ import {
   hashField,
   byName,
   textField,
+  timeField,
 } from './fields.ts';
 import { machineInfoSchema, managedProcedures } from '../../shared/contract/management.ts';
 import { withTexts } from './texts.ts';
@@ -31,6 +34,8 @@ const positive = count.check(z.gte(1));
 const drillMs = z.number().check(z.gte(drillMsMin), z.lte(drillMsMax));
 const mayNotSend = noObservers(msg('messaging.observersMayNotSend'));
 
+/** The most service instances that one machine may offer. */
+export const serviceInstancesMax = 256;
 export const mailBatchMessagesMax = 256;
 /** The most body characters in one batch, unless a single message is longer. */
 export const mailBatchCharsMax = 512 * KiB;
@@ -190,6 +195,45 @@ export const swarmRequests = {
     request: message(4 * KiB, z.object({ instance: z.string() })),
     response: explained(4 * KiB, z.object({ failure: ifValid(failureField) })),
     refusal: (failure) => ({ failure }),
+  }),
+  /** The healthy instances of one service, or of all, that a machine has now. `registration` is as in the registry. */
+  offeredServices: defineRequest({
+    service: 'offered-services',
+    who: anyMember,
+    request: message(KiB, z.object({ service: z.nullable(text(100)) })),
+    response: message(
+      4 * MiB,
+      z.object({
+        slots: count,
+        instances: validElements(
+          z.object({ service: serviceNameSchema, number: count, since: timeField, registration: z.string() }),
+          serviceInstancesMax,
+        ),
+      }),
+    ),
+    timeoutMs: 2_000,
+  }),
+  /** Summarises the records of the hash table that the sender should hold. */
+  dhtSummaries: defineRequest({
+    service: 'table-summaries',
+    who: anyMember,
+    request: message(256, z.object({})),
+    response: message(
+      256 * KiB,
+      z.object({ summaries: validElements(z.object({ owner: nodeIdField, digest: text(64), meanAgeMs: count })) }),
+    ),
+    timeoutMs: 5_000,
+  }),
+  /** Those of one owner: its removals, and then its records. */
+  dhtCopies: defineRequest({
+    service: 'table-copies',
+    who: anyMember,
+    request: message(256, z.object({ owner: nodeIdField })),
+    response: message(
+      8 * MiB,
+      z.object({ copies: validElements(z.object({ signed: z.string(), ageMs: count }), 2 * dhtRecordsMax) }),
+    ),
+    timeoutMs: 30_000,
   }),
   missedPosts: defineRequest({
     service: 'posts',

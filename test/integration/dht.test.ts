@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
-import { until } from '../../scripts/swarm/node-process.ts';
+import { until, type NodeProcess } from '../../scripts/swarm/node-process.ts';
 import { computeFileContentHash } from '../../src-main/hosts/cli/file-content-hash.ts';
+import { connect } from '../../src-main/hosts/client/main.ts';
 
 const waitMs = 30_000;
 let swarm: LocalSwarm | null = null;
@@ -65,3 +66,67 @@ it('works on a single machine', async () => {
   await ada?.api.table.put({ name: 'menu', value: 'soup' });
   expect((await ada?.api.table.get({ name: 'menu' }))?.records).toMatchObject([{ value: 'soup' }]);
 }, 60_000);
+
+it('a machine that was off gets records and removals from another holder, and keeps them on disk', async () => {
+  swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada', 'ben', 'cleo'] });
+  const [ada, ben, cleo] = swarm.nodes;
+  if (ada === undefined || ben === undefined || cleo === undefined) throw new Error('three machines were asked for');
+  const read = async (name: string) =>
+    (await ben.api.table.get({ name, of: 'cleo' })).records.map(({ value }) => value);
+  await cleo.api.table.put({ name: 'old', value: 'soup' });
+  await ben.stop();
+  await cleo.api.table.put({ name: 'new', value: 'pie' });
+  await cleo.api.table.remove({ name: 'old' });
+  await Promise.all([cleo.stop(), ada.stop()]);
+
+  await ben.start();
+  expect(await read('old')).toEqual(['soup']);
+  await expect(read('new')).rejects.toThrow('is not known');
+  await ada.start();
+  await until('the records to be handed over', waitMs, async () =>
+    (await readFile(join(ben.home, '.skein-table'), 'utf8')).includes(String.raw`\"name\":\"new\"`) ? true : null,
+  );
+  expect(await read('never put')).toEqual([]);
+
+  await Promise.all([ada.stop(), ben.stop()]);
+  await ben.start();
+  expect([await read('old'), await read('new')]).toEqual([[], ['pie']]);
+}, 120_000);
+
+it('services are listed, balanced and restricted without a majority', async () => {
+  swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada', 'ben', 'cleo', 'dan'] });
+  const { view: overview } = await (swarm.nodes[0] as NodeProcess).api.swarm.overview();
+  const lost = overview.quorum.voters.slice(0, 2).map(({ node }) => node.name);
+  const [server, caller] = swarm.nodes.filter(({ name }) => !lost.includes(name));
+  if (server === undefined || caller === undefined) throw new Error('two machines should be left');
+  await Promise.all(swarm.nodes.map((node) => node.kill()));
+  await Promise.all([server.start(), caller.start()]);
+  const offer = async (node: NodeProcess, name: string, callers?: string[]): Promise<AbortController> => {
+    const leaving = new AbortController();
+    const states = await node.api.services.offer({ name, target: { echo: true }, callers }, { signal: leaving.signal });
+    expect((await states.next()).value).toMatchObject({ isOffered: true });
+    return leaving;
+  };
+  const call = (name: string) => caller.api.services.call({ name, body: 'hello' });
+  const offers = [await offer(server, 'echo'), await offer(server, 'private', lost)];
+  await until('the service to be found', waitMs, () => call('echo').catch(() => null));
+  const client = await connect({ home: caller.home });
+  await expect(client.call('private')).rejects.toMatchObject({ code: 'refused-by-owner' });
+  await expect(client.call('missing')).rejects.toMatchObject({ code: 'peer-unreachable' });
+  await client.close();
+
+  offers.push(await offer(caller, 'echo'));
+  const { view, provenance } = await caller.api.services.list();
+  expect(provenance.consistency).toBe('stale');
+  expect(view.services.map(({ name, instances }) => `${name}: ${instances.length}`)).toEqual(['echo: 2', 'private: 1']);
+  const machines = new Set<string>();
+  await until('both instances to be used', waitMs, async () =>
+    machines.add((await call('echo')).machine.name).size === 2 ? true : null,
+  );
+  offers[0]?.abort();
+  await until('the withdrawn instance to go', waitMs, async () =>
+    (await caller.api.services.list()).view.services[0]?.instances.length === 1 ? true : null,
+  );
+  expect((await server.api.table.own()).records).toEqual([]);
+  for (const each of offers) each.abort();
+}, 120_000);

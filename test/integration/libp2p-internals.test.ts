@@ -26,7 +26,7 @@ afterEach(() => void vi.restoreAllMocks());
 
 async function start(options: Partial<NodeOptions> = {}) {
   const identity = await createIdentity();
-  const dht = new Libp2pDht(identity, { isMember: () => true, mayPublish: () => true, isAlone: () => false });
+  const dht = new Libp2pDht(identity, { isMember: () => true, mayPublish: () => true, members: () => [] });
   const { records, validators, selectors } = dht;
   const node = await createNode({
     identity,

@@ -121,6 +121,8 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
       denyOutboundRelayedConnection: (source, target) => deny(source) || deny(target),
       denyInboundRelayedConnection: (relay, source) => deny(relay) || deny(source),
     },
+    // kad-dht fails a whole request for providers if it names one that the peer store has forgotten.
+    peerStore: { maxPeerAge: 2 * providerValidityMs },
     services: {
       identify: identify({ protocolPrefix: 'skein' }),
       ping: ping(),

@@ -34,6 +34,16 @@ export function signDhtRecord(identity: Identity, record: Omit<SignedDhtRecord, 
 
 /** Returns null unless the record is well-formed, belongs under `key` and is signed by its owner. */
 export function parseDhtRecord(key: Uint8Array, bytes: Uint8Array): SignedDhtRecord | null {
+  const decoded = decodeDhtRecord(bytes);
+  if (decoded === null) return null;
+  const { record, isAuthentic } = decoded;
+  return dhtRecordKey(record.owner, record.name).equals(key) && isAuthentic() ? record : null;
+}
+
+/** Returns null unless the record is well-formed. Checking its signature is slow, so that is left to the caller. */
+export function decodeDhtRecord(
+  bytes: Uint8Array,
+): { readonly record: SignedDhtRecord; readonly isAuthentic: () => boolean } | null {
   if (bytes.length > hashTableRecordBytesMax) return null;
   const fields = parseJson(Buffer.from(bytes).toString('utf8'));
   if (!isObject(fields)) return null;
@@ -41,7 +51,9 @@ export function parseDhtRecord(key: Uint8Array, bytes: Uint8Array): SignedDhtRec
   if (!isNodeId(owner) || typeof name !== 'string' || typeof signature !== 'string') return null;
   if (typeof value !== 'string' && value !== null) return null;
   if (typeof sequence !== 'number' || !Number.isSafeInteger(sequence) || sequence < 0) return null;
-  if (!dhtRecordKey(owner, name).equals(key)) return null;
-  if (!verifySignature(owner, signedBytes(owner, name, sequence, value), Buffer.from(signature, 'base64'))) return null;
-  return { owner, name, sequence, value: value === null ? null : Buffer.from(value, 'base64') };
+  return {
+    record: { owner, name, sequence, value: value === null ? null : Buffer.from(value, 'base64') },
+    isAuthentic: () =>
+      verifySignature(owner, signedBytes(owner, name, sequence, value), Buffer.from(signature, 'base64')),
+  };
 }

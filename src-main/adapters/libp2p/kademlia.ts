@@ -2,8 +2,7 @@ import { createHash } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { PeerId } from '@libp2p/interface';
 import { peerIdFromString } from '@libp2p/peer-id';
-import { CID } from 'multiformats/cid';
-import { create as createDigest } from 'multiformats/hashes/digest';
+import type { CID } from 'multiformats/cid';
 import { fail, ok } from '../../../shared/domain/failure.ts';
 import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
@@ -12,8 +11,10 @@ import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinNode } from './create-node.ts';
 import type { ClosestPeer, SwarmDht } from './network-types.ts';
 import type { Identity } from './identity.ts';
+import { contentKey, serviceKey } from './dht-provider-keys.ts';
 import { DhtLookupTrace } from './dht-lookup-trace.ts';
 import { hashTableRecordBytesMax, hashTableTimeoutMs } from './limits.ts';
+import { DhtRecordCopies } from './dht-record-copies.ts';
 import { DhtRecordStore } from './dht-record-store.ts';
 import {
   dhtRecordKey,
@@ -32,32 +33,40 @@ interface WithRoutingTable {
 const putAttemptsMax = 3;
 const putRetryMs = 300;
 const closestMax = 20;
-/** The multicodec codes for raw bytes and SHA-256. */
-const rawCodec = 0x55;
-const sha256Code = 0x12;
+/** How long a lookup waits for such a peer. */
+const routingWaitMs = 600;
+const routingPollMs = 50;
 
 export interface DhtOptions {
   readonly isMember: (id: NodeId) => boolean;
   /** Whether a machine's role lets it publish. */
   readonly mayPublish: (id: NodeId) => boolean;
-  /** Whether the swarm has no other member. */
-  readonly isAlone: () => boolean;
+  /** All members, including this machine. */
+  readonly members: () => readonly NodeId[];
 }
 
 /** The swarm's Kademlia DHT, restricted to members. */
 export class Libp2pDht implements SwarmDht {
   readonly records = new DhtRecordStore();
+  readonly copies: DhtRecordCopies;
   readonly #identity: Identity;
   readonly #isMember: (id: NodeId) => boolean;
   readonly #mayPublish: (id: NodeId) => boolean;
-  readonly #isAlone: () => boolean;
+  readonly #members: () => readonly NodeId[];
   #node: SkeinNode | null = null;
 
-  constructor(identity: Identity, { isMember, mayPublish, isAlone }: DhtOptions) {
+  constructor(identity: Identity, { isMember, mayPublish, members }: DhtOptions) {
     this.#identity = identity;
     this.#isMember = isMember;
     this.#mayPublish = mayPublish;
-    this.#isAlone = isAlone;
+    this.#members = members;
+    this.copies = new DhtRecordCopies({
+      store: this.records,
+      mayPublish,
+      shouldHold: (holder, { owner, name }) =>
+        this.#holdersAmong([identity.id, ...this.#connected()], owner, name).includes(holder),
+      now: Date.now,
+    });
   }
 
   readonly validators = {
@@ -130,6 +139,26 @@ export class Libp2pDht implements SwarmDht {
       .map(({ id, distance }) => ({ id, commonBits: leadingZeroBits(distance) }));
   }
 
+  /** Which of these members store a record: its owner and those closest to its key. */
+  #holdersAmong(members: readonly NodeId[], owner: NodeId, name: string): readonly NodeId[] {
+    const others = members.filter((id) => id !== owner);
+    if (others.length <= closestMax) return members;
+    return [owner, ...this.#byDistance(sha256(dhtRecordKey(owner, name)), others).map(({ id }) => id)];
+  }
+
+  #connected(): readonly NodeId[] {
+    return (this.#node?.getPeers() ?? []).map((peer) => nodeId(peer.toString()));
+  }
+
+  /** Lookups start from the routing table, which a peer enters a moment after it has connected. */
+  async #awaitRouting(): Promise<void> {
+    for (let waitedMs = 0; waitedMs < routingWaitMs; waitedMs += routingPollMs) {
+      const routed = new Set(this.routingTablePeers().map(({ id }) => id));
+      if (routed.size >= closestMax || this.#connected().every((id) => routed.has(id))) return;
+      await pause(routingPollMs);
+    }
+  }
+
   async put(name: string, value: Uint8Array | null, sequence: number): Promise<Result<null>> {
     const node = this.#node;
     if (node === null) return fail('not-running', msg('network.notRunning'));
@@ -143,7 +172,7 @@ export class Libp2pDht implements SwarmDht {
         // kad-dht reports a peer's refusal as an event, and ends normally even if all of them refused.
         for await (const event of node.services.dht.put(dhtRecordKey(this.#identity.id, name), bytes, { signal }))
           isStored ||= event.name === 'PEER_RESPONSE' && event.record !== undefined && bytes.equals(event.record.value);
-        if (isStored || this.#isAlone()) return ok(null);
+        if (isStored || this.#members().length <= 1) return ok(null);
         if (node.getPeers().length === 0) return fail('peer-unreachable', msg('network.noPeerForRecord', { name }));
         if (attempt < putAttemptsMax) await pause(putRetryMs, null, { signal });
       }
@@ -155,25 +184,36 @@ export class Libp2pDht implements SwarmDht {
   }
 
   async get(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>> {
-    if (this.#node === null) return fail('not-running', msg('network.notRunning'));
+    const node = this.#node;
+    if (node === null) return fail('not-running', msg('network.notRunning'));
+    const notFound = fail('not-found', msg('network.recordNotFound', { name, owner }));
+    if (!this.#mayPublish(owner)) return notFound;
+    await this.#awaitRouting();
     const key = dhtRecordKey(owner, name);
-    let newest: SignedDhtRecord | null = this.#mayPublish(owner) ? (this.records.get(owner, name) ?? null) : null;
+    const versions: SignedDhtRecord[] = [];
+    const answered = new Set<NodeId>();
     const signal = AbortSignal.timeout(hashTableTimeoutMs);
     try {
       // Read the responses, not the final VALUE event: kad-dht throws before that event if one peer refuses an update.
-      for await (const event of this.#node.services.dht.get(key, { signal })) {
-        if (event.name !== 'PEER_RESPONSE' || event.record === undefined) continue;
-        const record = parseDhtRecord(key, event.record.value);
-        if (record !== null && record.sequence >= (newest?.sequence ?? 0)) newest = record;
+      for await (const event of node.services.dht.get(key, { signal })) {
+        if (event.name !== 'PEER_RESPONSE') continue;
+        answered.add(nodeId(event.from.toString()));
+        const record = event.record === undefined ? null : parseDhtRecord(key, event.record.value);
+        if (record !== null) versions.push(record);
       }
-    } catch (cause) {
-      if (newest === null && signal.aborted) return fail('timed-out', msg('network.lookupTimedOut', { name }));
-      if (newest === null)
-        return fail('not-found', msg('network.lookupFailed', { name, owner, reason: reasonOf(cause) }));
+    } catch {
+      // The answers so far decide.
     }
-    if (newest === null || newest.value === null)
-      return fail('not-found', msg('network.recordNotFound', { name, owner }));
-    return ok({ value: newest.value, sequence: newest.sequence });
+    const held = this.records.get(owner, name);
+    if (held !== undefined) versions.push(held);
+    const [newest] = versions.sort((left, right) => right.sequence - left.sequence);
+    if (newest !== undefined)
+      return newest.value === null ? notFound : ok({ value: newest.value, sequence: newest.sequence });
+    if (signal.aborted) return fail('timed-out', msg('network.lookupTimedOut', { name }));
+    // That this machine has no copy proves nothing: it may have been off when the record was put.
+    const holders = this.#holdersAmong(this.#members(), owner, name);
+    if (owner === this.#identity.id || holders.some((id) => answered.has(id))) return notFound;
+    return fail('peer-unreachable', msg('network.noHolderReached', { name }));
   }
 
   async provide(content: ContentHash): Promise<Result<null>> {
@@ -192,11 +232,33 @@ export class Libp2pDht implements SwarmDht {
     }
   }
 
-  async providers(content: ContentHash): Promise<readonly NodeId[]> {
+  providers(content: ContentHash): Promise<readonly NodeId[]> {
+    return this.#providersOf(contentKey(content));
+  }
+
+  async provideService(service: string | null): Promise<void> {
+    const signal = AbortSignal.timeout(hashTableTimeoutMs);
+    try {
+      for await (const event of this.#node?.services.dht.provide(serviceKey(service), { signal }) ?? []) void event;
+    } catch {
+      // kad-dht has stored the announcement here first, so a lookup that reaches this machine finds it.
+    }
+  }
+
+  async withdrawService(service: string | null): Promise<void> {
+    await this.#node?.services.dht.cancelReprovide(serviceKey(service));
+  }
+
+  async serviceProviders(service: string | null): Promise<readonly NodeId[]> {
+    await this.#awaitRouting();
+    return this.#providersOf(serviceKey(service));
+  }
+
+  async #providersOf(key: CID): Promise<readonly NodeId[]> {
     const found = new Set<NodeId>();
     const signal = AbortSignal.timeout(hashTableTimeoutMs);
     try {
-      for await (const event of this.#node?.services.dht.findProviders(contentKey(content), { signal }) ?? [])
+      for await (const event of this.#node?.services.dht.findProviders(key, { signal }) ?? [])
         if (event.name === 'PROVIDER') for (const { id } of event.providers) found.add(nodeId(id.toString()));
     } catch {
       // On a timeout, use the providers found so far.
@@ -210,10 +272,6 @@ function selectNewest(key: Uint8Array, values: readonly Uint8Array[]): number {
   const sequences = values.map((value) => parseDhtRecord(key, value)?.sequence ?? -1);
   return Math.max(0, sequences.indexOf(Math.max(...sequences)));
 }
-
-/** Labels every blob hash as SHA-256, whatever its algorithm; the DHT does not verify it. */
-const contentKey = (content: ContentHash): CID =>
-  CID.createV1(rawCodec, createDigest(sha256Code, Buffer.from(content, 'hex')));
 
 const sha256 = (bytes: Uint8Array): Buffer => createHash('sha256').update(bytes).digest();
 

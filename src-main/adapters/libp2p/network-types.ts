@@ -2,6 +2,7 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { BulkConnections } from '../../ports/bulk-connections.ts';
+import type { DhtCopies } from '../../ports/dht-copies.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStreams } from '../../ports/streams.ts';
 import type { FrameTransport } from '../../ports/transport.ts';
@@ -11,7 +12,7 @@ import type { SimulatedCable } from './simulated-cable.ts';
 import type { LookupStep } from './dht-lookup-trace.ts';
 
 export interface SkeinNetworkOptions {
-  /** The state directory, which holds `addresses.json`. */
+  /** The state directory, which holds `addresses.json` and the records of the hash table. */
   readonly home: string;
   readonly identity: Identity;
   /** The machines that may connect. Membership records received from other members are merged into this set. */
@@ -51,6 +52,7 @@ export interface ClosestPeer {
 
 /** The swarm's distributed hash table. Its contents are only hints. */
 export interface SwarmDht {
+  readonly copies: DhtCopies;
   /** The members closest to a key by XOR distance, nearest first, including this node. */
   closestPeers(key: Uint8Array): Promise<{
     readonly keyHash: string;
@@ -68,12 +70,21 @@ export interface SwarmDht {
    * with `peer-unreachable` if the swarm has other members and none of them stored it.
    */
   put(name: string, value: Uint8Array | null, sequence: number): Promise<Result<null>>;
-  /** The newest record that `owner` published under `name`; fails with `not-found`. */
+  /**
+   * The newest record that `owner` published under `name`. Fails with `not-found`, or with `peer-unreachable` or `timed-out`
+   * if that is not known.
+   */
   get(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>>;
   /** Announces to the members closest to a blob's key that this node has the blob. The announcement lasts a day. */
   provide(content: ContentHash): Promise<Result<null>>;
   /** The other members that have announced the blob. */
   providers(content: ContentHash): Promise<readonly NodeId[]>;
+  /** Announces that this node offers a service, now and every hour until it is withdrawn. Null stands for any service. */
+  provideService(service: string | null): Promise<void>;
+  /** Other members keep the announcement for up to a day. */
+  withdrawService(service: string | null): Promise<void>;
+  /** The other members that have announced the service. They may no longer offer it. */
+  serviceProviders(service: string | null): Promise<readonly NodeId[]>;
 }
 
 export interface NetworkCounters {

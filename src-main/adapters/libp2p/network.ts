@@ -17,6 +17,7 @@ import { hasOpenByteStreams, Libp2pByteStreams } from './byte-streams.ts';
 import { bestConnection, peerOf, relayOf, remoteHostOf } from './connections.ts';
 import { createNode } from './create-node.ts';
 import type { SkeinNode } from './create-node.ts';
+import { DhtRecordFile } from './dht-record-file.ts';
 import { Dialler } from './dialler.ts';
 import { formatMultiaddr, parseMultiaddr, withoutZone, type Endpoint } from './endpoint.ts';
 import type { NetworkCounters, PeerLink, SkeinNetwork, SkeinNetworkOptions } from './network-types.ts';
@@ -61,6 +62,7 @@ class Libp2pNetwork implements SkeinNetwork {
   readonly dht: Libp2pDht;
   readonly #options: SkeinNetworkOptions;
   readonly #cable: SimulatedCable;
+  readonly #recordFile: DhtRecordFile;
   #addressBook = new AddressBook();
   #node: SkeinNode | null = null;
   #sync: MembershipSync | null = null;
@@ -91,18 +93,21 @@ class Libp2pNetwork implements SkeinNetwork {
     this.reports = new ReportFrames(this.transport, isMember);
     this.dht = new Libp2pDht(identity, {
       isMember,
-      isAlone: () => membership.members().length <= 1,
+      members: () => membership.members().map(({ id }) => id),
       mayPublish: (id) => (membership.member(id)?.role ?? 'observer') !== 'observer',
     });
+    this.#recordFile = new DhtRecordFile(this.dht.records, options.home, logger);
   }
 
   async start(): Promise<Result<null>> {
     if (this.#node !== null) return fail('already-exists', msg('network.alreadyRunning'));
     this.#addressBook = await openAddressBook(this.#options.home);
     this.#savedChanges = -1;
+    await this.#recordFile.open();
     const started = await startOnFirstFree(this.#options.listenHost, this.#ports(), (listen) => this.#build(listen));
     if (!started.ok) {
       this.transport.detach();
+      await this.#recordFile.close();
       return started;
     }
     const node = started.value;
@@ -135,6 +140,7 @@ class Libp2pNetwork implements SkeinNetwork {
     await this.#saveAddressBook();
     this.#node = null;
     await node.stop();
+    await this.#recordFile.close();
   }
 
   addresses(): readonly string[] {

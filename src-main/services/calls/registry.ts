@@ -81,5 +81,5 @@ const registrationSchema = z.object({
   isCommand: z.optional(z.boolean()),
 });
 
-const parseRegistration = (text: string): ServiceRegistration | null =>
+export const parseRegistration = (text: string): ServiceRegistration | null =>
   registrationSchema.safeParse(parseJson(text)).data ?? null;

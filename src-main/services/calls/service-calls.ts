@@ -2,12 +2,12 @@ import { balancePolicies } from '../../../shared/domain/balance-policies.ts';
 import { unwrapResult, usageError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
-import type { ServiceCalls } from '../../api/service-interfaces.ts';
+import type { ServiceCalls, ServiceEndpoint } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import type { PeerHolder } from '../common/peer-holder.ts';
 import { requireNonObserver } from './require-non-observer.ts';
-import type { ServiceRouter } from './service-router.ts';
+import type { ServiceQuery, ServiceRouter } from './service-router.ts';
 
 export interface ServiceCallsDependencies {
   readonly self: NodeId;
@@ -26,18 +26,58 @@ export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>)
         msg('messaging.choosePolicy', { choices: balancePolicies.join(', ') }),
       );
     const onNode = on === undefined ? null : unwrapResult(resolveMember(membership, on));
+    const query = { service: name.toLowerCase(), on: onNode, policy };
     const tried = new Set<string>();
-    for (;;) {
-      const selection = serviceRouter.choose({ service: name.toLowerCase(), on: onNode, policy }, tried);
-      if (selection === null) return;
-      const { instance, reason, isOnlyOne, end } = selection;
-      tried.add(instance.id);
-      const { id, node, speaks, isRepeatable } = instance;
-      yield {
-        ...{ instance: id, machine: nodeRef(membership, node).name, speaks, isRepeatable, reason, isOnlyOne, end },
-        mayBeCommand: instance.isCommand !== false,
-        open: () => serviceRouter.open(instance),
-      };
+    /** Why the latest instance could not be reached; null if it could. */
+    let openFailure: unknown = null;
+
+    function* knownInstances(): Generator<ServiceEndpoint> {
+      for (;;) {
+        const selection = serviceRouter.choose(query, tried);
+        if (selection === null) return;
+        const { instance, reason, isOnlyOne, end } = selection;
+        tried.add(instance.id);
+        openFailure = null;
+        yield {
+          instance: instance.id,
+          machine: nodeRef(membership, instance.node).name,
+          speaks: instance.speaks,
+          isRepeatable: instance.isRepeatable,
+          mayBeCommand: instance.isCommand !== false,
+          reason,
+          isOnlyOne,
+          end,
+          open: () =>
+            serviceRouter.open(instance).catch((error: unknown) => {
+              openFailure = error;
+              throw error;
+            }),
+        };
+      }
     }
+
+    yield* knownInstances();
+    if (tried.size > 0 && openFailure === null) return;
+    yield lookupAttempt(serviceRouter, query, openFailure);
+    yield* knownInstances();
   };
 }
+
+/**
+ * Callers wait only while an endpoint opens. This one looks for more instances and then fails, so that the caller goes on to
+ * those that were found. If there are none, its error is the call's.
+ */
+const lookupAttempt = (router: ServiceRouter, query: ServiceQuery, earlierFailure: unknown): ServiceEndpoint => ({
+  instance: '',
+  machine: '',
+  speaks: 'http',
+  isRepeatable: false,
+  mayBeCommand: true,
+  reason: '',
+  isOnlyOne: false,
+  end: () => undefined,
+  open: async () => {
+    await router.lookUp(query);
+    throw earlierFailure instanceof Error ? earlierFailure : router.notOffered(query);
+  },
+});

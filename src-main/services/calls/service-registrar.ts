@@ -3,17 +3,18 @@ import { kvKey, type KvKey, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { KvOperation } from '../../core/kv/commands.ts';
+import { serviceInstancesMax } from '../../formats/swarm-requests.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LocalSockets, LocalTarget } from '../../ports/local-sockets.ts';
 import { pause } from '../common/backoff.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { SessionManager } from '../replica/session-manager.ts';
 import { checkServiceHealth } from './health-check.ts';
+import type { OwnServiceInstances } from './own-service-instances.ts';
 import { serviceInstanceKey, encodeRegistration, type ServiceRegistration } from './registry.ts';
 
 const checkEveryMs = 2_000;
 const proposeTimeoutMs = 10_000;
-const registrationsMax = 256;
 
 export interface LocalServiceRegistration extends ServiceRegistration {
   readonly service: string;
@@ -35,12 +36,13 @@ export interface ServiceRegistrarOptions {
   readonly self: NodeId;
   readonly replica: Replica;
   readonly sessionManager: Pick<SessionManager, 'held'>;
+  readonly ownInstances: Pick<OwnServiceInstances, 'add' | 'remove'>;
   readonly sockets: LocalSockets;
   readonly clock: Clock;
 }
 
 /**
- * Publishes this machine's service instances to the swarm, for as long as their clients keep them registered and they
+ * Publishes this machine's service instances in the registry and the DHT, for as long as their clients keep them registered and they
  * are healthy.
  */
 export class ServiceRegistrar {
@@ -69,10 +71,11 @@ export class ServiceRegistrar {
     registration: LocalServiceRegistration,
     signal: AbortSignal,
   ): AsyncGenerator<ServiceRegistrationState> {
-    if (this.#registrations.size >= registrationsMax)
-      throw failureError('limit-reached', msg('messaging.tooManyServices', { max: registrationsMax }));
-    const { self, sockets, clock } = this.#options;
-    const instance = serviceInstanceKey(registration.service, self, ++this.#count);
+    if (this.#registrations.size >= serviceInstancesMax)
+      throw failureError('limit-reached', msg('messaging.tooManyServices', { max: serviceInstancesMax }));
+    const { self, sockets, clock, ownInstances } = this.#options;
+    const number = ++this.#count;
+    const instance = serviceInstanceKey(registration.service, self, number);
     this.#registrations.set(instance, registration);
     let last = '';
     let isOffered = false;
@@ -81,6 +84,8 @@ export class ServiceRegistrar {
         // Servers log empty connections, so an instance without a check path is not probed as long as calls succeed.
         const skipsCheck: boolean = registration.checkPath === null && isOffered && !this.#suspects.delete(instance);
         const healthFailure: Failure | null = skipsCheck ? null : await checkServiceHealth(sockets, registration);
+        if (healthFailure === null)
+          ownInstances.add({ ...registration, id: instance, node: self, number, since: clock.wall() });
         const failure: Failure | null = healthFailure ?? (await this.#publish(instance, registration));
         if (healthFailure !== null) await this.#withdraw(instance);
         isOffered = failure === null;
@@ -98,6 +103,8 @@ export class ServiceRegistrar {
   /** The key expires with this machine's session, so it is written again under each new session. */
   async #publish(key: KvKey, registration: LocalServiceRegistration): Promise<Failure | null> {
     const { replica, sessionManager } = this.#options;
+    // Without a coordinator, callers find the instance through the DHT.
+    if (replica.status().coordinator === null) return null;
     const session = sessionManager.held;
     if (session === null) return makeFailure('no-coordinator', msg('messaging.registerWithoutSession'));
     if (replica.state().kv.get(key)?.session === session) return null;
@@ -105,6 +112,7 @@ export class ServiceRegistrar {
   }
 
   async #withdraw(key: KvKey): Promise<void> {
+    this.#options.ownInstances.remove(key);
     if (this.#options.replica.state().kv.get(key) !== null) await this.#propose({ type: 'delete', key });
   }
 

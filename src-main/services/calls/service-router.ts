@@ -1,14 +1,14 @@
 import type { BalancePolicy } from '../../../shared/domain/balance-policies.ts';
-import { FailureError, makeFailure } from '../../../shared/domain/failure.ts';
+import { failureError, type FailureError } from '../../../shared/domain/failure.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import { Balancer, type BalancerStats } from '../../core/balancer/balancer.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { LocalSocket } from '../../ports/local-sockets.ts';
-import type { Replica } from '../replica/replica.ts';
 import type { ServiceConnector } from './service-connector.ts';
-import { listServiceInstances, type ServiceInstance } from './registry.ts';
+import type { ServiceDirectory } from './service-directory.ts';
+import type { ServiceInstance } from './registry.ts';
 
 export interface ServiceQuery {
   readonly service: string;
@@ -28,7 +28,7 @@ export interface SelectedInstance {
 }
 
 export interface ServiceRouterOptions {
-  readonly replica: Replica;
+  readonly directory: ServiceDirectory;
   readonly connector: ServiceConnector;
   readonly clock: Clock;
   readonly roundTripMs: (node: NodeId) => number | null;
@@ -48,21 +48,17 @@ export class ServiceRouter {
     return this.#balancer.stats(instance.id, this.#options.clock.now());
   }
 
-  /** Returns null if all instances have been tried. Throws `not-found` if the service has no matching instance at all. */
+  instances(): Promise<readonly ServiceInstance[]> {
+    return this.#options.directory.list();
+  }
+
+  /** Returns null if all known instances have been tried. */
   choose({ service, policy, on }: ServiceQuery, tried: ReadonlySet<string>): SelectedInstance | null {
-    const { replica, clock, changed } = this.#options;
-    const state = replica.state();
-    const instances = listServiceInstances(state, service);
-    const matching = instances.filter(({ node }) => on === null || node === on);
-    if (matching.length === 0) throw new FailureError(notOffered(service, instances.length > 0));
-    const slots = new Map(state.sessions.list().map(({ node, capacity }) => [node, capacity.slots]));
+    const { directory, clock, changed } = this.#options;
+    const matching = directory.known(service, on);
     const candidates = matching
       .filter(({ id }) => !tried.has(id))
-      .map(({ id, node }) => ({
-        id,
-        weight: Math.max(1, slots.get(node) ?? 1),
-        distanceMs: this.#options.roundTripMs(node),
-      }));
+      .map(({ id, node, slots }) => ({ id, weight: Math.max(1, slots), distanceMs: this.#options.roundTripMs(node) }));
     const choice = this.#balancer.choose(candidates, policy, clock.now(), Math.random);
     const instance = matching.find(({ id }) => id === choice?.id);
     if (choice === null || instance === undefined) return null;
@@ -80,15 +76,36 @@ export class ServiceRouter {
     };
   }
 
+  /** Looks for instances that `choose` does not know, after those that it knows could not be reached. */
+  lookUp({ service }: ServiceQuery): Promise<void> {
+    return this.#options.directory.lookUp(service);
+  }
+
+  /** The error for a query that matches no instance even after a lookup. */
+  notOffered({ service, on }: ServiceQuery): FailureError {
+    const { directory } = this.#options;
+    if (!directory.isComplete(on))
+      return failureError('peer-unreachable', msg('messaging.notOfferedInReach', { service }));
+    return directory.known(service, null).length > 0
+      ? failureError('not-found', msg('messaging.notOfferedThere', { service }), msg('messaging.listProviders'))
+      : failureError('not-found', msg('messaging.notOffered', { service }), msg('messaging.listServices'));
+  }
+
   /** Connects to the first reachable instance. Throws the error of the last attempt. */
   async connect(
     query: ServiceQuery,
   ): Promise<{ readonly selection: SelectedInstance; readonly connection: LocalSocket }> {
     const tried = new Set<string>();
-    let failure: unknown = new FailureError(notOffered(query.service, false));
+    let failure: unknown = null;
+    let hasLookedUp = false;
     for (;;) {
       const selection = this.choose(query, tried);
-      if (selection === null) throw failure;
+      if (selection === null) {
+        if (hasLookedUp) throw tried.size > 0 ? failure : this.notOffered(query);
+        await this.lookUp(query);
+        hasLookedUp = true;
+        continue;
+      }
       tried.add(selection.instance.id);
       try {
         return { selection, connection: await this.#options.connector.open(selection.instance, true) };
@@ -103,8 +120,3 @@ export class ServiceRouter {
     return this.#options.connector.open(instance, false);
   }
 }
-
-const notOffered = (service: string, isElsewhere: boolean) =>
-  isElsewhere
-    ? makeFailure('not-found', msg('messaging.notOfferedThere', { service }), msg('messaging.listProviders'))
-    : makeFailure('not-found', msg('messaging.notOffered', { service }), msg('messaging.listServices'));

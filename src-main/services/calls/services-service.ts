@@ -17,7 +17,6 @@ import type { Replica } from '../replica/replica.ts';
 import { forwardPort } from './port-forward.ts';
 import { requireNonObserver } from './require-non-observer.ts';
 import type { ServiceRegistrar } from './service-registrar.ts';
-import { listServiceInstances } from './registry.ts';
 import type { ServiceQuery, ServiceRouter } from './service-router.ts';
 import { callWithText } from './text-call.ts';
 
@@ -36,9 +35,9 @@ export function createServicesService(
   changes: ChangeNotifier,
   sockets: LocalSockets,
 ): SkeinServices['services'] {
-  const view = () => {
+  const view = async () => {
     const peer = holder.current;
-    const listed = peer === null ? [] : servicesOf(peer);
+    const listed = peer === null ? [] : await servicesOf(peer);
     return changes.frame(provenanceOf(peer), { services: listed });
   };
   return {
@@ -82,8 +81,8 @@ export function createServicesService(
   };
 }
 
-function servicesOf(peer: ServicesDependencies): Service[] {
-  const byName = Map.groupBy(listServiceInstances(peer.replica.state()), ({ service }) => service);
+async function servicesOf(peer: ServicesDependencies): Promise<Service[]> {
+  const byName = Map.groupBy(await peer.serviceRouter.instances(), ({ service }) => service);
   return [...byName].map(([name, instances]) => ({
     name,
     instances: instances.map((instance) => {

@@ -18,7 +18,7 @@ export interface PeerNetwork {
   }[];
   connect(address: string): Promise<Result<NodeId>>;
   ping(id: NodeId): Promise<Result<number>>;
-  /** A member's newest DHT record with this name; fails with `not-found`. */
+  /** A member's newest DHT record with this name; fails with `not-found`, or with another code if that is not known. */
   tableRecord(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>>;
   tableKey(owner: NodeId, name: string): Uint8Array;
   tableContentKey(content: ContentHash): Uint8Array;

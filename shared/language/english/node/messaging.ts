@@ -15,6 +15,8 @@ export const messaging = {
   'messaging.notOfferedThere': 'That machine does not offer “{service}”.',
   'messaging.listProviders': 'See which machines offer it: skein services',
   'messaging.notOffered': 'No machine offers “{service}” right now.',
+  'messaging.notOfferedInReach':
+    'No reachable machine offers “{service}”. Without a majority, it is not known whether another does.',
   'messaging.listServices': 'List the available services: skein services',
   'messaging.offerServices': 'offer services',
   'messaging.connectToServices': 'connect to services',

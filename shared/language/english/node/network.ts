@@ -17,7 +17,8 @@ export const network = {
   'network.recordNotStored': 'The record {name} was not stored: {reason}.',
   'network.recordRefused': 'No other machine has stored “{name}”: they refused it or did not answer.',
   'network.lookupTimedOut': 'The lookup of record {name} timed out: the hash table did not answer.',
-  'network.lookupFailed': 'No record {name} of {owner} was found: {reason}.',
+  'network.noHolderReached':
+    'Whether there is a record “{name}” is not known: no machine that would store it has answered.',
   'network.recordNotFound': 'No record {name} of {owner} was found.',
   'network.announceFailed': 'File {content} could not be announced: {reason}.',
   'network.portOnHost': 'port {port} on {host}',

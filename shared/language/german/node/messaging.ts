@@ -18,6 +18,8 @@ export const messaging: Record<keyof typeof english, string> = {
   'messaging.notOfferedThere': 'Jener Rechner bietet „{service}“ nicht an.',
   'messaging.listProviders': 'Die Seite „Dienste“ zeigt, welche Rechner ihn anbieten.',
   'messaging.notOffered': 'Niemand bietet gerade „{service}“ an.',
+  'messaging.notOfferedInReach':
+    'Kein erreichbarer Rechner bietet „{service}“ an. Ohne Mehrheit ist nicht bekannt, ob ein anderer es tut.',
   'messaging.listServices': 'Die Seite „Dienste“ zeigt, was es gibt.',
   'messaging.offerServices': 'Dienste anbieten',
   'messaging.connectToServices': 'sich mit Diensten verbinden',

@@ -21,7 +21,8 @@ export const network: Record<keyof typeof english, string> = {
   'network.recordRefused': 'Kein anderer Rechner hat „{name}“ gespeichert: Sie haben abgelehnt oder nicht geantwortet.',
   'network.lookupTimedOut':
     'Ob es eine Notiz {name} gibt, ist nicht bekannt: Die Tabelle hat nicht rechtzeitig geantwortet.',
-  'network.lookupFailed': 'Eine Notiz {name} von {owner} fand sich nicht: <t>{reason}</t>.',
+  'network.noHolderReached':
+    'Ob es eine Notiz „{name}“ gibt, ist nicht bekannt: Kein Rechner, der sie speichern würde, hat geantwortet.',
   'network.recordNotFound': 'Eine Notiz {name} von {owner} fand sich nicht.',
   'network.announceFailed': 'Niemand hat vom Inhalt {content} erfahren: <t>{reason}</t>.',
   'network.portOnHost': 'Port {port} auf {host}',

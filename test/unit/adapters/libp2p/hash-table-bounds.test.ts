@@ -1,8 +1,10 @@
+import { base32 } from 'multiformats/bases/base32';
 import { expect, it } from 'vitest';
 import { createIdentity, type Identity } from '../../../../src-main/adapters/libp2p/identity.ts';
 import { Libp2pDht } from '../../../../src-main/adapters/libp2p/kademlia.ts';
 import { limitDatastore } from '../../../../src-main/adapters/libp2p/datastore-limits.ts';
 import { providedBlobsMax } from '../../../../src-main/adapters/libp2p/limits.ts';
+import { serviceKey } from '../../../../src-main/adapters/libp2p/dht-provider-keys.ts';
 import { DhtRecordStore } from '../../../../src-main/adapters/libp2p/dht-record-store.ts';
 import { dhtRecordKey, signDhtRecord } from '../../../../src-main/adapters/libp2p/dht-record-format.ts';
 import { dhtBytesMax, dhtRecordsMax } from '../../../../src-main/core/machine/limits.ts';
@@ -16,7 +18,7 @@ function fullStore() {
   const clock = { now: 0 };
   const store = new DhtRecordStore(() => clock.now);
   const put = (name: string, sequence = 1, value: Uint8Array | null = Buffer.from('value'), owner = anna): void =>
-    store.put({ owner, name, sequence, value }, new Uint8Array());
+    void store.put({ owner, name, sequence, value }, new Uint8Array());
   for (let index = 0; index < dhtRecordsMax; index++) put(`record ${index}`);
   return { clock, store, put };
 }
@@ -68,7 +70,7 @@ it('a record expires two days after its last renewal, however often it is read',
 it('rejects public keys, forged removals and records from observers', async () => {
   const identity = await createIdentity();
   const validators = (mayPublish: boolean) =>
-    new Libp2pDht(identity, { isMember: () => true, isAlone: () => false, mayPublish: () => mayPublish }).validators;
+    new Libp2pDht(identity, { isMember: () => true, members: () => [], mayPublish: () => mayPublish }).validators;
   const key = dhtRecordKey(identity.id, 'note');
   const record = signDhtRecord(identity, { name: 'note', sequence: 1, value: new Uint8Array() });
   validators(true).skein(key, record);
@@ -102,4 +104,9 @@ it('the libp2p datastore records only members, and only the latest provided blob
     for (const { id } of [member, stranger]) note(`/dht/provider/${content}/${id}`);
   expect(noted.size).toBe(providedBlobsMax);
   expect(noted).not.toContain(`/dht/provider/0/${member.id}`);
+  const service = `/dht/provider/${base32.baseEncode(serviceKey('wiki').multihash.bytes)}/${member.id}`;
+  note(service);
+  for (let content = 0; content <= providedBlobsMax; content++) note(`/dht/provider/more-${content}/${member.id}`);
+  expect(noted.size).toBe(providedBlobsMax + 1);
+  expect(noted).toContain(service);
 });

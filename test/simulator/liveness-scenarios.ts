@@ -66,14 +66,31 @@ export class LivenessScenarios {
     this.#expectCoordinator('any majority');
   }
 
-  /** M6: if all voters but one depart in order, one by one or together, the last one goes on. */
+  /**
+   * M6: if all voters but one depart in order, one by one or together, the last one goes on. If some of them
+   * are known to be on much more, it may have to wait for those.
+   */
   #closeAllButOne(): void {
-    const closing = this.#shuffled(this.#withoutLearners()).slice(1);
+    const [last, ...closing] = this.#shuffled(this.#withoutLearners());
+    const moreAvailable = closing.filter((node) => last !== undefined && this.#isKnownToBeOnMore(node, last));
     for (const group of chance(this.#random, 0.5) ? [closing] : closing.map((node) => [node])) {
       this.#depart(group);
       this.#wait(between(this.#random, 0, 15_000));
     }
+    for (const node of moreAvailable) this.#bringBack(node);
     this.#expectCoordinator('last one goes on');
+  }
+
+  /** Whether any machine has seen `node` for half a day, and has reason to prefer it to `other`. */
+  #isKnownToBeOnMore(node: SimNode, other: SimNode): boolean {
+    return this.#awake.some(({ machine }) => {
+      if (machine === null) return false;
+      const { ranks } = machine.state;
+      const hoursOf = ({ id }: SimNode): number => machine.evidence?.met.find((met) => met.node === id)?.hours ?? 0;
+      const isOutranked = ranks.pinOf(other.id) === 'never' || ranks.bandOf(node.id) >= ranks.bandOf(other.id) + 2;
+      // An hour may begin while the machines depart, so the limits are a little wider than the coordinator's.
+      return hoursOf(node) >= 11 && (isOutranked || hoursOf(other) < 0.8 * hoursOf(node));
+    });
   }
 
   /** L9: a lock that outlives its session stays while its machine is off, and goes when that machine is removed. */

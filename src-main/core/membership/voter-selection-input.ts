@@ -29,6 +29,7 @@ export interface VoterSelectionInput {
   /** The live machines, including this one. */
   readonly candidates: readonly VoterCandidate[];
   readonly isMember: (node: NodeId) => boolean;
+  readonly memberCount: number;
   readonly departing: ReadonlyMap<NodeId, Departure>;
   /** How long a machine has been silent, in milliseconds. */
   readonly absentMs: (node: NodeId) => number;

@@ -10,6 +10,9 @@ export const voterLagMax = 250;
 /** Steady machines required for five voters. With fewer, two more disks in the quorum cost more than they gain. */
 const machinesForFiveVoters = 7;
 
+/** Hours for which a departing voter must have been seen, before its uptime counts against a machine that stays on. */
+const knownHoursMin = 12;
+
 /** The rank of a new voter about which nothing else is known. */
 export const defaultVoterRank = 100;
 
@@ -20,7 +23,8 @@ export const defaultVoterRank = 100;
  *
  * A voter that left the swarm, lost its state directory or announced its departure is replaced at once by a settled
  * machine. If there is neither such a machine nor an anchor, one that only stops or sleeps keeps its seat while a
- * majority stays, so that any majority of the machines can go on later.
+ * majority stays, so that any majority of the machines can go on later. The last one to stay votes alone, unless a
+ * departing one is known to be on much more.
  *
  * A voter that is merely silent is replaced only by a machine that has been steady for `voterStableMs`: after an equally
  * long silence, or after `voterSilentMs` if one more silent voter would lose the quorum. Without a replacement, the
@@ -58,10 +62,12 @@ export function chooseVoters(input: VoterSelectionInput): readonly VoterSeat[] |
 
 /**
  * Whether a voter that only stops or sleeps need not wait, given that `chooseVoters` has no change: a majority stays
- * without it, or no voter stays that could take over.
+ * without it, or no voter stays that could or should take over.
  */
 export const mayDepartWithSeat = (input: VoterSelectionInput): boolean =>
-  hasStayingMajority(input, input.seats) || !input.seats.some((seat) => stays(input, seat) || isUnheard(input, seat));
+  hasStayingMajority(input, input.seats) ||
+  (isTrio(input) && findMoreAvailableVoter(input) !== undefined) ||
+  !input.seats.some((seat) => stays(input, seat) || isUnheard(input, seat));
 
 /** Returns the largest of these voter sets, given in ascending size, that works after all announced departures. */
 function largestWithMajority(
@@ -71,10 +77,34 @@ function largestWithMajority(
   const { seats } = input;
   const largest = sets.findLast((voters) => hasStayingMajority(input, voters)) ?? seats;
   if (largest === sets.at(-1)) return largest;
+  const moreAvailable = findMoreAvailableVoter(input);
+  // Three seats serve any two of three machines, which no sole voter does.
+  if (moreAvailable !== undefined && isTrio(input)) return [];
+  const shrunk = moreAvailable === undefined ? largest : [moreAvailable];
   // Without a quorum the change would be chosen only once a voter is back, when it would do nothing but harm.
   const hasQuorum = seats.filter((seat) => isLive(input, seat)).length >= majority(seats.length);
-  return hasQuorum && !seats.some((seat) => isUnheard(input, seat)) ? largest : [];
+  return hasQuorum && !seats.some((seat) => isUnheard(input, seat)) ? shrunk : [];
 }
+
+/**
+ * When only one voter stays: returns a departing voter that is known to be on much more than every machine that stays,
+ * or undefined. Otherwise the vote would end the evening on the last laptop, and be missing all the next day.
+ */
+function findMoreAvailableVoter(input: VoterSelectionInput): VoterSeat | undefined {
+  const { seats, candidates, departing, hoursOf } = input;
+  const heirs = candidates.filter((candidate) => isFit(input, candidate));
+  if (heirs.length !== 1) return undefined;
+  return seats
+    .filter((seat) => departing.has(seat.node) && willReturn(input, seat) && isCaughtUp(input, seat))
+    .filter(
+      (seat) => hoursOf(seat.node) >= knownHoursMin && !heirs.some((heir) => mayInheritSoleVote(input, heir, seat)),
+    )
+    .sort(byVoterPreference(input))[0];
+}
+
+/** Whether the swarm has three machines, which all vote. */
+const isTrio = (input: VoterSelectionInput): boolean =>
+  input.memberCount === 3 && input.seats.filter((seat) => willReturn(input, seat)).length === 3;
 
 const isLive = ({ candidates, isMember }: VoterSelectionInput, { node, incarnation }: VoterSeat): boolean =>
   isMember(node) && candidates.some((candidate) => candidate.node === node && candidate.incarnation === incarnation);

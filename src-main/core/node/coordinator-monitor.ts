@@ -185,6 +185,7 @@ export class CoordinatorMonitor {
       seats: withLoggedRanks(view.config.voters, view.ranks),
       candidates,
       isMember: (node) => view.members.has(node),
+      memberCount: view.members.size,
       departing: this.#departing,
       absentMs: (node) => this.#liveness.absentMs(now, node),
       hoursOf: view.hoursOf,

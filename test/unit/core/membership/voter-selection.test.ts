@@ -51,6 +51,7 @@ function choose(
     // The coordinator always regards itself as steady.
     candidates: heard.map((one) => (one.node === self ? { ...one, steadyMs: Number.POSITIVE_INFINITY } : one)),
     isMember: (node) => members.includes(node),
+    memberCount: members.length,
     departing: new Map(Object.entries(more.departing ?? {}) as [NodeId, Departure][]),
     absentMs: (node) => more.absentMs?.[node] ?? 0,
     hoursOf: (node) => more.hours?.[node] ?? 0,
@@ -265,6 +266,28 @@ describe('voter selection by overlapping online hours', () => {
     const kept = (b: number): string | null =>
       choose(seats('abc'), candidates('abc'), { departing, hours: { a: 100, b, c: 100 } });
     expect([kept(91), kept(90), kept(89)]).toEqual(['b', 'a', 'a']);
+  });
+
+  describe('when the desktop shuts down before the last laptop', () => {
+    const evening = { departing: { a: 'shutdown' }, absentMs: { c: 60_000 }, hours: { a: 100, b: 40 } } as const;
+
+    it('leaves the vote with the desktop', () => {
+      expect(choose(seats('abc'), candidates('ab'), evening)).toBe('a');
+    });
+
+    it('keeps all seats in a swarm of three, so that any two can go on', () => {
+      expect(choose(seats('abc'), candidates('ab'), { ...evening, members: 'abc' })).toBeNull();
+    });
+
+    it('gives the vote to the laptop if that is on about as much, or too little is known', () => {
+      for (const hours of [{ a: 100, b: 75 }, { a: 11, b: 2 }, {}])
+        for (const members of ['abc', 'abcd'])
+          expect(choose(seats('abc'), candidates('ab'), { ...evening, hours, members })).toBe('b');
+    });
+
+    it('gives the vote to the laptop if the desktop leaves for good', () => {
+      expect(choose(seats('abc'), candidates('ab'), { ...evening, departing: { a: 'leave' } })).toBe('b');
+    });
   });
 
   it('keeps the coordinator when several voters remain', () => {

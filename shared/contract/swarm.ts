@@ -16,7 +16,13 @@ import { jobSchema } from './job-views.ts';
  */
 export const swarmStates = ['none', 'alone', 'healthy', 'degraded', 'electing', 'no-quorum'] as const;
 
-const voterSchema = z.object({ node: nodeRefSchema, rank: z.number(), reachable: z.boolean() });
+const voterSchema = z.object({
+  node: nodeRefSchema,
+  rank: z.number(),
+  reachable: z.boolean(),
+  /** Set if the machine is reachable but has lost the journal that held its vote. The quorum does not count it. */
+  lostVote: z.optional(z.boolean()),
+});
 
 export const pairingRequestSchema = z.object({
   id: z.string(),

@@ -12,7 +12,7 @@ import type { MachineContext } from './machine.ts';
 
 export async function openResilienceParts(
   { identity, logger, changes, cable }: MachineContext,
-  { self, home, membership, rpc, driver, replica: log, activity, connected, roleOf, nameOf }: ConsensusStack,
+  { self, home, membership, network, rpc, driver, replica: log, activity, connected, roleOf, nameOf }: ConsensusStack,
   replica: Replica,
 ): Promise<ResilienceParts & { readonly electionReports: ElectionReports }> {
   const common = { self, rpc, connected, clock: systemClock };
@@ -44,6 +44,8 @@ export async function openResilienceParts(
     advance: () => log.advance,
     setAside: () => log.setAside,
     input: (input) => driver.input(input),
+    changed: () => changes.changed(),
   });
+  network.transport.watchPeers(() => recovery.onPeersChanged());
   return { drills, electionReports, recovery };
 }

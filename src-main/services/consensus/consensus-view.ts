@@ -14,7 +14,7 @@ import { divergenceReason, divergenceText, isRecentDivergence } from './divergen
 import { waitersOf } from '../locks/locks-view.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import { pinAndRank } from './coordinator-pins.ts';
-import { recoveriesView } from '../recovery/recovery-view.ts';
+import { describeLostVotes, recoveriesView } from '../recovery/recovery-view.ts';
 
 export interface ConsensusViewDependencies {
   readonly self: NodeId;
@@ -137,13 +137,15 @@ function quorumView(
   if (config === null) return { needed: 1, reachable: 0, mayFail: 0, words: msg('log.votersUnknown') };
   const needed = quorumOf(config);
   const count = config.voters.length;
-  const reachable = config.voters.filter((voter) => connected.has(voter.node)).length;
+  const { renewed } = peer.recovery.votes;
+  const reachable = config.voters.filter(({ node }) => connected.has(node) && !renewed.includes(node)).length;
   const mayFail = Math.max(0, reachable - needed);
   return {
     needed,
     reachable,
     mayFail,
-    words: describeFaultTolerance(count, reachable, needed, mayFail, soleVoterName(peer, config)),
+    words:
+      describeLostVotes(peer) ?? describeFaultTolerance(count, reachable, needed, mayFail, soleVoterName(peer, config)),
   };
 }
 
@@ -185,6 +187,7 @@ function describeBlockedWork(
   config: VoterConfig | null,
   connected: ReadonlySet<string>,
 ): Unrendered<ConsensusView>['waits'] {
+  if (describeLostVotes(peer) !== null) return [msg('recovery.waitingForMajority')];
   if (config === null) return [msg('log.waitingForState')];
   const missing = config.voters.filter((voter) => !connected.has(voter.node));
   if (config.voters.length - missing.length >= quorumOf(config)) return [msg('log.electing')];

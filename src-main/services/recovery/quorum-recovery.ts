@@ -17,11 +17,12 @@ import { confirmingAdmins, type AdminSets } from '../../swarm/recovery-approval.
 import type { Signer } from '../../swarm/signature.ts';
 import { nodeRef } from '../common/name-resolution.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
+import { LostVotes } from './lost-votes.ts';
 import { RecoveryAcceptor, awaitingConfirmation } from './recovery-acceptor.ts';
 import type { KnownOrder, RecoveryOrderStore } from './recovery-order-store.ts';
 import { checkAbandonedNames, planRecovery, type RecoveryPlan } from './recovery-plan.ts';
 import type { Replica } from '../replica/replica.ts';
-import { mayPromise, encodeSurvivorStatus, chooseRecoveryVoters, type Survivor } from './survivors.ts';
+import { mayPromise, encodeSurvivorStatus, chooseRecoveryVoters, type Survivor, type VoteCount } from './survivors.ts';
 
 /** How long the machine that opens the epoch may take to catch up and start it. */
 const openTimeoutMs = 20_000;
@@ -57,6 +58,8 @@ export interface QuorumRecoveryOptions {
   readonly advance: () => ReplicaPosition;
   readonly setAside: () => readonly SetAsideEntries<LoggedRequest>[];
   readonly input: (input: NodeInput) => void;
+  /** Called when `votes` may have changed. */
+  readonly changed: () => void;
 }
 
 type OrderVerdict = ResponseOf<typeof requests.recoveryOrder>;
@@ -81,12 +84,14 @@ export class QuorumRecovery {
   readonly #options: QuorumRecoveryOptions;
   readonly #self: NodeId;
   readonly #acceptor: RecoveryAcceptor;
+  readonly #lostVotes: LostVotes;
   #stopGossip: () => void = () => undefined;
 
   constructor(options: QuorumRecoveryOptions) {
     this.#options = options;
     this.#self = options.signer.id;
     this.#acceptor = new RecoveryAcceptor({ ...options, self: this.#self });
+    this.#lostVotes = new LostVotes({ ...options, self: this.#self });
   }
 
   start(): void {
@@ -99,18 +104,26 @@ export class QuorumRecovery {
     );
     rpc.serve(requests.recoveryOrder, (request, { peer }) => this.#answer(request, peer));
     this.#scheduleGossip();
+    this.#lostVotes.recount();
   }
 
   async stop(): Promise<void> {
     this.#stopGossip();
+    this.#lostVotes.stop();
     await this.#options.orders.stop();
   }
 
   /** An entry or lease extension that arrives while there is a coordinator shows a majority, which ends any pending orders. */
   onEvent(event: NodeEvent): void {
     const { orders, replica } = this.#options;
+    if (event.type === 'coordinator-changed') this.#lostVotes.recount();
     const isDecision = event.type === 'applied' || event.type === 'leases-extended';
     if (isDecision && orders.awaitsDecision && replica.status().coordinator !== null) orders.decided();
+  }
+
+  /** Called when a machine has connected or disconnected. */
+  onPeersChanged(): void {
+    this.#lostVotes.recount();
   }
 
   /**
@@ -123,6 +136,11 @@ export class QuorumRecovery {
       .list()
       .filter(({ order, record }) => !record.objections.some(({ by }) => by === order.admin))
       .map((known) => ({ ...known, waitMs: longestWait([ok(orders.waitOf(known)), ok(known.othersWaitMs)]) }));
+  }
+
+  /** The voters that cannot vote, as far as that is known; empty while there is a coordinator. */
+  get votes(): VoteCount {
+    return this.#lostVotes.count;
   }
 
   get admins(): AdminSets {

@@ -6,17 +6,13 @@ import { quorumOf } from '../../core/paxos/voters.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import type { Replica } from '../replica/replica.ts';
-import { byMostAdvanced, type Survivor } from './survivors.ts';
+import { byMostAdvanced, countVotes, type Survivor, type VoteCount } from './survivors.ts';
 
-export interface RecoveryPlan {
+export interface RecoveryPlan extends Pick<VoteCount, 'abandon' | 'renewed'> {
   /** Why there is nothing to recover, or why this machine may not recover; null if it may go ahead. */
   readonly obstacle: Failure | null;
   /** The reachable machines, the most advanced first. */
   readonly survivors: readonly Survivor[];
-  /** The unreachable voters, which would be abandoned. */
-  readonly abandon: readonly NodeId[];
-  /** Voters that are reachable but have lost the state directory that held their vote. */
-  readonly renewed: readonly NodeId[];
   readonly epoch: number;
 }
 
@@ -29,13 +25,7 @@ interface PlanContext {
 /** Works out what forcing a new quorum of these machines would involve. */
 export function planRecovery(found: readonly Survivor[], context: PlanContext): RecoveryPlan {
   const survivors = [...found].sort(byMostAdvanced);
-  const { voters = [], seats = [] } = survivors[0] ?? {};
-  const incarnations = new Map(survivors.map(({ node, incarnation }) => [node, incarnation]));
-  const abandon = voters.filter((voter) => !incarnations.has(voter));
-  const renewed = voters.filter((voter, at) => {
-    const seat = seats[at];
-    return seat !== undefined && incarnations.has(voter) && incarnations.get(voter) !== seat;
-  });
+  const { voters, abandon, renewed } = countVotes(survivors);
   const epoch = 1 + Math.max(0, ...survivors.map(({ epochPromised }) => epochPromised));
   const obstacle = whyNotRecoverable(voters.length - abandon.length - renewed.length, voters, context);
   return { survivors, abandon, renewed, epoch, obstacle };

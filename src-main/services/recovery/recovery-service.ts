@@ -1,6 +1,6 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import { ownerOf, type NodeId } from '../../../shared/domain/ids.ts';
-import { phrase, sentences, type Text } from '../../../shared/language/message.ts';
+import { joined, phrase, sentences, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -11,9 +11,7 @@ import { formatLogCommand } from '../replica/format-log-command.ts';
 import { adminsView, recoveriesView, recoveryView } from './recovery-view.ts';
 import { requirePeer, type PeerHolder } from '../common/peer-holder.ts';
 import type { QuorumRecovery } from './quorum-recovery.ts';
-
-/** The warning shown wherever a user can force a quorum. */
-const warning = msg('recovery.splitBrainWarning');
+import type { RecoveryPlan } from './recovery-plan.ts';
 
 type RecoveryMethods = Pick<SkeinServices['swarm'], 'recoverPlan' | 'recover' | 'recoverObject' | 'recoverReview'>;
 
@@ -30,10 +28,11 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
   return {
     recoverPlan: async () => {
       const peer = requirePeer(holder);
-      const { survivors, abandon, renewed, epoch, obstacle } = await peer.recovery.plan();
+      const plan = await peer.recovery.plan();
+      const { survivors, abandon, renewed, epoch, obstacle } = plan;
       return {
         obstacle: obstacle === null ? null : sentences(obstacle.message, obstacle.hint),
-        warning,
+        warning: describeRisks(peer.membership, plan),
         epoch,
         abandon: abandon.map((node) => nodeRef(peer.membership, node)),
         renewed: renewed.map((node) => nodeRef(peer.membership, node)),
@@ -72,6 +71,20 @@ export function createRecoveryService(holder: PeerHolder<RecoveryDependencies>):
       return { items };
     },
   };
+}
+
+/** The warning shown wherever a user can force a quorum. */
+function describeRisks(membership: MembershipSet, { survivors, abandon, renewed }: RecoveryPlan): Text {
+  const splitBrain = msg('recovery.splitBrainWarning');
+  if (renewed.length === 0) return splitBrain;
+  const loss = msg('recovery.lossWarning', {
+    names: joined(
+      renewed.map((node) => nodeRef(membership, node).name),
+      ' and ',
+    ),
+    entry: Math.max(...survivors.flatMap(({ committed, votedThrough }) => [committed, votedThrough])),
+  });
+  return abandon.length === 0 ? loss : phrase`${splitBrain} ${loss}`;
 }
 
 /** The other admins who could give an order its second signature, and how long it must wait without one. */

@@ -1,7 +1,8 @@
 import type { RecoveryOrderView } from '../../../shared/contract/recovery.ts';
 import type { NodeId } from '../../../shared/domain/ids.ts';
-import type { Text } from '../../../shared/language/message.ts';
+import { joined, phrase, type Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import { majority } from '../../core/machine/quorum.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
 import type { SignedOrder } from '../../swarm/recovery-order.ts';
 import { confirmingAdmins, potentialConfirmers } from '../../swarm/recovery-approval.ts';
@@ -37,6 +38,24 @@ export function recoveryView(peer: Peer, pending: PendingOrder): RecoveryOrderVi
     mayConfirm: awaited.includes(peer.self),
     mayObject: admins.now.has(peer.self) && !against.includes(peer.self),
   };
+}
+
+/** Says who has lost a vote and what to do about it, if that is why there is no majority; otherwise null. */
+export function describeLostVotes({ membership, recovery }: Pick<Peer, 'membership' | 'recovery'>): Text | null {
+  const { voters, abandon, renewed } = recovery.votes;
+  const needed = majority(voters.length);
+  const intact = voters.length - renewed.length;
+  if (renewed.length === 0 || intact - abandon.length >= needed) return null;
+  const names = (nodes: readonly NodeId[]): Text =>
+    joined(
+      nodes.map((node) => nodeRef(membership, node).name),
+      ' and ',
+    );
+  const remedy =
+    intact >= needed
+      ? msg('recovery.turnOnOrFormMajority', { names: names(abandon) })
+      : msg('recovery.formNewMajority');
+  return phrase`${msg('recovery.votesLost', { names: names(renewed) })} ${remedy}`;
 }
 
 /** The admins and whether each is reachable. Reachable ones come first, since they are asked first. */

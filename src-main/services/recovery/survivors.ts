@@ -17,6 +17,27 @@ export const byMostAdvanced = (left: Survivor, right: Survivor): number =>
   right.committed - left.committed ||
   right.votedThrough - left.votedThrough;
 
+export interface VoteCount {
+  /** The voters, as the most advanced machine knows them. */
+  readonly voters: readonly NodeId[];
+  /** The unreachable voters, which a recovery would abandon. */
+  readonly abandon: readonly NodeId[];
+  /** Voters that are reachable but have lost the state directory that held their vote. */
+  readonly renewed: readonly NodeId[];
+}
+
+/** Finds the voters that cannot vote, given what the reachable machines have answered. */
+export function countVotes(survivors: readonly Survivor[]): VoteCount {
+  const { voters = [], seats = [] } = survivors.toSorted(byMostAdvanced)[0] ?? {};
+  const incarnations = new Map(survivors.map(({ node, incarnation }) => [node, incarnation]));
+  const abandon = voters.filter((voter) => !incarnations.has(voter));
+  const renewed = voters.filter((voter, at) => {
+    const seat = seats[at];
+    return seat !== undefined && incarnations.has(voter) && incarnations.get(voter) !== seat;
+  });
+  return { voters, abandon, renewed };
+}
+
 /** The new voters: the machine that opens the epoch, plus two more if there are two. Never exactly two voters. */
 export function chooseRecoveryVoters(survivors: readonly Survivor[], opener: NodeId): Voter[] {
   const others = survivors.filter(({ node }) => node !== opener).slice(0, 2);

@@ -24,7 +24,7 @@ import { phasesOfJob } from '../jobs/views/task-phases.ts';
 import { allWaitersOf } from '../locks/locks-view.ts';
 import { nodeRef, listedJobs } from '../common/name-resolution.ts';
 import { formatUnavailability } from '../common/unavailability.ts';
-import { recoveriesView } from '../recovery/recovery-view.ts';
+import { describeLostVotes, recoveriesView } from '../recovery/recovery-view.ts';
 import type { PeerHolder } from '../common/peer-holder.ts';
 import type { QuorumRecovery } from '../recovery/quorum-recovery.ts';
 import type { PackageExchange } from '../environments/package-exchange.ts';
@@ -190,13 +190,15 @@ function latestJobs(peer: OverviewDependencies, jobs: readonly Job[]): NonNullab
 function quorumView(peer: OverviewDependencies, connected: ReadonlySet<string>): Unrendered<Overview>['quorum'] {
   const { config } = peer.replica.status();
   if (config === null) return { voters: [], reachable: 0, needed: 1, mayFail: 0 };
+  const { renewed } = peer.recovery.votes;
   const voters = config.voters.map((voter) => ({
     node: nodeRef(peer.membership, voter.node),
     rank: voter.rank,
     reachable: connected.has(voter.node),
+    lostVote: connected.has(voter.node) && renewed.includes(voter.node) ? true : undefined,
   }));
   const needed = quorumOf(config);
-  const reachable = voters.filter((voter) => voter.reachable).length;
+  const reachable = voters.filter((voter) => voter.reachable && voter.lostVote !== true).length;
   return { voters, reachable, needed, mayFail: Math.max(0, reachable - needed) };
 }
 
@@ -208,6 +210,8 @@ function swarmHealth(
   const { coordinator, config, outdated } = peer.replica.status();
   if (outdated !== null) return { state: 'degraded', message: outdatedNotice, localProblem: 'outdated' };
   const seconds = Math.round(peer.hints.coordinatorSilentMs() / 1_000);
+  const lostVotes = describeLostVotes(peer);
+  if (lostVotes !== null) return { state: 'no-quorum', message: phrase`${lostVotes}${pendingRecoveryText(peer)}` };
   if (coordinator === null && config === null) {
     return { state: 'electing', message: msg('swarm.waitingForCoordinator') };
   }

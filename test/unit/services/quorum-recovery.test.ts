@@ -2,6 +2,8 @@ import { afterEach, expect, it } from 'vitest';
 import { wallTime } from '../../../shared/domain/ids.ts';
 import { english } from '../../../shared/language/message.ts';
 import { requests } from '../../../src-main/formats/requests.ts';
+import { describeLostVotes } from '../../../src-main/services/recovery/recovery-view.ts';
+import type { VoteCount } from '../../../src-main/services/recovery/survivors.ts';
 import { confirmRecovery, signRecovery } from '../../../src-main/swarm/recovery-order.ts';
 import { StreamReader, writeMessage } from './raw-messages.ts';
 import { RecoveryTestSwarm, incarnationOf, type RecoveryTestMachine } from './recovery-swarm.ts';
@@ -57,6 +59,35 @@ it('recovery readmits voters with new incarnations when they are all reachable a
       expect.objectContaining({ node: boris, incarnation: `${incarnationOf(boris)} anew` }),
     ]),
   );
+});
+
+it('without a coordinator, every machine finds out who has lost a vote, and says what helps', async () => {
+  household = await RecoveryTestSwarm.found({ anna: 'admin', boris: 'worker', chloe: 'worker' });
+  const advice = async (name: string, until: (votes: VoteCount) => boolean): Promise<string | null> => {
+    const machine = household.of(name);
+    machine.recovery.onPeersChanged();
+    await machine.clock.advance(1_000);
+    await waitFor(() => expect(until(machine.recovery.votes)).toBe(true));
+    const text = describeLostVotes(machine);
+    return text === null ? null : english(text);
+  };
+  household.renewed.add(household.of('boris').id);
+  expect(await advice('anna', ({ renewed }) => renewed.length === 1)).toBeNull();
+
+  household.disconnect('chloe');
+  expect(await advice('anna', ({ abandon }) => abandon.length === 1)).toMatch(
+    /boris can no longer vote.*Turn on chloe/,
+  );
+
+  household.reconnect('chloe');
+  household.renewed.add(household.of('chloe').id);
+  for (const name of ['anna', 'boris', 'chloe'])
+    expect(await advice(name, ({ renewed }) => renewed.length === 2)).toMatch(
+      /boris and chloe can no longer vote.*skein recover/,
+    );
+
+  household.decide();
+  expect(describeLostVotes(household.of('anna'))).toBeNull();
 });
 
 it('only an admin may recover', async () => {

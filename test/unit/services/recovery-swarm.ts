@@ -144,6 +144,7 @@ export class RecoveryTestSwarm {
           votedThrough: slot(50),
         }),
         setAside: () => [],
+        changed: () => undefined,
         input: (input) => {
           base.inputs.push(input);
           if (input.type === 'promise-epoch') Object.assign(promised, { epoch: input.epoch, to: input.to });

@@ -118,6 +118,9 @@ export const inWindow: Partial<Record<NodeMessageId, string>> = {
   'submit.fetchFirst': 'Fetch them first, on the page of job {id}.',
   'swarm.votersLostState':
     'No coordinator for {seconds} s, although enough machines can be reached: their disks may have been lost or restored from a backup. An admin can form a new majority on the Consensus page.<t>{pendingRecovery}</t>',
+  'recovery.formNewMajority': 'An admin can form a new majority on the Consensus page.',
+  'recovery.turnOnOrFormMajority':
+    'Turn on <t>{names}</t>. If that is not possible, an admin can form a new majority on the Consensus page.',
   'swarm.recoveryRequested': '{name} asks <t>{request}</t>: see the Consensus page.',
   'swarm.turnOnOrRecover': 'Turn on the missing machines. If they are gone for good, see the Consensus page.',
   'swarm.listApprovals': 'Jobs that are appear at the top of the window.',

@@ -20,6 +20,12 @@ export const recovery = {
   'recovery.orderSuperseded': 'The same admin has given a later order since.',
   'recovery.tooManyOrders': '{max} admins have asked for a new quorum already.',
   'recovery.confirmAnOrder': 'Confirm one of them.',
+  'recovery.votesLost': 'No majority: {names} can no longer vote, after a disk error or a restore from a backup.',
+  'recovery.formNewMajority': 'An admin can form a new majority with “skein recover”.',
+  'recovery.turnOnOrFormMajority': 'Turn on {names}. If that is not possible, an admin can run “skein recover”.',
+  'recovery.waitingForMajority': 'Locks, queues and values wait until there is a majority again.',
+  'recovery.lossWarning':
+    'The log is kept up to entry {entry}. Any later change that was stored only on {names} is lost, even if it was confirmed.',
   'recovery.noState': 'This machine has not synchronized with the swarm yet: it has no state to recover from.',
   'recovery.onlyAdminForces': 'Only an admin can force a new quorum.',
   'recovery.nothingToRecover': 'Enough voters can be reached: there is nothing to recover.',

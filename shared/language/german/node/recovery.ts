@@ -23,6 +23,14 @@ export const recovery: Record<keyof typeof english, string> = {
   'recovery.orderSuperseded': 'Derselbe Admin hat seither einen späteren Auftrag gegeben.',
   'recovery.tooManyOrders': '{max} Admins haben schon um eine neue Mehrheit gebeten.',
   'recovery.confirmAnOrder': 'Bestätige eine davon.',
+  'recovery.votesLost':
+    'Keine Mehrheit. Seit einem Plattenfehler oder dem Einspielen einer Sicherung ohne Stimme: <t>{names}</t>.',
+  'recovery.formNewMajority': 'Ein Admin kann auf der Seite „Konsens“ eine neue Mehrheit bilden.',
+  'recovery.turnOnOrFormMajority':
+    'Schalte <t>{names}</t> ein. Geht das nicht, kann ein Admin auf der Seite „Konsens“ eine neue Mehrheit bilden.',
+  'recovery.waitingForMajority': 'Sperren, Warteschlangen und Werte warten, bis es wieder eine Mehrheit gibt.',
+  'recovery.lossWarning':
+    'Das Protokoll bleibt bis Eintrag {entry} erhalten. Spätere Änderungen, die nur auf <t>{names}</t> gespeichert waren, sind verloren, auch wenn sie bestätigt wurden.',
   'recovery.noState': 'Dieser Rechner hat vom Schwarm noch nichts gehört: Er hat nichts, womit es weitergehen könnte.',
   'recovery.onlyAdminForces': 'Nur ein Admin kann eine neue Mehrheit erzwingen.',
   'recovery.nothingToRecover': 'Genug Wähler sind erreichbar: Es gibt nichts wiederherzustellen.',

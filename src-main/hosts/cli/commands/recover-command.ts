@@ -153,7 +153,7 @@ function showPlan(context: CliContext, plan: RecoveryPlan): void {
     context.note(
       `These voters lost their disk or were restored from a backup: ${nameList(renewedOf(plan))}. They are online and will vote again.`,
     );
-  if (plan.abandon.length > 0) context.note(plan.warning);
+  context.note(plan.warning);
   const names = quoteShellCommand(machinesToConfirm(plan).map(({ name }) => name));
   const command = `skein recover --abandon ${names}`;
   const condition = plan.abandon.length > 0 ? 'If they are gone for good' : 'If the original disks cannot be restored';

@@ -59,6 +59,7 @@ export function statusLines(context: CliContext, view: Overview): string[] {
   const tone = view.state === 'healthy' || view.state === 'alone' ? 'good' : 'warn';
   const [only] = quorum.voters.length === 1 && members.total > 1 ? quorum.voters : [];
   const reliance = only === undefined ? '' : `: the swarm relies on ${only.node.name}`;
+  const counted = quorum.voters.some(({ lostVote }) => lostVote === true) ? 'can vote' : 'reachable';
   const rows: [string, string][] = [
     [
       'machine',
@@ -80,7 +81,7 @@ export function statusLines(context: CliContext, view: Overview): string[] {
     ],
     [
       'voters',
-      `${quorum.reachable} of ${quorum.voters.length} reachable, ${quorum.needed} needed, ${quorum.mayFail} may fail${reliance}`,
+      `${quorum.reachable} of ${quorum.voters.length} ${counted}, ${quorum.needed} needed, ${quorum.mayFail} may fail${reliance}`,
     ],
     ['members', `${members.reachable} of ${members.total} reachable`],
     ...(view.versions === null ? [] : [['versions', view.versions.words] as [string, string]]),

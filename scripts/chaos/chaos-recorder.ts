@@ -8,6 +8,8 @@ export class ChaosRecorder {
   readonly operations: Operation[] = [];
   readonly tenures: Tenure[] = [];
   readonly effects: FencedWrite[] = [];
+  /** Keys and locks of which a recovery has said that it loses their latest changes. */
+  readonly keysWithAnnouncedLoss = new Set<string>();
   readonly violations: string[] = [];
   readonly lines: string[] = [];
   readonly faults = new Map<string, number>();

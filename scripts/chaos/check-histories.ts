@@ -6,7 +6,8 @@ import type { ChaosRecorder } from './chaos-recorder.ts';
 
 /** Checks everything that the clients recorded, and records each problem as a violation. */
 export function checkRecordedHistories(recorder: ChaosRecorder): void {
-  const { operations, tenures, effects } = recorder;
+  const { tenures, effects } = recorder;
+  const operations = recorder.operations.filter(({ key }) => !recorder.keysWithAnnouncedLoss.has(key));
   for (const part of partitionByOrder(operations))
     for (const problem of checkWitness(part)) recorder.violation(`witness: ${problem}`);
   const windows = checkWindows(operations);

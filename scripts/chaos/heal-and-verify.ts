@@ -4,6 +4,7 @@ import type { ChaosWorkloads } from './workloads.ts';
 import { probeLock } from './lock-workload.ts';
 import type { ChaosMachine, ChaosCluster } from './machines.ts';
 import type { ChaosRecorder } from './chaos-recorder.ts';
+import { readBackKeys, recoverIfVotesAreLost } from './recover-as-admin.ts';
 
 const settleMs = 90_000;
 const probeMs = 30_000;
@@ -43,6 +44,7 @@ export async function healAndVerify(
   await must('all processes run', () =>
     until('every process', settleMs, () => Promise.resolve(machines.every(({ node }) => node.callable) ? true : null)),
   );
+  await must('there is a majority', () => recoverIfVotesAreLost(machines, recorder, settleMs));
   await must('the swarm is settled', () => swarm.settled(settleMs));
   for (const machine of machines)
     await must(`${machine.name} takes a lock`, () => until('a probe', probeMs, () => probeLock(machine, probeMs)));
@@ -50,6 +52,7 @@ export async function healAndVerify(
   // Let the clients run a little longer, so that the histories contain operations after the last fault.
   await sleep(2_000);
   await must('all that was asked for is promised or refused', () => workloads.stopProducing());
+  for (const machine of machines) await must(`${machine.name} reads every key`, () => readBackKeys(machine, recorder));
   await must('every job has ended', () =>
     until(`${tasks.openCount} open jobs`, jobsMs, () => Promise.resolve(tasks.openCount === 0 ? true : null)),
   );

@@ -53,6 +53,8 @@ export class ChaosMachine {
   /** The disk was filled under the current process. It may exit by itself, or recover once there is space. */
   diskFilled = false;
   isDiskFull = false;
+  /** Whether any of its processes had disk errors injected, which may have cost it its vote. */
+  hadFailingSyncs = false;
 
   constructor(options: {
     index: number;
@@ -117,6 +119,7 @@ export class ChaosMachine {
   /** Makes half of the process's fsync calls fail until it is restarted. */
   failSyncs(): void {
     this.diskFailed = true;
+    this.hadFailingSyncs = true;
     const command = 'enable_random name=posix/io/sync/*,probability=0.5,failinfo=5';
     runCommand('fiu-ctrl', '-f', this.#fiuPrefix, '-c', command, String(this.node.pid));
   }

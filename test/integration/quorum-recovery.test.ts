@@ -130,6 +130,15 @@ it('a swarm whose disks were all restored from copies recovers with the restored
   await until('ada to know what the others have', waitMs, async () =>
     (await ada.api.swarm.recoverPlan()).renewed?.length === names.length ? true : null,
   );
+  for (const node of swarm.nodes) {
+    const { quorum, message } = await until(`${node.name} to count no votes`, waitMs, async () => {
+      const { view } = await node.api.swarm.overview();
+      return view.members.reachable === names.length && view.quorum.reachable === 0 ? view : null;
+    });
+    expect(quorum.mayFail).toBe(0);
+    expect(message).toMatch(/can no longer vote.*skein recover/);
+  }
+  expect((await skein(ada, ['recover'])).err).toContain('is lost, even if it was confirmed');
   const command = ['recover', '--yes', '--abandon', ...names];
   expect(await skein(ada, [...command, '--no-wait'])).toMatchObject({ code: 6 });
   expect(await skein(bob, command)).toMatchObject({ code: 0 });

@@ -85,7 +85,7 @@
     {#if !works && voters.length > 0 && !asked && app.isAdmin}
       <p class="flex flex-wrap items-center gap-x-3 gap-y-2">
         <button type="button" class="button" onclick={() => (forcing = true)}
-          >{view.quorum.reachable < view.quorum.needed
+          >{voters.filter(({ reachable }) => reachable).length < view.quorum.needed
             ? t('consensus.forceQuorumAction')
             : t('consensus.revoteAction')}</button
         >

@@ -1,6 +1,6 @@
 /**
  * Chaos test: real node processes under real faults. `npm run test:chaos -- --help` lists the options. During the
- * faults, clients use locks, keys, tasks, calls, mailboxes, a queue and a topic, and record the results. Afterwards all
+ * faults, clients use locks, keys, tasks, calls, mailboxes, a queue, a topic and the hash table, and record the results. Afterwards all
  * faults are healed, everything must work again, and the records are checked. The last line is a summary. The exit code
  * is 0 only if work was done and there was no violation.
  */

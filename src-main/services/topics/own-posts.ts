@@ -15,6 +15,8 @@ const collectMs = 50;
 const retry = { firstMs: 1_000, longestMs: 60_000 };
 /** Each run is a source, which every catch-up and every causal post of the topic has to name. */
 const runsMax = 32;
+/** The other limits multiply to gigabytes. This leaves room for the largest message in each of the remembered topics. */
+const totalBytesMax = 256 * 1_024 * 1_024;
 /** The file is rewritten when it has grown to twice the size of the retained posts plus this. */
 const slackBytes = 4 * 1_024 * 1_024;
 const linesPerWrite = 512;
@@ -202,6 +204,7 @@ export class OwnPosts {
     this.#recent.delete(first.topic);
     this.#recent.add(first.topic);
     this.#trimOldTopics();
+    this.#trimToTotalBytes();
   }
 
   #trimOldTopics(): void {
@@ -218,9 +221,22 @@ export class OwnPosts {
     }
   }
 
-  #trim(topic: StoredTopic, countMax: number): void {
+  /** Earlier messages go first, because their loss is reported. Old runs go only if that is not enough. */
+  #trimToTotalBytes(): void {
+    for (const name of this.#recent) {
+      if (this.#retainedBytes <= totalBytesMax) return;
+      const topic = this.#topics.get(name);
+      if (topic !== undefined) this.#trim(topic, 0);
+    }
+    for (const topic of this.#topics.values()) {
+      if (this.#retainedBytes <= totalBytesMax) return;
+      this.#trim(topic, 0, 1);
+    }
+  }
+
+  #trim(topic: StoredTopic, countMax: number, keptRunsMax = runsMax): void {
     for (const [source, { earlier, latest }] of topic.runs) {
-      const isTooOld = topic.runs.size > runsMax;
+      const isTooOld = topic.runs.size > keptRunsMax;
       while (isTooOld || topic.count > countMax || topic.chars > charsMax) {
         const oldest = earlier.shift();
         if (oldest === undefined) break;

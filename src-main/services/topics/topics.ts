@@ -17,6 +17,7 @@ import type { Logger } from '../../ports/logger.ts';
 import type { Signer } from '../../swarm/signature.ts';
 import type { PeerRpc } from '../common/peer-rpc.ts';
 import type { Replica } from '../replica/replica.ts';
+import { LastPosts } from './last-posts.ts';
 import { OwnPosts, type OwnPostsOptions } from './own-posts.ts';
 import {
   bodyBytesMax,
@@ -88,6 +89,7 @@ export class Topics {
   readonly #declined = new Map<string, Record<string, number>>();
   readonly #subscriptions = new Set<Subscription>();
   readonly #own: OwnPosts;
+  readonly #lastOfOthers = new LastPosts();
   readonly #numbers = { ordered: new PostNumbers(), unordered: new PostNumbers() };
   /** Members that may have posts that no other machine has. */
   readonly #toAsk = new Set<NodeId>();
@@ -318,9 +320,14 @@ export class Topics {
       if (one.type === 'missed') this.#append(name, one);
       else {
         const { post } = one;
+        this.#retainAsLast(name, post);
         this.#append(name, { type: 'post', order: orderOf(post), post, isLate, ...displayFields(post) });
       }
     }
+  }
+
+  #retainAsLast(name: string, post: TopicPost): void {
+    if (post.sender !== this.#options.signer.id && !isUnordered(post)) this.#lastOfOthers.add(name, post);
   }
 
   #append(name: string, item: TopicHistoryItem): void {
@@ -455,6 +462,7 @@ export class Topics {
 
   #acceptFetched({ topic: name, post }: AddressedPost): void {
     if (this.#wantsPast(name)) return this.#acceptPast({ topic: name, post });
+    this.#retainAsLast(name, post);
     if (this.#declined.size >= rememberedTopicsMax && !this.#declined.has(name)) return;
     const number = Math.max(post.number, this.#marksOf(name)[post.source] ?? 0);
     this.#declined.set(name, { ...this.#declined.get(name), [post.source]: number });
@@ -474,7 +482,7 @@ export class Topics {
     const { bytesMax } = requests.missedPosts.response;
     const posts: object[] = [];
     let bytes = JSON.stringify({ posts }).length;
-    for (const topic of new Set([...this.#topics.keys(), ...this.#own.topics])) {
+    for (const topic of new Set([...this.#topics.keys(), ...this.#own.topics, ...this.#lastOfOthers.topics])) {
       const read = marks[topic];
       const sent = new Set<string>();
       for (const post of this.#retainedPosts(topic)) {
@@ -493,7 +501,7 @@ export class Topics {
     const items = this.#topics.get(topic)?.history.items ?? [];
     const delivered = items.flatMap((item) => (item.type === 'post' ? (item.post ?? []) : []));
     const firstOf = new Map(delivered.toReversed().map(({ source, number }) => [source, number]));
-    const stored = this.#own.messageEnds(topic);
+    const stored = [...this.#own.messageEnds(topic), ...this.#lastOfOthers.of(topic)];
     const older = stored.filter(({ source, number }) => number < (firstOf.get(source) ?? Infinity));
     return [...older, ...delivered, ...stored];
   }

@@ -13,6 +13,7 @@ import { MemoryLog } from './memory-log.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
 let clock: ManualClock, network: StreamSwitch, ending: AbortController, ada: Machine, ben: Machine;
+let machines: Machine[];
 
 class Machine {
   readonly signer = createSigner();
@@ -26,7 +27,7 @@ class Machine {
   /** A machine that was running loses power first. */
   async boot(swarm = 'garden'): Promise<void> {
     const { signer } = this;
-    const others = () => (ada.isCutOff || ben.isCutOff ? [] : [this === ada ? ben : ada]);
+    const others = () => (this.isCutOff ? [] : machines.filter((other) => other !== this && !other.isCutOff));
     this.log = new MemoryLog(this.log.text);
     if (this.#runs > 0) void this.topics.stop();
     this.rpc = network.rpcOf(signer.id);
@@ -82,12 +83,13 @@ beforeEach(async () => {
   // A subscriber is only told of missed posts from after it has started.
   clock.moveWall(Date.now());
   [ada, ben] = [new Machine(), new Machine()];
+  machines = [ada, ben];
   await Promise.all([ada.boot(), ben.boot()]);
   await pass(1_000);
 });
 afterEach(async () => {
   ending.abort();
-  await Promise.all([ada.topics.stop(), ben.topics.stop()]);
+  await Promise.all(machines.map(({ topics }) => topics.stop()));
 });
 
 test.each([
@@ -249,6 +251,26 @@ test.each([
     });
   },
 );
+
+test.each([
+  ['heard', false],
+  ['fetched', true],
+])('while the publisher is off, a family gets its 250 topics from a member that has %s them', async (_how, fetches) => {
+  const cleo = new Machine();
+  machines.push(cleo);
+  await cleo.boot();
+  const heard = ben.listen('home/', { prefix: true });
+  ben.isCutOff = true;
+  await pass(6_000);
+  cleo.isCutOff = fetches;
+  for (const body of ['dropped', 'dropped too']) await ada.publish(body, 'home/0');
+  for (const name of numbered(250)) await ada.publish(name, `home/${name}`);
+  cleo.isCutOff = false;
+  await waitFor(() => pass(500).then(() => expect(cleo.topics.histories.size).toBe(200)));
+  ada.isCutOff = true;
+  ben.isCutOff = false;
+  await waitFor(() => pass(500).then(() => expect(heard.toSorted()).toEqual([2, ...numbered(250)].toSorted())));
+});
 
 test('posts for which there is no room are fetched once, and again when a family resumes', async () => {
   ada.isCutOff = true;

@@ -87,6 +87,22 @@ test('kad-dht exposes its routing table, tags no peers and stores records in our
   expect(boris.dht.records.get(anna.id, 'note')?.sequence).toBe(7);
 });
 
+test.each(['reader', 'other holder'])('a read repairs the copy of the %s without renewing it', async (outdated) => {
+  const { anna, boris } = await startPair();
+  await until(() => anna.dht.routingTablePeers().length === 1, 'the peer is in the routing table');
+  const owner = await createIdentity();
+  const copy = (sequence: number, ageMs: number) => {
+    const record = { name: 'note', sequence, value: Uint8Array.of(sequence) };
+    return { ...record, owner: owner.id, bytes: signDhtRecord(owner, record), renewedAt: Date.now() - ageMs };
+  };
+  const old = copy(1, 47 * 3_600_000);
+  const behind = outdated === 'reader' ? anna : boris;
+  behind.dht.records.adopt(old);
+  (behind === anna ? boris : anna).dht.records.adopt(copy(2, 46 * 3_600_000));
+  expect(await anna.dht.get(owner.id, 'note')).toMatchObject({ value: { sequence: 2 } });
+  expect(behind.dht.records.get(owner.id, 'note')).toMatchObject({ sequence: 2, renewedAt: old.renewedAt });
+});
+
 test('kad-dht opens its streams through the method that we replace, so it never dials', async () => {
   const { anna, boris } = await startPair();
   await until(() => anna.dht.routingTablePeers().length === 1, 'the peer is in the routing table');

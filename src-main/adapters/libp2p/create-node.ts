@@ -21,6 +21,7 @@ import { limitDatastore } from './datastore-limits.ts';
 import type { ListenAt } from './listening.ts';
 import { announcedHosts } from './local-addresses.ts';
 import { SimulatedCable } from './simulated-cable.ts';
+import { handlePuts } from './dht-put-handler.ts';
 import { DhtRecordStore } from './dht-record-store.ts';
 import { withRemovalNotices } from './removal-notice.ts';
 import { sharedTcp } from './shared-port.ts';
@@ -158,6 +159,7 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
       }),
       dht: (components: KadDHTComponents) => {
         limitDatastore(components.datastore, (id) => id === options.identity.id || options.isMember?.(id) !== false);
+        const records = options.records ?? new DhtRecordStore();
         const table = kadDHT({
           protocol: `/skein/${options.swarm.slice(0, 16)}/kad/1.0.0`,
           clientMode: false,
@@ -172,9 +174,10 @@ export function createNode(options: NodeOptions): Promise<SkeinNode> {
           selectors: options.selectors,
         })(
           withOverrides(withoutDialling(components), {
-            datastore: (options.records ?? new DhtRecordStore()).wrapDatastore(components.datastore),
+            datastore: records.wrapDatastore(components.datastore, options.identity.id),
           }),
         );
+        handlePuts(table, records, options.validators);
         return withoutTagging(table);
       },
     },

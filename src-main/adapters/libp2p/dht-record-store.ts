@@ -71,6 +71,19 @@ export class DhtRecordStore {
     return this.#store(stored);
   }
 
+  /**
+   * Stores a record that kad-dht delivers. From anyone but its owner, it is a reader's repair of an outdated copy. That
+   * takes over the age of the copy, so that reading never extends a record's life.
+   */
+  async receive(sender: NodeId, { key, value: bytes }: DhtRecord): Promise<void> {
+    const record = parseDhtRecord(key, bytes);
+    if (record === null) throw new Error('not a record signed by its owner');
+    if (sender === record.owner) return this.put(record, bytes);
+    const held = this.get(record.owner, record.name);
+    if (held !== undefined && held.sequence < record.sequence)
+      this.adopt({ ...record, bytes, renewedAt: held.renewedAt });
+  }
+
   /** Stores a copy from the disk or from another holder, which keeps its age. One that is refused is dropped. */
   adopt(copy: StoredDhtRecord): void {
     if (!isExpired(copy, this.#now()) && this.#makeRoom(copy) === null) void this.#store(copy);
@@ -106,13 +119,10 @@ export class DhtRecordStore {
   }
 
   /** A datastore for kad-dht that keeps records here and everything else in `datastore`. */
-  wrapDatastore(datastore: Datastore): Datastore {
+  wrapDatastore(datastore: Datastore, self: NodeId): Datastore {
     const put: Datastore['put'] = (key, bytes, options) => {
       if (!key.toString().startsWith(datastorePrefix)) return datastore.put(key, bytes, options);
-      const envelope = DhtRecord.deserialize(bytes);
-      const record = parseDhtRecord(envelope.key, envelope.value);
-      if (record === null) throw new Error('not a record signed by its owner');
-      return this.put(record, envelope.value).then(() => key);
+      return this.receive(self, DhtRecord.deserialize(bytes)).then(() => key);
     };
     const get: Datastore['get'] = (key, options) => {
       if (!key.toString().startsWith(datastorePrefix)) return datastore.get(key, options);

@@ -46,12 +46,17 @@ it('a record stays readable while its owner is offline, the newest value wins, a
     const { machines: holders } = await ada.api.table.find({ hash });
     return holders.length === 2 ? holders : null;
   });
+  const unknownHash = '0'.repeat(64);
+  expect(await ada.api.table.find({ hash: unknownHash })).toEqual({ machines: [] });
   await cleo.stop();
   await until('the note to be found without its machine', waitMs, async () =>
     (await ben.api.table.get({ name: 'menu', of: 'cleo' })).records[0]?.value === 'pie' ? true : null,
   );
   expect((await ben.api.table.get({ name: 'another' })).records).toMatchObject([{ value: 'я'.repeat(2_048) }]);
-  await Promise.all([ada.stop(), ben.stop()]);
+  await ben.stop();
+  for (const each of [hash, unknownHash])
+    await expect(ada.api.table.find({ hash: each })).rejects.toThrow('is not known');
+  await ada.stop();
   await cleo.start();
   const { records } = await cleo.api.table.own();
   expect(records).toHaveLength(16);
@@ -65,6 +70,7 @@ it('works on a single machine', async () => {
   const [ada] = swarm.nodes;
   await ada?.api.table.put({ name: 'menu', value: 'soup' });
   expect((await ada?.api.table.get({ name: 'menu' }))?.records).toMatchObject([{ value: 'soup' }]);
+  expect(await ada?.api.table.find({ hash: '0'.repeat(64) })).toEqual({ machines: [] });
 }, 60_000);
 
 it('a machine that was off gets records and removals from another holder, and keeps them on disk', async () => {

@@ -8,6 +8,7 @@ import type { Result } from '../../../shared/domain/failure.ts';
 import { nodeId } from '../../../shared/domain/ids.ts';
 import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import { msg } from '../../../shared/language/msg.ts';
+import type { DhtProviders } from '../../ports/dht-providers.ts';
 import type { SkeinNode } from './create-node.ts';
 import type { ClosestPeer, SwarmDht } from './network-types.ts';
 import type { Identity } from './identity.ts';
@@ -232,7 +233,7 @@ export class Libp2pDht implements SwarmDht {
     }
   }
 
-  providers(content: ContentHash): Promise<readonly NodeId[]> {
+  providers(content: ContentHash): Promise<DhtProviders> {
     return this.#providersOf(contentKey(content));
   }
 
@@ -250,21 +251,25 @@ export class Libp2pDht implements SwarmDht {
   }
 
   async serviceProviders(service: string | null): Promise<readonly NodeId[]> {
-    await this.#awaitRouting();
-    return this.#providersOf(serviceKey(service));
+    return (await this.#providersOf(serviceKey(service))).nodes;
   }
 
-  async #providersOf(key: CID): Promise<readonly NodeId[]> {
+  async #providersOf(key: CID): Promise<DhtProviders> {
+    await this.#awaitRouting();
+    let isAnswered = this.#members().length <= 1;
     const found = new Set<NodeId>();
     const signal = AbortSignal.timeout(hashTableTimeoutMs);
     try {
-      for await (const event of this.#node?.services.dht.findProviders(key, { signal }) ?? [])
+      for await (const event of this.#node?.services.dht.findProviders(key, { signal }) ?? []) {
+        // kad-dht reports what this machine has stored as a response too.
+        isAnswered ||= event.name === 'PEER_RESPONSE' && event.from.toString() !== this.#identity.id;
         if (event.name === 'PROVIDER') for (const { id } of event.providers) found.add(nodeId(id.toString()));
+      }
     } catch {
       // On a timeout, use the providers found so far.
     }
     found.delete(this.#identity.id);
-    return [...found].filter(this.#isMember);
+    return { nodes: [...found].filter(this.#isMember), isAnswered };
   }
 }
 

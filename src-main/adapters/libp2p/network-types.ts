@@ -3,6 +3,7 @@ import type { ContentHash, NodeId } from '../../../shared/domain/ids.ts';
 import type { Broadcast } from '../../ports/broadcast.ts';
 import type { BulkConnections } from '../../ports/bulk-connections.ts';
 import type { DhtCopies } from '../../ports/dht-copies.ts';
+import type { DhtProviders } from '../../ports/dht-providers.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { ByteStreams } from '../../ports/streams.ts';
 import type { FrameTransport } from '../../ports/transport.ts';
@@ -77,8 +78,7 @@ export interface SwarmDht {
   get(owner: NodeId, name: string): Promise<Result<{ readonly value: Uint8Array; readonly sequence: number }>>;
   /** Announces to the members closest to a blob's key that this node has the blob. The announcement lasts a day. */
   provide(content: ContentHash): Promise<Result<null>>;
-  /** The other members that have announced the blob. */
-  providers(content: ContentHash): Promise<readonly NodeId[]>;
+  providers(content: ContentHash): Promise<DhtProviders>;
   /** Announces that this node offers a service, now and every hour until it is withdrawn. Null stands for any service. */
   provideService(service: string | null): Promise<void>;
   /** Other members keep the announcement for up to a day. */

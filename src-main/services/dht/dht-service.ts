@@ -1,6 +1,7 @@
 import type { DhtRecordView } from '../../../shared/contract/dht.ts';
-import { ok, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
+import { failureError, ok, unwrapResult, type Result } from '../../../shared/domain/failure.ts';
 import { contentHash, wallTime, type NodeId } from '../../../shared/domain/ids.ts';
+import { msg } from '../../../shared/language/msg.ts';
 import type { SkeinServices } from '../../api/service-interfaces.ts';
 import type { ContentStore } from '../../ports/content-store.ts';
 import type { MembershipSet } from '../../swarm/membership-set.ts';
@@ -71,7 +72,9 @@ export function createDhtService(holder: PeerHolder<TableDependencies>): SkeinSe
       const { membership, self, store, exchange } = requirePeer(holder);
       const content = contentHash(hash);
       const here = (await store.has(content)) ? [{ node: self, roundTripMs: 0 }] : [];
-      const machines = [...here, ...(await exchange.holders.find(content))];
+      const others = await exchange.holders.lookUp(content);
+      if (others === null && here.length === 0) throw failureError('peer-unreachable', msg('network.providersUnknown'));
+      const machines = [...here, ...(others ?? [])];
       return { machines: machines.map(({ node, roundTripMs }) => ({ ...nodeRef(membership, node), roundTripMs })) };
     },
     remove: async ({ name }) => requirePeer(holder).dhtRecords.remove(name),

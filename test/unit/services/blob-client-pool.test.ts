@@ -42,7 +42,10 @@ beforeAll(async () => {
       logger: silentLogger,
       level: () => supportedLevel,
       jobs: () => [],
-      table: { provide: () => Promise.resolve(ok(null)), providers: () => Promise.resolve([]) },
+      table: {
+        provide: () => Promise.resolve(ok(null)),
+        providers: () => Promise.resolve({ nodes: [], isAnswered: true }),
+      },
       ping: () => Promise.resolve(ok(1)),
     });
     return [store, exchange];

@@ -71,7 +71,7 @@ describe('a large blob', () => {
           told.push([self, hash]);
           return ok(null);
         },
-        providers: async () => named,
+        providers: async () => ({ nodes: named, isAnswered: true }),
       },
       ping: async (node) => ok(named.indexOf(node)),
     });

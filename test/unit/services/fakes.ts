@@ -60,7 +60,10 @@ export const holderOf = <Peer extends { readonly self: NodeId }>(peer: Peer): Pe
 
 /** A distributed hash table with no records. */
 export const emptyTable: Pick<BlobProvidersOptions, 'table' | 'ping'> = {
-  table: { provide: () => Promise.resolve(ok(null)), providers: () => Promise.resolve([]) },
+  table: {
+    provide: () => Promise.resolve(ok(null)),
+    providers: () => Promise.resolve({ nodes: [], isAnswered: true }),
+  },
   ping: () => Promise.resolve(ok(0)),
 };
 

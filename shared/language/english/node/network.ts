@@ -19,6 +19,7 @@ export const network = {
   'network.lookupTimedOut': 'The lookup of record {name} timed out: the hash table did not answer.',
   'network.noHolderReached':
     'Whether there is a record “{name}” is not known: no machine that would store it has answered.',
+  'network.providersUnknown': 'Who has this content is not known: no other machine has answered.',
   'network.recordNotFound': 'No record {name} of {owner} was found.',
   'network.announceFailed': 'File {content} could not be announced: {reason}.',
   'network.portOnHost': 'port {port} on {host}',

@@ -23,6 +23,7 @@ export const network: Record<keyof typeof english, string> = {
     'Ob es eine Notiz {name} gibt, ist nicht bekannt: Die Tabelle hat nicht rechtzeitig geantwortet.',
   'network.noHolderReached':
     'Ob es eine Notiz „{name}“ gibt, ist nicht bekannt: Kein Rechner, der sie speichern würde, hat geantwortet.',
+  'network.providersUnknown': 'Wer diesen Inhalt hat, ist nicht bekannt: Kein anderer Rechner hat geantwortet.',
   'network.recordNotFound': 'Eine Notiz {name} von {owner} fand sich nicht.',
   'network.announceFailed': 'Niemand hat vom Inhalt {content} erfahren: <t>{reason}</t>.',
   'network.portOnHost': 'Port {port} auf {host}',

@@ -3,6 +3,7 @@ import type { Result } from '../../../../shared/domain/failure.ts';
 import type { ContentHash, NodeId } from '../../../../shared/domain/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
+import type { DhtProviders } from '../../../ports/dht-providers.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import { pause } from '../../common/backoff.ts';
 
@@ -21,7 +22,7 @@ export interface BlobProvidersOptions {
   /** The DHT. */
   readonly table: {
     provide(content: ContentHash): Promise<Result<null>>;
-    providers(content: ContentHash): Promise<readonly NodeId[]>;
+    providers(content: ContentHash): Promise<DhtProviders>;
   };
   readonly ping: (node: NodeId) => Promise<Result<number>>;
   readonly clock: Clock;
@@ -67,23 +68,25 @@ export class BlobProviders {
     const now = this.#options.clock.now();
     const cached = this.#cache.get(content);
     if (cached !== undefined && now - cached.at < cacheMs) return cached.holders;
-    const holders = this.#lookUp(content);
+    const holders = this.lookUp(content).then((found) => found ?? []);
     this.#cache.delete(content);
     this.#cache.set(content, { at: now, holders });
     evictOldest(this.#cache, cacheEntriesMax);
     return holders;
   }
 
-  async #lookUp(content: ContentHash): Promise<readonly BlobProvider[]> {
+  /** Like `find`, without the cache. Returns null if no other machine has answered. */
+  async lookUp(content: ContentHash): Promise<readonly BlobProvider[] | null> {
     const { table, ping } = this.#options;
-    const found = await table.providers(content);
+    const { nodes, isAnswered } = await table.providers(content);
     const near = await Promise.all(
-      found.map(async (node) => {
+      nodes.map(async (node) => {
         const answer = await ping(node);
         return answer.ok ? [{ node, roundTripMs: answer.value }] : [];
       }),
     );
-    return near.flat().sort((left, right) => left.roundTripMs - right.roundTripMs);
+    const reachable = near.flat().sort((left, right) => left.roundTripMs - right.roundTripMs);
+    return isAnswered || reachable.length > 0 ? reachable : null;
   }
 
   async #drainQueue(): Promise<void> {

@@ -1171,6 +1171,7 @@ class Services(Client):
         """
         stop = threading.Event()
         operation = Operation(self._monitor, stop, self.timeout if timeout is None else timeout, f"the service {service} to be offered")
+        more.setdefault("isCommand", False)
         states = operation.resume("services/offer", name=service, target={"port": port}, **more)
         next(state for state in states if state["isOffered"])
         operation.timeout = None

@@ -295,6 +295,27 @@ it('a command whose call without input is cut off does not run again, and no cli
   expect(await readFile(ledger, 'utf8')).toBe('paid\npaid\n');
 }, 60_000);
 
+it.each([
+  ['unsaid', {}, 1],
+  ['server', { isCommand: false }, 2],
+])(
+  'a GET that is cut off is repeated only if the offer says that it is no command: %s',
+  async (name, terms, runs) => {
+    let received = 0;
+    const server = createServer((request) => {
+      received += 1;
+      request.socket.destroy();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    ends.push(() => void server.close());
+    for (const node of [nodeAt(1), nodeAt(2)]) await offer(node, name, (server.address() as AddressInfo).port, terms);
+    await waitForInstances(name, ['ben', 'cleo']);
+    await expect((await clientOf(nodeAt(0))).call(name)).rejects.toMatchObject({ code: 'unknown-outcome' });
+    expect(received).toBe(runs);
+  },
+  60_000,
+);
+
 const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));
 
 it.skipIf(!hasIpv6)(

@@ -28,7 +28,10 @@ export async function offerService(
   const signal = link.withCloseSignal(closing.signal);
   const subscribe = async () => {
     await link.open(signal, Infinity);
-    return api.services.offer({ ...terms, name, speaks: 'http', target: { path: socket.path } }, { signal });
+    return api.services.offer(
+      { ...terms, name, speaks: 'http', isCommand: false, target: { path: socket.path } },
+      { signal },
+    );
   };
   const registration = framesOf(subscribe, signal);
   try {

@@ -35,13 +35,8 @@ export const registryPrefix = 'skein/services/';
 export const serviceInstanceKey = (service: string, node: NodeId, number: number): KvKey =>
   kvKey(`${registryPrefix}${service}/${node}/${number}`);
 
-export const encodeRegistration = ({
-  speaks,
-  version,
-  tags,
-  isRepeatable,
-  isCommand = false,
-}: ServiceRegistration): string => JSON.stringify({ v: 1, speaks, version, tags, isRepeatable, isCommand });
+export const encodeRegistration = ({ speaks, version, tags, isRepeatable, isCommand }: ServiceRegistration): string =>
+  JSON.stringify({ v: 1, speaks, version, tags, isRepeatable, isCommand });
 
 /** All instances, or those of one service. Invalid entries under the prefix are skipped. */
 export function listServiceInstances({ kv }: SwarmStateView, service?: string): readonly ServiceInstance[] {

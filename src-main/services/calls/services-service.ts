@@ -54,7 +54,10 @@ export function createServicesService(
         try {
           await once(server.listen(0, '127.0.0.1'), 'listening');
           const { port } = server.address() as AddressInfo;
-          yield* serviceRegistrar.register({ ...registration, target: { port, host: '127.0.0.1' } }, until);
+          yield* serviceRegistrar.register(
+            { ...registration, isCommand: false, target: { port, host: '127.0.0.1' } },
+            until,
+          );
         } finally {
           server.close();
         }

@@ -143,7 +143,7 @@ async function serve(context: CliContext, flags: ServeFlags, name: string): Prom
           ...(flags.check === undefined ? {} : { checkPath: encodeTarget(flags.check) }),
           ...(flags.for === undefined ? {} : { callers: [...flags.for] }),
           isRepeatable: flags.repeatable === true,
-          ...(server === null ? {} : { isCommand: true }),
+          isCommand: server !== null,
           version: flags.release ?? '',
           tags: [...(flags.tag ?? [])],
         },

@@ -94,7 +94,9 @@ async function tryInstances<Reply extends UpstreamResponse>(
       failure = error instanceof Error ? error : new Error(String(error));
     }
   }
-  if (busy !== null) return busy;
+  // A busy answer would tell the caller that the call has not started.
+  if (progress.wasCutOff) busy?.drop();
+  else if (busy !== null) return busy;
   throw failure ?? new Error('no instance of the service is available');
 }
 

@@ -221,6 +221,13 @@ it('a call that was cut off has an unknown outcome, also if the next instance is
   await expect(answerTo('order')).rejects.toMatchObject({ code: 'peer-unreachable' });
 });
 
+it('a call that was cut off has an unknown outcome, also if the next instance is busy', async () => {
+  await startDying({ isRepeatable: true });
+  await start('cleo', () => new Response('busy', { status: 503 }));
+  await expect(answerTo('order')).rejects.toMatchObject({ code: 'unknown-outcome' });
+  expect((await ask('order')).status).toBe(503);
+});
+
 it('delivers a response of any length in full, with backpressure', async () => {
   const part = Buffer.alloc(100_000, 'x');
   let made = 0;

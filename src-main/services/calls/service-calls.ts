@@ -7,7 +7,7 @@ import type { MembershipSet } from '../../swarm/membership-set.ts';
 import { resolveMember, nodeRef } from '../common/name-resolution.ts';
 import type { PeerHolder } from '../common/peer-holder.ts';
 import { requireNonObserver } from './require-non-observer.ts';
-import type { ServiceQuery, ServiceRouter } from './service-router.ts';
+import type { ServiceRouter } from './service-router.ts';
 
 export interface ServiceCallsDependencies {
   readonly self: NodeId;
@@ -56,9 +56,11 @@ export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>)
       }
     }
 
+    const failure = (): Error => (openFailure instanceof Error ? openFailure : serviceRouter.notOffered(query));
+    if (serviceRouter.isStale(query)) yield lookupAttempt(() => serviceRouter.refresh(query), failure);
     yield* knownInstances();
     if (tried.size > 0 && openFailure === null) return;
-    yield lookupAttempt(serviceRouter, query, openFailure);
+    yield lookupAttempt(() => serviceRouter.lookUp(query), failure);
     yield* knownInstances();
   };
 }
@@ -67,7 +69,7 @@ export function createServiceCalls(holder: PeerHolder<ServiceCallsDependencies>)
  * Callers wait only while an endpoint opens. This one looks for more instances and then fails, so that the caller goes on to
  * those that were found. If there are none, its error is the call's.
  */
-const lookupAttempt = (router: ServiceRouter, query: ServiceQuery, earlierFailure: unknown): ServiceEndpoint => ({
+const lookupAttempt = (lookUp: () => Promise<void>, failure: () => Error): ServiceEndpoint => ({
   instance: '',
   machine: '',
   speaks: 'http',
@@ -77,7 +79,7 @@ const lookupAttempt = (router: ServiceRouter, query: ServiceQuery, earlierFailur
   isOnlyOne: false,
   end: () => undefined,
   open: async () => {
-    await router.lookUp(query);
-    throw earlierFailure instanceof Error ? earlierFailure : router.notOffered(query);
+    await lookUp();
+    throw failure();
   },
 });

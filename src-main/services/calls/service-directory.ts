@@ -1,4 +1,5 @@
 import { evictOldest } from '../../../shared/domain/collections.ts';
+import { fallbackOnFailure } from '../../../shared/domain/failure.ts';
 import { compareText, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Role } from '../../../shared/domain/member.ts';
 import type { ResponseOf } from '../../formats/request-type.ts';
@@ -14,12 +15,21 @@ import { listServiceInstances, parseRegistration, serviceInstanceKey, type Servi
 const freshMs = 2_000;
 /** Answers are not used beyond this age. */
 const usableMs = 10_000;
+/** How long a call waits for a lookup if it could also use an instance that is known already. */
+const refreshWaitMs = 1_000;
 const lookupsMax = 256;
 
 /** What a machine said that it offers. */
 interface Offer {
   readonly slots: number;
   readonly instances: readonly ServiceInstance[];
+}
+
+/** The answers about one service. Each counts as soon as it arrives, so that a silent machine delays no other. */
+interface Answers {
+  /** When the latest lookup ended; null during the first. */
+  at: number | null;
+  readonly offers: Map<NodeId, Offer>;
 }
 
 export interface ServiceDirectoryOptions {
@@ -29,7 +39,7 @@ export interface ServiceDirectoryOptions {
   readonly ownInstances: Pick<OwnServiceInstances, 'list' | 'slots'>;
   /** The DHT. */
   readonly table: { serviceProviders(service: string | null): Promise<readonly NodeId[]> };
-  readonly rpc: Pick<PeerRpc, 'askAll'>;
+  readonly rpc: Pick<PeerRpc, 'ask'>;
   readonly clock: Clock;
   readonly peers: () => readonly { readonly id: NodeId; readonly connected: boolean }[];
   readonly roleOf: (node: NodeId) => Role | null;
@@ -42,8 +52,8 @@ export interface ServiceDirectoryOptions {
  */
 export class ServiceDirectory {
   readonly #options: ServiceDirectoryOptions;
-  readonly #answers = new Map<string | null, { readonly at: number; readonly offers: ReadonlyMap<NodeId, Offer> }>();
-  readonly #running = new Map<string | null, Promise<void>>();
+  readonly #answers = new Map<string | null, Answers>();
+  readonly #running = new Map<string, Promise<void>>();
 
   constructor(options: ServiceDirectoryOptions) {
     this.#options = options;
@@ -55,9 +65,24 @@ export class ServiceDirectory {
   }
 
   /** Whether a lookup that finds nothing on a machine, or on all, shows that there is nothing. */
-  isComplete(on: NodeId | null): boolean {
-    const isInReach = this.#options.peers().every(({ id, connected }) => connected || (on !== null && id !== on));
-    return this.#isRegistryCurrent || isInReach;
+  isComplete(service: string, on: NodeId | null): boolean {
+    if (this.#isRegistryCurrent) return true;
+    const offers = this.#offers(service);
+    const relevant = on === null ? this.#options.peers().map(({ id }) => id) : [on];
+    return relevant.every((node) => offers.has(node) || !this.#mayOffer(node));
+  }
+
+  /** Whether a call should await `refresh` first. If no instance is known at all, it needs a whole lookup anyway. */
+  isStale(service: string, on: NodeId | null): boolean {
+    return !this.#isRegistryCurrent && this.#ageMs(service) > usableMs && this.known(service, on).length > 0;
+  }
+
+  /** Waits for a lookup, but only briefly. */
+  refresh(service: string, on: NodeId | null): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const cancel = this.#options.clock.setTimer(refreshWaitMs, resolve);
+      this.lookUp(service, on).finally(cancel).then(resolve, reject);
+    });
   }
 
   /** The instances that are known without waiting, on one machine or on all, with the slots of their machines. */
@@ -70,7 +95,7 @@ export class ServiceDirectory {
     if (!this.#isRegistryCurrent || instances.length === 0) {
       instances = this.#merged(service).filter(matches);
       for (const [node, offer] of this.#offers(service)) slots.set(node, offer.slots);
-      if (instances.length > 0 && this.#ageMs(service) > freshMs) void this.lookUp(service);
+      if (instances.length > 0 && this.#ageMs(service) > freshMs) void this.lookUp(service, on);
     }
     return instances.map((instance) => ({ ...instance, slots: slots.get(instance.node) ?? 1 }));
   }
@@ -78,55 +103,85 @@ export class ServiceDirectory {
   /** The instances of all services. */
   async list(): Promise<readonly ServiceInstance[]> {
     if (this.#isRegistryCurrent) return listServiceInstances(this.#options.replica.state());
-    if (this.#ageMs(null) > freshMs) await this.lookUp(null);
+    if (this.#ageMs(null) > freshMs) await this.lookUp(null, null);
     return this.#merged(null).toSorted((left, right) => compareText(left.id, right.id));
   }
 
-  /** Asks the machines that may offer the service. Calls that overlap share one lookup. */
-  lookUp(service: string | null): Promise<void> {
-    const running = this.#running.get(service) ?? this.#ask(service).finally(() => this.#running.delete(service));
-    this.#running.set(service, running);
+  /** Asks the machines that may offer the service, and `on` in any case. Calls that overlap share one lookup. */
+  lookUp(service: string | null, on: NodeId | null): Promise<void> {
+    const key = JSON.stringify([service, on]);
+    const running = this.#running.get(key) ?? this.#ask(service, on).finally(() => this.#running.delete(key));
+    this.#running.set(key, running);
     return running;
   }
 
-  async #ask(service: string | null): Promise<void> {
-    const { table, rpc, clock, peers, roleOf } = this.#options;
-    const named = new Set([
-      ...(await table.serviceProviders(service)),
-      ...this.#merged(service).map(({ node }) => node),
-    ]);
-    const nodes = peers()
-      .filter(({ id, connected }) => connected && named.has(id) && (roleOf(id) ?? 'observer') !== 'observer')
-      .map(({ id }) => id);
-    const answers = await rpc.askAll(requests.offeredServices, nodes, { service });
-    const offers = new Map([...answers].map(([node, answer]) => [node, offerOf(node, answer)]));
+  async #ask(service: string | null, on: NodeId | null): Promise<void> {
+    const { table, clock } = this.#options;
+    const answers = this.#usableAnswers(service) ?? { at: null, offers: new Map<NodeId, Offer>() };
     this.#answers.delete(service);
-    this.#answers.set(service, { at: clock.now(), offers });
+    this.#answers.set(service, answers);
     evictOldest(this.#answers, lookupsMax);
+    const known = new Set([...answers.offers.keys(), ...this.#merged(service).map(({ node }) => node)]);
+    if (on !== null) known.add(on);
+    const askEach = (nodes: readonly NodeId[]) =>
+      Promise.all(
+        nodes.map(async (node) => {
+          const offer = await this.#askMachine(service, node);
+          if (offer === null) answers.offers.delete(node);
+          else answers.offers.set(node, offer);
+        }),
+      );
+    await Promise.all([
+      askEach([...known]),
+      table.serviceProviders(service).then((named) => askEach(named.filter((node) => !known.has(node)))),
+    ]);
+    answers.at = clock.now();
+  }
+
+  /** Null if the machine is offline, slow, too old or unwilling. */
+  async #askMachine(service: string | null, node: NodeId): Promise<Offer | null> {
+    const { rpc, peers } = this.#options;
+    if (!this.#mayOffer(node) || !peers().some(({ id, connected }) => id === node && connected)) return null;
+    const answer = await rpc.ask(requests.offeredServices, node, { service }).catch(fallbackOnFailure(null));
+    return answer === null ? null : offerOf(node, answer);
+  }
+
+  #mayOffer(node: NodeId): boolean {
+    return (this.#options.roleOf(node) ?? 'observer') !== 'observer';
   }
 
   /** A machine's own word replaces its entries in the registry. Those of others stay, since versions up to 0.7 cannot answer. */
   #merged(service: string | null): readonly ServiceInstance[] {
-    const { replica, roleOf } = this.#options;
     const offers = this.#offers(service);
+    const registered = listServiceInstances(this.#options.replica.state(), service ?? undefined);
     return [
-      ...listServiceInstances(replica.state(), service ?? undefined).filter(({ node }) => !offers.has(node)),
+      ...registered.filter(({ node }) => !offers.has(node)).map(unconfirmed),
       ...[...offers.values()].flatMap(({ instances }) => instances),
-    ].filter(
-      (each) => (service === null || each.service === service) && (roleOf(each.node) ?? 'observer') !== 'observer',
-    );
+    ].filter((each) => (service === null || each.service === service) && this.#mayOffer(each.node));
   }
 
   #offers(service: string | null): ReadonlyMap<NodeId, Offer> {
     const { self, ownInstances } = this.#options;
-    const offers = new Map(this.#ageMs(service) <= usableMs ? this.#answers.get(service)?.offers : []);
+    const offers = new Map(this.#usableAnswers(service)?.offers);
     return offers.set(self, { slots: ownInstances.slots, instances: ownInstances.list(service) });
+  }
+
+  #usableAnswers(service: string | null): Answers | undefined {
+    const answers = this.#answers.get(service);
+    return answers?.at === null || this.#ageMs(service) <= usableMs ? answers : undefined;
   }
 
   #ageMs(service: string | null): number {
     return this.#options.clock.now() - (this.#answers.get(service)?.at ?? -Infinity);
   }
 }
+
+/** Numbers start again when a node restarts, so a stale entry may lead to another instance, which may not be safe to repeat. */
+const unconfirmed = (instance: ServiceInstance): ServiceInstance => ({
+  ...instance,
+  isRepeatable: false,
+  isCommand: undefined,
+});
 
 /** The ids are made here, so that no machine can answer for another. */
 const offerOf = (node: NodeId, { slots, instances }: ResponseOf<typeof requests.offeredServices>): Offer => ({

@@ -1,4 +1,4 @@
-import { failureError, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
+import { failureError, isOutage, makeFailure, type Failure } from '../../../shared/domain/failure.ts';
 import { kvKey, type KvKey, type NodeId } from '../../../shared/domain/ids.ts';
 import type { Text } from '../../../shared/language/message.ts';
 import { msg } from '../../../shared/language/msg.ts';
@@ -84,10 +84,11 @@ export class ServiceRegistrar {
         // Servers log empty connections, so an instance without a check path is not probed as long as calls succeed.
         const skipsCheck: boolean = registration.checkPath === null && isOffered && !this.#suspects.delete(instance);
         const healthFailure: Failure | null = skipsCheck ? null : await checkServiceHealth(sockets, registration);
-        if (healthFailure === null)
-          ownInstances.add({ ...registration, id: instance, node: self, number, since: clock.wall() });
         const failure: Failure | null = healthFailure ?? (await this.#publish(instance, registration));
         if (healthFailure !== null) await this.#withdraw(instance);
+        // The DHT stands in for a registry that is out of reach, but does not overrule its refusal.
+        else if (failure !== null && !isOutage(failure.code)) ownInstances.remove(instance);
+        else ownInstances.add({ ...registration, id: instance, node: self, number, since: clock.wall() });
         isOffered = failure === null;
         const state = { instance, isOffered, reason: failure?.message ?? '' };
         if (JSON.stringify(state) !== last) yield state;

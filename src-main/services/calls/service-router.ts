@@ -52,6 +52,15 @@ export class ServiceRouter {
     return this.#options.directory.list();
   }
 
+  /** Whether to await `refresh` before the first choice. */
+  isStale({ service, on }: ServiceQuery): boolean {
+    return this.#options.directory.isStale(service, on);
+  }
+
+  refresh({ service, on }: ServiceQuery): Promise<void> {
+    return this.#options.directory.refresh(service, on);
+  }
+
   /** Returns null if all known instances have been tried. */
   choose({ service, policy, on }: ServiceQuery, tried: ReadonlySet<string>): SelectedInstance | null {
     const { directory, clock, changed } = this.#options;
@@ -77,16 +86,16 @@ export class ServiceRouter {
   }
 
   /** Looks for instances that `choose` does not know, after those that it knows could not be reached. */
-  lookUp({ service }: ServiceQuery): Promise<void> {
-    return this.#options.directory.lookUp(service);
+  lookUp({ service, on }: ServiceQuery): Promise<void> {
+    return this.#options.directory.lookUp(service, on);
   }
 
   /** The error for a query that matches no instance even after a lookup. */
   notOffered({ service, on }: ServiceQuery): FailureError {
     const { directory } = this.#options;
-    if (!directory.isComplete(on))
+    if (!directory.isComplete(service, on))
       return failureError('peer-unreachable', msg('messaging.notOfferedInReach', { service }));
-    return directory.known(service, null).length > 0
+    return directory.known(service, null).length > 0 || !directory.isComplete(service, null)
       ? failureError('not-found', msg('messaging.notOfferedThere', { service }), msg('messaging.listProviders'))
       : failureError('not-found', msg('messaging.notOffered', { service }), msg('messaging.listServices'));
   }
@@ -98,6 +107,7 @@ export class ServiceRouter {
     const tried = new Set<string>();
     let failure: unknown = null;
     let hasLookedUp = false;
+    if (this.isStale(query)) await this.refresh(query);
     for (;;) {
       const selection = this.choose(query, tried);
       if (selection === null) {

@@ -147,7 +147,7 @@ describe('the line to the node process', () => {
 
 describe('the fake client', () => {
   test('names the procedure when a call has no handler', async () => {
-    await expect(createFakeClient({}).swarm.leave()).rejects.toThrow('The fake has no handler for swarm.leave.');
+    await expect(createFakeClient({}).swarm.overview()).rejects.toThrow('The fake has no handler for swarm.overview.');
   });
 
   test('passes a failure through unchanged', async () => {

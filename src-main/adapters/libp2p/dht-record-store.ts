@@ -67,7 +67,7 @@ export class DhtRecordStore {
   put(record: SignedDhtRecord, bytes: Uint8Array): Promise<void> {
     const stored = { ...record, bytes, renewedAt: this.#now() };
     const refusal = this.#makeRoom(stored);
-    if (refusal !== null) throw new Error(refusal);
+    if (refusal !== null) throw refusal;
     return this.#store(stored);
   }
 
@@ -90,9 +90,9 @@ export class DhtRecordStore {
   }
 
   /** Returns why the record cannot be stored; null if it can. */
-  #makeRoom(record: StoredDhtRecord): string | null {
+  #makeRoom(record: StoredDhtRecord): Error | null {
     const records = this.#unexpired(record.owner);
-    if (record.sequence < (records.get(record.name)?.sequence ?? 0)) return 'a newer record is stored';
+    if (record.sequence < (records.get(record.name)?.sequence ?? 0)) return new Error('a newer record is stored');
     const isTombstone = record.value === null;
     const sameKind = [...records.values()]
       .filter(({ name, value }) => name !== record.name && (value === null) === isTombstone)
@@ -102,7 +102,7 @@ export class DhtRecordStore {
     for (const oldest of sameKind) {
       if (count <= dhtRecordsMax && size <= dhtBytesMax) break;
       const isStale = this.#now() - oldest.renewedAt > evictableAfterMs && oldest.renewedAt <= record.renewedAt;
-      if (!isTombstone && !isStale) return 'too many records of one machine';
+      if (!isTombstone && !isStale) return new Error('too many records of one machine');
       records.delete(oldest.name);
       count -= 1;
       size -= sizeOf(oldest);

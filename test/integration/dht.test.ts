@@ -107,6 +107,9 @@ it('services are listed, balanced and restricted without a majority', async () =
   if (server === undefined || caller === undefined) throw new Error('two machines should be left');
   await Promise.all(swarm.nodes.map((node) => node.kill()));
   await Promise.all([server.start(), caller.start()]);
+  // They were killed too soon to have stored each other's address, and there is no mDNS here.
+  const [address = ''] = (await server.api.swarm.overview()).view.self.addresses;
+  await caller.api.peers.connect({ address });
   const offer = async (node: NodeProcess, name: string, callers?: string[]): Promise<AbortController> => {
     const leaving = new AbortController();
     const states = await node.api.services.offer({ name, target: { echo: true }, callers }, { signal: leaving.signal });

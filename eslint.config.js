@@ -2,6 +2,7 @@
 import { defineConfig } from 'eslint/config';
 import svelte from 'eslint-plugin-svelte';
 import tseslint from 'typescript-eslint';
+import plainCode from './scripts/check/plain-code.js';
 import svelteConfig from './src-renderer/svelte.config.js';
 
 /** Nondeterministic globals. Protocol code must not use them, because they break replay from a seed. */
@@ -67,7 +68,10 @@ export default defineConfig(
     files: ['src-renderer/**/*.svelte', 'src-renderer/**/*.svelte.ts'],
     extends: [...svelte.configs.recommended],
     languageOptions: { parserOptions: { parser: tseslint.parser, svelteConfig } },
+    plugins: { 'plain-code': plainCode },
     rules: {
+      'plain-code/no-literal-spread': 'error',
+      'plain-code/no-parallel-assignment': 'error',
       // URL objects are only used for parsing, so they need not be reactive.
       'svelte/prefer-svelte-reactivity': 'off',
       'svelte/no-at-html-tags': 'error',

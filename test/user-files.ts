@@ -20,7 +20,8 @@ export async function plant(folder: string, names: readonly string[]): Promise<(
     await writeFile(path, '{ "mine": true }\n', { flag: 'wx' });
   }
   const describe = async (path: string) => {
-    const [{ mode, mtimeMs }, parent] = [await lstat(path), await lstat(dirname(path))];
+    const { mode, mtimeMs } = await lstat(path);
+    const parent = await lstat(dirname(path));
     return { path, mode, mtimeMs, parentMode: parent.mode, text: await readFile(path, 'utf8') };
   };
   const before = await Promise.all(paths.map(describe));

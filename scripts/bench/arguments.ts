@@ -279,7 +279,9 @@ function talkOptions(values: Values): TalkOptions {
 function windowOptions(values: Values): WindowOptions {
   return {
     rows: rows(values, windowRowNames),
-    ...{ jobs: 10_000, tasks: 10_000, linesPerSecond: 5_000 },
+    jobs: 10_000,
+    tasks: 10_000,
+    linesPerSecond: 5_000,
     seconds: values.quick ? 5 : 60,
     profiles: values.profile === undefined ? null : resolve(values.profile),
   };

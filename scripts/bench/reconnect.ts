@@ -23,12 +23,10 @@ export async function runReconnect(): Promise<number> {
   const whyNot = whyNoLan({ filters: true });
   if (whyNot !== null) throw new Error(whyNot);
   await using lan = await Lan.create();
-  const [, open, firewalled, firewalled2] = [
-    await lan.add('desk'),
-    await lan.add('open'),
-    await lan.add('walled'),
-    await lan.add('walled2'),
-  ];
+  await lan.add('desk');
+  const open = await lan.add('open');
+  const firewalled = await lan.add('walled');
+  const firewalled2 = await lan.add('walled2');
   for (const { host } of [firewalled, firewalled2]) host.firewall();
   // Without mDNS and link-local addresses, which would make it easier.
   for (const { host } of lan.machines) {

@@ -57,7 +57,8 @@ export class CallWorkload {
 
   async #callOnce(from: MachineClient, on: MachineClient | undefined, chars: number): Promise<void> {
     const { machine } = from;
-    const [start, { pid }] = [this.#recorder.now, machine.node];
+    const start = this.#recorder.now;
+    const { pid } = machine.node;
     const what = `a call from ${machine.name} to ${on?.machine.name ?? 'anybody'}`;
     try {
       await this.#call(from, on, chars);

@@ -57,7 +57,8 @@ async function holdOnce(load: WorkloadContext, name: string): Promise<void> {
       if (next.value.type === 'waiting') continue;
       if (next.value.type === 'lost') break;
       token = next.value.token;
-      const [granted, result] = [recorder.now, { token }];
+      const granted = recorder.now;
+      const result = { token };
       recorder.operations.push({
         client,
         kind: 'acquire',

@@ -190,7 +190,9 @@ export async function createChaosCluster(
     // The mount is outside the swarm's folder, which is deleted while the disk is still mounted. It disappears with the
     // run's namespaces.
     const home = ownDisk ? join(tmpdir(), `disk-${name}`) : defaultHome;
-    const [clockFile, fiuPrefix, log] = [`${home}.clock`, `${home}.fiu`, `${home}.log`];
+    const clockFile = `${home}.clock`;
+    const fiuPrefix = `${home}.fiu`;
+    const log = `${home}.log`;
     mkdirSync(home, { recursive: true });
     if (ownDisk) runCommand('mount', '-t', 'tmpfs', '-o', `size=${diskMegabytes}m`, 'tmpfs', home);
     const preload = [

@@ -156,7 +156,8 @@ export class StoredPostWorkload {
   /** One subscription for the whole run, which the client library resumes after each restart of its node. */
   async #subscribe({ machine: { name }, skein }: MachineClient, topic: string): Promise<void> {
     const { signal } = this.#abort;
-    const [bodies, missed] = [new Set<string>(), new Map<string | null, number>()];
+    const bodies = new Set<string>();
+    const missed = new Map<string | null, number>();
     this.#subscribers.push({ topic, bodies, missed });
     try {
       // Clocks jump by years, and the publishers may have begun.

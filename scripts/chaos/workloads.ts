@@ -56,7 +56,8 @@ export class ChaosWorkloads {
     const cwd = join(swarm.folder, 'empty');
     mkdirSync(cwd);
     const programs = await connectAll(all);
-    const [calls, mail] = [new CallWorkload(programs, recorder), new MailboxWorkload(programs, recorder)];
+    const calls = new CallWorkload(programs, recorder);
+    const mail = new MailboxWorkload(programs, recorder);
     const workloads = new ChaosWorkloads(
       new TaskWorkload({ machines: all, story: recorder, cwd }),
       calls,

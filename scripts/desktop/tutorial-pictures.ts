@@ -10,7 +10,8 @@ const skies = ['#4a90d9-#ffe3b3', '#27306b-#ff9a6b', '#3bb3d0-#eaf7ff', '#6b4a9b
 async function drawPhotos(desktop: Desktop): Promise<void> {
   await run(desktop, 'mkdir -p Pictures/Holiday');
   for (let at = 0; at < 8; at++) {
-    const [sun, peak] = [60 + 55 * at, 480 - 45 * at];
+    const sun = 60 + 55 * at;
+    const peak = 480 - 45 * at;
     const scene = [
       `-size 600x400 gradient:'${skies[at % skies.length]}'`,
       `-fill '#fff6d6' -draw 'circle ${sun},130 ${sun},170'`,

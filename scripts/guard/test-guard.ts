@@ -28,7 +28,8 @@ const log = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function main(): Promise<number> {
   const { values } = parseArgs({ options: { rounds: { type: 'string', default: '200' }, seed: { type: 'string' } } });
-  const [rounds, seed] = [Number(values.rounds), Number(values.seed ?? Date.now() % 1_000_000)];
+  const rounds = Number(values.rounds);
+  const seed = Number(values.seed ?? Date.now() % 1_000_000);
   if (!Number.isInteger(rounds) || rounds < 1 || rounds > 10_000 || !Number.isInteger(seed)) {
     process.stderr.write('usage: npm run test:guard -- [--rounds 1..10000] [--seed N]\n');
     return 2;
@@ -56,12 +57,11 @@ async function injectHolderFaults(
 ): Promise<number> {
   log(`guard test: rounds=${rounds} seed=${seed}`);
   const swarm = await createSwarm(program, network);
-  const [byCommands, byTasks] = [
-    new TokenLog(join(swarm.folder, 'commands')),
-    new TokenLog(join(swarm.folder, 'tasks')),
-  ];
+  const byCommands = new TokenLog(join(swarm.folder, 'commands'));
+  const byTasks = new TokenLog(join(swarm.folder, 'tasks'));
   const users = swarm.nodes.map((node, at) => new LockUser(node, byCommands.file, seededRandom(seed + at + 1)));
-  let [running, needless] = [true, 0];
+  let running = true;
+  let needless = 0;
   try {
     const tasks = submitTasks(swarm, byTasks.file, seededRandom(seed + 9), () => running);
     const random = seededRandom(seed);
@@ -85,7 +85,8 @@ async function injectHolderFaults(
     }
     running = false;
     await tasks;
-    const [commands, ofTasks] = [byCommands.check(), byTasks.check()];
+    const commands = byCommands.check();
+    const ofTasks = byTasks.check();
     const violations = [...commands.violations, ...ofTasks.violations];
     for (const violation of violations) log(`VIOLATION ${violation}`);
     log(

@@ -80,7 +80,8 @@ function machineEnvironment() {
  */
 function isOfNpm(folder) {
   if (basename(folder) === 'node-gyp-bin' || folder.split(sep).includes('_npx')) return true;
-  const [owner, end] = [dirname(dirname(folder)), join('node_modules', '.bin')];
+  const owner = dirname(dirname(folder));
+  const end = join('node_modules', '.bin');
   return folder === join(owner, end) && (root === owner || root.startsWith(join(owner, sep)));
 }
 

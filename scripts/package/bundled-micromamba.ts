@@ -31,7 +31,10 @@ const folderOf = ({ sha256 }: Pin): string => join(cache, sha256.slice(0, 16));
 
 /** The Linux build of the version that is pinned for macOS, so that tests can run it. */
 export const macVersionForLinux: Pin = {
-  ...{ channel: 'conda-forge', subdir: 'linux-64', file: 'micromamba-2.5.0-1.tar.bz2', bytes: 6_647_388 },
+  channel: 'conda-forge',
+  subdir: 'linux-64',
+  file: 'micromamba-2.5.0-1.tar.bz2',
+  bytes: 6_647_388,
   sha256: '4ae6e5cdff233616c94d4bb69cf77a572d67b0b227073de12c3aa0ff23795ded',
 };
 

@@ -92,10 +92,17 @@ async function main(): Promise<void> {
   const flag = { type: 'boolean' } as const;
   const { values } = parseArgs({
     options: {
-      ...{ dir: flag, linux: flag, win: flag, mac: flag, 'electron-dist': { type: 'string' } },
-      ...{ arch: { type: 'string', default: process.arch }, output: { type: 'string' } },
+      dir: flag,
+      linux: flag,
+      win: flag,
+      mac: flag,
+      'electron-dist': { type: 'string' },
+      arch: { type: 'string', default: process.arch },
+      output: { type: 'string' },
       target: { type: 'string', multiple: true, default: [] },
-      ...{ headless: flag, deb: flag, platform: { type: 'string', multiple: true } },
+      headless: flag,
+      deb: flag,
+      platform: { type: 'string', multiple: true },
     },
   });
   if (values.headless === true)

@@ -16,7 +16,8 @@ export async function dependentPrograms(
     claim.node.id === id && claim.job === undefined && claim.keeps !== true;
   const namesWith = (claims: 'holders' | 'waiters'): string =>
     locks.flatMap((lock) => (lock[claims].some(isProgram) ? lock.name : [])).join(', ');
-  const [held, awaited] = [namesWith('holders'), namesWith('waiters')];
+  const held = namesWith('holders');
+  const awaited = namesWith('waiters');
   const clauses = [
     ...(held === '' ? [] : [msg('restart.holdsLocks', { name, locks: held })]),
     ...(awaited === '' ? [] : [msg('restart.awaitsLocks', { name, locks: awaited })]),

@@ -106,7 +106,8 @@ export function parseDesktopRequest(input: unknown): Result<DesktopRequest> {
 }
 
 function parseKeepPage(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
-  const [on, isUnsaved] = [fields.get('on'), fields.get('isUnsaved')];
+  const on = fields.get('on');
+  const isUnsaved = fields.get('isUnsaved');
   return typeof on === 'boolean' && typeof isUnsaved === 'boolean' && fields.size === 3
     ? ok({ verb: 'keep-page', on, isUnsaved })
     : refuse('keep-page takes two booleans');
@@ -157,7 +158,8 @@ function parseSave(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest>
 }
 
 function parseSaveText(fields: ReadonlyMap<string, unknown>): Result<DesktopRequest> {
-  const [text, name] = [fields.get('text'), fields.get('name')];
+  const text = fields.get('text');
+  const name = fields.get('name');
   return typeof text === 'string' && typeof name === 'string' && /^\w[\w.-]{0,99}\.txt$/.test(name) && fields.size === 3
     ? ok({ verb: 'save-text', text, name })
     : refuse('save-text takes a text and a plain name');

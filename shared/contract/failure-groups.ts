@@ -19,7 +19,8 @@ export const failedTasksOf = (tasks: readonly Task[]): readonly Task[] =>
 export function groupFailures(tasks: readonly Task[], causeOf: (task: Task) => string): readonly FailureGroup[] {
   const groups = new Map<string, FailureGroup>();
   for (const task of tasks) {
-    const [cause, name] = [causeOf(task), task.label ?? `${task.job}.${task.index}`];
+    const cause = causeOf(task);
+    const name = task.label ?? `${task.job}.${task.index}`;
     const own = new Set(wordsOf(name));
     const common = wordsOf(cause.replace(/0x[\da-f]+/g, '')).filter((word) => !own.has(word));
     const key = [task.attempts.at(-1)?.exitCode, ...common].join(' ');

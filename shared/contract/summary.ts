@@ -179,7 +179,13 @@ function summarizeJob(job: JobDetails, self: Unrendered<Overview>['self']): Unre
     (status?.counts ?? counts).waiting > 0 && job.held !== true && ['idle', 'working'].includes(self.status.kind);
   const percents = 100 * (taskCount - counts.waiting - counts.active) + (job.reportedPercents ?? 0);
   return {
-    ...{ id, name, source, taskCount, submittedAt, endedAt, isBlocked },
+    id,
+    name,
+    source,
+    taskCount,
+    submittedAt,
+    endedAt,
+    isBlocked,
     from: job.submitter.id === self.id ? null : job.submitter.name,
     outcome: isOver ? (taskStatusKinds.find((kind) => kind === job.state) ?? 'failed') : null,
     reason: isOver || isBlocked ? (status?.text ?? job.reason) : '',

@@ -1,7 +1,9 @@
 import { amount, type Text } from '../language/message.ts';
 import { msg } from '../language/msg.ts';
 
-const [secondMs, minuteMs, hourMs] = [1_000, 60_000, 3_600_000];
+const secondMs = 1_000;
+const minuteMs = 60_000;
+const hourMs = 3_600_000;
 
 /** Formats an estimated duration, such as `12 s`, `4 min` or `1.5 h`. */
 export function formatApproximateDuration(ms: number): Text {

@@ -35,11 +35,20 @@ const isTag = /^tag:/i;
 const examples = msg('input.requirementExamples');
 
 const systems: Readonly<Record<string, string>> = {
-  ...{ linux: 'linux', macos: 'darwin', mac: 'darwin', darwin: 'darwin', windows: 'win32', win32: 'win32' },
+  linux: 'linux',
+  macos: 'darwin',
+  mac: 'darwin',
+  darwin: 'darwin',
+  windows: 'win32',
+  win32: 'win32',
 };
 const systemNames: Readonly<Record<string, string>> = { linux: 'Linux', darwin: 'macOS', win32: 'Windows' };
 const processors: Readonly<Record<string, string>> = {
-  ...{ x64: 'x64', amd64: 'x64', x86_64: 'x64', arm64: 'arm64', aarch64: 'arm64' },
+  x64: 'x64',
+  amd64: 'x64',
+  x86_64: 'x64',
+  arm64: 'arm64',
+  aarch64: 'arm64',
 };
 
 /**

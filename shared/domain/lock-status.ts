@@ -71,7 +71,8 @@ export function lockStatus(lock: LockFacts, hasCoordinator: boolean, self?: stri
   const [next, ...behind] = waiters;
   if (next === undefined) return status('free', [msg('lock.free')]);
   // Only a job or a request for several locks stays in the queue of a lock that nobody holds.
-  const [who, others] = [nameOf(next), next.names.filter((name) => name !== lock.name)];
+  const who = nameOf(next);
+  const others = next.names.filter((name) => name !== lock.name);
   return status('awaited', [
     msg('lock.free'),
     others.length === 0

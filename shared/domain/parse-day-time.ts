@@ -30,7 +30,8 @@ export function parseTimeOfDay(text: string): TimeOfDay | null {
   const found = /^(\d{1,2})(?:[:.](\d{2}))? ?(am|pm)?$/.exec(text);
   if (found === null) return null;
   const [, hours, minutes = '0', half] = found;
-  const [count, minute] = [Number(hours), Number(minutes)];
+  const count = Number(hours);
+  const minute = Number(minutes);
   const hour = half === undefined ? count : (count % 12) + (half === 'pm' ? 12 : 0);
   const isValidHour = half === undefined ? hour < 24 : count >= 1 && count <= 12;
   return isValidHour && minute < 60 ? { hour, minute } : null;

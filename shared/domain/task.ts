@@ -266,7 +266,10 @@ export interface JobManifest {
   readonly stdin?: 'file' | 'fed' | undefined;
   /** A client follows the output of the job's only task from the first byte. Older versions ignore this. */
   readonly isFollowed?: boolean | undefined;
-  /** The tasks return their edits of inputs, also those that no output pattern names. From feature level 38. */
+  /**
+   * The job's `apply` flag, under the name with which it is stored and sent: tasks return their edits of inputs, also
+   * those that no output pattern names. From feature level 38.
+   */
   readonly returnsEdits?: boolean | undefined;
   /** The tasks are a list in a project. What earlier ones have left in a workspace is no result of later ones. */
   readonly isProjectList?: boolean | undefined;

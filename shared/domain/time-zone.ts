@@ -41,7 +41,8 @@ export function zoneOffsets(timeZone: string): OffsetAt {
  */
 export function localClockToTime(offsetAt: OffsetAt, clock: number): number {
   const candidates = [clock - offsetAt(clock - dayMs), clock - offsetAt(clock + dayMs)];
-  let [early, late] = [Math.min(...candidates), Math.max(...candidates)];
+  let early = Math.min(...candidates);
+  let late = Math.max(...candidates);
   const isReached = (time: number): boolean => time + offsetAt(time) >= clock;
   if (isReached(early)) return early;
   while (late - early > 1) {

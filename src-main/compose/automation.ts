@@ -26,12 +26,17 @@ export async function openAutomationParts(
   const planStore = await PlanStore.open(home.plans, logger);
   const browserUploads = new BrowserUploads(join(home.sending, 'uploads'), systemClock);
   const jobUploads = new JobUploads({
-    ...{ browserUploads, clock: systemClock, logger },
+    browserUploads,
+    clock: systemClock,
+    logger,
     home: jobUploadsOf(home),
     planned: () => planStore.list().map(({ submission }) => submission.cwd),
   });
   const plans = new PlanScheduler({
-    ...{ self, replica, clock: systemClock, logger },
+    self,
+    replica,
+    clock: systemClock,
+    logger,
     store: planStore,
     taskFiles: files.taskFiles,
     peer,
@@ -47,7 +52,11 @@ export async function openAutomationParts(
     report: (text) => activity.record('task', text),
   });
   const hooks = new JobHooks({
-    ...{ replica, runTool, clock: systemClock, logger, home: home.hooks },
+    replica,
+    runTool,
+    clock: systemClock,
+    logger,
+    home: home.hooks,
     isOwed: (job) => files.delivery.owedJobs().some((id) => id === job),
     viewOf: (job) => jobView(peer(), job),
     report: (text) => activity.record('task', text),

@@ -144,7 +144,9 @@ async function openServices(
   const recentFolders = await RecentFolders.open(home.root, logger);
   const startedAt = systemClock.wall();
   return createServices({
-    ...{ stopping, invitations, requests },
+    stopping,
+    invitations,
+    requests,
     holder: lifecycle,
     membershipControl: lifecycle,
     neighbours: nearby,

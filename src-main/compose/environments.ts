@@ -50,7 +50,10 @@ export function createEnvironmentParts(
     rpc,
     programs,
     programQueries: new ProgramQueries({
-      ...{ self, rpc, programs, accepts },
+      self,
+      rpc,
+      programs,
+      accepts,
       inventory: guardedInventory({ inventory, sandboxPolicy }),
       connected,
       mayStart: (program, id) =>
@@ -58,7 +61,11 @@ export function createEnvironmentParts(
     }),
     environments: new Environments({ ...common, downloader, workspaces, glibc: glibcVersion }),
     packages: new PackageExchange({
-      ...{ ...common, home, downloader, exchange, logger },
+      ...common,
+      home,
+      downloader,
+      exchange,
+      logger,
       connected,
       trusts: (id) => accepts(id) && !restrictsCommands(policy.current.limits) && !sandboxPolicy.isOn,
       changed: () => changes.changed(),

@@ -40,7 +40,16 @@ export function createExecutionParts(
   const attachedTasks = new AttachedTasks(bulk, localSockets, systemClock);
   const executor = new TaskExecutor({
     ...parts,
-    ...{ self, replica, disk, workspaces, sandboxPolicy, attachedTasks, gpus, roleOf, connected, logger },
+    self,
+    replica,
+    disk,
+    workspaces,
+    sandboxPolicy,
+    attachedTasks,
+    gpus,
+    roleOf,
+    connected,
+    logger,
     ...guardedInventory(machine),
     stores: parts.jobs.stores,
     view: parts.jobs.view,

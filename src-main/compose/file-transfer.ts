@@ -175,7 +175,9 @@ export async function openFileParts(
     defer: (...results) => resultForwarder.defer(...results),
   });
   const copying = {
-    ...{ ...common, exchange, isRemoved },
+    ...common,
+    exchange,
+    isRemoved,
     connected,
     isHome: (job: JobId) => jobs.stores.of(job) !== null && !isAway(job),
   };
@@ -187,18 +189,24 @@ export async function openFileParts(
       jobs.view.workers().flatMap((worker) => (whyIneligible(job, worker) === null ? worker.node : [])),
   });
   const resultForwarder: ResultForwarder = new ResultForwarder({
-    ...{ ...copying, replicator },
+    ...copying,
+    replicator,
     deferredBytesMax: () => blobQuota.limitBytes,
     changed: () => jobs.logs.announce(),
     offer: (...offer) => uploader.offer(...offer),
   });
   const inputCopies = new InputCopies({
-    ...{ ...copying, replicator, parts, stores: jobs.stores, view: jobs.view },
+    ...copying,
+    replicator,
+    parts,
+    stores: jobs.stores,
+    view: jobs.view,
     measureLoad: (forMs) => sleep(forMs).then(loadMeter()),
   });
   const etaEstimator = new EtaEstimator({ tasks: () => replica.state().tasks, progress, clock: systemClock });
   const files = {
-    ...{ store, disk },
+    store,
+    disk,
     taskFiles: new TaskFiles({ ...copying, replicator }),
     ...environmentParts,
     pieces,
@@ -222,7 +230,11 @@ export async function openFileParts(
     replicator,
     jobInfo: new JobInfo({
       ...common,
-      ...{ submissions, delivery, membership, progress, exchange },
+      submissions,
+      delivery,
+      membership,
+      progress,
+      exchange,
       statusOf: (job, task) => readTaskStatus(peer(), job, task),
       isConnected: (node) => jobs.view.isConnected(node),
       changed: () => changes.changed(),

@@ -51,7 +51,12 @@ export function createJobs(
     () => systemClock.now(),
   );
   const jobs = new JobManager({
-    ...{ self, stores, logger, connected, refusal, ...parts },
+    self,
+    stores,
+    logger,
+    connected,
+    refusal,
+    ...parts,
     consensus: addConsensusStore({ stores, log, sessionManager, assign, clock: systemClock }),
     run: sessionId(`${self}#${record.incarnation}.${record.boot}`),
     name: () => membership.member(self)?.name ?? name,

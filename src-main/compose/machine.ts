@@ -129,7 +129,10 @@ export async function openMachine(
     usedMemory: usedMemoryBytes,
   });
   const managed: ManagedMachine = new ManagedMachine({
-    ...{ home: home.root, policy, clock: systemClock, logger },
+    home: home.root,
+    policy,
+    clock: systemClock,
+    logger,
     installation: options.installation ?? null,
     call: async (path, input, call) => {
       const procedure = createProcedureTable(services()).get(path);
@@ -140,7 +143,18 @@ export async function openMachine(
   const programs = createProgramRegistry(options.programs);
   return {
     ...storage,
-    ...{ options, home, logger, identity, policy, sandboxPolicy, host, sharing, changes, load, managed, programs },
+    options,
+    home,
+    logger,
+    identity,
+    policy,
+    sandboxPolicy,
+    host,
+    sharing,
+    changes,
+    load,
+    managed,
+    programs,
     name: (options.name ?? (hostname().split('.')[0] || 'machine')).slice(0, nameCharsMax),
     inventory: createProgramInventory(programs, home.root, logger),
     runner: new ChildProcessRunner({ stateDir: home.root, logger }),

@@ -37,7 +37,9 @@ export function createMachineParts(
   const hints = createHints(machine, stack, executor, reports);
   return {
     attributePublisher: new AttributePublisher({
-      ...{ replica, sessionManager, logger },
+      replica,
+      sessionManager,
+      logger,
       survey: async () => ({ ...(await survey()), vram: (await gpus.offered).map(({ memoryBytes }) => memoryBytes) }),
       tags: () => policy.current.tags,
       wakeable: () => advertisedWakeInfo(machine, capacityContextOf(stack), signal.cards()),

@@ -75,7 +75,9 @@ async function createMailParts(
   // The node works without its mail store; mail clients get the error when they ask.
   await store.ready().catch(() => undefined);
   const common = {
-    ...{ self, store, logger },
+    self,
+    store,
+    logger,
     rpc,
     clock: systemClock,
     roleOf,
@@ -142,7 +144,8 @@ function createCallParts(
   };
   const serviceRegistrar = new ServiceRegistrar(common);
   const connector = new ServiceConnector({
-    ...{ ...common, serviceRegistrar },
+    ...common,
+    serviceRegistrar,
     nameOf,
   });
   const serviceRouter = new ServiceRouter({

@@ -90,7 +90,14 @@ const consensusPartsOf = (
     journalBytes,
   }: StackWithJobs,
 ): ConsensusParts => ({
-  ...{ self, membership, rpc, replica, activity, coordinationHistory, diskTiming, journalBytes },
+  self,
+  membership,
+  rpc,
+  replica,
+  activity,
+  coordinationHistory,
+  diskTiming,
+  journalBytes,
   signer: identity,
   clock: systemClock,
   network: {

@@ -15,7 +15,12 @@ export const createProgramRegistry = (more: readonly Program[] = []): ProgramReg
 export function createProgramInventory(programs: ProgramRegistry, home: string, logger: Logger): ProgramInventory {
   const usualFolders = (name: string) => programs.installationOf(name)?.folders;
   return new ProgramInventory({
-    ...{ home, programs, logger, runTool, queryVersion, clock: systemClock },
+    home,
+    programs,
+    logger,
+    runTool,
+    queryVersion,
+    clock: systemClock,
     hasProgram: (name, path) => hasProgram(name, path, usualFolders(name)),
     programPath: (name, path) => programPath(name, path, usualFolders(name)),
   });

@@ -26,7 +26,11 @@ export function createMessageParts(
     return levels.can.queues && queues.bytes + bytes > queueBytesInLog;
   };
   const resultQueuePublisher = new ResultQueuePublisher({
-    ...{ ...files, self, store, replica, logger },
+    ...files,
+    self,
+    store,
+    replica,
+    logger,
     clock: systemClock,
     nameOf,
   });

@@ -17,7 +17,9 @@ export async function openResilienceParts(
 ): Promise<ResilienceParts & { readonly electionReports: ElectionReports }> {
   const common = { self, rpc, connected, clock: systemClock };
   const drills = new Drills({
-    ...{ ...common, cable, roleOf },
+    ...common,
+    cable,
+    roleOf,
     coordinator: () => replica.status().coordinator,
     state: () => replica.state(),
     nameOf: (id) => nodeRef(membership, id),
@@ -25,7 +27,8 @@ export async function openResilienceParts(
     recordActivity: (text) => activity.record('member', text),
   });
   const electionReports = new ElectionReports({
-    ...{ ...common, nameOf },
+    ...common,
+    nameOf,
     voters: () => replica.status().config?.voters ?? [],
     announce: (text, more) => {
       activity.record('coordinator', text, more);
@@ -33,14 +36,22 @@ export async function openResilienceParts(
     },
   });
   const orders = await RecoveryOrderStore.open({
-    ...{ home: home.root, membership, clock: systemClock, logger },
+    home: home.root,
+    membership,
+    clock: systemClock,
+    logger,
     onOrderChanged: (order, before) => {
       activity.record('config', describeOrderChange(membership, order, before));
       changes.changed();
     },
   });
   const recovery = new QuorumRecovery({
-    ...{ ...common, signer: identity, membership, replica: log, orders, logger },
+    ...common,
+    signer: identity,
+    membership,
+    replica: log,
+    orders,
+    logger,
     advance: () => log.advance,
     setAside: () => log.setAside,
     input: (input) => driver.input(input),

@@ -37,7 +37,10 @@ export function createSchedulingParts(
   };
   const faultBreaker = new LocalFaultBreaker(systemClock, announceCapacity);
   const reports = new MachineReports({
-    ...{ self, rpc, clock: systemClock, transport: network.transport },
+    self,
+    rpc,
+    clock: systemClock,
+    transport: network.transport,
     own: () => ownReport(machine, { swarm: membership.swarm, at: systemClock.wall(), hasFault: faultBreaker.isPaused }),
     changed: () => machine.changes.changed(),
   });
@@ -47,7 +50,11 @@ export function createSchedulingParts(
     return faultBreaker.isPaused || isFull ? { ...offered, slots: 0 } : offered;
   };
   const sessionManager: SessionManager = new SessionManager({
-    ...{ self, capacity, replica: stack.replica, clock: systemClock, logger: machine.logger },
+    self,
+    capacity,
+    replica: stack.replica,
+    clock: systemClock,
+    logger: machine.logger,
     name: membership.member(self)?.name ?? machine.name,
     ttlMs: sessionTtlMs,
     firstRecord: stack.record,
@@ -56,7 +63,9 @@ export function createSchedulingParts(
   sessionManager.onRenewed(() => machine.runner.rely(() => sessionManager.guardLeftMs(), sessionManager.graceMs));
   const memoryReports = new MemoryReports({ self, clock: systemClock, broadcast: network.broadcast });
   const { jobs, replica } = createJobs(machine, stack, {
-    ...{ sessionManager, capacity, sessionTtlMs },
+    sessionManager,
+    capacity,
+    sessionTtlMs,
     isDelivering: (id) => peer().delivery.isDelivering(id),
     loadOf: (node) => peer().hints.load(node)?.load ?? null,
     measured: {

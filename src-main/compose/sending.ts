@@ -22,7 +22,11 @@ export async function createSendingParts(
     changed: () => changes.changed(),
   });
   const common = {
-    ...{ self, transfers, store, exchange, logger },
+    self,
+    transfers,
+    store,
+    exchange,
+    logger,
     rpc,
     clock: systemClock,
     roleOf,

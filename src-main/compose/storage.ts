@@ -76,13 +76,18 @@ export async function openStorage(options: StorageOptions): Promise<Storage> {
   const workspaces = new Workspaces(workspacesFolder, store, systemClock, logger, () => policy.current.slots);
   await workspaces.open();
   const copies = new CopyStore({
-    ...{ home, store, logger },
+    home,
+    store,
+    logger,
     availableBytes: () => blobQuota.availableBytes,
     keepBytes: () => policy.current.keepBytes,
   });
   await copies.load();
   const undo = new UndoStore({
-    ...{ home: home.root, store, clock: systemClock, logger },
+    home: home.root,
+    store,
+    clock: systemClock,
+    logger,
     limitBytes: () => blobQuota.limitBytes,
     makeRoom: (bytes) => {
       void blobQuota.ensureSpaceFor(0);

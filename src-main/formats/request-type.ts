@@ -21,7 +21,8 @@ export const message = <Value>(
   schema: z.ZodMiniType<Value>,
   encode?: (value: NoInfer<Value>) => unknown,
 ): MessageType<Value> => ({
-  ...{ schema, bytesMax },
+  schema,
+  bytesMax,
   ...(encode && { encode }),
 });
 

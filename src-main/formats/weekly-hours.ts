@@ -77,7 +77,8 @@ function parseIntervals(part: string): readonly Interval[] | null {
   const [, days = part, from = 'midnight', to = 'midnight'] = withTimes.exec(part) ?? [];
   // "Night" without times is rejected, because its start is ambiguous.
   const weekdays = days === part && part.includes('night') ? null : parseWeekdays(days);
-  const [begin, end] = [minuteOfDay(from), minuteOfDay(to)];
+  const begin = minuteOfDay(from);
+  const end = minuteOfDay(to);
   if (weekdays === null || begin === null || end === null) return null;
   const length = (end - begin + dayMinutes) % dayMinutes || dayMinutes;
   return weekdays.map((day) => ({ from: day * dayMinutes + begin, length }));
@@ -95,7 +96,8 @@ function parseWeekdays(text: string): readonly number[] | null {
   const days = names.map((name) => {
     const [first = [], last] = name.split('-').map((word) => parseCronWeekdays(parseCronWeekday(word)));
     if (last === undefined) return first;
-    const [from, to] = [first[0], last[0]];
+    const from = first[0];
+    const to = last[0];
     if (first.length !== 1 || last.length !== 1 || from === undefined || to === undefined) return [];
     return Array.from({ length: ((to - from + 7) % 7) + 1 }, (_, at) => (from + at) % 7);
   });

@@ -3,7 +3,8 @@ import { usageError } from '../../shared/domain/failure.ts';
 import type { PieceSize } from '../../shared/domain/piece-size.ts';
 import { msg } from '../../shared/language/msg.ts';
 
-const [newline, quote] = [0x0a, 0x22];
+const newline = 0x0a;
+const quote = 0x22;
 /** A quote opens a cell only after one of these; elsewhere it is text, as in `5" disk`. 0xbf ends a byte order mark. */
 const beforeCell = new Set([...Buffer.from('\n,;\t|'), 0xbf]);
 const headerBytesMax = 1_024 * 1_024;
@@ -35,7 +36,8 @@ export async function* scanRecords(
   const recordEnd = isTable ? tableScanner() : (chunk: Buffer, from: number): number => chunk.indexOf(newline, from);
   let header: Buffer = Buffer.alloc(0);
   let isInHeader = hasHeader;
-  let [bytes, lines] = [0, 0];
+  let bytes = 0;
+  let lines = 0;
 
   /** The end of the current piece within this chunk; -1 if it goes on. */
   function pieceEnd(chunk: Buffer, from: number): number {
@@ -58,7 +60,10 @@ export async function* scanRecords(
         continue;
       }
       bytes += part.length;
-      if (end >= 0) [bytes, lines] = [0, 0];
+      if (end >= 0) {
+        bytes = 0;
+        lines = 0;
+      }
     }
 }
 
@@ -100,13 +105,16 @@ export async function* cutRecords(
 
 /** Returns a function that finds the next line break outside quotes. It must see every byte once, in order. */
 export function tableScanner(): (chunk: Buffer, from: number) => number {
-  let [isQuoted, mayOpen] = [false, true];
+  let isQuoted = false;
+  let mayOpen = true;
   return (chunk, from) => {
     for (let at = from; at < chunk.length; at++) {
       const byte = chunk[at] ?? 0;
       // A doubled quote closes the cell and opens it again.
-      if (byte === quote && (isQuoted || mayOpen)) [isQuoted, mayOpen] = [!isQuoted, true];
-      else if (!isQuoted) {
+      if (byte === quote && (isQuoted || mayOpen)) {
+        isQuoted = !isQuoted;
+        mayOpen = true;
+      } else if (!isQuoted) {
         mayOpen = beforeCell.has(byte);
         if (byte === newline) return at;
       }

@@ -54,7 +54,8 @@ export async function hasFiles(
 export function isOwnPath(path: string): boolean {
   const mounts = new MountPoints();
   try {
-    const [target, stats] = [locate(path) && reach(path, mounts), lstatSync(toFsPath(path))];
+    const target = locate(path) && reach(path, mounts);
+    const stats = lstatSync(toFsPath(path));
     return target !== null && !stats.isSymbolicLink() && isOwn(target, stats, mounts);
   } catch {
     return false;
@@ -69,7 +70,8 @@ export async function removeTree(path: string): Promise<boolean> {
     if (target === null) return (await statsOf(path)) === null;
     const errors: NodeJS.ErrnoException[] = [];
     const isGone = await remove(target, mounts, errors);
-    const [[error], delayMs] = [errors, retryDelaysMs[tries]];
+    const [error] = errors;
+    const delayMs = retryDelaysMs[tries];
     if (error === undefined) return isGone;
     if (delayMs === undefined || !['ENOTEMPTY', 'EBUSY', 'EPERM'].includes(error.code ?? '')) throw error;
     await sleep(delayMs);
@@ -94,7 +96,9 @@ async function remove(target: Located, mounts: MountPoints, errors: unknown[]): 
     if (!stats.isDirectory()) return await removeFile(target);
     if (target.layout.entries === 'all' && (stats.mode & 0o700) !== 0o700)
       await chmod(toFsPath(target.path), 0o700).catch(() => undefined);
-    const [files, last, gone]: [Entry[], Entry[], boolean[]] = [[], [], []];
+    const files: Entry[] = [];
+    const last: Entry[] = [];
+    const gone: boolean[] = [];
     for (const entry of await entriesOf(target)) {
       const { path, layout, isFile } = entry;
       if (isFile && (isSystemFile(entry.name) || (entry.name === attemptMarker && layout === anything)))
@@ -197,7 +201,8 @@ function reach(path: string, mounts: MountPoints): Located | null {
 }
 
 function requireWhollyOwn(path: string, mounts: MountPoints): void {
-  const [target, stats] = [reach(path, mounts), lstatSync(toFsPath(path))];
+  const target = reach(path, mounts);
+  const stats = lstatSync(toFsPath(path));
   if (target?.layout.entries !== 'all' || !stats.isDirectory() || !isOwn(target, stats, mounts)) throw notOwn(path);
 }
 

@@ -27,7 +27,8 @@ const record = (name: RegExp, confirm?: Layout['confirm']): Layout[] => [
 ];
 
 export function readHead(path: string): string {
-  const [descriptor, head] = [openSync(path, 'r'), Buffer.alloc(4_096)];
+  const descriptor = openSync(path, 'r');
+  const head = Buffer.alloc(4_096);
   try {
     return head.toString('latin1', 0, readSync(descriptor, head));
   } finally {

@@ -176,7 +176,8 @@ async function readLinesAt(file: FileHandle, offsets: readonly number[]): Promis
       end < 0;
       bytes *= 16
     ) {
-      [start, text] = [at, await readAt(file, at, bytes)];
+      text = await readAt(file, at, bytes);
+      start = at;
       end = text.indexOf(newline);
       if (end < 0 && text.length < bytes) end = text.length;
     }

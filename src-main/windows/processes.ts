@@ -20,7 +20,8 @@ function query<Value>(pid: number, read: (api: Win32, process: number) => Value)
  */
 export const creationTime = (pid: number): bigint | null =>
   query(pid, (api, process) => {
-    const [created, unused] = [Buffer.alloc(8), Buffer.alloc(8)];
+    const created = Buffer.alloc(8);
+    const unused = Buffer.alloc(8);
     return api.GetProcessTimes(process, created, unused, unused, unused) === 0 ? null : created.readBigUInt64LE();
   });
 

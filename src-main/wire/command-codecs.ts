@@ -233,7 +233,9 @@ const command = union('Command', 'type', {
   'message-settled': [
     73,
     message('MessageSettled', {
-      ...{ queue: required(1, queue), session: required(2, session), message: required(3, uint53()) },
+      queue: required(1, queue),
+      session: required(2, session),
+      message: required(3, uint53()),
       token: required(4, token),
       outcome: required(5, codecOf(messageOutcome)),
     }),

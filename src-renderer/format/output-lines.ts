@@ -49,7 +49,7 @@ export class OutputLines {
 
   #reopen(stream: Stream, count: number): void {
     const last = Math.max(0, this.closed.length - rowsMax);
-    for (let [at, left] = [this.closed.length - 1, count]; at >= last && left > 0; at -= 1) {
+    for (let at = this.closed.length - 1, left = count; at >= last && left > 0; at -= 1) {
       if (this.closed[at]?.stream !== stream) continue;
       this.#open[stream].unshift(...this.closed.splice(at, 1).map(({ text }) => text));
       left -= 1;

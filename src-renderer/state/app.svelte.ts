@@ -150,7 +150,10 @@ export class App {
 
   /** Opens the command line, for one machine if it is named. */
   openCommandLine(machine?: string): void {
-    if (machine !== undefined) [this.line.on, this.line.each] = [machine, 'once'];
+    if (machine !== undefined) {
+      this.line.on = machine;
+      this.line.each = 'once';
+    }
     // Dropped files would hide the line.
     if (machine !== undefined) this.savedJobFiles.clear();
     this.router.go('tasks', 'start');

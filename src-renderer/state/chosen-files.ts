@@ -31,7 +31,10 @@ export async function droppedFiles(transfer: DataTransfer, desktop: DesktopBridg
 
 /** An entry for a file or folder on this machine, by its absolute path. */
 export const chosenFromPath = (place: string, isFolder = false): PickedEntry => ({
-  ...{ name: place.replace(/^.*[/\\]/, ''), bytes: 0, place, isFolder },
+  name: place.replace(/^.*[/\\]/, ''),
+  bytes: 0,
+  place,
+  isFolder,
   parts: [],
 });
 
@@ -52,7 +55,10 @@ export function pickedFiles(files: readonly File[]): readonly PickedEntry[] {
 const chosenFile = (file: File): PickedEntry => chosenParts(file.name, false, [{ path: file.name, file }]);
 
 const chosenParts = (name: string, isFolder: boolean, parts: PickedEntry['parts']): PickedEntry => ({
-  ...{ name, isFolder, parts, place: null },
+  name,
+  isFolder,
+  parts,
+  place: null,
   bytes: parts.reduce((sum, { file }) => sum + file.size, 0),
 });
 

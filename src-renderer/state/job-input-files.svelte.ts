@@ -64,7 +64,8 @@ export class JobInputFiles {
     const earlier = this.chosen;
     const added = newEntries(earlier, dropped);
     if (added.length === 0) return this.taken;
-    [this.chosen, this.failure] = [[...earlier, ...added], null];
+    this.chosen = [...earlier, ...added];
+    this.failure = null;
     try {
       const ready = await (added.every(({ place }) => place !== null)
         ? this.#locate(node.client)
@@ -72,7 +73,9 @@ export class JobInputFiles {
       const paths = ready.files.map((path) => path.replace(/[*][*]$/, '.'));
       const { files, hidden = [] } = await node.client.files.expand({ folder: ready.folder, paths });
       if (isCancelled()) return null;
-      [this.names, this.hidden, this.coming] = [files, hidden, null];
+      this.names = files;
+      this.hidden = hidden;
+      this.coming = null;
       this.#takenAt = Date.now();
       return (this.taken = ready);
     } catch (error) {
@@ -80,14 +83,17 @@ export class JobInputFiles {
       if (this.coming?.isGivenUp !== true) this.failure = failureOf(error);
       forgetUpload(node.client, this.coming?.upload);
       if (earlier.length === 0) this.#upload = null;
-      [this.chosen, this.coming] = [earlier, null];
+      this.chosen = earlier;
+      this.coming = null;
       return null;
     }
   }
 
   /** Takes the files of an earlier job. */
   reuse(ready: ReadyInputFiles): void {
-    [this.chosen, this.names, this.taken] = [ready.files.map((file) => chosenFromPath(file)), ready.files, ready];
+    this.chosen = ready.files.map((file) => chosenFromPath(file));
+    this.names = ready.files;
+    this.taken = ready;
     this.isReused = true;
   }
 
@@ -104,7 +110,9 @@ export class JobInputFiles {
   }
 
   async #uploadAll(node: NodeUploadClient, added: readonly PickedEntry[]): Promise<ReadyInputFiles> {
-    const [coming, chosen, addTo] = [new BrowserUpload(added), this.chosen, this.#upload ?? undefined];
+    const coming = new BrowserUpload(added);
+    const chosen = this.chosen;
+    const addTo = this.#upload ?? undefined;
     this.coming = coming;
     this.#upload ??= coming.upload;
     await coming.run(node.upload);

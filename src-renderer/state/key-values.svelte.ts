@@ -55,7 +55,8 @@ export class KeyValues {
     let { entries, next } = range;
     while (next !== null && entries.filter(({ key }) => !isHidden(key, prefix)).length < pageSize) {
       const page = await read(next);
-      [entries, next] = [[...entries, ...page.entries], page.next];
+      entries = [...entries, ...page.entries];
+      next = page.next;
     }
     this.entries = entries.filter(({ key }) => !isHidden(key, prefix));
     this.total = range.total - entries.length + this.entries.length;

@@ -36,7 +36,10 @@ export class PolledValue<Value> {
     while (!signal.aborted) {
       try {
         const value = await read();
-        if (!signal.aborted) [this.value, this.failure] = [value, null];
+        if (!signal.aborted) {
+          this.value = value;
+          this.failure = null;
+        }
       } catch (error) {
         if (!signal.aborted) this.failure = failureOf(error);
       }

@@ -166,8 +166,10 @@ export class SubmitDraft {
     this.each = each.type === 'numbers' ? 'range' : each.type;
     if (each.type === 'files') this.globs = each.globs.join('\n');
     else if (each.type === 'lines') this.lines = each.lines.join('\n');
-    else if (each.type === 'rows') [this.rows, this.hasHeader] = [each.text, each.header !== false];
-    else if (each.type === 'messages') this.queue = each.queue;
+    else if (each.type === 'rows') {
+      this.rows = each.text;
+      this.hasHeader = each.header !== false;
+    } else if (each.type === 'messages') this.queue = each.queue;
     else if (each.type === 'numbers' || each.type === 'range') this.numbers = formatArrayOption(each);
   }
 
@@ -192,8 +194,11 @@ export class SubmitDraft {
     const { files } = this;
     const taken = await files.take(node, chosen);
     // The files may have been passed to another job in the meantime.
-    if (taken !== null && files === this.files)
-      [this.each, this.cwd, this.globs] = ['files', taken.folder, taken.files.join('\n')];
+    if (taken !== null && files === this.files) {
+      this.each = 'files';
+      this.cwd = taken.folder;
+      this.globs = taken.files.join('\n');
+    }
   }
 
   /** Makes one task for each of the files, which are ready. */

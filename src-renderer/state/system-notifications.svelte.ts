@@ -59,7 +59,8 @@ export class SystemNotifications {
 
   tell({ kind, title, body, route }: SystemNotification): void {
     if (kind !== undefined && this.silent.has(kind)) return;
-    const [head, text] = [title.slice(0, titleCharsMax), body.slice(0, bodyCharsMax)];
+    const head = title.slice(0, titleCharsMax);
+    const text = body.slice(0, bodyCharsMax);
     const { skein, document } = this.#page;
     // The desktop app checks for itself whether its window has focus.
     if (skein !== undefined) return void skein.notify(head, text, route);

@@ -14,7 +14,8 @@ export function besideBadge({ kind, text }: TaskStatus): string {
 
 /** What a task's badge and the name of its machine do not say. */
 export function taskRemark(task: Task): string {
-  const [{ kind, text }, attempt] = [taskStatusOf(task), task.attempts.at(-1)];
+  const { kind, text } = taskStatusOf(task);
+  const attempt = task.attempts.at(-1);
   if (attempt === undefined) return text;
   if (kind === 'failed' && attempt.state === 'failed') return attempt.outcome;
   return besideBadge({ kind, text: text.replace(` ${t('jobs.onMachines', { names: attempt.node.name })}`, '') });

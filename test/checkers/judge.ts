@@ -23,7 +23,11 @@ if (values.expect !== undefined) {
   }
 }
 
-let [agreed, disagreed, violations, undecided, witnessed] = [0, 0, 0, 0, 0];
+let agreed = 0;
+let disagreed = 0;
+let violations = 0;
+let undecided = 0;
+let witnessed = 0;
 const runStartedAt = performance.now();
 for (const file of positionals) {
   const operations = importHistory(readFileSync(file, 'utf8'));

@@ -72,13 +72,15 @@ export class EntryList {
   }
 
   #unlink(entry: number): void {
-    const [previous, next] = [this.#previous[entry] ?? none, this.#next[entry] ?? none];
+    const previous = this.#previous[entry] ?? none;
+    const next = this.#next[entry] ?? none;
     this.#next[previous] = next;
     if (next !== none) this.#previous[next] = previous;
   }
 
   #relink(entry: number): void {
-    const [previous, next] = [this.#previous[entry] ?? none, this.#next[entry] ?? none];
+    const previous = this.#previous[entry] ?? none;
+    const next = this.#next[entry] ?? none;
     this.#next[previous] = entry;
     if (next !== none) this.#previous[next] = entry;
   }

@@ -45,7 +45,8 @@ export function checkLinearizability(
     parts.set(name, part);
     part.operations.push(operation);
   }
-  let [judged, configurations] = [0, 0];
+  let judged = 0;
+  let configurations = 0;
   let worst: { verdict: LinearizabilityVerdict; detail: string } = { verdict: 'ok', detail: '' };
   for (const [name, part] of parts) {
     const result = checkOne(part.model, part.operations, bounds);

@@ -95,7 +95,8 @@ function checkRealTimeOrder(ordered: readonly Operation[]): string[] {
     for (let next = byEnd[ended]; next !== undefined && (next.end ?? 0) < operation.start; next = byEnd[++ended])
       if (latest === null || (next.index ?? 0) > (latest.index ?? 0)) latest = next;
     if (latest === null) continue;
-    const [before, now] = [latest.index ?? 0, operation.index ?? 0];
+    const before = latest.index ?? 0;
+    const now = operation.index ?? 0;
     const mayShare =
       modelOf(operation.kind)?.isRead(operation) === true || modelOf(latest.kind)?.isRead(latest) === true;
     if (now < before || (now === before && !mayShare))

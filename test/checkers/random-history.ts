@@ -25,7 +25,9 @@ export function randomHistory(random: Random, shape: HistoryShape): Operation[] 
   const states = new Map<string, string>();
   const busy = new Map<number, PendingOperation>();
   const history: Operation[] = [];
-  let [now, index, called] = [0, 0, 0];
+  let now = 0;
+  let index = 0;
+  let called = 0;
   while (called < shape.operations || busy.size > 0) {
     now += 1;
     const client = random.below(shape.clients);

@@ -124,7 +124,8 @@ export class JobGenerator {
       () => [link(fresh())],
       () => [respell(file())],
       () => {
-        const [from, to] = [file(), fresh()];
+        const from = file();
+        const to = fresh();
         return [rename(from, to), this.#chance(0.5) ? chmod(to, this.#pick([0o700, 0o644])) : this.#touch(to)];
       },
     ];

@@ -142,7 +142,8 @@ export class Scenario {
 
   async #deliverAnotherAttempt(submission: Submission): Promise<void> {
     const { job } = submission;
-    const [before, started] = [readTree(this.#folder), this.#user.actions];
+    const before = readTree(this.#folder);
+    const started = this.#user.actions;
     await this.#changeResults(job, 'retried');
     await this.#disturbed(`deliver job ${job.id} again`, () => this.#submitter.deliver(job, 0, { isRepeated: true }));
     this.#check(submission, before, started, !job.generated.apply && this.#hasLackedRoom);

@@ -39,7 +39,9 @@ const chapters: Program = {
 
 it('an added program plans its tasks with a helper job, shows their progress and verifies their results', async () => {
   const root = await mkdtemp(join(tmpdir(), 'skein-program-'));
-  const [cwd, go, bin] = [join(root, 'work'), join(root, 'go'), join(root, 'bin')];
+  const cwd = join(root, 'work');
+  const go = join(root, 'go');
+  const bin = join(root, 'bin');
   vi.stubEnv('PATH', `${bin}${delimiter}${process.env['PATH']}`);
   await Promise.all([mkdir(cwd), mkdir(bin)]);
   await writeFile(join(bin, 'chapters'), executable, { mode: 0o755 });
@@ -62,7 +64,11 @@ it('an added program plans its tasks with a helper job, shows their progress and
   const submission = submissionSchema.parse({
     argv: ['chapters', '{file}', '{chapter}', '{chapter}.out'],
     each: { type: 'files', globs: ['book.txt'] },
-    ...{ cwd, env: { GO: go }, outputs: ['{chapter}.out'], uses: ['chapters[project]'], verify: true },
+    cwd,
+    env: { GO: go },
+    outputs: ['{chapter}.out'],
+    uses: ['chapters[project]'],
+    verify: true,
   });
   const { job, taskCount } = await tasks.submit(submission, call);
   expect(taskCount).toBe(3);

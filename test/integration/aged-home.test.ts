@@ -31,8 +31,12 @@ it('what the jobs of Skein 0.2 have done is still known in the next swarm', asyn
   const preview = (into: string) =>
     ada.api.tasks.preview({
       argv: ['sh', '-c', 'cat header "$1.txt" | tee "$1.out"', 'sh', '{stem}'],
-      ...{ cwd: join(folder, 'work'), inputs: ['header'], each: { type: 'files', globs: ['*.txt'] } },
-      ...{ outputs: ['{stem}.out'], outputFolder: join(folder, 'work', into), newOnly: true },
+      cwd: join(folder, 'work'),
+      inputs: ['header'],
+      each: { type: 'files', globs: ['*.txt'] },
+      outputs: ['{stem}.out'],
+      outputFolder: join(folder, 'work', into),
+      newOnly: true,
     });
   for (const assign of ['balanced', 'coordinator'])
     await expect(preview(`finished-${assign}`)).rejects.toThrow('Nothing is new');

@@ -4,7 +4,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { LocalSwarm } from '../../scripts/swarm/local-swarm.ts';
 import { until } from '../../scripts/swarm/node-process.ts';
 
-const [slots, count] = [2, 400];
+const slots = 2;
+const count = 400;
 let swarm: LocalSwarm;
 
 beforeAll(async () => {
@@ -18,7 +19,8 @@ it.each(['coordinator', 'balanced', 'decentralized'] as const)(
   async (assign) => {
     const ada = swarm.nodes[0]!;
     const { id } = (await ada.api.swarm.overview()).view.self;
-    const [ran, gate] = [join(swarm.folder, `${assign}.ran`), join(swarm.folder, `${assign}.gate`)];
+    const ran = join(swarm.folder, `${assign}.ran`);
+    const gate = join(swarm.folder, `${assign}.gate`);
     const longOnAda = `[ {index} -gt 100 -a $SKEIN_PEER = ${id} ] && until [ -e ${gate} ]; do sleep 0.1; done`;
     const { job } = await ada.api.tasks.submit({
       argv: ['sh', '-c', `echo {index} >> ${ran}; ${longOnAda}; true`],

@@ -139,7 +139,10 @@ it('a dry run lists every task with its command and files, and submits nothing',
   const before = await jobs();
   const each = { type: 'files' as const, globs: ['*.txt'] };
   expect(await ada.api.tasks.dryRun({ argv: ['wc'], cwd, each, inputs: ['shared'], createdFiles: true })).toEqual({
-    ...{ taskCount: 2, inputBytes: 12, warnings: [], resultsFolder: cwd },
+    taskCount: 2,
+    inputBytes: 12,
+    warnings: [],
+    resultsFolder: cwd,
     files: [{ path: 'shared', bytes: 4 }],
     tasks: ['a b.txt', 'c.txt'].map((path) => ({ label: path, argv: ['wc', path], files: [{ path, bytes: 4 }] })),
   });

@@ -182,7 +182,8 @@ describe('the content store', () => {
   it('never prunes a held blob, from before it is stored until the last hold is released', async () => {
     const store = await open();
     const bytes = Buffer.from('wanted');
-    const [first, second] = [store.hold(), store.hold()];
+    const first = store.hold();
+    const second = store.hold();
     second.keep([hashOf(bytes)]);
     await store.putBytes(bytes, first);
     await store.putBytes(Buffer.from('not wanted'));

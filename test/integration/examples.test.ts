@@ -31,7 +31,8 @@ it.skipIf(findSystemTool('python3') === null)(
       await until('ada to know of the service', 10_000, async () =>
         (await ada.api.services.list()).view.services.length === 1 ? true : null,
       );
-      const [one, two] = [join(swarm.folder, 'one.txt'), join(swarm.folder, 'two.txt')];
+      const one = join(swarm.folder, 'one.txt');
+      const two = join(swarm.folder, 'two.txt');
       await writeFile(one, 'a straße of words\n');
       await writeFile(two, 'three more words\n');
       expect((await run('python3', ['count_notes.py', one, two], options(ada.home))).stdout).toBe('7\n');

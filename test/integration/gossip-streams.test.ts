@@ -8,7 +8,8 @@ import { connectedPair, TestSwarm, until, type TestMember } from './libp2p-swarm
 
 const releasedFrameBytesMax = 64 * 1_024;
 let swarm: TestSwarm;
-let [sender, receiver]: TestMember[] = [];
+let sender: TestMember;
+let receiver: TestMember;
 let senderNode: SkeinNode | undefined;
 
 beforeEach(async () => {

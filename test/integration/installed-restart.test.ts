@@ -82,7 +82,8 @@ describe.skipIf(process.platform === 'win32')('several machines', { timeout: 120
   });
 
   it('checks at the same time share one trial start', async () => {
-    const [starts, ends] = [join(folder, 'trials'), join(folder, 'trial-ends')];
+    const starts = join(folder, 'trials');
+    const ends = join(folder, 'trial-ends');
     await writeFile(
       entryIn('nas'),
       `import fs from 'node:fs';

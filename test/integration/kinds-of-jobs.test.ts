@@ -102,7 +102,8 @@ it.skipIf(!hasNamespaces())(
     expect(await ben.api.sandbox.set({ on: true })).toEqual({ on: true, network: false, flaw: null });
     const cwd = join(swarm.folder, 'curious');
     await mkdir(cwd);
-    const [letters, escaped] = [join(swarm.folder, 'letters-of-ben'), join(ben.home, 'escaped')];
+    const letters = join(swarm.folder, 'letters-of-ben');
+    const escaped = join(ben.home, 'escaped');
     await mkdir(letters);
     const letter = join(letters, 'letter');
     await writeFile(letter, 'dear diary');
@@ -113,8 +114,14 @@ it.skipIf(!hasNamespaces())(
     const look = 'cat given.txt; cat "$0" && exit 3; ln -s "$0" stolen; echo 50 > "$SKEIN_PROGRESS"; echo done > made';
     const of = async (change: object): Promise<{ readonly state: string; readonly said: string }> => {
       const { job } = await ada.api.tasks.submit({
-        ...{ argv: ['/bin/sh', '-c', look, letter], cwd, inputs: ['*'], outputs: ['*'], on: 'ben' },
-        ...{ outputFolder: join(swarm.folder, 'seen'), overwrite: true, ...change },
+        argv: ['/bin/sh', '-c', look, letter],
+        cwd,
+        inputs: ['*'],
+        outputs: ['*'],
+        on: 'ben',
+        outputFolder: join(swarm.folder, 'seen'),
+        overwrite: true,
+        ...change,
       });
       const selector = String(job);
       const state = await until('the end', waitMs, async () => {
@@ -137,7 +144,9 @@ it.skipIf(!hasNamespaces())(
 it('a job for each machine runs once on every machine, and reports where it failed', async () => {
   const [ada] = machines();
   const submitted = await ada.api.tasks.submit({
-    ...{ argv: ['loom', '{machine}'], cwd: swarm.folder, on: 'all' },
+    argv: ['loom', '{machine}'],
+    cwd: swarm.folder,
+    on: 'all',
     name: 'weave everywhere',
   });
   const selector = String(submitted.job);

@@ -40,7 +40,8 @@ test('public and VPN addresses are announced, and are part of an invitation', as
 });
 
 test('a second node on one machine falls back to another port, and keeps it', async () => {
-  const [first, second] = [await startSingleMember('0.0.0.0'), await startSingleMember('0.0.0.0')];
+  const first = await startSingleMember('0.0.0.0');
+  const second = await startSingleMember('0.0.0.0');
   const port = portOf(second);
   expect(port).not.toBe(portOf(first));
   await Promise.all([first.network.stop(), second.network.stop()]);
@@ -55,7 +56,8 @@ test('a host name entered by the user is stored unresolved', async () => {
 });
 
 test('connecting reports whether the address is this machine, a non-member or unreachable', async () => {
-  const [own, stranger] = [await startSingleMember(), await startSingleMember()];
+  const own = await startSingleMember();
+  const stranger = await startSingleMember();
   const at = (port = 0) => own.network.connect(`127.0.0.1:${port}`);
   const port = portOf(stranger);
   expect(await at(portOf(own))).toMatchObject({ failure: { code: 'bad-input' } });

@@ -46,14 +46,16 @@ async function start(options: Partial<NodeOptions> = {}) {
 }
 
 async function startPair() {
-  const [anna, boris] = [await start(), await start()];
+  const anna = await start();
+  const boris = await start();
   return { anna, boris, connection: await anna.node.dial(boris.node.getMultiaddrs()) };
 }
 
 test('a direct connection exposes its socket and incoming bytes, which our decoder splits', async () => {
   const { connection } = await startPair();
   const { maConn, muxer } = internalsOf(connection);
-  const [received, decode] = [vi.fn(), vi.spyOn(NoiseMessageDecoder.prototype, 'decode')];
+  const received = vi.fn();
+  const decode = vi.spyOn(NoiseMessageDecoder.prototype, 'decode');
   maConn.addEventListener('message', received);
   await muxer.ping();
   expect(remoteHostOf(connection)).toBe('127.0.0.1');
@@ -62,7 +64,9 @@ test('a direct connection exposes its socket and incoming bytes, which our decod
 });
 
 test('a relayed connection exposes its stream, and needs no reservation', async () => {
-  const [anna, boris, relay] = [await start(), await start(), await start()];
+  const anna = await start();
+  const boris = await start();
+  const relay = await start();
   for (const { node } of [anna, boris]) await node.dial(relay.node.getMultiaddrs());
   await until(() => relay.node.getConnections().length === 2, 'the relay has both connections');
   const connection = await anna.node.services.relay.dialThrough(relay.id, boris.id);
@@ -114,7 +118,8 @@ test('kad-dht opens its streams through the method that we replace, so it never 
 });
 
 test('the datastore keys of peers and providers are recognised, so only members are stored', async () => {
-  const [member, stranger] = [(await createIdentity()).id, (await createIdentity()).id];
+  const member = (await createIdentity()).id;
+  const stranger = (await createIdentity()).id;
   const { node } = await start({ isMember: (id) => id === member });
   const { providers } = node.services.dht as unknown as {
     providers: { addProvider(cid: CID, peer: PeerId): Promise<void>; getProviders(cid: CID): Promise<PeerId[]> };

@@ -60,7 +60,8 @@ function openEcho(from: TestMember, to: TestMember, service: string, signal = ne
 }
 
 async function echoes(line: BulkConnection): Promise<boolean> {
-  const [sent, received] = [randomBytes(blockBytes), Buffer.alloc(blockBytes)];
+  const sent = randomBytes(blockBytes);
+  const received = Buffer.alloc(blockBytes);
   await line.write(sent);
   await line.read(received);
   return received.equals(sent);
@@ -106,7 +107,8 @@ test('members behind firewalls communicate through a relay, which sets no limits
 test('a direct path takes over without a disconnect, and only resumable connections are closed for it', async () => {
   const [anna, boris] = await start(2, 1);
   const circuit = connectionOf(anna, boris);
-  const [forward, transfer] = [await openEcho(anna, boris, 'echo'), await openEcho(anna, boris, 'resumable')];
+  const forward = await openEcho(anna, boris, 'echo');
+  const transfer = await openEcho(anna, boris, 'resumable');
   const events: boolean[] = [];
   for (const { network } of [anna, boris]) network.transport.onPeer((_peer, connected) => events.push(connected));
   firewalled.delete(boris);

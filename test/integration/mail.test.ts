@@ -16,7 +16,8 @@ beforeAll(async () => {
   swarm = await LocalSwarm.found({ name: 'workshop', machines: ['ada', 'ben'] });
   const [first, second] = swarm.nodes;
   if (first === undefined || second === undefined) throw new Error('two machines were asked for');
-  [ada, ben] = [first, second];
+  ada = first;
+  ben = second;
 }, 90_000);
 afterAll(() => swarm.dispose(), 30_000);
 

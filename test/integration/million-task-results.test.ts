@@ -18,7 +18,10 @@ it('results of a million-task job arrive from another machine, also after a rest
   const cwd = join(ada.home, 'numbers');
   await mkdir(cwd);
   const asked = {
-    ...{ argv: ['sh', '-c', 'echo {index} > n{index}.txt'], cwd, outputs: ['n{index}.txt'], on: 'ben' },
+    argv: ['sh', '-c', 'echo {index} > n{index}.txt'],
+    cwd,
+    outputs: ['n{index}.txt'],
+    on: 'ben',
     each: { type: 'range' as const, from: 1, to: taskCount, step: 1 },
   };
   const { job } = await ada.api.tasks.submit(asked);

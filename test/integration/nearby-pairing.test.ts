@@ -190,7 +190,8 @@ describe('a machine that is alone in its swarm', () => {
     ['invited', () => desk.near.meet(attic.id)],
     ['asking to join', () => attic.near.meet(desk.id, true)],
   ])('moves to another lone machine’s swarm when %s, and only after both have agreed', async (_how, meet) => {
-    const [kept, own] = [desk.membership?.swarm, attic.membership];
+    const kept = desk.membership?.swarm;
+    const own = attic.membership;
     must(await meet());
     const admitted = answer(desk, 'attic');
     await expect.poll(() => desk.requests.list()[0]?.agreed).toBe(true);

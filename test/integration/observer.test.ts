@@ -12,7 +12,8 @@ let guest: NodeProcess | null = null;
 afterEach(async () => {
   await guest?.stop();
   await swarm?.dispose();
-  [guest, swarm] = [null, null];
+  guest = null;
+  swarm = null;
 });
 
 it('an observer can read everything, and its writes are refused with a reason', async () => {

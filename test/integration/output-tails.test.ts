@@ -17,7 +17,9 @@ it('the submitter retains the output tails and uncollected file names of many sh
   const count = 100;
   const script = 'case $SKEIN_INDEX in 3) : > left.txt;; *[02468]) echo "task $SKEIN_INDEX";; esac';
   const { job } = await ada.api.tasks.submit({
-    ...{ argv: ['sh', '-c', script], cwd: ada.home, on: 'ben' },
+    argv: ['sh', '-c', script],
+    cwd: ada.home,
+    on: 'ben',
     each: { type: 'range', from: 0, to: count - 1 },
   });
   await until('all tails to be kept', 30_000, async () => {

@@ -92,7 +92,8 @@ describe.skipIf(quick === null)('a process started with posix_spawn', () => {
   });
 
   test('has its executable looked up again in each task folder, and when the cached one is gone', async () => {
-    const [one, other] = [join(folder, 'one'), join(folder, 'other')];
+    const one = join(folder, 'one');
+    const other = join(folder, 'other');
     for (const place of [one, other]) {
       await mkdir(place);
       await writeFile(join(place, 'which'), `#!/bin/sh\necho ${place}\n`, { mode: 0o755 });

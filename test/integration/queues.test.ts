@@ -84,7 +84,9 @@ const workSource = `
 `;
 
 it('a message is redelivered when the machine of its consumer is killed, and a late acknowledgement is refused', async () => {
-  const [ada, ben, cleo] = [nodeAt(0), nodeAt(1), nodeAt(2)];
+  const ada = nodeAt(0);
+  const ben = nodeAt(1);
+  const cleo = nodeAt(2);
   await ada.api.queues.put({ queue: 'parcels', messages: [{ body: 'one' }] });
   const leaving = new AbortController();
   ends.push(() => leaving.abort());
@@ -106,7 +108,9 @@ it('a message is redelivered when the machine of its consumer is killed, and a l
 }, 120_000);
 
 it('a large or binary message outlives the machine that put it, and its copies are deleted when it is done', async () => {
-  const [ada, ben, cleo] = [nodeAt(0), nodeAt(1), nodeAt(2)];
+  const ada = nodeAt(0);
+  const ben = nodeAt(1);
+  const cleo = nodeAt(2);
   const film = randomBytes(5_000_000);
   const path = join(cleo.home, 'film');
   await writeFile(path, film);
@@ -138,7 +142,8 @@ it('a large or binary message outlives the machine that put it, and its copies a
 }, 120_000);
 
 it('the copies of a large message are deleted if it is purged right away or rejected as a duplicate key', async () => {
-  const [ada, ben] = [nodeAt(0), nodeAt(1)];
+  const ada = nodeAt(0);
+  const ben = nodeAt(1);
   const put = (key: string) => ben.api.queues.put({ queue: 'stills', messages: [{ body: key.repeat(20_000), key }] });
   const kept = async () =>
     (await Promise.all(swarm.nodes.map(({ home }) => readdir(join(home, 'copies')).catch(() => [])))).flat();
@@ -157,7 +162,8 @@ interface ResultMessage {
 }
 
 it('a job runs one task per message of any size, posts each result to another queue, and returns failed messages', async () => {
-  const [ada, ben] = [nodeAt(0), nodeAt(1)];
+  const ada = nodeAt(0);
+  const ben = nodeAt(1);
   const bodies = ['good\n', `good\n${'x'.repeat(50_000)}`, 'bad\n'];
   await ben.api.queues.put({ queue: 'orders', messages: bodies.map((body) => ({ body, retries: 0 })) });
   const check = `const all = require('node:fs').readFileSync(0, 'utf8');
@@ -203,7 +209,8 @@ it('a job runs one task per message of any size, posts each result to another qu
 }, 60_000);
 
 it('messages stay intact when the backlog is so large that their bodies are stored outside the log', async () => {
-  const [ada, ben] = [nodeAt(0), nodeAt(1)];
+  const ada = nodeAt(0);
+  const ben = nodeAt(1);
   const crowd = Array.from({ length: 64 }, () => ({ body: 'x'.repeat(16_000) }));
   for (let puts = 0; puts < 16; puts++) await ada.api.queues.put({ queue: 'crowd', messages: crowd });
   // Fill up to just below the limit of message bytes stored in the log.
@@ -231,7 +238,8 @@ it('messages stay intact when the backlog is so large that their bodies are stor
 }, 120_000);
 
 it('an unsettled message returns to the queue when its consumer disconnects', async () => {
-  const [ada, ben] = [nodeAt(0), nodeAt(1)];
+  const ada = nodeAt(0);
+  const ben = nodeAt(1);
   await ada.api.queues.put({ queue: 'notes', messages: [{ body: 'one' }] });
   const leaving = new AbortController();
   const frames = await ben.api.queues.take({ queue: 'notes' }, { signal: leaving.signal });
@@ -242,7 +250,8 @@ it('an unsettled message returns to the queue when its consumer disconnects', as
 }, 60_000);
 
 it('a poison message that kills its consumer ends up failed, its command is killed each time, and the other message completes', async () => {
-  const [ada, ben] = [nodeAt(0), nodeAt(1)];
+  const ada = nodeAt(0);
+  const ben = nodeAt(1);
   await ada.api.queues.put({ queue: 'traps', messages: ['poison', 'good'].map((body) => ({ body, retries: 1 })) });
   // The poison message's command holds a port while it is alive, so the second try fails differently unless the first
   // process is gone.
@@ -272,7 +281,8 @@ it('a poison message that kills its consumer ends up failed, its command is kill
 }, 60_000);
 
 it('a consumer resumes after its node restarts, and no message fails', async () => {
-  const [ada, ben] = [nodeAt(0), nodeAt(1)];
+  const ada = nodeAt(0);
+  const ben = nodeAt(1);
   const bodies = ['1', '2', '3', '4', '5', '6'];
   await ada.api.queues.put({ queue: 'steady', messages: bodies.map((body) => ({ body, retries: 0 })) });
   const source = 'process.stdin.pipe(process.stdout); setTimeout(() => undefined, 100)';

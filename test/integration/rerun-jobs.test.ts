@@ -26,7 +26,10 @@ it('a job can be rerun or scheduled from its submitter with its original options
   await mkdir(cwd);
   for (const name of ['one.txt', 'two.txt']) await writeFile(join(cwd, name), name);
   const asked = {
-    ...{ argv: ['cp', '{file}', '{file}.copy'], cwd, outputs: ['{file}.copy'], retries: 1 },
+    argv: ['cp', '{file}', '{file}.copy'],
+    cwd,
+    outputs: ['{file}.copy'],
+    retries: 1,
     each: { type: 'files' as const, globs: ['*.txt'] },
   };
   const { job } = await ada.api.tasks.submit(asked);
@@ -59,7 +62,11 @@ it('newOnly runs only the tasks that have not succeeded before, comparing files 
   await write('tool', 'one');
   const command = 'case "$0" in bad*) exit 1;; esac; cat "$0" tool > "$0.small"';
   const asked = {
-    ...{ argv: ['sh', '-c', command, '{file}'], cwd, inputs: ['tool'], outputs: ['{file}.small'], newOnly: true },
+    argv: ['sh', '-c', command, '{file}'],
+    cwd,
+    inputs: ['tool'],
+    outputs: ['{file}.small'],
+    newOnly: true,
     each: { type: 'files' as const, globs: ['*.png'] },
   };
   const submit = async (): Promise<number> => {

@@ -49,12 +49,20 @@ interface Ran {
  */
 async function run(argv: string[], { brought = 'a.sh', isConfined = true, path = '' } = {}): Promise<Ran> {
   const root = await mkdtemp(join(home, '.local/share/skein/task-'));
-  const [cwd, stdoutPath, stderrPath] = [join(root, 'work'), join(root, 'stdout'), join(root, 'stderr')];
+  const cwd = join(root, 'work');
+  const stdoutPath = join(root, 'stdout');
+  const stderrPath = join(root, 'stderr');
   await mkdir(dirname(join(cwd, brought)), { recursive: true });
   await writeFile(join(cwd, brought), '#!/bin/sh\necho ran "$@"\n', { mode: 0o755 });
   const folder = { root, progress: join(root, 'progress') } as AttemptFolder;
   const started = await (isConfined ? confinement.wrapRunner(runner, folder) : runner).start({
-    ...{ argv, cwd, stdoutPath, stderrPath, outputBytesMax: 2 ** 26, timeoutMs: null, cores: 1 },
+    argv,
+    cwd,
+    stdoutPath,
+    stderrPath,
+    outputBytesMax: 2 ** 26,
+    timeoutMs: null,
+    cores: 1,
     env: { PATH: `${process.env['PATH'] ?? ''}:${path}` },
   });
   if (!started.ok) return { code: started.failure.code, out: '', error: english(started.failure.message) };

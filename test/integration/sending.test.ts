@@ -46,7 +46,8 @@ beforeAll(async () => {
   });
   const [first, second] = swarm.nodes;
   if (first === undefined || second === undefined) throw new Error('two machines were asked for');
-  [ada, ben] = [first, second];
+  ada = first;
+  ben = second;
 }, 90_000);
 afterAll(() => swarm.dispose(), 30_000);
 beforeEach(async () => {

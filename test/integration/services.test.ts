@@ -212,7 +212,8 @@ it('calls to a busy command are queued, whichever client they come from', async 
   const script = 'mkdir "$0" || exit 9; sleep 0.2; rmdir "$0"; printf %s "$SKEIN_CALL_PATH"';
   skein(nodeAt(1), 'serve', 'single', '--slots', '1', '--', 'sh', '-c', script, join(nodeAt(1).home, 'running'));
   await waitForInstances('single', ['ben']);
-  const [client, origin] = [await clientOf(nodeAt(0)), await forwarded('single')];
+  const client = await clientOf(nodeAt(0));
+  const origin = await forwarded('single');
   const answers = await Promise.all([
     call(nodeAt(0), '', 'single', '/a ü').then(([, out]) => out),
     client.call('single', { path: '/b ü' }).then((answer) => answer.text()),
@@ -249,7 +250,8 @@ it('output streams before the command exits, and a later failure is an error for
   const { home } = nodeAt(1);
   skein(nodeAt(1), 'serve', 'late', '--', 'sh', '-c', script, home);
   await waitForInstances('late', ['ben']);
-  const [client, origin] = [await clientOf(nodeAt(0)), await forwarded('late')];
+  const client = await clientOf(nodeAt(0));
+  const origin = await forwarded('late');
   const ways = {
     library: () => client.call('late', { path: '/library' }),
     http: () => overHttp('/api/call/late/http'),

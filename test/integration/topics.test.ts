@@ -58,7 +58,8 @@ it('every subscriber receives the messages of a sender in order, and late subscr
 }, 90_000);
 
 it('a machine that was offline receives the messages that it missed', async () => {
-  const [ada, , cleo] = [nodeAt(0), nodeAt(1), nodeAt(2)];
+  const ada = nodeAt(0);
+  const cleo = nodeAt(2);
   await cleo.stop();
   for (const text of ['one', 'two', 'three']) await publish(ada, 'news', text);
   await cleo.start();
@@ -70,7 +71,8 @@ it('a machine that was offline receives the messages that it missed', async () =
 }, 90_000);
 
 it('a subscriber that resumes after a restart of its node gets what it missed, and nothing twice', async () => {
-  const [ada, cleo] = [nodeAt(0), nodeAt(2)];
+  const ada = nodeAt(0);
+  const cleo = nodeAt(2);
   await publish(cleo, 'doors', 'old', 'total');
   await publish(cleo, 'doors', 'older');
   const first = await cleo.api.topics.subscribe({ topic: 'doors' }, { signal: leaving.signal });
@@ -99,7 +101,8 @@ it('total order is the same for all subscribers, whoever publishes', async () =>
 }, 90_000);
 
 it('a burst of posts arrives once and in order, also on a machine that was away during it', async () => {
-  const [ada, cleo] = [nodeAt(0), nodeAt(2)];
+  const ada = nodeAt(0);
+  const cleo = nodeAt(2);
   const live = await listen(nodeAt(1), 'burst');
   await cleo.stop();
   const client = await connect({ home: ada.home });
@@ -112,7 +115,9 @@ it('a burst of posts arrives once and in order, also on a machine that was away 
 }, 90_000);
 
 it('the history survives a power cut of all machines, including a post whose publisher was alone', async () => {
-  const [ada, ben, cleo] = [nodeAt(0), nodeAt(1), nodeAt(2)];
+  const ada = nodeAt(0);
+  const ben = nodeAt(1);
+  const cleo = nodeAt(2);
   await publish(ada, 'power', 'one');
   await Promise.all([ben.stop(), cleo.stop()]);
   const online = async () => (await ada.api.peers.list()).view.peers.filter(({ state }) => state === 'online');

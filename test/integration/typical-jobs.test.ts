@@ -52,7 +52,9 @@ it('ten typical jobs run on three machines, each with one command', async () => 
   await write({
     ...numbered(100, (at) => `photos/${at}.jpg`),
     ...numbered(6, (at) => `clips/${at}.mov`),
-    ...{ 'sizes.csv': 'width,height\r\n3,4\r\n5,6\r\n', 'tree/a/one.txt': 'one', 'tree/b/c/two.txt': 'two' },
+    'sizes.csv': 'width,height\r\n3,4\r\n5,6\r\n',
+    'tree/a/one.txt': 'one',
+    'tree/b/c/two.txt': 'two',
     'merge.yaml': `steps:
   count:
     command: sh -c 'wc -c < "$0" > "$1"' {file} {stem}.count

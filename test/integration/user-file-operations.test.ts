@@ -68,7 +68,8 @@ it('takes no step whose path has changed since it was looked at', async () => {
 
 it('replaces, deletes, renames and swaps files, and restores them from their copies', async () => {
   for (const name of ['a', 'b', 'c', 'd', 'e']) await save(name, name);
-  const [a, b] = [await look('a'), await look('b')];
+  const a = await look('a');
+  const b = await look('b');
   await run(...(await writing({ a: 'new', f: 'f' })), stepTo('b', b, null, applyLine(0)), await renaming('c', 'g'));
   await writer.rotate([[await renaming('d', 'e'), await renaming('e', 'd')]]);
   expect(await contents()).toEqual({ a: 'new', d: 'e', e: 'd', f: 'f', g: 'c' });
@@ -84,7 +85,8 @@ it('reads a pack once for a batch, and syncs as often as for one file', async ()
   const names = Array.from({ length: 200 }, (_, index) => `file${index}`);
   for (const name of names) await save(name, 'old');
   const steps = await writing(Object.fromEntries(names.map((name) => [name, name])));
-  const [extract, sync] = [vi.spyOn(store, 'extract'), vi.spyOn(store.userFiles, 'sync')];
+  const extract = vi.spyOn(store, 'extract');
+  const sync = vi.spyOn(store.userFiles, 'sync');
   expect(new Set(await run(...steps))).toEqual(new Set(['done']));
   // The copies, the log's name, the new files, and their folder.
   expect([extract.mock.calls.length, sync.mock.calls.length]).toEqual([1, 4]);

@@ -35,7 +35,12 @@ it('a job that only a sleeping machine can run triggers a Wake-on-LAN packet to 
   await once(listener, 'listening');
   const { port } = listener.address();
   ada = await createSkein({
-    ...{ home: join(folder, 'ada'), name: 'ada', listenHost: '127.0.0.1', mdns: false, slots: 1, reserveBytes: 0 },
+    home: join(folder, 'ada'),
+    name: 'ada',
+    listenHost: '127.0.0.1',
+    mdns: false,
+    slots: 1,
+    reserveBytes: 0,
     wakeSignal: createWakeOnLan({
       cards: () => [{ address: '02:00:00:00:00:01', network: '127.0.0.1/8' }],
       destination: () => ({ address: '127.0.0.1', port }),

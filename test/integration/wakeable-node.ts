@@ -6,7 +6,13 @@ import { createWakeOnLan } from '../../src-main/adapters/system/wake-on-lan.ts';
 const [home = '', link = '', address = ''] = process.argv.slice(2);
 const call: Call = { signal: new AbortController().signal };
 const { services, start } = await createSkein({
-  ...{ home, name: 'sleeper', listenHost: '127.0.0.1', mdns: false, slots: 1, reserveBytes: 0, sessionTtlMs: 2_000 },
+  home,
+  name: 'sleeper',
+  listenHost: '127.0.0.1',
+  mdns: false,
+  slots: 1,
+  reserveBytes: 0,
+  sessionTtlMs: 2_000,
   wakeSignal: createWakeOnLan({ cards: () => [{ address, network: '127.0.0.2/8' }] }),
 });
 await start();

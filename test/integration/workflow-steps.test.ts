@@ -170,7 +170,9 @@ describe.concurrent('new-only', { timeout: 120_000 }, () => {
     const folder = await folderWith({ 'a.jpg': 'a', 'b.jpg': 'b' });
     const shrink = (size: string) => ({
       argv: sh(`(cat {file}; printf ${size}) > {stem}-small.jpg`),
-      ...{ each: eachFile('*.jpg'), outputs: ['{stem}-small.jpg'], newOnly: true },
+      each: eachFile('*.jpg'),
+      outputs: ['{stem}-small.jpg'],
+      newOnly: true,
     });
     const count = async (size = '8'): Promise<number> => (await folder.submit(shrink(size))).taskCount;
     expect(await count()).toBe(2);

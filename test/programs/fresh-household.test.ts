@@ -34,7 +34,8 @@ async function onLaptop(script: string) {
     'env',
     [...insideLaptop, 'bash', '-ec', `skein() { ${process.execPath} ${root}/scripts/skein.cjs "$@"; }\n${script}`],
     {
-      ...{ cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] },
+      cwd: folder,
+      stdio: ['ignore', 'pipe', 'inherit'],
       env: { ...process.env, SKEIN_HOME: laptopNode.home },
     },
   );
@@ -76,7 +77,10 @@ beforeAll(async () => {
     // As on macOS, the home has a space.
     const options = { name, home: join(folder, `${name} home`), inside, discovers: true, environment };
     const node = new NodeProcess({ ...options, flags: ['--ui', ui, '--slots', '1'] });
-    if (name === 'laptop') [laptopNode, insideLaptop] = [node, inside];
+    if (name === 'laptop') {
+      laptopNode = node;
+      insideLaptop = inside;
+    }
     const chromium = join(folder, `chromium-${name}`);
     writeFileSync(chromium, `#!/bin/sh\nexec ${inside.join(' ')} ${chromiumPath} "$@"`, { mode: 0o755 });
     const [browser] = await Promise.all([openBrowser(chromium), node.start()]);

@@ -74,7 +74,8 @@ beforeAll(async () => {
     };
     return { ...ends, exchange: new BlobExchange({ ...pacing(), ...ends, ...emptyTable }) };
   };
-  const [here, there] = [at(replica.self, own), at(worker, theirs)];
+  const here = at(replica.self, own);
+  const there = at(worker, theirs);
   fetching = there.exchange;
   manifests = here.manifests;
   uploader = new ResultUploader(there);

@@ -48,18 +48,45 @@ describe('a record with messages', () => {
   const machine = { id: 'a', name: 'anna' };
   const transfer = {
     shown: {
-      ...{ id: 1, incoming: false, machine, at: 0, text: 'hello', names: [], nameCount: 0, fileCount: 0, bytes: 0 },
-      ...{ state: userTransferStates[0], arrived: 0, bytesPerSecond: 0, note: text, paths: [], seen: false },
+      id: 1,
+      incoming: false,
+      machine,
+      at: 0,
+      text: 'hello',
+      names: [],
+      nameCount: 0,
+      fileCount: 0,
+      bytes: 0,
+      state: userTransferStates[0],
+      arrived: 0,
+      bytesPerSecond: 0,
+      note: text,
+      paths: [],
+      seen: false,
     },
-    ...{ key: 'k', list: null, remark: text, settled: false, forgotten: false },
+    key: 'k',
+    list: null,
+    remark: text,
+    settled: false,
+    forgotten: false,
   };
   const plan = {
     shown: {
-      ...{ id: 1, name: 'n', command: 'true', folder: '/', when: { type: 'after', text: '1' } },
-      ...{ watch: { waiting: 0, failed: [], error: text }, state: planStates[0], nextAt: null },
-      ...{ missed: missedRunPolicies[0], overlap: false, runs: [] },
+      id: 1,
+      name: 'n',
+      command: 'true',
+      folder: '/',
+      when: { type: 'after', text: '1' },
+      watch: { waiting: 0, failed: [], error: text },
+      state: planStates[0],
+      nextAt: null,
+      missed: missedRunPolicies[0],
+      overlap: false,
+      runs: [],
     },
-    ...{ submission: submissionSchema.parse({ argv: ['true'], cwd: '/' }), since: 0, manifest: null },
+    submission: submissionSchema.parse({ argv: ['true'], cwd: '/' }),
+    since: 0,
+    manifest: null,
   };
   const key = { job: 1, index: 0, attempt: 1, token: 1 };
   const kept = { kind: 'results', list: 'ab'.repeat(32), madeAt: 0, key, submitter: 'a', remarks: [text] };
@@ -121,7 +148,8 @@ describe('a stored record', () => {
 
   it('throws disk errors, unless it is a hint', async () => {
     const home = await folder();
-    const [sandbox, hint] = [new StoredRecord(records.sandbox, home), new StoredRecord(records.recentFolders, home)];
+    const sandbox = new StoredRecord(records.sandbox, home);
+    const hint = new StoredRecord(records.recentFolders, home);
     for (const { path } of [sandbox, hint]) await mkdir(join(path, 'in the way'), { recursive: true });
     await expect(sandbox.read()).rejects.toMatchObject({ failure: { code: 'disk-failed' } });
     await expect(sandbox.write({ on: true, network: true })).rejects.toMatchObject({

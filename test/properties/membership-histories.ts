@@ -87,7 +87,8 @@ export class Partitioned {
     );
     if (whom === undefined) return;
     if (step.do !== 'meet') return this.#sign(step, by, whom);
-    const [one, other] = [this.#listOf(by), this.#listOf(whom)];
+    const one = this.#listOf(by);
+    const other = this.#listOf(whom);
     one.merge(other.encode());
     other.merge(one.encode());
   }
@@ -97,7 +98,8 @@ export class Partitioned {
     const known = new Set(recordsIn(list.encode()).map(({ text }) => text));
     const [signer] = signers.slice(by);
     if (signer === undefined) return;
-    const [member, now] = [idOf(whom), wallTime(step.now)];
+    const member = idOf(whom);
+    const now = wallTime(step.now);
     const done =
       step.do === 'admit'
         ? list.grant(signer, { member, name: String(whom), role: step.role, now })

@@ -78,7 +78,8 @@ describe('the replicated state under random commands', () => {
   it('gives the same results, events and snapshot when applied twice', () => {
     fc.assert(
       fc.property(steps, (list) => {
-        const [left, right] = [new Log(), new Log()];
+        const left = new Log();
+        const right = new Log();
         for (const step of list) {
           const command = commandFor(left.state, step);
           expect(right.full(structuredClone(command))).toEqual(left.full(command));
@@ -92,7 +93,8 @@ describe('the replicated state under random commands', () => {
   it('behaves the same after a snapshot was taken and restored at every step', () => {
     fc.assert(
       fc.property(steps, levels, (list, level) => {
-        const [whole, copied] = [logAt(level), logAt(level)];
+        const whole = logAt(level);
+        const copied = logAt(level);
         for (const step of list) {
           const command = commandFor(whole.state, step);
           expect(copied.full(command)).toEqual(whole.full(command));

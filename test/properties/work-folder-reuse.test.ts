@@ -28,7 +28,8 @@ const plainFiles = 50;
 let root: string;
 let store: ContentStore;
 /** Number of files that had to be written again, and number that were reused. */
-let [written, found] = [0, 0];
+let written = 0;
+let found = 0;
 
 beforeAll(async () => {
   root = await makeTemporaryFolder('handed');

@@ -36,7 +36,8 @@ interface Stretch {
 
 function stretchesOf(transitions: readonly Transition[], endMs: number): Stretch[] {
   const stretches: Stretch[] = [];
-  let [awake, sinceMs] = [0, 0];
+  let awake = 0;
+  let sinceMs = 0;
   for (const { atMs, machine, awake: wakes } of transitions) {
     stretches.push({ awake, forMs: atMs - sinceMs });
     awake = wakes ? awake | (1 << machine) : awake & ~(1 << machine);

@@ -151,7 +151,9 @@ class World {
     const random = this.#random;
     const isLate = index >= pieces && chance(random, 0.05);
     const result: Result = {
-      ...{ index, isLate, name: attemptName(index, ++this.#attempts) },
+      index,
+      isLate,
+      name: attemptName(index, ++this.#attempts),
       bytes: index < pieces ? 0 : Math.floor(random.next() * this.#resultBytesMax),
       at: isLate ? pick(random, ['worker', 'worker-until-fetched'] as const) : 'home',
     };

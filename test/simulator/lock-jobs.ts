@@ -55,7 +55,10 @@ class LockJobWorld {
     for (const node of ['a', 'busy'])
       this.#do({
         type: 'session-opened',
-        ...{ session: run(node), node: machine(node), name: node, ttlMs: 20_000 },
+        session: run(node),
+        node: machine(node),
+        name: node,
+        ttlMs: 20_000,
         capacity: capacity(node === 'a' ? slots : 1),
         program: { version: 'test', supports: supportedLevel },
       });
@@ -181,12 +184,10 @@ class LockJobWorld {
   #submit(taskCount: number, change: Partial<JobSpec>, submitter = pick(this.#random, ['a', 'busy'])): JobId {
     const result = this.#do({
       type: 'job-submitted',
-      ...{
-        submitter: machine(submitter),
-        taskCount,
-        manifest: contentHash('00'),
-        signature: 'ab',
-      },
+      submitter: machine(submitter),
+      taskCount,
+      manifest: contentHash('00'),
+      signature: 'ab',
       spec: spec({ lock: name, ...this.#assign, ...change }),
     });
     if (result.type !== 'job-accepted') throw new Error(JSON.stringify(result));

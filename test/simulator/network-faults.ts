@@ -20,7 +20,8 @@ export class SimNetworkFaults {
     this.#world.repeatFault('partition', partitionEveryMs, (random) => this.#partition(random));
     this.#world.repeatFault('unplug', unplugEveryMs, (random) => this.#unplug(random));
     this.#world.repeatFault('flap', flapEveryMs, (random) => {
-      const [left, right] = [pick(random, nodes), pick(random, nodes)];
+      const left = pick(random, nodes);
+      const right = pick(random, nodes);
       if (left !== right) network.drop(left.id, right.id);
     });
     this.pursuit.schedule();

@@ -38,8 +38,11 @@ export class QueueClient {
     if (chance(random, 0.02)) return ask({ type: 'queue-purged', queue, failedOnly: true, by: node });
     if (chance(random, 0.5)) {
       const messages = Array.from({ length: 1 + random.below(3) }, () => ({
-        ...{ body: `${session()} ${++this.#count}`, priority: random.below(3), key: '' },
-        ...{ retries: random.below(4), delayMs: chance(random, 0.2) ? random.below(5_000) : 0 },
+        body: `${session()} ${++this.#count}`,
+        priority: random.below(3),
+        key: '',
+        retries: random.below(4),
+        delayMs: chance(random, 0.2) ? random.below(5_000) : 0,
       }));
       return ask({ type: 'messages-put', queue, by: node, messages });
     }

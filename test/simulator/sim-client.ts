@@ -188,7 +188,8 @@ export class SimClient {
     const { machine, reads, world } = this.#options;
     for (let left = 1 + this.#random.below(3); left > 0; left--) {
       const ended = world.onReadStart(this.#node);
-      const [key, start] = [drawnKey(++this.#readKeys), world.queue.now];
+      const key = drawnKey(++this.#readKeys);
+      const start = world.queue.now;
       reads.submit((result) => {
         ended(result, machine.committed);
         const value = machine.state.kv.get(key)?.value ?? null;

@@ -177,7 +177,8 @@ export class SimNetwork {
   /** Breaks one connection. It is re-established soon, unless the link is cut. */
   drop(left: NodeId, right: NodeId): void {
     this.#breakConnection(left, right);
-    const [first, second] = [this.#endpoints.get(left), this.#endpoints.get(right)];
+    const first = this.#endpoints.get(left);
+    const second = this.#endpoints.get(right);
     if (first !== undefined) this.#notifyPeerState(left, first, right, false);
     if (second !== undefined) this.#notifyPeerState(right, second, left, false);
     this.#connectSoon(left, right);
@@ -190,7 +191,8 @@ export class SimNetwork {
 
   #connectSoon(left: NodeId, right: NodeId): void {
     this.#queue.after(between(this.#random, 5, 600), () => {
-      const [first, second] = [this.#endpoints.get(left), this.#endpoints.get(right)];
+      const first = this.#endpoints.get(left);
+      const second = this.#endpoints.get(right);
       if (first === undefined || second === undefined) return;
       if (this.#suspended.has(left) || this.#suspended.has(right)) return;
       if (this.#cut.has(linkOf(left, right)) || this.#cut.has(linkOf(right, left))) return;

@@ -125,7 +125,12 @@ async function runSeeds(): Promise<boolean> {
   const count = worlds.length;
   console.log(`${values.found ? 'kept seeds' : `seeds ${first} to ${first + count - 1}`} at commit ${commit()}`);
   const cpuBefore = process.cpuUsage();
-  let [simulatedMs, failed, bereft, operations, windows, undecided] = [0, 0, 0, 0, 0, 0];
+  let simulatedMs = 0;
+  let failed = 0;
+  let bereft = 0;
+  let operations = 0;
+  let windows = 0;
+  let undecided = 0;
   if (values.histories !== undefined) mkdirSync(values.histories, { recursive: true });
   for (const world of worlds) {
     const { seed } = world;

@@ -17,7 +17,8 @@ describe('the simulated swarm', () => {
   });
 
   it('is deterministic for the same seed', () => {
-    const [first, second] = [simulate(5), simulate(5)];
+    const first = simulate(5);
+    const second = simulate(5);
     expect(second).toEqual(first);
     expect(first.lines).toBeGreaterThan(1_000);
   });

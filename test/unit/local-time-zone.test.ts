@@ -11,7 +11,8 @@ import { formatUnavailability } from '../../src-main/services/common/unavailabil
 import { WeeklyHours } from '../../src-main/formats/weekly-hours.ts';
 
 const at = (text: string) => wallTime(Date.parse(text));
-const [winter, summer] = [at('2027-01-15T12:00Z'), at('2027-07-15T12:00Z')];
+const winter = at('2027-01-15T12:00Z');
+const summer = at('2027-07-15T12:00Z');
 const berlinRule = 'CET-1CEST,M3.5.0,M10.5.0/3';
 const folder = mkdtempSync(join(tmpdir(), 'skein-zones-'));
 mkdirSync(join(folder, 'copies'));

@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -134,7 +134,7 @@ it.runIf(isPosix)('the linter forbids other ways to delete or move a folder', as
   ];
   await mkdir(join(home, 'src-main'));
   await writeFile(join(home, 'src-main/a.ts'), imports.map((each) => `import ${each};\n`).join(''));
-  await copyFile(join(project, '.oxlintrc.json'), join(home, '.oxlintrc.json'));
+  for (const file of ['.oxlintrc.json', 'scripts/check/plain-code.js']) await cp(join(project, file), join(home, file));
   const linter = [join(project, 'node_modules/oxlint/bin/oxlint'), '--format', 'unix'];
   const { stdout } = spawnSync(process.execPath, linter, { cwd: home, encoding: 'utf8' });
   expect(stdout.match(/no-restricted-imports/g)).toHaveLength(imports.length);

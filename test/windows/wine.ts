@@ -49,7 +49,8 @@ export async function runLinux([file = '', ...args]: readonly string[], options:
     const { cwd, env, timeoutMs: timeout = 120_000 } = options;
     const child = spawn(file, args, { cwd, env, timeout, stdio: ['ignore', out.fd, err.fd] });
     const [code] = (await once(child, 'exit')) as [number | null];
-    const [stdout, stderr] = [await readFile(join(folder, 'out')), await readFile(join(folder, 'err'))];
+    const stdout = await readFile(join(folder, 'out'));
+    const stderr = await readFile(join(folder, 'err'));
     return { code, stdout, output: `${stdout.toString()}${stderr.toString()}`.replaceAll('\r\n', '\n') };
   } finally {
     await rm(folder, { recursive: true, force: true });

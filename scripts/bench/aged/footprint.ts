@@ -11,7 +11,8 @@ export async function footprintOf({ home, pid }: NodeProcess): Promise<Record<st
   // A sweep may be under way, so the home is listed until it stays the same.
   let count = 0;
   const list = async (): Promise<string[] | null> => {
-    const [before, found] = [count, await readdir(home, { recursive: true })];
+    const before = count;
+    const found = await readdir(home, { recursive: true });
     count = found.length;
     return count === before ? found : null;
   };

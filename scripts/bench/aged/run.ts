@@ -34,7 +34,8 @@ export async function runAged(options: AgedOptions): Promise<number> {
   process.on('exit', () => pairs.flatMap(({ nodes }) => nodes).forEach((node) => node.killNow()));
   await withTempFolder('aged', pairs, async (temporary) => {
     const pair = (name: string): Pair => new Pair(join(options.keep ?? temporary, name), program);
-    const [fresh, old] = [pair('new'), pair('old')];
+    const fresh = pair('new');
+    const old = pair('old');
     pairs.push(fresh, old);
     const growth = await age(old, options.jobs);
     logProgress(`\n${renderTable(['first half', 'second half'], growth)}\n`);

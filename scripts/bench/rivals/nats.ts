@@ -97,7 +97,11 @@ export async function startNats(parent: string, version: string): Promise<System
   const manager = await library.jetstreamManager(first);
   await until('a JetStream stream', 20_000, async () => {
     await manager.streams.add({
-      ...{ name: stream, subjects: ['w.*'], num_replicas: servers, storage: 'file', max_msgs_per_subject: 1 },
+      name: stream,
+      subjects: ['w.*'],
+      num_replicas: servers,
+      storage: 'file',
+      max_msgs_per_subject: 1,
     });
     return true;
   });

@@ -21,12 +21,15 @@ export function lowerBoundSeconds(tasks: readonly TaskCost[], capacity: Capacity
   const [own = 1, ...others] = capacity.speeds;
   const work = tasks.reduce((sum, task) => sum + task.seconds, 0);
   const linkBound = (direction: 'inputBytes' | 'outputBytes'): number => {
-    let [local, link] = [work / own, 0];
+    let local = work / own;
+    let link = 0;
     for (const task of tasks.toSorted((a, b) => a[direction] / a.seconds - b[direction] / b.seconds)) {
-      const [saved, cost] = [task.seconds / own, task[direction] / capacity.bytesPerSecond];
+      const saved = task.seconds / own;
+      const cost = task[direction] / capacity.bytesPerSecond;
       // Send tasks away until the link needs as long as the submitter does for the rest.
       const part = Math.min(1, (local - link) / (saved + cost));
-      [local, link] = [local - part * saved, link + part * cost];
+      local = local - part * saved;
+      link = link + part * cost;
     }
     return link;
   };

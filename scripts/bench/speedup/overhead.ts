@@ -82,7 +82,8 @@ export async function measureOverhead<Result extends object>(
   while (!(await Promise.race([ended, setTimeout(sampleMs, false)]))) {
     for (const pid of commandsBelow(process.pid, marker)) {
       firstStartSeconds ||= (performance.now() - before.ms) / 1_000;
-      const [seconds, earlier] = [treeSeconds(pid), commands.get(pid)?.seconds ?? 0];
+      const seconds = treeSeconds(pid);
+      const earlier = commands.get(pid)?.seconds ?? 0;
       if (seconds > earlier) commands.set(pid, { seconds, step: seconds - earlier });
       const index = Number(/(?:^|\0)SKEIN_TASK_ID=\d+\.(\d+)/.exec(readKernelFile(`/proc/${pid}/environ`))?.[1]);
       if (Number.isNaN(index) || (inputBytes.get(index) ?? 0) > 0) continue;

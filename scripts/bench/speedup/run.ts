@@ -126,7 +126,9 @@ async function addMachines(bench: Bench, lan: Lan, megabits: number, checkout?: 
   // `npm ci` has built another checkout's node.
   const program = checkout === undefined ? await builtNode() : join(checkout, 'out/node/main.js');
   const add = (name: MachineName) => lan.add(name, { checkout, program, flags: [], inside: bench.quotas[name] });
-  const [laptop, desktop] = [await add('laptop'), await add('desktop'), await add('old')];
+  const laptop = await add('laptop');
+  const desktop = await add('desktop');
+  await add('old');
   for (const { host } of lan.machines) host.throttle(megabits);
   return { laptop, desktop };
 }
@@ -148,7 +150,10 @@ async function measureRow(
   const bound = lowerBoundSeconds(local.tasks, { speeds: results.speeds, bytesPerSecond }, 'pieces' in workload);
   const figures: Required<Figures> = {
     seconds: { xargs: round(local.seconds), bound: round(bound) },
-    ...{ ownSeconds: {}, firstStartSeconds: {}, networkMegabytes: {}, networkRatio: {} },
+    ownSeconds: {},
+    firstStartSeconds: {},
+    networkMegabytes: {},
+    networkRatio: {},
   };
   let parallelFault: string | undefined;
   const outputs = local.tasks.map((task) => task.output);

@@ -15,10 +15,12 @@ export async function verifyResults(
   comparesTimes = false,
 ): Promise<void> {
   for (const name of names) {
-    const [actual, expected] = [join(folder, name), join(referenceFolder, name)];
+    const actual = join(folder, name);
+    const expected = join(referenceFolder, name);
     if ((await readFile(actual)).equals(await readFile(expected))) continue;
     if (!name.endsWith('.mp4')) throw new Error(`${name} differs from the local result`);
-    const [has, wants] = [await describeTracks(actual), await describeTracks(expected)];
+    const has = await describeTracks(actual);
+    const wants = await describeTracks(expected);
     if (has !== wants) throw new Error(`${name} has ${has}; the local result has ${wants}`);
     if (comparesTimes) await verifyFrameTimes(name, actual, expected);
     const filter = '[0:v]settb=1,setpts=N[a];[1:v]settb=1,setpts=N[b];[a][b]psnr';
@@ -30,7 +32,8 @@ export async function verifyResults(
 }
 
 async function verifyFrameTimes(name: string, actual: string, expected: string): Promise<void> {
-  const [has, wants] = [await frameTimes(actual), await frameTimes(expected)];
+  const has = await frameTimes(actual);
+  const wants = await frameTimes(expected);
   if (has.length !== wants.length)
     throw new Error(`${name} shows ${has.length} frames; the local result shows ${wants.length}`);
   const at = has.findIndex((time, index) => time !== wants[index]);

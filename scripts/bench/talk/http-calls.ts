@@ -24,7 +24,8 @@ export async function startHttpCalls(asking: NodeProcess, answering: NodeProcess
   const token = (await readFile(join(asking.home, 'api-token'), 'utf8')).trim();
   const agent = new Agent({ keepAlive: true });
   const options = {
-    ...{ agent, method: 'POST' },
+    agent,
+    method: 'POST',
     headers: { authorization: `Bearer ${token}`, 'content-length': requestPayload.length },
   };
   return {

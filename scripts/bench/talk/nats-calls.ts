@@ -34,7 +34,8 @@ export async function startNatsCalls(folder: string): Promise<MessagingClient> {
   const library = loadClient<Library>('@nats-io/transport-node');
   const connect = (port: number): Promise<Connection> =>
     until('NATS to answer', 15_000, () => library.connect({ servers: `127.0.0.1:${port}` }));
-  const [asking, answering] = [await connect(clientsOne), await connect(clientsTwo)];
+  const asking = await connect(clientsOne);
+  const answering = await connect(clientsTwo);
   answering.subscribe('echo', { callback: (_error, message) => void message.respond(responsePayload) });
   await answering.flush();
   const ask = (): Promise<unknown> => asking.request('echo', requestPayload, { timeout: 5_000 });

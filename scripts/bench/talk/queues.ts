@@ -70,7 +70,11 @@ export async function startNatsQueue(folder: string, version: string): Promise<M
   const manager = await library.jetstreamManager(first);
   await until('a queue of JetStream', 20_000, async () => {
     await manager.streams.add({
-      ...{ name: queue, subjects: [queue], num_replicas: ports.length, storage: 'file', retention: 'workqueue' },
+      name: queue,
+      subjects: [queue],
+      num_replicas: ports.length,
+      storage: 'file',
+      retention: 'workqueue',
     });
     await manager.consumers.add(queue, { durable_name: 'takers', ack_policy: 'explicit', max_ack_pending: 1_000 });
     return true;

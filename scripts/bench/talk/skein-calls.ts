@@ -6,7 +6,8 @@ const service = 'answers';
 
 /** Registers a service on one machine and calls it from another, both with `skein/client`. */
 export async function startSkeinCalls(asking: NodeProcess, answering: NodeProcess): Promise<MessagingClient> {
-  const [here, there] = [await connect({ home: asking.home }), await connect({ home: answering.home })];
+  const here = await connect({ home: asking.home });
+  const there = await connect({ home: answering.home });
   const offer = await there.offer(service, async (request) => {
     await request.arrayBuffer();
     return new Response(responsePayload);

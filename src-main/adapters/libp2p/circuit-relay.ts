@@ -85,7 +85,8 @@ interface ServerInternals {
  * ready-made duplexes unchanged.
  */
 function boundBuffers(server: ServerInternals): void {
-  const [handleConnect, stopHop] = [server.handleConnect.bind(server), server.stopHop.bind(server)];
+  const handleConnect = server.handleConnect.bind(server);
+  const stopHop = server.stopHop.bind(server);
   server.handleConnect = (hop, options) => {
     const unwrap = (): unknown => duplexOf(hop.connection, hop.stream.unwrap() as Stream);
     return handleConnect({ ...hop, stream: withOverrides(hop.stream, { unwrap }) }, options);

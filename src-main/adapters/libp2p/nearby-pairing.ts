@@ -359,7 +359,9 @@ export class NearbyPairing {
       texts.find((text) => text.startsWith(what))?.slice(what.length) ?? null;
     const found = parseDnsaddrRecords(texts);
     const id = found[0]?.id;
-    const [name, os, swarm] = [told('name='), told('os=') ?? '', told('swarm=')];
+    const name = told('name=');
+    const os = told('os=') ?? '';
+    const swarm = told('swarm=');
     if (
       id === undefined ||
       id === this.#options.identity.id ||

@@ -30,7 +30,8 @@ export const bubblewrap: Sandbox = {
     lastTools = null;
     const folder = await makeTemporaryFolder('sandbox');
     try {
-      const [canary, temporary] = [join(folder, 'canary'), await mkdtemp(join(folder, 'own-'))];
+      const canary = join(folder, 'canary');
+      const temporary = await mkdtemp(join(folder, 'own-'));
       await writeFile(canary, '');
       const selfTest = `[ ! -e "$0" ] && [ ! -w /etc ] && : > here && ! grep -qv 'lo:\\||' /proc/net/dev`;
       const request = {

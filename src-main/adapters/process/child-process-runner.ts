@@ -177,7 +177,8 @@ export class ChildProcessRunner implements ProcessRunner, MemoryMeter {
   }
 
   #forwarder({ output, stdoutPath }: ProcessRequest): (bytes: Buffer) => Promise<void> {
-    let [received, acknowledged] = [0, 0];
+    let received = 0;
+    let acknowledged = 0;
     return async (bytes) => {
       const end = (received += bytes.length);
       await output?.(bytes);

@@ -43,7 +43,8 @@ export function linuxMemoryReader(read: ReadFile = readKernelFile): () => Machin
   const isContained = read('/proc/self/mountinfo').includes(' /proc/meminfo ');
   const hasZfs = !isContained && read(zfsStats) !== '';
   return () => {
-    const [info, zfs] = [read('/proc/meminfo'), hasZfs ? read(zfsStats) : ''];
+    const info = read('/proc/meminfo');
+    const zfs = hasZfs ? read(zfsStats) : '';
     const bytes = (name: string, otherwise: () => number): number => 1_024 * (field(info, name) ?? otherwise() / 1_024);
     let totalBytes = bytes('MemTotal', totalmem);
     // ZFS has a file cache of its own, which the kernel counts as used.

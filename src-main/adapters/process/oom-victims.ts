@@ -25,7 +25,10 @@ export class OomVictims<Task extends object> {
   /** `kills` is the system's count, which includes other containers. */
   sample(now: number, { totalBytes, availableBytes, swapBytes }: MachineMemory, kills: number): void {
     if (availableBytes < Math.max(512 * mebibyte, totalBytes / 10)) this.#lowAt = now;
-    if (kills > this.#kills) [this.#kills, this.#killedAt] = [kills, now];
+    if (kills > this.#kills) {
+      this.#kills = kills;
+      this.#killedAt = now;
+    }
     if (availableBytes + swapBytes === 0 || (this.#killedAt === now && now - this.#lowAt < recentMs))
       this.#ranOutAt = now;
     const fall = this.#largestFall;
@@ -34,7 +37,8 @@ export class OomVictims<Task extends object> {
 
   /** Returns whether the change could be a kill. The next `sample` decides. */
   resized(now: number, task: Task, fromBytes: number, toBytes: number): boolean {
-    const [bytes, largest] = [fromBytes - toBytes, this.#largestFall];
+    const bytes = fromBytes - toBytes;
+    const largest = this.#largestFall;
     if (bytes < 16 * mebibyte) return false;
     if (largest === null || bytes > largest.bytes || now - largest.at >= togetherMs)
       this.#largestFall = { task, bytes, at: now };

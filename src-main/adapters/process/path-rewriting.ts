@@ -4,7 +4,8 @@ import type { PathRewrite } from '../../ports/process-runner.ts';
 /** Replaces a folder in a stream of text, even across chunks. From the first zero byte on, the stream is left as it is. */
 export function pathRewriter(rewrite: PathRewrite): Transform {
   const [from = '', to = ''] = [rewrite.from, rewrite.to].map((path) => Buffer.from(path).toString('latin1'));
-  let [held, isBinary] = ['', false];
+  let held = '';
+  let isBinary = false;
   return new Transform({
     transform(chunk: Buffer, _encoding, done) {
       isBinary ||= chunk.includes(0);

@@ -83,7 +83,8 @@ export class PosixSpawner {
     const ours: number[] = [];
     const pipe = (at: 0 | 1 | 2): number => {
       if (this.#c.pipe2(this.#outBuffer, c.O_CLOEXEC) !== 0) throw systemError(errors.EMFILE);
-      const [from, to] = [this.#outBuffer.readInt32LE(0), this.#outBuffer.readInt32LE(4)];
+      const from = this.#outBuffer.readInt32LE(0);
+      const to = this.#outBuffer.readInt32LE(4);
       const [own, other] = at === 0 ? [to, from] : [from, to];
       ours.push(own);
       theirs.push(other);
@@ -98,7 +99,8 @@ export class PosixSpawner {
       if (typeof stdin === 'number') this.#c.posix_spawn_file_actions_adddup2(buffers.actions, stdin, 0);
       else if (stdin === 'ignore') this.#c.posix_spawn_file_actions_addopen(buffers.actions, 0, '/dev/null', 0, 0);
       const input = stdin === 'pipe' ? pipe(0) : null;
-      const [output, errorOutput] = [pipe(1), pipe(2)];
+      const output = pipe(1);
+      const errorOutput = pipe(2);
       const pid = await this.#spawnFirstCandidate(buffers, program);
       ours.length = 0;
       const early = ended.get(pid);

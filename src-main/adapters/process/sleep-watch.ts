@@ -41,7 +41,9 @@ export function watchSleep(options: SleepWatchOptions): () => void {
     }
   };
   const unsubscribe = subscribeToLogind({
-    ...{ path, failed, object: '/org/freedesktop/login1' },
+    path,
+    failed,
+    object: '/org/freedesktop/login1',
     onSignal: (line) => void onLine(line),
   });
   let lock = takeLock();

@@ -10,7 +10,8 @@ const staleConnectionMs = 30_000;
 
 /** Returns a check for whether this machine is online. Without a network it may still reach members on the same computer. */
 export function createOnlineCheck(isConnected: () => boolean, now: () => number, probe = hasNetwork): () => boolean {
-  let [probedAt, seenAt] = [-Infinity, -Infinity];
+  let probedAt = -Infinity;
+  let seenAt = -Infinity;
   return () => {
     if (now() - probedAt >= cacheMs) {
       probedAt = now();

@@ -14,7 +14,9 @@ const callsPerQuotaRead = 30;
 
 /** Returns a function that reports this machine's speed. The fastest repetition counts, so other load hardly matters. */
 export function createSpeedProbe(): () => MachineSpeed {
-  let [bestMs, rounds, quota] = [Infinity, 0, Infinity];
+  let bestMs = Infinity;
+  let rounds = 0;
+  let quota = Infinity;
   return () => {
     const isQuotaDue = rounds < roundsMax || rounds % callsPerQuotaRead === 0;
     if (isQuotaDue && process.platform === 'linux') quota = cpuQuota(readKernelFile);

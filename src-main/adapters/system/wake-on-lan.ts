@@ -93,7 +93,8 @@ function parseCidr(network: string): { readonly host: number; readonly free: num
 }
 
 export function isSameNetwork(one: string, other: string): boolean {
-  const [left, right] = [parseCidr(one), parseCidr(other)];
+  const left = parseCidr(one);
+  const right = parseCidr(other);
   return left.free === right.free && Math.floor(left.host / left.free) === Math.floor(right.host / right.free);
 }
 

@@ -16,8 +16,8 @@ export interface FileFacts {
   readonly isFromHere?: boolean;
 
   /** The job has `--apply`, or `skein apply` is run. */
-  readonly applies?: boolean;
-  readonly overwrites?: boolean;
+  readonly apply?: boolean;
+  readonly overwrite?: boolean;
   /** The job is expected to edit its inputs: it runs in a project, or `--output` or `--state` names them. */
   readonly editsInputs?: boolean;
   /** No output pattern limits what the task returns. */
@@ -94,12 +94,12 @@ export const resultRules: readonly Rule[] = [
   },
   {
     when: 'you have deleted the input, and the task did not change it',
-    holds: (f) => f.here === 'nothing' && f.isFromHere && !f.overwrites && f.returned === 'unchanged',
+    holds: (f) => f.here === 'nothing' && f.isFromHere && !f.overwrite && f.returned === 'unchanged',
     fate: act('none'),
   },
   {
     when: 'you have deleted the input, and the job has no `--overwrite`',
-    holds: (f) => f.here === 'nothing' && f.isFromHere && !f.overwrites,
+    holds: (f) => f.here === 'nothing' && f.isFromHere && !f.overwrite,
     fate: beside('input-gone'),
   },
   {
@@ -124,7 +124,7 @@ export const resultRules: readonly Rule[] = [
   },
   {
     when: 'the task left its input as it was, and yours has changed since',
-    holds: (f) => f.returned === 'unchanged' && f.isRecent && (f.isUnnamed || !f.overwrites),
+    holds: (f) => f.returned === 'unchanged' && f.isRecent && (f.isUnnamed || !f.overwrite),
     fate: act('none'),
   },
   {
@@ -134,12 +134,12 @@ export const resultRules: readonly Rule[] = [
   },
   {
     when: 'another task of the job has written the file, and the job has `--apply` or no `--output`',
-    holds: (f) => f.producer === 'sibling' && (f.applies || f.isUnnamed),
+    holds: (f) => f.producer === 'sibling' && (f.apply || f.isUnnamed),
     fate: beside('sibling'),
   },
   {
     when: 'your file is the version that the task was given, and the job is a project, or has `--apply`, `--overwrite` or an `--output` or `--state` that names it',
-    holds: (f) => f.here === 'given' && (f.applies || f.overwrites || f.editsInputs),
+    holds: (f) => f.here === 'given' && (f.apply || f.overwrite || f.editsInputs),
     fate: act('replace'),
   },
   {
@@ -164,7 +164,7 @@ export const resultRules: readonly Rule[] = [
   },
   {
     when: 'you have changed an earlier result in a project, it was not sent, and the job has no `--overwrite`',
-    holds: (f) => f.isEditedResult && !f.overwrites,
+    holds: (f) => f.isEditedResult && !f.overwrite,
     fate: beside('edited'),
   },
   {
@@ -174,7 +174,7 @@ export const resultRules: readonly Rule[] = [
   },
   {
     when: 'the job has `--overwrite`, or is a project that did not send the file, and `--output` names it or it is this task’s large earlier result',
-    holds: (f) => f.overwrites || f.isExpected,
+    holds: (f) => f.overwrite || f.isExpected,
     fate: act('replace'),
   },
   {

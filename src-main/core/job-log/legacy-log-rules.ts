@@ -20,7 +20,8 @@ const legacyLogRules: LogRules = {
       const program = other.levels.versionOf(session.node);
       if (sessions.open(session).ok && program !== null) levels.record(session.node, session.name, program, () => true);
     }
-    const [ours, theirs] = [own.toSnapshot(), other.tasks.toSnapshot()];
+    const ours = own.toSnapshot();
+    const theirs = other.tasks.toSnapshot();
     const known = ours.jobs.map((job) => {
       const twin = other.tasks.record(job.id);
       if (twin?.manifest !== job.manifest) return cloneJob(job);

@@ -6,7 +6,8 @@ import { TaskTable } from '../tasks/task-table.ts';
 import { cloneTask, mergeTasks, type MergeContext } from './merge-tasks.ts';
 
 export function mergeTables(own: TaskTable, other: TaskTable, context: MergeContext): TaskTable {
-  const [ours, theirs] = [own.toSnapshot(), other.toSnapshot()];
+  const ours = own.toSnapshot();
+  const theirs = other.toSnapshot();
   const known = ours.jobs.map((job) => {
     const twin = other.record(job.id);
     return twin?.manifest === job.manifest ? mergeJobs(job, twin, context) : job;
@@ -39,7 +40,8 @@ export function mergeJobs(
     ...other.packed.indicesDifferingFrom(own.packed),
   ]);
   for (const index of [...indices].sort((left, right) => left - right)) {
-    const [local, remote] = [taskOf(own, index), taskOf(other, index)];
+    const local = taskOf(own, index);
+    const remote = taskOf(other, index);
     if (local === null || remote === null) continue;
     const merged = mergeTask(local, remote, context);
     const { state } = merged;

@@ -135,7 +135,10 @@ export class KvStore {
     }
     const { value, session } = operation;
     const entry: KvEntry = {
-      ...{ key, value, session, by },
+      key,
+      value,
+      session,
+      by,
       created: existing?.created ?? position.slot,
       revision: position.slot,
       version: (existing?.version ?? 0) + 1,

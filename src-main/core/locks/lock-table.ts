@@ -309,7 +309,11 @@ export class LockTable {
     const used = this.list().filter((lock) => !isUnused(lock));
     const free = [...this.#free].flatMap((name) => this.#locks.get(name) ?? []);
     return [...used, ...free].map(({ name, holders, delays, waiters, history }) => ({
-      ...{ name, holders, delays, waiters, history },
+      name,
+      holders,
+      delays,
+      waiters,
+      history,
     }));
   }
 

@@ -118,7 +118,8 @@ export const sessionNotAlive = (id: SessionId): ReturnType<typeof fail> =>
 
 /** Whether both sessions come from the same state directory and `left` is the later run. */
 function isLaterRun(left: SessionId, right: SessionId): boolean {
-  const [leftBoot, rightBoot] = [parseSessionId(left), parseSessionId(right)];
+  const leftBoot = parseSessionId(left);
+  const rightBoot = parseSessionId(right);
   return leftBoot !== null && rightBoot !== null && leftBoot.of === rightBoot.of && leftBoot.boot > rightBoot.boot;
 }
 

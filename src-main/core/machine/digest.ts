@@ -157,12 +157,14 @@ const keySetCache = new KeySetCache((sorted): readonly [number, number] => {
 
 /** Encodes a value into a separate buffer while another value is being encoded. */
 function encodeSeparately(value: unknown): Int32Array {
-  const [outerWords, outerCount] = [words, count];
+  const outerWords = words;
+  const outerCount = count;
   words = new Int32Array(64);
   count = 0;
   encode(value);
   const apart = words.slice(0, count);
-  [words, count] = [outerWords, outerCount];
+  words = outerWords;
+  count = outerCount;
   return apart;
 }
 

@@ -15,7 +15,8 @@ export class LazyText {
   }
 
   slice(from: number, to: number): string {
-    let [text, start] = ['', 0];
+    let text = '';
+    let start = 0;
     for (const part of this.#parts) {
       if (start < to && start + part.length > from)
         text += part.toString().slice(Math.max(0, from - start), to - start);

@@ -57,13 +57,15 @@ export class MinHeap<Value> {
   }
 
   #isBefore(left: number, right: number): boolean {
-    const [a, b] = [this.#values[left], this.#values[right]];
+    const a = this.#values[left];
+    const b = this.#values[right];
     return a !== undefined && b !== undefined && this.#compare(a, b) < 0;
   }
 
   #swapIfBefore(child: number, parent: number): boolean {
     if (!this.#isBefore(child, parent)) return false;
-    const [a, b] = [this.#values[child], this.#values[parent]];
+    const a = this.#values[child];
+    const b = this.#values[parent];
     if (a === undefined || b === undefined) return false;
     this.#values[child] = b;
     this.#values[parent] = a;

@@ -175,7 +175,8 @@ export function arrangeJob(
   { state, at }: ApplyContext,
   { job, by, held, priority }: CommandOf<'job-arranged'>,
 ): ApplyResult {
-  const [rules, before] = [taskRulesOf(state), state.tasks.job(job)?.arranged];
+  const rules = taskRulesOf(state);
+  const before = state.tasks.job(job)?.arranged;
   // A change of priority repeats the current hold.
   const isSkeins = by === 'Skein' || (before?.automatic === true && before.priority !== priority);
   const automatic = rules.marksAutomaticHolds && held && isSkeins;

@@ -24,7 +24,8 @@ function compile(form: StoredType): Guard {
       return (value) => isObject(value) && Object.values(value).every(isText);
     case 'optional':
     case 'nullable': {
-      const [absent, is] = [form.type === 'optional' ? undefined : null, compile(form.of)];
+      const absent = form.type === 'optional' ? undefined : null;
+      const is = compile(form.of);
       return (value) => value === absent || is(value);
     }
     case 'list':

@@ -105,7 +105,11 @@ export type FieldsOf<Value extends object> = { readonly [Name in keyof Value]-?:
 export type AnyFields = Readonly<Record<string, SchemaField<unknown>>>;
 
 const field = <Value>(number: number, presence: SchemaField<Value>['presence'], of: SentType): SchemaField<Value> => ({
-  ...{ number, presence, of, countMax: 1, since: null },
+  number,
+  presence,
+  of,
+  countMax: 1,
+  since: null,
   form: presence === 'required' ? of : { type: presence, of },
 });
 

@@ -82,8 +82,13 @@ const lock = objectOf<Lock>({
   ),
   history: listOf(
     objectOf<LockTenure>({
-      ...{ ...claim, token, mode: lockMode, grantedAt: time, endedAt: orNull(time) },
-      ...{ cause: orNull(enumeration(lockEndCauses)), remark: text() },
+      ...claim,
+      token,
+      mode: lockMode,
+      grantedAt: time,
+      endedAt: orNull(time),
+      cause: orNull(enumeration(lockEndCauses)),
+      remark: text(),
     }),
   ),
 });

@@ -102,7 +102,14 @@ function canonicalOutcome(job: MutableJob, outcome: AttemptOutcome | null): Atte
 export function taskFromRow(row: TaskRow): TaskSnapshot {
   const [index, state, reason, attemptCount, failures, broken, lost, avoided, outputs, attempts, round, doubt] = row;
   return {
-    ...{ index, state, reason, attemptCount, failures, broken, lost, round: round === 0 ? undefined : round },
+    index,
+    state,
+    reason,
+    attemptCount,
+    failures,
+    broken,
+    lost,
+    round: round === 0 ? undefined : round,
     ...(doubt && { doubt }),
     avoided: [...avoided],
     outputs: outputs === null ? null : { manifest: outputs[0], fileCount: outputs[1], bytes: outputs[2] },

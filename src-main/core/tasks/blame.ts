@@ -64,7 +64,9 @@ class Assessment {
   readonly #probe: Task | undefined;
 
   constructor(job: MutableJob, { tasks, workers, at }: Circumstances) {
-    [this.#job, this.#tasks, this.#at] = [job, tasks, at];
+    this.#job = job;
+    this.#tasks = tasks;
+    this.#at = at;
     this.#waitMs = witnessWaitMsOf(job);
     const isSubmitterAway = !workers().some(({ node }) => node === job.submitter);
     const unjudged = { ...job, tallies: new Map() };

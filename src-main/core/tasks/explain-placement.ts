@@ -219,7 +219,11 @@ function verdictOf({ view, job, task, avoided, forecast }: Situation, workerLoad
   const ifKnown = (ms = Infinity): number | null =>
     forecast?.timeline.model.isCertain === true && ms < Infinity ? 100 * Math.round(ms / 100) : null;
   const of = (verdict: Text, also: Partial<MachineVerdict> = {}): MachineVerdict => ({
-    ...{ node, name, verdict, eligible: false, isPassedOver: false },
+    node,
+    name,
+    verdict,
+    eligible: false,
+    isPassedOver: false,
     doneInMs: ifKnown(forecast?.timeline.timesOn(node, index).doneMs),
     distance:
       task !== null && job.spec.assign === 'decentralized'

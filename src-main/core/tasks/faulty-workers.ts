@@ -22,8 +22,13 @@ export const isSuspect = ({ done, failed }: WorkerResultCounts): boolean => done
 
 /** Compares a suspect with the workers that have completed a task. The rest may be broken as well. */
 export function judgeSuspect({ tallies }: Job, suspect: WorkerResultCounts): 'faulty' | 'cleared' | 'open' {
-  let [done, failed] = [0, 0];
-  for (const other of tallies.values()) if (other.done > 0) [done, failed] = [done + other.done, failed + other.failed];
+  let done = 0;
+  let failed = 0;
+  for (const other of tallies.values())
+    if (other.done > 0) {
+      done = done + other.done;
+      failed = failed + other.failed;
+    }
   if (done < evidenceMin) return failed < evidenceMin ? 'open' : 'cleared';
   // Unlike `**`, multiplication rounds alike on all machines.
   let chance = 1;

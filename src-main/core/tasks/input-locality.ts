@@ -57,7 +57,8 @@ export class JobInputLocality {
 
   /** The fraction of the gathered results that the machine produced, and therefore has. */
   #producedFraction(node: NodeId): number {
-    let [made, all] = [0, 0];
+    let made = 0;
+    let all = 0;
     for (const { tallies, counts } of this.#gathered) {
       made += tallies.get(node)?.done ?? 0;
       all += counts.succeeded;

@@ -182,7 +182,8 @@ function unpack(job: JobId, text: string): MutableTask[] {
     ended,
     peaks,
   ] = JSON.parse(text) as PackedBlock;
-  let [token, assignedAt] = [firstToken, firstAssignedAt];
+  let token = firstToken;
+  let assignedAt = firstAssignedAt;
   return packedIndicesOf([block, count, offsets]).map((index, at): MutableTask => {
     const [node, session] = machines[valueAt(machine, at) ?? 0] ?? ['' as NodeId, '' as SessionId];
     const peakBytes = valueAt(peaks, at) ?? null;
@@ -196,21 +197,32 @@ function unpack(job: JobId, text: string): MutableTask[] {
       reason: '',
       attempts: [
         {
-          ...{ number: 1, node, session, token: token as FencingToken, state: 'succeeded', reason: '' },
+          number: 1,
+          node,
+          session,
+          token: token as FencingToken,
+          state: 'succeeded',
+          reason: '',
           assignedAt: assignedAt as WallTime,
           startedAt: startedAfter === null ? null : ((assignedAt + startedAfter) as WallTime),
           endedAt: (assignedAt + (valueAt(ended, at) ?? 0)) as WallTime,
           outcome: { type: 'exited', exitCode: 0, ...(peakBytes === null ? {} : { peakBytes }) },
         },
       ],
-      ...{ attemptCount: 1, failures: 0, broken: 0, lost: 0, avoided: [], outputs: null },
+      attemptCount: 1,
+      failures: 0,
+      broken: 0,
+      lost: 0,
+      avoided: [],
+      outputs: null,
     };
   });
 }
 
 function lastEndOf(block: PackedBlock): number {
   const [, count, , , , , , firstAssignedAt, assigned, , ended] = block;
-  let [assignedAt, last] = [firstAssignedAt, 0];
+  let assignedAt = firstAssignedAt;
+  let last = 0;
   for (let at = 0; at < count; at++) {
     assignedAt += valueAt(assigned, at) ?? 0;
     last = Math.max(last, assignedAt + (valueAt(ended, at) ?? 0));

@@ -55,8 +55,9 @@ function apportion(machines: readonly PlannedMachine[], unitCount: number) {
 /** Divides one slot's units: a small piece that arrives at once, then larger ones, and then halves of what is left. */
 function divide(units: number): readonly { readonly from: number; readonly length: number }[] {
   const pieces = [];
-  const [most, last] = [Math.ceil(pieceShare.most * units), Math.ceil(pieceShare.last * units)];
-  for (let [from, limit] = [0, 1]; from < units; limit *= growth) {
+  const most = Math.ceil(pieceShare.most * units);
+  const last = Math.ceil(pieceShare.last * units);
+  for (let from = 0, limit = 1; from < units; limit *= growth) {
     const left = units - from;
     const length = left < 2 * last ? left : Math.min(limit, most, Math.ceil(left / 2));
     pieces.push({ from, length });
@@ -69,7 +70,9 @@ function divide(units: number): readonly { readonly from: number; readonly lengt
 export function placesOf(plan: readonly PlannedShare[], sizes: readonly number[], first = 0): PlannedPlace[] {
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const places = new Map<NodeId, number[]>();
-  let [task, position, end] = [0, 0, 0];
+  let task = 0;
+  let position = 0;
+  let end = 0;
   for (const { node, share } of plan)
     for (end += share * total; position + (sizes[task] ?? Infinity) / 2 < end; position += sizes[task++] ?? 0)
       places.set(node, [...(places.get(node) ?? []), first + task]);

@@ -67,7 +67,10 @@ const mayHaveRun = (why: string): string => msgToStore('stored.mayHaveRun', { wh
 /** A program that is kept running restarts however it ended. Null for outcomes to which the usual rules apply. */
 function judgeKeptRunning(outcome: AttemptOutcome): AttemptVerdict | null {
   const restart = (what: string, avoidMachine = false): AttemptVerdict => ({
-    ...{ ...noPenalty, attempt: 'failed', task: 'waiting', avoidMachine },
+    ...noPenalty,
+    attempt: 'failed',
+    task: 'waiting',
+    avoidMachine,
     reason: msgToStore('stored.willRestart', { what }),
   });
   if (outcome.type === 'exited')

@@ -28,7 +28,12 @@ export type RunTimesByNode = Map<NodeId, RunTimeStats>;
 export type RunTimeSample = Pick<RunTimeStats, 'ms' | 'bytes' | 'resultBytes' | 'at' | 'rounds'>;
 
 const statsOf = ({ ms, bytes, resultBytes, at, rounds }: RunTimeSample): RunTimeStats => ({
-  ...{ count: 1, ms, bytes, resultBytes, at, rounds },
+  count: 1,
+  ms,
+  bytes,
+  resultBytes,
+  at,
+  rounds,
   msSquared: ms ** 2,
   bytesSquared: bytes ** 2,
   msTimesBytes: ms * bytes,
@@ -62,7 +67,8 @@ function withSample(times: RunTimesByNode, stats: RunTimeStats, sample: RunTimeS
     const fastestMs = Math.min(...[...times.values()].map(({ ms }) => ms));
     return statsOf({ ...sample, ms: Math.max(sample.ms, fastestMs), rounds: 1 });
   }
-  const [added, next] = [statsOf(sample), { ...stats, count: Math.min(stats.count + 1, tasksCounted) }];
+  const added = statsOf(sample);
+  const next = { ...stats, count: Math.min(stats.count + 1, tasksCounted) };
   for (const name of averaged) next[name] += (added[name] - stats[name]) / next.count;
   if (exceeds(sample, stats, changeFactor)) return { ...next, rounds: 1, at: sample.at };
   return isNextRound ? { ...next, rounds: stats.rounds + 1, at: sample.at } : next;

@@ -43,7 +43,10 @@ export class ExpectedRunTime {
     this.#known = known ?? others[0];
     this.#others = others;
     // Variances and the covariance are relative to each machine's means, so that machines can be pooled.
-    let [ofMs, ofBytes, ofBoth, tasks] = [0, 0, 0, 0];
+    let ofMs = 0;
+    let ofBytes = 0;
+    let ofBoth = 0;
+    let tasks = 0;
     for (const { count, ms, bytes, msSquared, bytesSquared, msTimesBytes } of known?.values() ?? []) {
       tasks += count;
       ofMs += count * (msSquared / ms ** 2 - 1);
@@ -113,7 +116,8 @@ export class ExpectedRunTime {
   #scaleOf(others: RunTimesByNode): number {
     const known = this.#scales.get(others);
     if (known !== undefined) return known;
-    let [ours, theirs] = [0, 0];
+    let ours = 0;
+    let theirs = 0;
     for (const [node, { ms }] of this.#known ?? []) {
       const other = others.get(node);
       if (other === undefined || this.#isStale(others, node)) continue;

@@ -228,7 +228,8 @@ function slotTimes(
       atMs: attempt.key.job === job.id && isUnstarted(attempt) ? 0 : leftMs(attempt),
     }))
     .sort((left, right) => left.atMs - right.atMs);
-  const [capacity, request] = [capacityFor(worker, job.submitter), resourcesOn(worker, job)];
+  const capacity = capacityFor(worker, job.submitter);
+  const request = resourcesOn(worker, job);
   const slots: number[] = [];
   let taken = used;
   for (const { takes, atMs } of [{ takes: noResources, atMs: 0 }, ...releases]) {

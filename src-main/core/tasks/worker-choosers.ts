@@ -47,7 +47,8 @@ export interface WorkerMemory {
 
 /** The resources of one task on this machine. One that exceeds the memory of the best machine takes all of it. */
 export function resourcesOn({ memory }: Worker, job: Job): TaskResources {
-  const [resources, bytes] = [resourcesPerTask(job.spec), memory?.peakOf(job) ?? 0];
+  const resources = resourcesPerTask(job.spec);
+  const bytes = memory?.peakOf(job) ?? 0;
   if (memory === undefined || bytes === 0) return resources;
   return { ...resources, peakBytes: memory.isPlaceFor(job) ? Math.min(bytes, memory.budgetBytes) : Infinity };
 }
@@ -317,7 +318,8 @@ export class NearestFirstChooser implements WorkerChooser {
     for (const other of this.#allocations) {
       const distance = hashDistance(place, other.place);
       if (distance >= least || avoided.has(other.allocation.worker.node)) continue;
-      [nearest, least] = [other.allocation, distance];
+      nearest = other.allocation;
+      least = distance;
     }
     return nearest;
   }

@@ -71,11 +71,13 @@ async function sendBatches(
           if (lost.aborted && !mayArriveTwice) return undefined;
           if (sentThrough === 0 || !(code === 'no-coordinator' || isInterruption(code))) return error as Error;
           if (mayArriveTwice) {
-            const [first, last = sentThrough] = [batch[0]?.number, batch.at(-1)?.number];
+            const first = batch[0]?.number;
+            const last = batch.at(-1)?.number ?? sentThrough;
             const lines = first === last ? `Line ${last}` : `Lines ${first} to ${last}`;
             context.note(`${lines} may or may not arrive, and will not be sent again.`);
             unconfirmed += batch.length;
-            [sentThrough, batch] = [last, undefined];
+            sentThrough = last;
+            batch = undefined;
           }
           await reconnectorOf(context).retry(signal, (node) => catchUp(node.client, signal));
           return undefined;

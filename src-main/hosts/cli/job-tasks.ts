@@ -26,7 +26,8 @@ export async function printTaskOutput(
   { job, index, attempts }: Task,
   streams: readonly ('stdout' | 'stderr')[],
 ): Promise<boolean> {
-  const [selector, last] = [`${job}.${index}`, attempts.at(-1)];
+  const selector = `${job}.${index}`;
+  const last = attempts.at(-1);
   if (last === undefined) return true;
   const how = {
     selector,

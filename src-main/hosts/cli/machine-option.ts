@@ -51,7 +51,10 @@ async function onEach(
     try {
       const exitCode = await run({
         ...(await contextOf(local, peer)),
-        ...{ world, out: labelled('out'), outRaw: labelled('outRaw'), note: labelled('note') },
+        world,
+        out: labelled('out'),
+        outRaw: labelled('outRaw'),
+        note: labelled('note'),
         outJson(kind, fields) {
           result = { kind, ...fields };
           return local.format === 'json';

@@ -47,7 +47,8 @@ export async function resolveRequestedJobs(
   const read =
     source === null ? null : await readSource(context, flags, source, Object.fromEntries(parseFieldValues(args)));
   const { name, steps, later } = read ?? {
-    ...{ name: '', later: undefined },
+    name: '',
+    later: undefined,
     steps: [{ name: '', submission: await buildSubmission(context, flags), after: [] }],
   };
   const [first, ...others] = steps;

@@ -59,7 +59,8 @@ export const formatJobWait = ({ id, reason, hint, delivery }: Job): string =>
 
 /** Warns once if the swarm has no majority, checking every two seconds. Returns a function that stops checking. */
 export function warnIfNoMajority(context: CliContext): () => void {
-  let [isOver, hadMajority] = [false, false];
+  let isOver = false;
+  let hadMajority = false;
   const check = async (): Promise<void> => {
     const { view } = await (await context.node()).client.swarm.overview();
     if (isOver || view.swarm === null) return;

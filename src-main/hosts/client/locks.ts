@@ -54,7 +54,8 @@ async function workUnder<Result>(
 ): Promise<{ readonly result: Result } | { readonly loss: SkeinError }> {
   const { client, token, leaseMs } = grant;
   const lost = new AbortController();
-  let [isOver, isSilent] = [false, false];
+  let isOver = false;
+  let isSilent = false;
   const lose = (reason: string): void => {
     if (!isOver) lost.abort(lostError(name, reason));
   };

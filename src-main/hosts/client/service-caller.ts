@@ -103,6 +103,8 @@ function responseOf({ payload, streamed }: MuxResponse, method: string): Respons
   const status = Number(lines[0]);
   const headers = [...headersFromLines(lines, 2)];
   return new Response(isWithoutBody(method, status) ? null : (streamed ?? body), {
-    ...{ status, statusText: lines[1] ?? '', headers },
+    status,
+    statusText: lines[1] ?? '',
+    headers,
   });
 }

@@ -68,7 +68,9 @@ export class DesktopApp {
     this.#commandLine = new BundledCli(home);
     this.#ports = new PagePorts(home);
     this.#node = new NodeSupervisor({
-      ...{ home, flags, commandLine: this.#commandLine },
+      home,
+      flags,
+      commandLine: this.#commandLine,
       onState: (state) => this.#onNodeState(state),
     });
     this.#window = new AppWindow({

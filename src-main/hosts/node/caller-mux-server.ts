@@ -129,7 +129,9 @@ class ProxiedCall {
       const service = unescape(name);
       const parsed: ParsedRequest = { service, method, path, headers, body };
       const answer = await callWithFailover<ForwardableResponse>(this.#dependencies.calls, {
-        ...{ service, method, isKept: true },
+        service,
+        method,
+        isKept: true,
         headerOf: (name) => headers.get(name),
         begin: (route, mayWait) => this.#connect(route, parsed, mayWait),
         hasLeft: () => this.#isCancelled,

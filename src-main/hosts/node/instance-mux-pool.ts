@@ -83,8 +83,11 @@ export class InstanceMuxPool {
     this.#muxes.set(instance, null);
     const close = (): void => void this.#muxes.delete(instance);
     const options: ServiceRequestArgs = {
-      ...{ agent: this.#agent, endpoint: route },
-      ...{ method: 'CONNECT', path: 'localhost:0', headers: { host: 'localhost' } },
+      agent: this.#agent,
+      endpoint: route,
+      method: 'CONNECT',
+      path: 'localhost:0',
+      headers: { host: 'localhost' },
     };
     httpRequest(options)
       .on('connect', ({ statusCode }, socket, head) => {

@@ -62,7 +62,13 @@ export async function startNodeHost(options: NodeHostOptions): Promise<NodeHost>
   const callRoute = createCallRoute(calls, agent, apiToken);
   const attachRoute = new AttachRoute(options.attachToTask);
   const web = await startWeb(options.webPort, home, {
-    ...{ httpApi, rpcSockets, callRoute, attachRoute, apiToken, uiFolder: options.uiFolder, log },
+    httpApi,
+    rpcSockets,
+    callRoute,
+    attachRoute,
+    apiToken,
+    uiFolder: options.uiFolder,
+    log,
     takeUpload: options.takeUpload,
     resultDownload: options.resultDownload,
     services: options.services,

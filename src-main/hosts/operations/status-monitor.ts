@@ -72,7 +72,8 @@ export class StatusMonitor {
     const { signal } = (this.#pending = new AbortController());
     // The operations themselves report a failure.
     const answer = await this.#node.client.kv.usage(undefined, { signal }).catch(() => null);
-    [this.#pending, this.#unanswered] = [null, 0];
+    this.#pending = null;
+    this.#unanswered = 0;
     if (answer === null) return;
     this.#stale = answer.provenance.consistency === 'stale' ? this.#stale + 1 : 0;
     this.#set(this.#stale >= badHeartbeatsMin ? 'no-majority' : 'connected');

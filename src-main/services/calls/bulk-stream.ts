@@ -25,7 +25,8 @@ export function streamOverBulkConnection(connection: BulkConnection): ByteStream
         const head = Buffer.alloc(headBytes);
         // Alternate between two buffers, since allocating per chunk is too costly: one is filled while the previous one
         // is still in use.
-        let [buffer, next] = [Buffer.alloc(0), Buffer.alloc(0)];
+        let buffer = Buffer.alloc(0);
+        let next = Buffer.alloc(0);
         for (;;) {
           await connection.read(head);
           const length = head.readUInt32BE();

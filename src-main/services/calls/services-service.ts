@@ -91,7 +91,12 @@ async function servicesOf(peer: ServicesDependencies): Promise<Service[]> {
     instances: instances.map((instance) => {
       const { id, node, speaks, version, tags, since } = instance;
       return {
-        ...{ id, speaks, version, tags: [...tags], since, node: nodeRef(peer.membership, node) },
+        id,
+        speaks,
+        version,
+        tags: [...tags],
+        since,
+        node: nodeRef(peer.membership, node),
         roundTripMs: node === peer.self ? 0 : peer.hints.roundTripMs(node),
         ...peer.serviceRouter.callStats(instance),
       };

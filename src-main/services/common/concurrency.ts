@@ -82,7 +82,8 @@ export async function forEachConcurrently<Item>(
   limit: number,
   work: (item: Item) => Promise<unknown>,
 ): Promise<void> {
-  const [remaining, errors] = [items.values(), new Array<unknown>()];
+  const remaining = items.values();
+  const errors = new Array<unknown>();
   const lane = async (): Promise<void> => {
     for (const item of remaining)
       if (errors.length === 0) await work(item).catch((error: unknown) => errors.push(error));

@@ -57,7 +57,9 @@ export function createDhtService(holder: PeerHolder<TableDependencies>): SkeinSe
       return {
         keyHash,
         steps: steps.map(({ asked, atMs, tookMs, told }) => ({
-          ...{ machine: nodeRef(membership, asked), atMs, tookMs },
+          machine: nodeRef(membership, asked),
+          atMs,
+          tookMs,
           told: told.map((id) => nodeRef(membership, id)),
         })),
       };

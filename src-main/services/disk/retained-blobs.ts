@@ -68,7 +68,9 @@ export async function findRetentionReasons(
   except: RecordedAttempt | null = null,
 ): Promise<RetentionReasons> {
   const { self, store, records, tasks, clock } = parts;
-  const [unfinished, results, again] = [newGroup(), newGroup(), newGroup()];
+  const unfinished = newGroup();
+  const results = newGroup();
+  const again = newGroup();
   const lists = new Set<ContentHash>();
   const jobs = new Map<ContentHash, Job>();
   for (const job of tasks()?.records() ?? []) if (job.submitter === self) jobs.set(job.manifest, job);

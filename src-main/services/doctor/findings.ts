@@ -106,7 +106,8 @@ function checkMulticast({ multicast, system }: DoctorObservations): readonly Unr
 function checkReachability({ reached, links, port, system }: DoctorObservations): readonly Unrendered<Finding>[] {
   const namesOf = (arrives: boolean): string[] =>
     reached.filter((one) => one.arrives === arrives).map(({ name }) => name);
-  const [arriving, blocked] = [namesOf(true), namesOf(false)];
+  const arriving = namesOf(true);
+  const blocked = namesOf(false);
   const good = arriving.map((name) => finding('reach', 'good', msg('doctor.reachableFrom', { name })));
   const ports = tcpPorts(port).join(', ');
   const withRules = (state: Unrendered<Finding>['state'], text: Text, next: Text): Unrendered<Finding> => ({

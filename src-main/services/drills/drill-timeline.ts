@@ -103,8 +103,14 @@ export class DrillTimeline {
     const { nameOf, state } = this.#options;
     const phase = this.#end !== null ? 'over' : this.#backAt === null ? 'out' : 'back';
     return {
-      ...{ id, forMs, beganAt: this.#startedAt, state: phase, steps: [...this.#steps] },
-      ...{ machine: nameOf(machine), by: nameOf(by), seenBy: nameOf(seenBy) },
+      id,
+      forMs,
+      beganAt: this.#startedAt,
+      state: phase,
+      steps: [...this.#steps],
+      machine: nameOf(machine),
+      by: nameOf(by),
+      seenBy: nameOf(seenBy),
       result: phase === 'back' ? summarizeDrillProgress(state().tasks, this.#jobs) : this.#end,
     };
   }

@@ -152,13 +152,21 @@ export class Drills {
     witnesses,
   }: Pick<OwnDrill, 'by' | 'witnesses'> & Pick<Unrendered<DrillReport>, 'id' | 'forMs'>): void {
     const { self, clock, cable, nameOf, recordActivity, state } = this.#options;
-    const [machine, asker] = [nameOf(self), nameOf(by)];
+    const machine = nameOf(self);
+    const asker = nameOf(by);
     const open = state()
       .tasks.jobs()
       .filter(({ endedAt }) => endedAt === null);
     const outage: Unrendered<DrillReport> = {
-      ...{ id, machine, by: asker, seenBy: machine, beganAt: clock.wall(), forMs },
-      ...{ state: 'out', steps: [], result: null },
+      id,
+      machine,
+      by: asker,
+      seenBy: machine,
+      beganAt: clock.wall(),
+      forMs,
+      state: 'out',
+      steps: [],
+      result: null,
     };
     this.#own = { outage, by, witnesses, jobs: open.map((job) => job.id) };
     recordActivity(msg('drill.unplugged', { seconds: Math.round(forMs / 1_000), name: asker.name }));

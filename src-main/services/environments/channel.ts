@@ -41,7 +41,11 @@ const oldestSystems = (platform: Platform): Record<string, string> => ({
 });
 
 const linkedPackage = z.object({
-  ...{ fn: z.string(), subdir: z.string(), url: z.string(), sha256: z.optional(z.string()), size: z.number() },
+  fn: z.string(),
+  subdir: z.string(),
+  url: z.string(),
+  sha256: z.optional(z.string()),
+  size: z.number(),
   // micromamba 2.5 prints null for an empty list.
   depends: z.nullish(z.array(z.string())),
 });
@@ -55,9 +59,15 @@ type Report = z.infer<typeof report>;
 
 /** The variables that keep micromamba from writing outside `folder`. */
 export const micromambaHome = (folder: string): Record<string, string> => ({
-  ...{ HOME: folder, USERPROFILE: folder, APPDATA: folder, LOCALAPPDATA: folder },
-  ...{ XDG_CACHE_HOME: folder, XDG_CONFIG_HOME: folder, XDG_DATA_HOME: folder },
-  ...{ MAMBA_ROOT_PREFIX: folder, CONDA_PKGS_DIRS: join(folder, 'pkgs') },
+  HOME: folder,
+  USERPROFILE: folder,
+  APPDATA: folder,
+  LOCALAPPDATA: folder,
+  XDG_CACHE_HOME: folder,
+  XDG_CONFIG_HOME: folder,
+  XDG_DATA_HOME: folder,
+  MAMBA_ROOT_PREFIX: folder,
+  CONDA_PKGS_DIRS: join(folder, 'pkgs'),
 });
 
 /** The input of an installation that needs no solving. */
@@ -143,7 +153,8 @@ export class Channel {
     const { runTool } = this.#options;
     const program = await this.#micromamba();
     const [archive = ''] = await this.download([pin], platform, into, signal);
-    const [folder, env] = [join(into, 'files'), micromambaHome(into)];
+    const folder = join(into, 'files');
+    const env = micromambaHome(into);
     unwrapResult(await runTool([program, 'package', 'extract', archive, folder], { cwd: into, env, signal }));
     return folder;
   }

@@ -94,7 +94,8 @@ export class EnvironmentSnapshot {
       this.#statReader.list(absolute, Number.MAX_SAFE_INTEGER),
     );
     return names.flatMap((name, at) => {
-      const [path, stat] = [`${folder}/${name}`, founds[at]];
+      const path = `${folder}/${name}`;
+      const stat = founds[at];
       return stat && this.#covers(path) ? { path, stat } : [];
     });
   }

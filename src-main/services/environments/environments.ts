@@ -189,7 +189,9 @@ export class Environments {
       packages: specs,
     });
     const open: OpenEnvironment = {
-      ...{ pool: poolOf(request), writer, workspace: lease.workspace },
+      pool: poolOf(request),
+      writer,
+      workspace: lease.workspace,
       ready: this.#prepare(lease, request).catch(async (error: unknown) => {
         await lease.discard();
         this.#open.delete(open);
@@ -246,14 +248,16 @@ export class Environments {
 
   async #install(workspace: Workspace, request: EnvironmentRequest, signal: AbortSignal) {
     const { store, cache, downloader, programPath, takes, glibc } = this.#options;
-    const [needed, own] = [request.build.glibc, request.build.glibc && glibc()];
+    const needed = request.build.glibc;
+    const own = request.build.glibc && glibc();
     if (needed !== undefined && !(own && satisfiesVersion(own, { sign: '>=', version: needed })))
       throw new InstallError(makeFailure('precondition-failed', msg('packages.needsGlibc', { version: needed })));
     const bytes = (unpackedFactor + 1) * totalBytes(request.build.packages);
     if (!(await takes(bytes)))
       throw new InstallError(makeFailure('disk-full', msg('packages.noSpace', { size: byteAmount(bytes) })));
     const micromamba = await downloader.installedMicromamba();
-    const [hold, scratch] = [store.hold(), join(workspace.directory, 'tmp')];
+    const hold = store.hold();
+    const scratch = join(workspace.directory, 'tmp');
     try {
       const build = await request.fetch(micromamba === null, hold, signal);
       try {

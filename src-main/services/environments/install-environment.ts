@@ -156,11 +156,19 @@ function commandRunner({ runner, prefix, scratch, signal }: Installation, root: 
   let count = 0;
   return async (argv: readonly string[], env: Variables, timeoutMs = checkTimeoutMs): Promise<Finished> => {
     signal.throwIfAborted();
-    const [stdoutPath, stderrPath] = [join(scratch, `${++count}.out`), join(scratch, `${count}.err`)];
+    const stdoutPath = join(scratch, `${++count}.out`);
+    const stderrPath = join(scratch, `${count}.err`);
     const started = unwrapResult(
       await runner.start({
-        ...{ argv, env, cwd: root, folders: [root, dirname(prefix)], timeoutMs, outlivesLease: true },
-        ...{ stdoutPath, stderrPath, outputBytesMax: 8 * 1_024 ** 2 },
+        argv,
+        env,
+        cwd: root,
+        folders: [root, dirname(prefix)],
+        timeoutMs,
+        outlivesLease: true,
+        stdoutPath,
+        stderrPath,
+        outputBytesMax: 8 * 1_024 ** 2,
       }),
     );
     const kill = (): void => started.kill(0);

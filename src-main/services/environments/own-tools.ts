@@ -34,7 +34,13 @@ export const withDownloadedTools =
     const used = await toResult(async () => {
       using environment = await environments.use(
         {
-          ...{ submitter: self, build, specs, checks: [], env, isConfined: false, runnerIn: () => runner },
+          submitter: self,
+          build,
+          specs,
+          checks: [],
+          env,
+          isConfined: false,
+          runnerIn: () => runner,
           fetch: async (needsInstaller, hold) => {
             const stored = await packages.stored(build.packages, hold);
             const installer = needsInstaller ? await packages.stored(installerFiles[build.platform], hold) : [];

@@ -23,8 +23,13 @@ export async function matchesPin(path: string | null, { sha256 }: Pin): Promise<
 }
 
 export const asStagedFile = ({ file, hash, bytes }: StoredPin): StagedFile => ({
-  ...{ type: 'file', path: file, hash, at: 0, bytes },
-  ...{ mode: 0o700, modifiedMs: null },
+  type: 'file',
+  path: file,
+  hash,
+  at: 0,
+  bytes,
+  mode: 0o700,
+  modifiedMs: null,
 });
 
 /** Knows which blobs are packages. The blob store evicts them like any other. Methods throw a FailureError. */

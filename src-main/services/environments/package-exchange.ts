@@ -297,7 +297,8 @@ export class PackageExchange {
     solve: () => Promise<readonly Build[]>,
   ) {
     return this.#solving.run(specs.toSorted().join(), async (): Promise<PackageLock> => {
-      const [known, solvedAt] = [this.#findLock(specs, platforms), this.#options.clock.wall()];
+      const known = this.#findLock(specs, platforms);
+      const solvedAt = this.#options.clock.wall();
       if (!again && known !== undefined && solvedAt - known.solvedAt < lockFreshMs) return known;
       const solved = await toResult(solve);
       if (!solved.ok && !again && known !== undefined) return known;

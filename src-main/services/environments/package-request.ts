@@ -57,7 +57,10 @@ export async function readPackageRequest(values: readonly string[], cwd: string)
     (channel) => channel !== packageChannel && channel !== 'nodefaults',
   );
   return {
-    ...{ specs, fallback: specsOf(portableSpecs), otherChannels, pip },
+    specs,
+    fallback: specsOf(portableSpecs),
+    otherChannels,
+    pip,
     platforms: platforms.filter((platform) => parts.every((part) => part.platforms?.includes(platform) ?? true)),
     variables: Object.fromEntries(parts.flatMap(({ variables = {} }) => Object.entries(variables))),
     remarks: [

@@ -15,7 +15,8 @@ export const unexpectedAnswer = (file: string): Failure =>
 /** Throws a FailureError if `source` is not the pinned file. A login page or half a file is not called a wrong hash. */
 export async function savePinnedFile(source: Readable, pin: Pin, to: string, signal: AbortSignal): Promise<void> {
   const hash = createHash('sha256');
-  let [bytes, start] = [0, ''];
+  let bytes = 0;
+  let start = '';
   async function* checked(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     for await (const chunk of chunks) {
       start += chunk.toString('latin1', 0, 2 - start.length);

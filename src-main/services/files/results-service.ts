@@ -131,7 +131,8 @@ const sign = (text: string): string => createHmac('sha256', signingKey).update(t
 
 function verifyTicket(ticket: string, now: number): ResultSelection | null {
   const [text = '', signature = ''] = ticket.split('.');
-  const [shown, own] = [Buffer.from(signature), Buffer.from(sign(text))];
+  const shown = Buffer.from(signature);
+  const own = Buffer.from(sign(text));
   if (shown.length !== own.length || !timingSafeEqual(shown, own)) return null;
   const { data } = ticketSchema.safeParse(parseJson(Buffer.from(text, 'base64url').toString('utf8')));
   return data !== undefined && data.until > now ? data.wanted : null;

@@ -34,7 +34,8 @@ export function createJobFilesService(
     reread: ({ submission }) => rereadTasks(submission),
     write: async ({ submission, later }) => ({ text: formatJobFile(submission, later) }),
     saved: async () => {
-      const [jobs, entries] = [await listSavedJobs(requirePeer(holder)), await own.list()];
+      const jobs = await listSavedJobs(requirePeer(holder));
+      const entries = await own.list();
       return {
         jobs: jobs.map((job) => {
           // Secrets never go into a text that has been changed since.

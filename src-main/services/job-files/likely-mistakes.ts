@@ -25,7 +25,8 @@ export function likelyMistakes(text: string, entries: readonly JobFileEntry[], p
   const steps = entries.find(({ key }) => key === 'steps')?.entries ?? [];
   const operators = [...entries, ...steps.flatMap((step) => step.entries)].flatMap(({ key, value, line }) => {
     if (key !== 'command' || typeof value !== 'string') return [];
-    const [operator, command] = [unusedShellSyntax(value), quoteShellCommand(['sh', '-c', value.trim()])];
+    const operator = unusedShellSyntax(value);
+    const command = quoteShellCommand(['sh', '-c', value.trim()]);
     return operator === undefined ? [] : msg('jobFile.needsShell', { place: place(line), operator, command });
   });
   const space = lineWith(text, noBreakSpace);

@@ -23,7 +23,8 @@ export class OwnSavedJobs {
   /** Replaces the entry of a name while `publish` changes the shared text. Until that succeeds, either may be the one in use. */
   replace(name: string, entry: Entries[number] | null, publish: () => Promise<unknown>): Promise<void> {
     return this.#writes.run(this.#file.path, async () => {
-      const [added, before] = [entry === null ? [] : [entry], await this.list()];
+      const added = entry === null ? [] : [entry];
+      const before = await this.list();
       if (entry !== null) await this.#file.write([entry, ...before].slice(0, entriesMax));
       await publish();
       const others = before.filter((other) => other.name !== name);

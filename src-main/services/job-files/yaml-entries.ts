@@ -63,7 +63,10 @@ export function parseJobFileEntries(source: string, locate: LineLocator): readon
       const items = isSeq<Node>(value) ? value.items : [];
       for (const item of items) valueOf(item, document, locate(lineOf(item)));
       return {
-        ...{ key: isScalar(key) ? String(key.value) : key.toString(), line, entries, itemLines: items.map(lineOf) },
+        key: isScalar(key) ? String(key.value) : key.toString(),
+        line,
+        entries,
+        itemLines: items.map(lineOf),
         value: valueOf(value, document, locate(line)),
       };
     });

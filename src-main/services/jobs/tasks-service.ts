@@ -471,8 +471,10 @@ function giveWayView(
   peer: AbsenceDependencies,
   jobs: readonly number[],
 ): Awaited<ReturnType<SkeinServices['tasks']['giveWay']>> {
-  const [view, pool] = [peer.jobs.view.placement(), new Set(jobs.map(jobId))];
-  const [busy, idle] = [planGivingWay(view, pool, false), planGivingWay(view, pool, true)];
+  const view = peer.jobs.view.placement();
+  const pool = new Set(jobs.map(jobId));
+  const busy = planGivingWay(view, pool, false);
+  const idle = planGivingWay(view, pool, true);
   return {
     machines: [...new Set([...busy, ...idle])].map((worker) => ({
       node: nodeRef(peer.membership, worker.node),

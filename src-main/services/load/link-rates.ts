@@ -81,7 +81,8 @@ export class LinkRates {
   }
 
   record(to: NodeId | null, bytesPerMs: number): void {
-    const [key, at] = [to ?? wholeLink, this.#options.clock.wall()];
+    const key = to ?? wholeLink;
+    const at = this.#options.clock.wall();
     const known = this.#own.get(key);
     const isSame = known !== undefined && Math.abs(bytesPerMs / known.bytesPerMs - 1) < significantChange;
     if (isSame && Math.abs(at - known.at) < confirmMs) return;

@@ -51,7 +51,11 @@ export class ExclusiveLocks {
         reject(new FailureError(failure));
       };
       const claim = this.#claims.take(name, {
-        ...{ label, delayMs, wait, waiting, refused },
+        label,
+        delayMs,
+        wait,
+        waiting,
+        refused,
         granted: (token, granted) => {
           isSettled = true;
           const release = (): Promise<void> => new Promise((done) => this.#claims.leave(granted, done));

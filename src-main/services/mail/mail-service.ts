@@ -90,6 +90,8 @@ function viewOf({ membership, mail: { store, incoming, outgoing } }: MailDepende
 }
 
 const messageOf = (membership: MembershipSet, { id, from, at, body }: InboxMessage): MailMessage => ({
-  ...{ id, at, body },
+  id,
+  at,
+  body,
   from: nodeRef(membership, from),
 });

@@ -196,10 +196,8 @@ export class OutgoingMail {
     const nonBlocking = new Set(
       [...this.#callers].filter(({ waitsIndefinitely }) => !waitsIndefinitely).map(({ id }) => id),
     );
-    const [ended, others] = [
-      letters.filter(({ id }) => nonBlocking.has(id)),
-      letters.filter(({ id }) => !nonBlocking.has(id)),
-    ];
+    const ended = letters.filter(({ id }) => nonBlocking.has(id));
+    const others = letters.filter(({ id }) => !nonBlocking.has(id));
     this.#postpone(others, failure.message);
     await this.#finish(ended, failure);
   }

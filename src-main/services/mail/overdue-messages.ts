@@ -22,7 +22,8 @@ export class OverdueMessages {
    * left out.
    */
   find<Item extends Pick<InboxMessage, 'id' | 'at'>>(letters: readonly Item[]): readonly Item[] {
-    const [now, oldest] = [this.#clock.now(), this.#clock.wall() - this.#ageMsMax];
+    const now = this.#clock.now();
+    const oldest = this.#clock.wall() - this.#ageMsMax;
     const old = letters.filter(({ at }) => at < oldest);
     const since = new Map(old.map(({ id }) => [id, this.#since.get(id) ?? now]));
     this.#since = since;

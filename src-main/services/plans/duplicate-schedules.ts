@@ -28,7 +28,9 @@ export function isSameSchedule(known: Schedule, wanted: Schedule): boolean {
       ? Math.abs((nextAt ?? Infinity) - (wanted.shown.nextAt ?? 0)) < sameTimeMs
       : isSameAsStored(when, wanted.shown.when);
   const settings = ({ shown: { missed, overlap }, submission, workflow }: Schedule, identify: typeof byOrigin) => ({
-    ...{ missed, overlap, name: workflow?.name },
+    missed,
+    overlap,
+    name: workflow?.name,
     steps: (workflow?.steps ?? [{ submission }]).map((step) => ({ ...step, submission: identify(step.submission) })),
   });
   return (

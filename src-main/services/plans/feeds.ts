@@ -69,7 +69,8 @@ export class Feeds {
   /** Returns how soon to look again. */
   async #look(id: number): Promise<number> {
     const { store, submit, logger } = this.#options;
-    const [plan, feed] = [store.get(id), this.#open.get(id)?.feed];
+    const plan = store.get(id);
+    const feed = this.#open.get(id)?.feed;
     if (plan === null || feed === undefined || this.#busy.has(id) || plan.shown.runs[0]?.state === 'submitting')
       return wakeMs;
     this.#busy.add(id);

@@ -163,7 +163,8 @@ export class FolderFeed implements Feed {
     const now = this.#options.clock.now();
     this.#settling = new Map(
       changed.map((file) => {
-        const [known, look] = [this.#settling.get(file.absolute), formatStamp(file, 'contents')];
+        const known = this.#settling.get(file.absolute);
+        const look = formatStamp(file, 'contents');
         return [file.absolute, known?.look === look ? known : { look, since: now }];
       }),
     );

@@ -364,7 +364,9 @@ export class PlanScheduler {
     if (readiness.type === 'waits' || (readiness.type === 'missed' && runs.length > 0)) return;
     const isMissed = readiness.type === 'missed';
     const run: Unrendered<PlanRun> = {
-      ...{ dueAt: now, state: isMissed ? 'left-out' : 'submitting', job: null },
+      dueAt: now,
+      state: isMissed ? 'left-out' : 'submitting',
+      job: null,
       reason: isMissed ? readiness.reason : '',
     };
     const saved = this.#update(id, { state: isMissed ? 'active' : 'over', runs: [run] });

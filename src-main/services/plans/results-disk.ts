@@ -49,7 +49,8 @@ const recheckMs = 5_000;
 /** Why a run cannot be planned now; null if it can. Without their folder, `--new-only` would replace all results, and a step would give up. */
 export async function whyFilesAway({ peer }: DiskOptions, plan: StoredPlan | null): Promise<Text | null> {
   if (plan === null) return null;
-  const [{ ledger }, { submission, shown }] = [peer(), plan];
+  const { ledger } = peer();
+  const { submission, shown } = plan;
   const inputs = await whyInputsAway(ledger, submission);
   if (inputs !== null || (submission.newOnly !== true && shown.step === undefined)) return inputs;
   const mount = await missingDiskOf(ledger, resultsFolderOf(submission));

@@ -40,7 +40,8 @@ export function stepReadinessOf(
     isDelivering === true ? msg('schedule.resultsArrived', { name }) : msg('schedule.stepHasEnded', { name, end }),
   );
   return {
-    ...{ type: 'waits', reason: msg('schedule.waitsUntil', { conditions: joined(conditions, ' and ') }) },
+    type: 'waits',
+    reason: msg('schedule.waitsUntil', { conditions: joined(conditions, ' and ') }),
     isDelivering: open.some((each) => each.isDelivering),
   };
 }

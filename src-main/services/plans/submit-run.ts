@@ -66,7 +66,8 @@ async function submitAsPlanned(
   const sources = steps.sourcesOf(plan);
   for (const job of sources) await fetchResults(job, signal);
   while (sources.some(isDelivering) && !signal.aborted) await pause(clock, deliveryPollMs, signal);
-  const [destination, absence] = [await destinationOf(plan), await whyFilesAway(options, plan)];
+  const destination = await destinationOf(plan);
+  const absence = await whyFilesAway(options, plan);
   if (absence !== null) throw failureError('not-found', absence);
   // Fetching may take a long time, so check that the step is still wanted.
   if (signal.aborted || store.get(plan.shown.id) === null) throw failureError('cancelled', msg('schedule.stepStopped'));

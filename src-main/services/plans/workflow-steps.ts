@@ -94,12 +94,22 @@ export class WorkflowSteps {
     const plans = await store.addAll((first) =>
       prepared.map(({ name: shownName, text, submission }, index) => ({
         shown: {
-          ...{ name: shownName, command: quoteShellCommand(submission.argv), folder: submission.cwd },
+          name: shownName,
+          command: quoteShellCommand(submission.argv),
+          folder: submission.cwd,
           when: { type: 'after', text },
           step: { group: first, after: (links[index] ?? []).map((link) => withPlanId(link, first)), waits: '' },
-          ...{ state: 'active', nextAt: null, missed: 'run', overlap: false, runs: [] },
+          state: 'active',
+          nextAt: null,
+          missed: 'run',
+          overlap: false,
+          runs: [],
         },
-        ...{ submission, since, manifest: null, handOn: handOn[index], ...ofSchedule },
+        submission,
+        since,
+        manifest: null,
+        handOn: handOn[index],
+        ...ofSchedule,
       })),
     );
     return { plans, going: false };

@@ -148,7 +148,8 @@ export class ProgramInventory {
   async #answer(question: Question, suffices: (answer: string) => boolean): Promise<string | null> {
     const stored = await this.#storedAnswer(question);
     if (stored !== null && suffices(stored)) return stored;
-    const [id, now] = [idOf(question), this.#options.clock.now()];
+    const id = idOf(question);
+    const now = this.#options.clock.now();
     for (const [other, { endedAt }] of this.#runs) if (now - endedAt >= reuseMs.sufficient) this.#runs.delete(other);
     const last = this.#runs.get(id);
     if (last !== undefined) {
@@ -168,7 +169,8 @@ export class ProgramInventory {
 
   async #storedAnswer(question: Question): Promise<string | null> {
     const answer = await this.#lookUp(question);
-    const [id, now] = [idOf(question), this.#options.clock.now()];
+    const id = idOf(question);
+    const now = this.#options.clock.now();
     if (answer !== null && now - (this.#confirmedAt.get(id) ?? -Infinity) >= confirmation.everyMs) {
       this.#confirmedAt.set(id, now);
       this.#later(confirmation.delayMs, () => this.#run(question, true));
@@ -189,7 +191,8 @@ export class ProgramInventory {
     // The answer may be that of a file that has just replaced this one.
     if (answer === (await this.#lookUp(question)) || (await this.#locate(executable.name))?.stamp !== executable.stamp)
       return answer;
-    const [stored, { name, stamp }] = [await this.#load(), executable];
+    const stored = await this.#load();
+    const { name, stamp } = executable;
     const { [key]: _replaced, ...others } = stored[name]?.stamp === stamp ? stored[name].answers : {};
     stored[name] = { stamp, answers: answer === null ? others : { ...others, [key]: answer } };
     if (!this.#isStopped) void this.#record.write(stored);

@@ -113,7 +113,8 @@ export class LargeMessageBodies {
     const body = { hash, bytes, ticket: randomUUID() };
     const others = await replicator.keep({ kind: 'message', ...body }, { priority: 'awaited', signal });
     signal.throwIfAborted();
-    const [at, required] = [[self, ...others].slice(0, largeMessageCopiesMax), replicator.rules.messageCopiesRequired];
+    const at = [self, ...others].slice(0, largeMessageCopiesMax);
+    const required = replicator.rules.messageCopiesRequired;
     if (at.length >= required) return { ...body, at };
     const message = msg('messaging.tooFewReplicas', { count: at.length, required });
     throw failureError('peer-unreachable', message, msg('messaging.nothingEnqueued'));

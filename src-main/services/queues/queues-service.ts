@@ -75,7 +75,8 @@ export function createQueuesService(
       );
     },
     take: ({ queue: name, callsBegin }, { signal }) => {
-      const [queue, owner] = [queueName(name), `program:${++clientCount}`];
+      const queue = queueName(name);
+      const owner = `program:${++clientCount}`;
       return fromEachPeer(holder, signal, async function* (peer, until) {
         const { replica, sessionManager, membership, store } = peer;
         const subscription = deliveries.subscribe(peer, queue, owner, callsBegin);
@@ -184,7 +185,10 @@ async function proposeAndCount(
 }
 
 const queueView = ({ name, counts, done, takers, bytes, largeBytes }: Queue): QueueView => ({
-  ...{ name, ...counts, done, bytes: bytes + largeBytes },
+  name,
+  ...counts,
+  done,
+  bytes: bytes + largeBytes,
   waiting: takers.length,
 });
 
@@ -204,15 +208,13 @@ function messageView(
 ): Unrendered<MessageView> {
   const { id, body, large, place, priority, key, tries, retries, reason, by, at } = message;
   return {
-    ...{
-      id,
-      body: text ?? body,
-      priority,
-      key,
-      tries,
-      reason: isConsumerLoss(reason) ? currentWording(reason) : reason,
-      at,
-    },
+    id,
+    body: text ?? body,
+    priority,
+    key,
+    tries,
+    reason: isConsumerLoss(reason) ? currentWording(reason) : reason,
+    at,
     ...(large === undefined || text !== undefined ? {} : { bytes: large.bytes }),
     state: place.type,
     taker: place.type === 'taken' ? nodeRef(membership, ownerOf(place.session)) : null,

@@ -227,7 +227,9 @@ export class SessionManager {
     // All machines renew at the same wall-clock times, as far as their clocks agree, so that they share one consensus
     // round. Where one entry renews many sessions, that entry sets the pace instead: a second schedule would only add
     // rounds.
-    const [wall, checkMs, everyMs] = [clock.wall(), ttlMs / checksPerTtl, ttlMs / renewalsPerTtl];
+    const wall = clock.wall();
+    const checkMs = ttlMs / checksPerTtl;
+    const everyMs = ttlMs / renewalsPerTtl;
     const isTheMoment = wall % everyMs < checkMs && clock.now() - this.#batchRenewedAt > everyMs;
     this.#renewAfter(isTheMoment ? piggybackShare : 1);
     this.#cancelCheck = clock.setTimer(checkMs - (wall % checkMs), () => this.#check());

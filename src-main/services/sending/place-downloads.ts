@@ -58,7 +58,8 @@ export async function placeDownloads(
     await download?.(filesOf(entries), stagingFolder);
     isResumable = false;
     const stored = entries.filter(({ type }) => download === undefined || type !== 'file');
-    const [large, others] = [stored.filter(isLarge), stored.filter((entry) => !isLarge(entry))];
+    const large = stored.filter(isLarge);
+    const others = stored.filter((entry) => !isLarge(entry));
     // Placing a large file needs no extra disk space, unless another file has already taken its blob.
     for (const file of large) unwrapResult(await store.place(file, join(stagingFolder, file.path), { ...file, kept }));
     unwrapResult(await store.unpack(others, stagingFolder));

@@ -287,7 +287,8 @@ export class TransferInbox {
         throw new FailureError({ ...fetched.failure, code: 'peer-unreachable' });
       unwrapResult(fetched);
     };
-    const [small, large] = [store.hold(), store.hold()];
+    const small = store.hold();
+    const large = store.hold();
     for (const { hash, bytes } of files) (bytes > pieceBytes ? large : small).keep([hash]);
     try {
       // Only very large files are moved or cloned out of the store, and none on Windows. The others take their space twice.

@@ -98,7 +98,12 @@ export class TransferStore {
     const { list = before.list, sources = before.sources, remark = before.remark, ...others } = change;
     const { settled = before.settled, forgotten = before.forgotten, ...shown } = others;
     this.#transfers.set(id, {
-      ...{ key: before.key, list, sources, remark, settled, forgotten },
+      key: before.key,
+      list,
+      sources,
+      remark,
+      settled,
+      forgotten,
       shown: { ...before.shown, ...shown },
     });
     const isProgress = Object.keys(change).every((name) => name === 'arrived' || name === 'bytesPerSecond');

@@ -103,7 +103,8 @@ export async function ownerOfFile(home: string, entry: HomeEntry, folder = home)
 function isMostlyKept(document: unknown, understood: unknown): boolean {
   const keysOf = (value: unknown): string[] =>
     Object.entries(value ?? {}).flatMap(([key, field]) => (field === null ? [] : key));
-  const [before, after] = [keysOf(document), new Set(keysOf(understood))];
+  const before = keysOf(document);
+  const after = new Set(keysOf(understood));
   return 2 * before.filter((key) => after.has(key)).length > before.length;
 }
 

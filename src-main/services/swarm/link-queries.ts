@@ -19,8 +19,10 @@ export function createLinkQueries({ self, rpc, network, traffic }: Options): () 
       .peers()
       .filter(({ connected }) => connected)
       .map(({ id, via }) => ({
-        ...{ id, via: via ?? undefined },
-        ...{ sentBytes: traffic.sent.get(id) ?? 0, receivedBytes: traffic.received.get(id) ?? 0 },
+        id,
+        via: via ?? undefined,
+        sentBytes: traffic.sent.get(id) ?? 0,
+        receivedBytes: traffic.received.get(id) ?? 0,
       }));
   rpc.serve(requests.links, () => ({ links: own() }));
   return async () => {

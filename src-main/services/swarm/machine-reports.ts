@@ -102,7 +102,8 @@ export class MachineReports {
     link.isSending = false;
     if (this.#links.get(node) !== link) return;
     if (response !== null) {
-      [link.acknowledged, link.failures] = [sent.revision, 0];
+      link.acknowledged = sent.revision;
+      link.failures = 0;
       this.#receive(node, response);
       return this.#send(node);
     }

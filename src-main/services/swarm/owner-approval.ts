@@ -57,7 +57,12 @@ export function pendingApprovals(peer: QuestionDependencies, owner: Owner, now: 
     const waiting = job.spec.eachMachine === true ? 1 : job.counts.waiting;
     if (known === undefined)
       questions.set(key, {
-        ...{ id: job.id, jobs: [job.id], name: job.spec.name, program, tasks: waiting, since: job.submittedAt },
+        id: job.id,
+        jobs: [job.id],
+        name: job.spec.name,
+        program,
+        tasks: waiting,
+        since: job.submittedAt,
         machine: nodeRef(peer.membership, job.submitter),
         command: commands.slice(0, commandCharsMax),
       });

@@ -154,8 +154,11 @@ export class OwnPosts {
   async #write(): Promise<void> {
     const { log, logger, clock } = this.#options;
     this.#lastWriteAt = clock.now();
-    const [lines, before] = [this.#unwritten.splice(0), this.#fileBytes];
-    [this.#writingSince, this.#unwrittenSince, this.#nextWrite] = [this.#unwrittenSince, null, null];
+    const lines = this.#unwritten.splice(0);
+    const before = this.#fileBytes;
+    this.#writingSince = this.#unwrittenSince;
+    this.#unwrittenSince = null;
+    this.#nextWrite = null;
     this.#clearTimer();
     try {
       if (before === null || before > 2 * this.#retainedBytes + slackBytes) {
@@ -170,7 +173,9 @@ export class OwnPosts {
       this.#isSlow = clock.now() - this.#lastWriteAt >= windowMs / 2;
     } catch (cause) {
       if (++this.#failures === 1) logger.warn('could not store posts', { cause: String(cause) });
-      [this.#fileBytes, this.#unwritten, this.#unwrittenSince] = [null, [], this.#writingSince];
+      this.#fileBytes = null;
+      this.#unwritten = [];
+      this.#unwrittenSince = this.#writingSince;
       this.#clearTimer();
       this.#syncAfter(backoffMs(retry, this.#failures));
       throw cause;
@@ -184,7 +189,8 @@ export class OwnPosts {
   }
 
   #retain(posts: readonly AddressedPost[], bytes: number): void {
-    const [first, last] = [posts[0], posts.at(-1)?.post];
+    const first = posts[0];
+    const last = posts.at(-1)?.post;
     if (first === undefined || last === undefined) return;
     const chars = posts.reduce((sum, { post }) => sum + post.body.length, 0);
     const latest = { first, last, count: posts.length, chars, bytes };

@@ -6,7 +6,8 @@ type PostItem = Extract<TopicHistoryItem, { type: 'post' }>;
 const totalSource = 'total';
 
 /** Revisions have gaps, so a cursor also holds the number of such posts. Older clients let that fall behind `totalSource`. */
-const [countKey, countedAtKey] = ['total:count', 'total:counted-at'];
+const countKey = 'total:count';
+const countedAtKey = 'total:counted-at';
 
 export const totalCountFields = (revision: number, count: number) => ({ [countKey]: count, [countedAtKey]: revision });
 

@@ -13,7 +13,8 @@
       const history = locks.find((lock) => lock.name === name)?.history;
       const ended = history?.find((past) => past.token === token && past.owner === owner);
       if (ended?.cause !== 'forced') continue;
-      const [message, hint] = [t('locks.lost', { name, remark: ended.remark }), t('locks.lostHint')];
+      const message = t('locks.lost', { name, remark: ended.remark });
+      const hint = t('locks.lostHint');
       app.notices.bad({ code: 'precondition-failed', message, hint });
     }
     held = locks.flatMap(({ name, holders }) =>
@@ -22,7 +23,8 @@
   }
 
   $effect(() => {
-    const [locks, self] = [app.locks.view?.locks, app.overview.view?.self.id];
+    const locks = app.locks.view?.locks;
+    const self = app.overview.view?.self.id;
     if (locks !== undefined && self !== undefined) untrack(() => announceLosses(locks, self));
   });
 </script>

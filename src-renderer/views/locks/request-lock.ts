@@ -8,7 +8,8 @@ export async function requestLock(app: App, name: string, label: string): Promis
   // The page of a closed window exists only until the attempt ends.
   await app.notices.attempt(async () => {
     if (!(await app.lockRequests.acquire(app.client, name, label, lock?.permits ?? null))) return;
-    const [title, hint] = [t('locks.acquired', { name }), t('locks.acquiredHint')];
+    const title = t('locks.acquired', { name });
+    const hint = t('locks.acquiredHint');
     app.notices.good(title, hint);
     app.news.tell({
       kind: 'locks',

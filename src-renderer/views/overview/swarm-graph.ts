@@ -28,7 +28,9 @@ function linksOf(sample: LinkSample | null) {
 export function edgesOf(peers: readonly Peer[], sample: LinkSample | null): Edge[] {
   const linkOf = linksOf(sample);
   const edge = (from: Peer, to: Peer, viaId: string | undefined): Edge => ({
-    ...{ from, to, kind: viaId === undefined ? 'direct' : 'relayed' },
+    from,
+    to,
+    kind: viaId === undefined ? 'direct' : 'relayed',
     via: peers.find(({ id }) => id === viaId),
   });
   return peers.flatMap((from, at) =>
@@ -48,9 +50,11 @@ export function edgesOf(peers: readonly Peer[], sample: LinkSample | null): Edge
 /** The files that moved between two samples, as their receiver counted them, or else their sender. */
 export function flowsOf(peers: readonly Peer[], before: LinkSample | null, now: LinkSample | null): Flow[] {
   if (before === null || now === null) return [];
-  const [linkBefore, linkNow] = [linksOf(before), linksOf(now)];
+  const linkBefore = linksOf(before);
+  const linkNow = linksOf(now);
   const growth = (at: Peer, other: Peer, counter: 'sentBytes' | 'receivedBytes'): number | undefined => {
-    const [first, second] = [linkBefore(at, other), linkNow(at, other)];
+    const first = linkBefore(at, other);
+    const second = linkNow(at, other);
     return first && second ? second[counter] - first[counter] : undefined;
   };
   return peers.flatMap((from) =>
@@ -85,7 +89,9 @@ export function placeOnArcs(count: number, width: number, height: number): (Poin
 /** A curve that bends to the left of its direction, so that opposite ones do not cover each other. */
 export function curve(from: Point, to: Point, bend: number): Point & { readonly path: string; readonly angle: number } {
   const angle = Math.atan2(to.y - from.y, to.x - from.x);
-  const [dx, dy] = [bend * Math.sin(angle), -bend * Math.cos(angle)];
-  const [x, y] = [(from.x + to.x) / 2 + dx, (from.y + to.y) / 2 + dy];
+  const dx = bend * Math.sin(angle);
+  const dy = -bend * Math.cos(angle);
+  const x = (from.x + to.x) / 2 + dx;
+  const y = (from.y + to.y) / 2 + dy;
   return { x, y, angle, path: `M${from.x} ${from.y}Q${x + dx} ${y + dy} ${to.x} ${to.y}` };
 }

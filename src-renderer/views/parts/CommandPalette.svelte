@@ -60,7 +60,8 @@
   /** Only the node knows every file of a job. */
   let files = $state.raw<readonly Row[]>([]);
   $effect(() => {
-    const [text, { client }] = [typed.trim(), app.connection];
+    const text = typed.trim();
+    const { client } = app.connection;
     files = [];
     if (text.length < 2 || client === null) return;
     const abort = new AbortController();

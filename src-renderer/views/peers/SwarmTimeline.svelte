@@ -15,7 +15,9 @@
   const span = $derived(app.router.route.filters['span'] === 'day' ? 'day' : 'hour');
 
   $effect(() => {
-    const [client, { minutes, everyMs }, abort] = [app.connection.client, spans[span], new AbortController()];
+    const client = app.connection.client;
+    const { minutes, everyMs } = spans[span];
+    const abort = new AbortController();
     if (client === null) return;
     const ask = (signal: AbortSignal): Promise<SwarmTimeline> => client.tasks.swarmTimeline({ minutes }, { signal });
     void source.follow({ ask, leastWaitMs: everyMs, isOver: () => false }, abort.signal);

@@ -95,7 +95,11 @@
     const abort = new AbortController();
     check(client, abort.signal).catch((error: unknown) => {
       // Another folder for the results is often the remedy.
-      if (!abort.signal.aborted) [preview, failure, showsMore] = [null, failureOf(error), true];
+      if (!abort.signal.aborted) {
+        preview = null;
+        failure = failureOf(error);
+        showsMore = true;
+      }
     });
     return () => abort.abort();
   });

@@ -33,7 +33,10 @@
   $effect(() => {
     if (app.connection.client === null) return;
     Promise.all([app.client.jobFiles.saved(), app.findPlaces()]).then(
-      ([saved]) => ([jobs, failure] = [saved.jobs, null]),
+      ([saved]) => {
+        jobs = saved.jobs;
+        failure = null;
+      },
       (error: unknown) => (failure = failureOf(error)),
     );
   });

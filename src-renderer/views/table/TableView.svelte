@@ -29,7 +29,8 @@
   const bitsMax = $derived(Math.max(0, ...(found?.place.machines ?? []).map(({ commonBits }) => commonBits)));
 
   $effect(() => {
-    const [open, name] = [app.connection.state === 'open', item];
+    const open = app.connection.state === 'open';
+    const name = item;
     untrack(() => {
       if (open) void operation.run(() => look(name));
     });

@@ -36,7 +36,8 @@
       const named = await withoutShellLess(app, line, { ...line.submission, name: nameOfLine(line.command) });
       await submitJobs(app, { name: '', steps: [{ name: '', submission: named }] });
       line.history = [...line.history.filter((earlier) => earlier !== line.command), line.command];
-      [line.command, line.chosenShell] = ['', null];
+      line.command = '';
+      line.chosenShell = null;
     });
   }
 
@@ -45,12 +46,11 @@
     const { draft } = app;
     if (line.command !== '' || draft.isEmpty) {
       draft.fill(line.submission);
-      [draft.command, draft.chosenShell] = [
-        withLiteralBraces(line.command, line.each === 'machines'),
-        line.chosenShell,
-      ];
+      draft.command = withLiteralBraces(line.command, line.each === 'machines');
+      draft.chosenShell = line.chosenShell;
     }
-    [line.command, line.chosenShell] = ['', null];
+    line.command = '';
+    line.chosenShell = null;
     app.router.go('tasks', 'new');
   }
 </script>

@@ -63,7 +63,8 @@
       lacksResults = page.lacksResults === true;
       // Rows that stay the same keep their previews.
       const known = new Map(files?.map((file) => [JSON.stringify(file), file]));
-      [files, failure] = [page.files.map((file) => known.get(JSON.stringify(file)) ?? file), null];
+      files = page.files.map((file) => known.get(JSON.stringify(file)) ?? file);
+      failure = null;
       await waitFor(refreshMs, signal);
     } while (repeats && !signal.aborted);
   }

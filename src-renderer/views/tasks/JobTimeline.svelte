@@ -45,7 +45,10 @@
   });
 
   $effect(() => {
-    const [client, isOver, selector, abort] = [app.connection.client, ended, String(id), new AbortController()];
+    const client = app.connection.client;
+    const isOver = ended;
+    const selector = String(id);
+    const abort = new AbortController();
     if (client === null) return;
     const ask = (signal: AbortSignal): Promise<Timeline> => client.tasks.timeline({ selector }, { signal });
     void source.follow({ ask, leastWaitMs: 1_500, isOver: () => isOver }, abort.signal);

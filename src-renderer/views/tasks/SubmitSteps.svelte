@@ -8,18 +8,14 @@
   const { draft, steps }: { draft: SubmitDraft; steps: DraftSteps } = $props();
 
   const eachWords = {
-    ...{
-      once: t('newJob.onceInline'),
-      files: t('newJob.forEachFile'),
-      lines: t('newJob.forEachLine'),
-      rows: t('newJob.forEachRow'),
-      range: t('newJob.forEachNumber'),
-    },
-    ...{
-      numbers: t('newJob.forEachNumber'),
-      messages: t('newJob.forEachMessage'),
-      machines: t('newJob.onEachMachine'),
-    },
+    once: t('newJob.onceInline'),
+    files: t('newJob.forEachFile'),
+    lines: t('newJob.forEachLine'),
+    rows: t('newJob.forEachRow'),
+    range: t('newJob.forEachNumber'),
+    numbers: t('newJob.forEachNumber'),
+    messages: t('newJob.forEachMessage'),
+    machines: t('newJob.onEachMachine'),
   } as const;
 </script>
 

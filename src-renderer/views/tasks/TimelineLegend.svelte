@@ -24,7 +24,8 @@
   const drawn = (kind: BarKind) => (canvas: HTMLCanvasElement) => {
     const context = canvas.getContext('2d');
     const scale = window.devicePixelRatio;
-    [canvas.width, canvas.height] = [box.width * scale, box.height * scale];
+    canvas.width = box.width * scale;
+    canvas.height = box.height * scale;
     context?.scale(scale, scale);
     if (context) drawBarShape(context, kind, box, colours);
   };

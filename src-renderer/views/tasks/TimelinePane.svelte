@@ -84,7 +84,8 @@
   const jobNames = $derived(new Map(timeline?.jobs.map(({ id, name }) => [id, name])));
 
   /** The distance between axis labels, and the distance by which the pointer may miss a bar, in pixels. */
-  const [tickPixels, reachPixels] = [96, 4];
+  const tickPixels = 96;
+  const reachPixels = 4;
   /** A pause in a job that is shorter than this share of the time span does not split the job's label line. */
   const pauseShare = 1 / 60;
   /** The largest canvas dimension that browsers render. */

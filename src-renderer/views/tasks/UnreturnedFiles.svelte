@@ -12,7 +12,8 @@
   let unasked = $state.raw<UncollectedFiles | null>(null);
 
   $effect(() => {
-    const [client, abort] = [app.connection.client, new AbortController()];
+    const client = app.connection.client;
+    const abort = new AbortController();
     if (client !== null)
       pollUncollectedFiles(client, selector, abort.signal).then(
         (found) => (unasked = found),

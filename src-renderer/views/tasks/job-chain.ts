@@ -77,7 +77,10 @@ export function neighboursOf(
 }
 
 const jobNode = (job: Job): GraphNode => ({
-  ...{ key: String(job.id), name: job.name === '' ? job.command : job.name, job, waits: '' },
+  key: String(job.id),
+  name: job.name === '' ? job.command : job.name,
+  job,
+  waits: '',
   before: (job.after ?? []).flatMap((text) => decodeJobDependency(text)?.job ?? []).map(String),
 });
 

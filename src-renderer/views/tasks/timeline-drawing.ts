@@ -178,7 +178,8 @@ function drawRuns(
   const { top, width, job, jobNames } = scene;
   const xOf = timeToX(scene);
   for (const run of runs) {
-    const [from, to] = [Math.max(0, xOf(run.from)), Math.min(width, xOf(run.to))];
+    const from = Math.max(0, xOf(run.from));
+    const to = Math.min(width, xOf(run.to));
     if (to <= 0 || from >= width) continue;
     const next = runs.reduce((least, other) => (other.from > run.from ? Math.min(least, other.from) : least), Infinity);
     const line = top + runHeight - 4;
@@ -280,7 +281,8 @@ export function drawBarShape(
     context.restore();
   }
   if (kind !== 'bad' || width < 10 || height < 6) return;
-  const [middle, arm] = [x + width / 2, Math.min(4, height / 2 - 1.5)];
+  const middle = x + width / 2;
+  const arm = Math.min(4, height / 2 - 1.5);
   context.lineWidth = 2;
   path(context, [middle - arm, y + height / 2 - arm, middle + arm, y + height / 2 + arm], true);
   path(context, [middle - arm, y + height / 2 + arm, middle + arm, y + height / 2 - arm], true);

@@ -47,7 +47,8 @@ export function jobRunsOf(row: TimelineRow, pauseMs: number, now: number): reado
 
 /** The share of a time range in which a machine had at least one task. */
 export function busyShare(row: TimelineRow, { from, to }: TimelineRange): number {
-  let [busy, until] = [0, from];
+  let busy = 0;
+  let until = from;
   for (const bar of barsByStart(row)) {
     const end = Math.min(bar.to, to);
     busy += Math.max(0, end - Math.max(bar.from, until));

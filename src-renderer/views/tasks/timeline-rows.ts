@@ -61,22 +61,31 @@ export function buildTimelineRows(
     .filter(({ id }) => wanted?.has(id) !== false)
     .sort((one, other) => naturalOrder(one.name, other.name))
     .map(({ id, name }) => ({
-      ...{ id, machine: name, lanes: [] as TimelineBar[][] },
+      id,
+      machine: name,
+      lanes: [] as TimelineBar[][],
       counts: { stopped: 0, good: 0, busy: 0, moved: 0, bad: 0 },
     }));
   const rowAt = machines.map(({ id }) => rows.findIndex((row) => row.id === id));
   const inOrder = attempts.assignedAt.map((at, index) => [at, index] as const).sort(([left], [right]) => left - right);
   for (const [from, index] of inOrder) {
     const at = rowAt[attempts.machine[index] ?? -1] ?? -1;
-    const [row, state] = [rows[at], attempts.state[index]];
+    const row = rows[at];
+    const state = attempts.state[index];
     if (row === undefined || state === undefined) continue;
     const kind = kindOf[state];
     row.counts[kind] += 1;
     const free = row.lanes.findIndex((lane) => (lane.at(-1)?.to ?? 0) <= from);
     const lane = free === -1 ? row.lanes.length : free;
     (row.lanes[lane] ??= []).push({
-      ...{ job: attempts.job[index] ?? 0, task: attempts.task[index] ?? 0, number: attempts.number[index] ?? 0 },
-      ...{ state, kind, row: at, lane, from },
+      job: attempts.job[index] ?? 0,
+      task: attempts.task[index] ?? 0,
+      number: attempts.number[index] ?? 0,
+      state,
+      kind,
+      row: at,
+      lane,
+      from,
       ran: attempts.startedAt[index] ?? null,
       to: attempts.endedAt[index] ?? Infinity,
     });
@@ -142,11 +151,13 @@ export function spansOf(
 
 /** The attempt in a lane at a given time, or the nearest within `reach`. */
 export function barAt(lane: readonly TimelineBar[], at: number, reach: number): TimelineBar | null {
-  let [nearest, distance]: [TimelineBar | null, number] = [null, reach];
+  let nearest: TimelineBar | null = null;
+  let distance: number = reach;
   for (const bar of lane) {
     const away = Math.max(0, bar.from - at, at - bar.to);
     if (away > distance) continue;
-    [nearest, distance] = [bar, away];
+    nearest = bar;
+    distance = away;
   }
   return nearest;
 }

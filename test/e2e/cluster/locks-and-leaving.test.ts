@@ -122,7 +122,8 @@ describe('locks, lost machines and leaving, with three node processes', () => {
 
     it('kills the background processes of a finished command, except its daemons', async () => {
       terminal.type('./sk lock tty -- ./leaver; echo "code $?"\n');
-      const [orphan, daemon] = [await shownPid('orphan'), await shownPid('daemon')];
+      const orphan = await shownPid('orphan');
+      const daemon = await shownPid('daemon');
       await terminal.shows(/code 0/);
       expect([readProcessInfo(orphan), readProcessInfo(daemon)?.pid]).toEqual([null, daemon]);
       process.kill(daemon, 'SIGKILL');

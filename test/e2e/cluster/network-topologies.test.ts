@@ -34,7 +34,9 @@ const untilDirect = (from: Machine, to: Machine): Promise<unknown> =>
 describe.skipIf(whyNoLan({ filters: true }) !== null)('machines in network namespaces', () => {
   it('work through a relay between two firewalls, and directly once the ports that doctor names are open', async () => {
     const lan = await createLan();
-    const [, anna, boris] = [await lan.add('desk'), await lan.add('anna'), await lan.add('boris')];
+    await lan.add('desk');
+    const anna = await lan.add('anna');
+    const boris = await lan.add('boris');
     for (const { host } of [anna, boris]) host.firewall();
     await lan.formSwarm();
     await lan.untilConnected();
@@ -48,7 +50,8 @@ describe.skipIf(whyNoLan({ filters: true }) !== null)('machines in network names
 
   it('discover each other, join and exchange files with link-local IPv6 alone', async () => {
     const lan = await createLan({ ipv4: null });
-    const [desk, laptop] = [await lan.add('desk'), await lan.add('laptop')];
+    const desk = await lan.add('desk');
+    const laptop = await lan.add('laptop');
     await Promise.all([desk.powerOn(), laptop.powerOn()]);
     await until('desk to be seen', timeoutMs, async () => (await laptop.api.swarm.overview()).view.nearby[0] ?? null);
     await lan.formSwarm();
@@ -57,7 +60,9 @@ describe.skipIf(whyNoLan({ filters: true }) !== null)('machines in network names
 
   it('reconnect without multicast after all addresses have changed, given one address', async () => {
     const lan = await createLan({ ipv4: '100.64.7' });
-    const [desk, anna, boris] = [await lan.add('desk'), await lan.add('anna'), await lan.add('boris')];
+    const desk = await lan.add('desk');
+    const anna = await lan.add('anna');
+    const boris = await lan.add('boris');
     for (const { host } of lan.machines) {
       host.blockMulticast();
       host.disableIpv6();

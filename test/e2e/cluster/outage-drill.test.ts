@@ -31,7 +31,9 @@ describe('a drill that disconnects one of three node processes', () => {
     const [witness = three.of(1)] = three.nodes.filter((node) => node !== lost);
     const { client } = witness.connection;
     const { job } = await client.tasks.submit({
-      ...{ argv: ['sh', '-c', 'sleep 3'], cwd: three.processes.folder, name: 'naps' },
+      argv: ['sh', '-c', 'sleep 3'],
+      cwd: three.processes.folder,
+      name: 'naps',
       each: { type: 'range', from: 1, to: 10 },
     });
     await eventually('a task runs there', 20_000, async () => {
@@ -81,7 +83,8 @@ describe('a drill that disconnects one of three node processes', () => {
   }, 180_000);
 
   it('ends by itself after the chosen time', async () => {
-    const [witness, lost] = [three.of(0), three.of(1)];
+    const witness = three.of(0);
+    const lost = three.of(1);
     await three.waitUntilHealthy(witness, 3, 3);
     const { id } = await lost.connection.client.outages.begin({ machine: lost.name, forMs: 16_000 });
     const back = await eventually('it is back', 60_000, async () => {
@@ -92,7 +95,9 @@ describe('a drill that disconnects one of three node processes', () => {
   }, 120_000);
 
   it('can be ended locally and ends with a crash; only an admin may start it remotely', async () => {
-    const [founder, other, third] = [three.of(0), three.of(1), three.of(2)];
+    const founder = three.of(0);
+    const other = three.of(1);
+    const third = three.of(2);
     await three.waitUntilHealthy(founder, 3, 3);
     const refused = other.connection.client.outages.begin({ machine: third.name, forMs: 60_000 });
     expect(await refused.then(() => null, failureOf)).toMatchObject({ code: 'not-authorised' });

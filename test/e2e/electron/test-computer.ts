@@ -14,7 +14,8 @@ export const onLoopback = ['--listen', '127.0.0.1', '--no-mdns'];
 /** Builds the app and lays it out as an installer does, but without an archive. Returns the folder. */
 export async function installApp(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'Skein app-'));
-  const [shell, headless] = [join(folder, 'resources', 'app'), join(folder, 'resources', 'skein')];
+  const shell = join(folder, 'resources', 'app');
+  const headless = join(folder, 'resources', 'skein');
   for (const path of ['package.json', 'assets/tray', 'assets/icons'])
     await cp(join(root, path), join(shell, path), { recursive: true });
   await stageHeadless(headless);

@@ -17,15 +17,19 @@ it.skipIf(!isPossible)(
   'a project dropped on a machine without Blender gives the local frames',
   { timeout: 400_000 },
   async () => {
-    const [ui, cwd] = [await buildRenderer(), await mkdtemp(join(tmpdir(), 'skein-film-'))];
+    const ui = await buildRenderer();
+    const cwd = await mkdtemp(join(tmpdir(), 'skein-film-'));
     const sh = (script: string): string =>
       execFileSync('sh', ['-ec', script], { cwd, encoding: 'utf8', stdio: 'pipe' });
     sh(`mkdir Short; cd Short; ${makeProject(['library', 'textures', 'baked', 'compositor'])}`);
     const swarm = await LocalSwarm.found({
-      ...{ name: 'studio', machines: ['laptop', 'desk'] },
+      name: 'studio',
+      machines: ['laptop', 'desk'],
       build: (name, home) =>
         new NodeProcess({
-          ...{ name, home, flags: ['--ui', ui, '--slots', '2'] },
+          name,
+          home,
+          flags: ['--ui', ui, '--slots', '2'],
           environment: { HOME: cwd, XDG_CONFIG_HOME: '', ...(name === 'laptop' && { PATH: '/nowhere' }) },
         }),
     });

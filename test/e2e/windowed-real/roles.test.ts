@@ -7,7 +7,9 @@ import { household } from '../../integration/large-work/household.ts';
 import { hasChromium, openBrowser } from '../windowed-fake/browser.ts';
 import { RealWindow } from './real-window.ts';
 
-const [running, failed, secret] = ['tasks/1', 'tasks/2', 'tasks/3'];
+const running = 'tasks/1';
+const failed = 'tasks/2';
+const secret = 'tasks/3';
 /** Each page, with a button that shows that it has loaded: for every role, or for a worker only. */
 const pages: Record<string, { any?: string; worker?: string }> = {
   overview: { worker: 'New job' },

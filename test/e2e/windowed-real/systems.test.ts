@@ -17,7 +17,8 @@ describe.skipIf(!hasChromium)('the pages for programs', () => {
   const { machine, folder } = household(['desk', 'Ben’s laptop'], {
     build: (name, home) => new NodeProcess({ name, home, flags }),
   });
-  const [desk, laptop] = [() => machine().api, () => machine('Ben’s laptop').api];
+  const desk = () => machine().api;
+  const laptop = () => machine('Ben’s laptop').api;
   let browser: Browser;
   let window: RealWindow;
   const examples = { en: [] as string[], de: [] as string[] };

@@ -28,7 +28,8 @@ describe.skipIf(!hasChromium)('the window on a real swarm of three node processe
   const firstHour: string[] = [];
   const step = (what: string, does: string, work: () => Promise<void>): void =>
     it(`${what}: ${does}`, async () => {
-      const [from, paused] = [performance.now(), RealWindow.screenshotTimeMs];
+      const from = performance.now();
+      const paused = RealWindow.screenshotTimeMs;
       await work();
       const tookMs = performance.now() - from - (RealWindow.screenshotTimeMs - paused);
       firstHour.push(`${(tookMs / 1_000).toFixed(1).padStart(6)} s  ${what}`);

@@ -37,7 +37,12 @@ beforeAll(async () => {
     swarm: { watch: (call) => stayOpen([framed(overview)], call, () => gone.resolve()) },
   });
   host = await startNodeHost({
-    ...{ home, services, webPort: 0, uiFolder, requestStop: silent, log },
+    home,
+    services,
+    webPort: 0,
+    uiFolder,
+    requestStop: silent,
+    log,
     takeUpload: async (part, bytes) => {
       if (part.path === '..') throw failureError('bad-input', 'not there');
       taken.push([part, await text(bytes)]);
@@ -126,7 +131,9 @@ describe('uploads', () => {
   const body = 'straße';
   const put = (headers: Record<string, string>, path = 'trip/a b.txt'): Promise<HttpReply> =>
     sendRequest(`/api/upload?${new URLSearchParams({ upload: 'u', path, offset: '7', modifiedMs: '9' })}`, {
-      ...{ method: 'PUT', headers, body },
+      method: 'PUT',
+      headers,
+      body,
     });
 
   it('are accepted only from signed-in pages', async () => {

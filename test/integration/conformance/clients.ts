@@ -73,7 +73,8 @@ export async function prepareClients(cwd: string, home: string) {
       python: ['/usr/bin/python3', '-uB', join(here, 'program.py'), operation, name],
     }[client];
     const child = spawn(file!, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
-    let [output, errors] = ['', ''];
+    let output = '';
+    let errors = '';
     child.stdout.on('data', (text) => (output += String(text)));
     child.stderr.on('data', (text) => (errors += String(text)));
     return {

@@ -28,7 +28,9 @@ describe.skipIf(!canHide || !isUsable('blender') || !isUsable('ffmpeg'))(
     const { folder, machine, tasksOf } = household(['ada', 'laptop', 'bob', 'cy', 'dan'], {
       build: (name, home) =>
         new NodeProcess({
-          ...{ name, home, flags: ['--slots', '1'] },
+          name,
+          home,
+          flags: ['--slots', '1'],
           ...(name === 'laptop' ? { environment: { PATH: '/nowhere' } } : name === 'ada' ? {} : { inside }),
         }),
     });
@@ -36,7 +38,8 @@ describe.skipIf(!canHide || !isUsable('blender') || !isUsable('ffmpeg'))(
     const submit = 'skein submit --saved blender --not-on ada --wait --into ../swarm';
 
     async function project(...features: string[]) {
-      const [shell, root] = [await folder(), mkdtempSync(join(projects, 'p-'))];
+      const shell = await folder();
+      const root = mkdtempSync(join(projects, 'p-'));
       await shell.sh(`cd ${root}; ${makeProject(features)}`);
       const sh = (script: string) => shell.sh(`cd ${root}/film; ${script}`);
       const originals = () => sh(`find .. -path ../swarm -prune -o -type f -exec cksum {} + | sort`);

@@ -23,7 +23,8 @@ describe.skipIf(process.platform !== 'linux' || !hasPrograms)('a recipe', { time
   const { folder, machine, tasksOf } = household(['ada', 'bob', 'cy']);
   beforeAll(async () => {
     const recipes = ['videos', 'audio', 'pictures', 'text-of-scans', 'searchable-scans', 'compress'];
-    const [{ sh }, only] = [await folder(), recipes.map((recipe) => `saved:${recipe}`).join()];
+    const { sh } = await folder();
+    const only = recipes.map((recipe) => `saved:${recipe}`).join();
     for (const name of ['bob', 'cy']) await sh(`skein --home ${machine(name).home} accept commands --only ${only}`);
   }, 60_000);
 

@@ -32,7 +32,10 @@ async function remarksOf(source: string, result: string, codec = 'h264'): Promis
         : `ffmpeg -y -i ${source} ${options} ${result}`
   ).split(' ');
   await testPrograms.get(argv[0] ?? '')?.verify?.({
-    ...{ source, result, isPiece: false, damaged: reject },
+    source,
+    result,
+    isPiece: false,
+    damaged: reject,
     locate: (path) => Promise.resolve(join(cwd, path)),
     addFile: (extension, bytes) => writeFile(join(cwd, `added.${extension}`), bytes).then(() => `added.${extension}`),
     probe: (command) => Promise.resolve(run(command)),

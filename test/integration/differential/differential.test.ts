@@ -28,7 +28,8 @@ describe.each([
     await sh(`mkdir -p local; cd local; ${prepare}\ncp -a . ../swarm`);
     const run = (side: 'local' | 'swarm') =>
       sh(`set +ex; cd ${side}; exec 2> ../${side}.log; ${scenario[side]}\n${observe}; true`);
-    const [local, swarm] = [await run('local'), await run('swarm')];
+    const local = await run('local');
+    const swarm = await run('swarm');
     expect(swarm, `${prepare}\n${scenario.swarm}\n${await sh('tail swarm.log')}\n`).toBe(local);
   });
 });

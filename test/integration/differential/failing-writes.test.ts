@@ -12,7 +12,8 @@ const canInject = process.platform === 'linux' && isUsable('cc');
 
 describe.runIf(canInject)('if a write fails', { timeout: 1_800_000 }, () => {
   const scratch = mkdtempSync(join(tmpdir(), 'skein-fault-'));
-  const [fault, library] = [join(scratch, 'fault'), join(scratch, 'fail-write.so')];
+  const fault = join(scratch, 'fault');
+  const library = join(scratch, 'fail-write.so');
   writeFileSync(fault, Int32Array.of(-1, 0));
   if (canInject)
     execFileSync('cc', [

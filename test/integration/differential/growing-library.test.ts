@@ -10,7 +10,8 @@ describe.skipIf(process.platform !== 'linux' || !isUsable('ffmpeg'))('a growing 
     const { sh } = await folder();
     await sh('ffmpeg -nostdin -f lavfi -i testsrc=s=64x48:d=1 -f lavfi -i sine=d=1 clip.mov .later.mkv -an mute.mp4');
     await sh("skein submit --saved audio --name sounds --watch '*.{mov,mkv,mp4}'");
-    const [results, show] = [() => sh('echo *.mp3'), () => sh('skein plan show sounds 2>&1')];
+    const results = () => sh('echo *.mp3');
+    const show = () => sh('skein plan show sounds 2>&1');
     await expect.poll(results, { timeout: 60_000 }).toBe('clip.mp3');
     await sh('mv clip.mov .first.mov; mv .later.mkv clip.mkv');
     await expect.poll(results, { timeout: 60_000 }).toContain('clip-mkv.mp3');

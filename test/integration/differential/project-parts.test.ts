@@ -103,7 +103,8 @@ it.each([
   ['run', '.venv'],
   ['here', 'tools/node_modules'],
 ])('gives each job of `%s` the set-up’s own %s', async (command, packages) => {
-  const [{ sh }, { cwd: gate }] = [await folder({ code: '' }), await folder()];
+  const { sh } = await folder({ code: '' });
+  const { cwd: gate } = await folder();
   const setup = `mkdir -p ${packages}; test -e ${packages}/a || echo pinned > ${packages}/a; printf x >> ${gate}/count`;
   const job = (script: string) =>
     `skein ${command} --on bob --setup '${setup}' -- sh -c 'cd ${packages}; ${script}; cat * | xargs'`;

@@ -17,7 +17,8 @@ it.skipIf(process.platform === 'win32')(
     const shell = await UserShell.create();
     const machine = (name: string) =>
       new NodeProcess({ name, home: join(shell.home, name), environment: shell.environment });
-    const [desk, awake] = [machine('desk'), machine('pc1')];
+    const desk = machine('desk');
+    const awake = machine('pc1');
     const others = Array.from({ length: size - 1 }, (_, at) => machine(`pc${at + 2}`));
     const all = [desk, awake, ...others];
     onTestFinished(async () => {

@@ -88,7 +88,8 @@ for (const version of testedVersions)
 
     /** Returns what is in the download's folder afterwards. */
     async function download(name = 'linked'): Promise<string[]> {
-      const [channel, into] = [open(), newFolder()];
+      const channel = open();
+      const into = newFolder();
       const { packages } = await channel.solve([name], 'osx-arm64', signal);
       const [path = ''] = await channel.download(packages, 'osx-arm64', into, signal);
       expect(readFileSync(path)).toEqual(served.archives.get(`${packages[0]?.subdir}/${name}-1.0-0.conda`));
@@ -167,7 +168,8 @@ for (const version of testedVersions)
     });
 
     it.skipIf(findSystemTool('openssl') === null)('uses the user’s proxy and certificate', async () => {
-      const [key, cert] = [join(root, 'key.pem'), join(root, 'cert.pem')];
+      const key = join(root, 'key.pem');
+      const cert = join(root, 'cert.pem');
       const request = 'req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=mirror';
       const files = ['-addext', 'subjectAltName=IP:127.0.0.1,DNS:localhost', '-keyout', key, '-out', cert];
       execFileSync('openssl', [...request.split(' '), ...files], { stdio: 'ignore' });

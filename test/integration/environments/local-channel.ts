@@ -66,7 +66,8 @@ export async function localChannel(packages: Package[]) {
   const downloads: string[] = [];
   const offline = new Set<string>();
   /** Files that are not published yet, and the names of the channels that were asked for. */
-  const [unlisted, asked] = [new Set<string>(), new Set<string>()];
+  const unlisted = new Set<string>();
+  const asked = new Set<string>();
   /** By machine: what it gets instead of an archive. */
   const answers = new Map<string, (response: ServerResponse, archive: Uint8Array) => unknown>();
   const serve: RequestListener = ({ url = '', method }, response) => {

@@ -59,7 +59,8 @@ it('every machine tells Skein’s hold from a user’s, and release says why the
   const selector = await sh(
     `skein submit --array 1-8 --at-once 1 --into out --output 'r{}' -- sh -c "cd '$PWD'; until [ -e go ] || [ {} = 1 -a -e old ]; do sleep .1; done; cd -; touch r{}"; mv out old`,
   );
-  const [ada, bob] = [machine().api.tasks, machine('bob').api.tasks];
+  const ada = machine().api.tasks;
+  const bob = machine('bob').api.tasks;
   const explained = () => sh(`SKEIN_HOME='${machine('bob').home}' skein explain ${selector}`);
   await expect.poll(explained, { timeout: 30_000 }).toContain('a disk or folder on ada');
   await bob.arrange({ selector, priority: 'high' });

@@ -6,7 +6,8 @@ import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { household } from './household.ts';
 
 const hasFfmpeg = isUsable('ffmpeg');
-const [bin, path] = [mkdtempSync(join(tmpdir(), 'skein-broken-')), process.env['PATH'] ?? ''];
+const bin = mkdtempSync(join(tmpdir(), 'skein-broken-'));
+const path = process.env['PATH'] ?? '';
 const failOnBob = `test ! -f "${bin}/$SKEIN_PEER" || exit 1`;
 writeFileSync(join(bin, 'ffmpeg'), `#!/bin/sh\n${failOnBob}\nPATH='${path}' exec ffmpeg "$@"\n`, { mode: 0o755 });
 vi.stubEnv('PATH', `${bin}:${path}`);

@@ -6,7 +6,8 @@ import { isUsable } from '../../../scripts/tools/example-tools.ts';
 import { household } from './household.ts';
 
 // The scan of a whole film waits while there is a file called `slow` beside it.
-const [tools, path] = [mkdtempSync(join(tmpdir(), 'skein-tools-')), process.env['PATH']];
+const tools = mkdtempSync(join(tmpdir(), 'skein-tools-'));
+const path = process.env['PATH'];
 const ffprobe = `#!/bin/sh
 for film; do :; done
 case "$*" in *read_intervals*) ;; *packet=*) while test -e "\${film%/*}/slow"; do sleep .1; done;; esac

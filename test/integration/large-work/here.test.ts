@@ -97,7 +97,8 @@ describe('skein here', () => {
   });
 
   it('never writes through a link that an earlier command left', async () => {
-    const [{ sh }, outside] = [await folder({ 'd/file': 'project' }), await folder({ file: 'outside' })];
+    const { sh } = await folder({ 'd/file': 'project' });
+    const outside = await folder({ file: 'outside' });
     expect(
       await sh(`skein here --no-output -- sh -c 'rm -r d; ln -s ${outside.cwd} d'; skein here -- cat d/file`),
     ).toBe('project');

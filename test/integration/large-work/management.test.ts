@@ -74,7 +74,8 @@ it('an admin changes another machine with the usual commands, and it records eac
 });
 
 it('the sandbox, the allow list and the permission change only locally, where accepting nothing withdraws it', async () => {
-  const [remote, { api }] = [managedClient(machine().api, 'nas'), machine('nas')];
+  const remote = managedClient(machine().api, 'nas');
+  const { api } = machine('nas');
   const before = [await api.policy.get(), await api.management.changes()];
   for (const change of [{ only: [] }, { anew: [] }, { management: false }, { management: true }])
     expect(await codeOf(remote.policy.set({ ...change, slots: 9 }))).toBe('not-authorised');

@@ -10,7 +10,9 @@ const { folder, machine, tasksOf } = household(['desk', 'laptop'], {
 });
 
 it('a job that was submitted after a backup survives the restore, with its results', { timeout: 180_000 }, async () => {
-  const [desk, laptop, { sh }] = [machine('desk'), machine('laptop'), await folder()];
+  const desk = machine('desk');
+  const laptop = machine('laptop');
+  const { sh } = await folder();
   await sh('on laptop skein run -- true');
   await laptop.stop();
   await cp(laptop.home, `${laptop.home}-backup`, { recursive: true });
@@ -37,7 +39,8 @@ it('a job that was submitted after a backup survives the restore, with its resul
 });
 
 it('a split that was half done before the restore is joined after a retry', { timeout: 180_000 }, async () => {
-  const [laptop, { sh }] = [machine('laptop'), await folder({ 'in.csv': 'id\na\nb\nc\n' })];
+  const laptop = machine('laptop');
+  const { sh } = await folder({ 'in.csv': 'id\na\nb\nc\n' });
   await laptop.stop();
   await cp(laptop.home, `${laptop.home}-backup`, { recursive: true });
   await laptop.start();

@@ -37,7 +37,8 @@ const unfinished = async () => (await machine().api.tasks.list()).view.jobs.filt
 
 /** Starts jobs on Bob whose commands keep touching a file that the sandbox hides. */
 async function start(some: Record<string, string>, flags = '') {
-  const [{ sh }, out] = [await folder({ input: 'a\nb\n' }), await folder()];
+  const { sh } = await folder({ input: 'a\nb\n' });
+  const out = await folder();
   const known = (await machine().api.tasks.list()).view.jobs.length;
   const beat = 'echo sec""ret >&2; while sleep 0.2; do touch $0 2> /dev/null; done';
   const lines = Object.entries(some).map(

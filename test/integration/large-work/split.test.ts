@@ -26,7 +26,8 @@ describe.skipIf(!isUsable('ffmpeg'))('a film', { timeout: 180_000 }, () => {
     await Promise.all([done, workerOf('last', 'ada').then((worker) => worker.kill())]);
     expect((await tasksOf('last')).some(({ attempts }) => attempts.length > 1)).toBe(true);
     expect(await sh(frames('out.mp4'))).toBe(await sh(frames('local.mp4')));
-    const [local, joined] = [await sh(marks('local.mp4')), await sh(marks('out.mp4'))];
+    const local = await sh(marks('local.mp4'));
+    const joined = await sh(marks('out.mp4'));
     const offsets = (log: string) =>
       times(log, 'black_end').map((time, at) => time - (times(log, 'silence_end')[at] ?? NaN));
     expect(offsets(joined)).toHaveLength(12);

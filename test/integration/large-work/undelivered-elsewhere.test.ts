@@ -7,7 +7,11 @@ it('another member knows which tasks are undelivered, also after a restart while
   const { sh, cwd } = await folder({ a: '', b: '', 'a.go': '' });
   const script = `until [ -e ${cwd}/{file}.go ]; do sleep 0.1; done; echo > {file}.txt`;
   const { job } = await machine().api.tasks.submit({
-    ...{ argv: ['sh', '-c', script], cwd, on: 'desk', outputs: ['*.txt'], outputFolder: 'out' },
+    argv: ['sh', '-c', script],
+    cwd,
+    on: 'desk',
+    outputs: ['*.txt'],
+    outputFolder: 'out',
     each: { type: 'files', globs: ['a', 'b'] },
   });
   const kinds = async () => {

@@ -37,7 +37,8 @@ function machineKind({ paused, slots, when, accepts }: Policy, tasks: readonly W
 
 function* machineClaims(facts: Facts, viewer: string, peer: Peer): Generator<Claim> {
   const { name, status } = peer;
-  const [policy, tasks] = [facts.policies.get(name), tasksOn(facts, name)];
+  const policy = facts.policies.get(name);
+  const tasks = tasksOn(facts, name);
   const kind = status.kind === 'unreachable' ? 'asleep' : status.kind;
   yield [`${name} is`, kind, policy === undefined ? 'asleep' : machineKind(policy, tasks)];
   yield [`tasks that a restart of ${name} interrupts`, status.tasks, tasks.length];

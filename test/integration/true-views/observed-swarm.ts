@@ -66,7 +66,9 @@ export class ObservedSwarm {
   #labels = 0;
 
   private constructor(swarm: LocalSwarm, shell: UserShell, folder: string) {
-    [this.#swarm, this.#shell, this.#folder] = [swarm, shell, folder];
+    this.#swarm = swarm;
+    this.#shell = shell;
+    this.#folder = folder;
   }
 
   static async found(options: Partial<Parameters<typeof LocalSwarm.found>[0]> = {}): Promise<ObservedSwarm> {

@@ -17,7 +17,8 @@ export class RandomActions {
   #left: typeof round = [];
 
   constructor(swarm: ObservedSwarm, random: Random) {
-    [this.#swarm, this.#random] = [swarm, random];
+    this.#swarm = swarm;
+    this.#random = random;
   }
 
   next(): Promise<void> {
@@ -60,14 +61,16 @@ export class RandomActions {
   }
 
   async lock(): Promise<void> {
-    const [node, lock] = [this.pick(this.#swarm.awake), this.pick(lockNames)];
+    const node = this.pick(this.#swarm.awake);
+    const lock = this.pick(lockNames);
     this.history.push(`${node.name} requests ${lock}`);
     this.#swarm.requestLock(node, lock);
   }
 
   async sleep(): Promise<void> {
     if (this.#swarm.awake.length === 1) return;
-    const [node, isAnnounced] = [await this.#busyMachine(), this.pick([true, false])];
+    const node = await this.#busyMachine();
+    const isAnnounced = this.pick([true, false]);
     this.history.push(`${node.name} ${isAnnounced ? 'goes to sleep' : 'freezes'}`);
     if (isAnnounced) await node.api.host.reportSleep({ isAsleep: true });
     node.freeze(true);
@@ -83,7 +86,8 @@ export class RandomActions {
   }
 
   async restart(): Promise<void> {
-    const [node, how] = [await this.#busyMachine(), this.pick(['stop', 'kill'] as const)];
+    const node = await this.#busyMachine();
+    const how = this.pick(['stop', 'kill'] as const);
     this.history.push(`${node.name} restarts after a ${how}`);
     await node[how]();
     await node.start();

@@ -10,7 +10,11 @@ export function demoOutages(shown: DrillVariant | null, now: number): DrillsView
     own: shown === 'own-plug' ? { leftMs: 42_000, by: nodes.studio } : null,
     outages: [
       {
-        ...{ id: 'o1', machine, by: nodes.desk, seenBy: nodes.desk, forMs: 60_000 },
+        id: 'o1',
+        machine,
+        by: nodes.desk,
+        seenBy: nodes.desk,
+        forMs: 60_000,
         beganAt: now - (isOver ? 300_000 : 27_000),
         state: isOver ? 'over' : 'out',
         steps: [

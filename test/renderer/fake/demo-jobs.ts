@@ -240,10 +240,16 @@ export const sweepResults: readonly ResultFile[] = [
  * others.
  */
 export function demoTimeline(now: number, { render, studio, attic }: Nodes): Timeline {
-  const [begin, gone] = [now - 22 * minuteMs, now - 13 * minuteMs];
+  const begin = now - 22 * minuteMs;
+  const gone = now - 13 * minuteMs;
   const attempts: Timeline['attempts'] = {
-    ...{ task: [], number: [], machine: [], state: [] },
-    ...{ assignedAt: [], startedAt: [], endedAt: [] },
+    task: [],
+    number: [],
+    machine: [],
+    state: [],
+    assignedAt: [],
+    startedAt: [],
+    endedAt: [],
   };
   const orphans: number[] = [];
   let next = 0;
@@ -272,7 +278,10 @@ export function demoTimeline(now: number, { render, studio, attic }: Nodes): Tim
 export function withDemoTasks(peer: Peer, submitter: Node): Peer {
   const available = peer.state === 'online';
   const first = Array.from({ length: Math.min(4, peer.running) }, (_, index) => ({
-    ...{ job: 214, index, name: 'Reel 4, proxies', label: `A004_C${peer.running}${index}.mov` },
+    job: 214,
+    index,
+    name: 'Reel 4, proxies',
+    label: `A004_C${peer.running}${index}.mov`,
     submitter,
     ...(available ? { state: 'running' as const, percent: 80 - 23 * index } : { state: 'unknown' as const }),
   }));

@@ -28,7 +28,9 @@ function loadOf(
     return slept ? null : Math.min(1, Math.max(0.02, level * 0.75 + wave * (0.4 + level / 2)));
   });
   return {
-    ...{ id, name, state: isAway ? 'away' : 'here' },
+    id,
+    name,
+    state: isAway ? 'away' : 'here',
     told: {
       stepMs: step * minuteMs,
       lastAt: Math.floor(now / minuteMs) * minuteMs - (isAway ? 22 * minuteMs : 0),

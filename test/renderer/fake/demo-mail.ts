@@ -9,14 +9,22 @@ export function demoMail(variant: DemoVariant, now: number): MailView {
   return {
     boxes: [
       {
-        ...{ name: 'disk-reports', messages: 3, bytes: 214, oldestAt: now - 130 * minuteMs, isRead: false },
+        name: 'disk-reports',
+        messages: 3,
+        bytes: 214,
+        oldestAt: now - 130 * minuteMs,
+        isRead: false,
         from: [
           { machine: nodes.render, messages: 2 },
           { machine: nodes.attic, messages: 1 },
         ],
       },
       {
-        ...{ name: 'orders', messages: 1, bytes: 62, oldestAt: now - 2_000, isRead: true },
+        name: 'orders',
+        messages: 1,
+        bytes: 62,
+        oldestAt: now - 2_000,
+        isRead: true,
         from: [{ machine: nodes.desk, messages: 1 }],
       },
     ],

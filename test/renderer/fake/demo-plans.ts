@@ -13,15 +13,23 @@ export function demoNights(now: number): number[] {
 export function demoPlans(now: number): Plan[] {
   const [night = now] = demoNights(now);
   const nightly = (days: number, run: Partial<PlanRun> = {}): PlanRun => ({
-    ...{ dueAt: night - days * dayMs, state: 'succeeded', job: 214 - days, reason: '' },
+    dueAt: night - days * dayMs,
+    state: 'succeeded',
+    job: 214 - days,
+    reason: '',
     ...run,
   });
   const defaults = { folder: '/home/ada', missed: 'run', overlap: false } as const;
   const when = (text: string) => ({ type: 'every' as const, text, timeZone: 'Europe/Berlin' });
   return [
     {
-      ...{ ...defaults, id: 1, name: 'Back up the pictures', command: './backup.sh {file}', state: 'active' },
-      ...{ when: when('day at 02:00'), nextAt: night },
+      ...defaults,
+      id: 1,
+      name: 'Back up the pictures',
+      command: './backup.sh {file}',
+      state: 'active',
+      when: when('day at 02:00'),
+      nextAt: night,
       runs: [
         nightly(1),
         nightly(2, { reason: 'This machine was off or asleep when it was due.' }),
@@ -31,8 +39,13 @@ export function demoPlans(now: number): Plan[] {
       ],
     },
     {
-      ...{ ...defaults, id: 2, name: 'Weekly report', command: './report.py', state: 'paused' },
-      ...{ when: when('monday at 9:00'), nextAt: null },
+      ...defaults,
+      id: 2,
+      name: 'Weekly report',
+      command: './report.py',
+      state: 'paused',
+      when: when('monday at 9:00'),
+      nextAt: null,
       runs: [
         nightly(6, {
           state: 'refused',
@@ -42,8 +55,14 @@ export function demoPlans(now: number): Plan[] {
       ],
     },
     {
-      ...{ ...defaults, id: 3, name: 'reel/contact-sheet', command: 'montage {results} sheet.png', state: 'active' },
-      ...{ when: { type: 'after', text: '214' }, nextAt: null, runs: [] },
+      ...defaults,
+      id: 3,
+      name: 'reel/contact-sheet',
+      command: 'montage {results} sheet.png',
+      state: 'active',
+      when: { type: 'after', text: '214' },
+      nextAt: null,
+      runs: [],
       step: { group: 3, after: [{ job: 214, end: 'succeeded' }], waits: 'It waits until job 214 has succeeded.' },
     },
   ];
@@ -56,14 +75,24 @@ export const demoSavedJobs = (now: number): SavedJob[] => [
     audio: ['Extract audio', 'Saves the sound of videos as audio files'],
     'searchable-scans': ['Make scans searchable', 'Adds invisible text to scanned PDFs'],
   }).map(([name, [title, about = '']]) => ({
-    ...{ name, title, about, text: 'command: cwebp {file}', takesFiles: true, by: null, at: null },
+    name,
+    title,
+    about,
+    text: 'command: cwebp {file}',
+    takesFiles: true,
+    by: null,
+    at: null,
     fields: [
       { name: 'size', about: 'Size', value: '1600', choices: [{ value: '1600', label: 'Medium (1600 pixels)' }] },
       { name: 'format', about: 'Format', value: null },
     ],
   })),
   {
-    ...{ name: 'proxies', about: 'Small copies of a reel, to edit with', text: 'command: ./proxy.sh', fields: [] },
-    ...{ by: { id: 'studio', name: 'studio' }, at: now - 3 * dayMs },
+    name: 'proxies',
+    about: 'Small copies of a reel, to edit with',
+    text: 'command: ./proxy.sh',
+    fields: [],
+    by: { id: 'studio', name: 'studio' },
+    at: now - 3 * dayMs,
   },
 ];

@@ -2,7 +2,14 @@ import type { Queue, QueueMessage } from '../../../shared/contract/queues.ts';
 import { nodes, type DemoVariant } from './demo-swarm.ts';
 
 const queue = (name: string, change: Partial<Queue>): Queue => ({
-  ...{ name, ready: 0, taken: 0, resting: 0, failed: 0, done: 0, waiting: 0, bytes: 4_096 },
+  name,
+  ready: 0,
+  taken: 0,
+  resting: 0,
+  failed: 0,
+  done: 0,
+  waiting: 0,
+  bytes: 4_096,
   ...change,
 });
 
@@ -18,8 +25,17 @@ export const demoQueues = (variant: DemoVariant): { queues: Queue[] } => ({
 
 export function demoMessages(now: number): { queue: Queue; messages: QueueMessage[] } {
   const message = (id: number, body: string, change: Partial<QueueMessage> = {}): QueueMessage => ({
-    ...{ id, body, state: 'ready', taker: null, priority: 0, key: '', tries: 0, triesMax: 6, reason: '' },
-    ...{ by: nodes.desk, at: now - id * 60_000 },
+    id,
+    body,
+    state: 'ready',
+    taker: null,
+    priority: 0,
+    key: '',
+    tries: 0,
+    triesMax: 6,
+    reason: '',
+    by: nodes.desk,
+    at: now - id * 60_000,
     ...change,
   });
   const [first = queue('subtitles', {})] = demoQueues('full').queues;

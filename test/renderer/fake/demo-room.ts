@@ -38,13 +38,25 @@ export function roomPeers(count: number, conditions = usual): Peer[] {
   const three = demoPeers('full', now).slice(0, 3);
   const labs = Array.from({ length: count - 3 }, (_, at): Peer => ({
     ...three[0]!,
-    ...{ id: `${nodes.attic.id}${at + 10}`, name: `lab-${at + 1}`, self: false, role: 'worker', voter: false },
-    ...{ slots: 4, rttMs: 0.9, os: at % 4 === 3 ? 'win32' : 'linux', version: at === 11 ? '0.3.0' : '0.4.0' },
+    id: `${nodes.attic.id}${at + 10}`,
+    name: `lab-${at + 1}`,
+    self: false,
+    role: 'worker',
+    voter: false,
+    slots: 4,
+    rttMs: 0.9,
+    os: at % 4 === 3 ? 'win32' : 'linux',
+    version: at === 11 ? '0.3.0' : '0.4.0',
     facts: { ...three[0]!.facts!, tags: [at < 10 ? 'north' : 'south'] },
   }));
   return [...three, ...labs.toReversed()].slice(0, count).map((peer, at) => {
     const facts: MachineFacts = {
-      ...{ presence: 'online', paused: null, problem: undefined, unavailable: null, slots: peer.slots, tasks: 0 },
+      presence: 'online',
+      paused: null,
+      problem: undefined,
+      unavailable: null,
+      slots: peer.slots,
+      tasks: 0,
       ...conditions[peer.name],
     };
     const { presence, tasks } = facts;

@@ -23,11 +23,17 @@ export const demoSavedOffers: readonly SavedJobOption[] = [
     refusal: null,
   },
   {
-    ...{ name: 'everywhere', about: '', commands: [], mark: '' },
+    name: 'everywhere',
+    about: '',
+    commands: [],
+    mark: '',
     refusal: '“everywhere” cannot be allowed: whoever fills in “script” could have it run anything.',
   },
   {
-    ...{ name: 'scans', about: '', mark: 'c', refusal: null },
+    name: 'scans',
+    about: '',
+    mark: 'c',
+    refusal: null,
     commands: [{ command: 'tesseract {file} {stem} -l {language}', numbers: [], words: ['language'], starter: null }],
   },
 ];

@@ -6,8 +6,17 @@ type Instance = Service['instances'][number];
 /** The services registered in the demo swarm. */
 export function demoServices(variant: DemoVariant, now: number): { services: Service[] } {
   const instance = (id: string, node: Instance['node'], change: Partial<Instance> = {}): Instance => ({
-    ...{ id, node, speaks: 'http', version: '', tags: [], since: now - 5_400_000 },
-    ...{ roundTripMs: 0.7, open: 0, done: 0, failed: 0, restsMs: 0 },
+    id,
+    node,
+    speaks: 'http',
+    version: '',
+    tags: [],
+    since: now - 5_400_000,
+    roundTripMs: 0.7,
+    open: 0,
+    done: 0,
+    failed: 0,
+    restsMs: 0,
     ...change,
   });
   const subtitles = [

@@ -31,8 +31,14 @@ export function demoSwarmTimeline(variant: DemoVariant, now: number, minutes: nu
   const since = now - minutes * minuteMs;
   const machines = demoPeers(variant, now).map(({ id, name }) => ({ id, name }));
   const attempts: SwarmTimeline['attempts'] = {
-    ...{ job: [], task: [], number: [], machine: [], state: [] },
-    ...{ assignedAt: [], startedAt: [], endedAt: [] },
+    job: [],
+    task: [],
+    number: [],
+    machine: [],
+    state: [],
+    assignedAt: [],
+    startedAt: [],
+    endedAt: [],
   };
   const known = demoJobs(variant, now);
   const nextTask = new Map<number, number>();

@@ -78,8 +78,14 @@ export const demoRequest = (now: number): PairingRequest => ({
 });
 
 const facts = (processor: string, cores: number, graphics: string[], tags: string[]): Peer['facts'] => ({
-  ...{ os: 'linux', arch: 'x64', processor, cores, memoryBytes: 32 * gibibyte, diskBytes: 412 * gibibyte },
-  ...{ graphics, tags },
+  os: 'linux',
+  arch: 'x64',
+  processor,
+  cores,
+  memoryBytes: 32 * gibibyte,
+  diskBytes: 412 * gibibyte,
+  graphics,
+  tags,
 });
 
 function demoStatus({ state, running: tasks, accepts }: Omit<Peer, 'status'>): Peer['status'] {
@@ -487,7 +493,10 @@ export function demoLocks(variant: DemoVariant, now: number): Lock[] {
       },
     ],
     history: writers.map(({ node, owner, token, since }) => ({
-      ...{ node, owner, token, grantedAt: since },
+      node,
+      owner,
+      token,
+      grantedAt: since,
       endedAt: null,
       cause: '',
       ...permit,

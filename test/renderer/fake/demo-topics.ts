@@ -22,8 +22,12 @@ export const demoPosts = (now: number): TopicEvent[] => [
 ];
 
 const post = (sender: Topic['lastBy'], at: number, body: string): TopicEvent => ({
-  ...{ type: 'post', sender, at, body },
-  ...{ order: 'sender', number: 1 },
+  type: 'post',
+  sender,
+  at,
+  body,
+  order: 'sender',
+  number: 1,
 });
 
 export const demoListeners = {

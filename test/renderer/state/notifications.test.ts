@@ -6,8 +6,20 @@ import { createFakeClient } from '../fake/fake-transport.ts';
 import { SystemNotifications } from '../../../src-renderer/state/system-notifications.svelte.ts';
 
 const job = (id: number, change: Partial<JobSummary> = {}): JobSummary => ({
-  ...{ id, name: `job ${id}`, taskCount: 1, failed: 0, percent: 0, submittedAt: 0, endedAt: null, outcome: null },
-  ...{ from: null, folder: null, reason: 'exit code 1', isBlocked: false, isHere: false, isAwaited: false },
+  id,
+  name: `job ${id}`,
+  taskCount: 1,
+  failed: 0,
+  percent: 0,
+  submittedAt: 0,
+  endedAt: null,
+  outcome: null,
+  from: null,
+  folder: null,
+  reason: 'exit code 1',
+  isBlocked: false,
+  isHere: false,
+  isAwaited: false,
   ...change,
 });
 const summary = (parts: Partial<Summary>) =>

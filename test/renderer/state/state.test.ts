@@ -281,26 +281,29 @@ describe('the submit form', () => {
 
   test('has a field for every job option of the command line', () => {
     const said = {
-      ...{ name: 'pages', cwd: '/home/ada', env: { A: '1' }, inputs: ['a'], outputs: ['b'], outputFolder: '/out' },
-      ...{
-        overwrite: true,
-        newOnly: true,
-        firstOnly: true,
-        resultsTo: 'done',
-        after: ['81:ended'],
-        gather: ['82'],
-        lock: 'x',
-        retries: 0,
-      },
-      ...{
-        timeoutMs: 60_000,
-        on: 'desk',
-        needs: 'gpu',
-        notOn: ['attic'],
-        prefer: ['tag:studio'],
-        policy: 'round-robin',
-      },
-      ...{ slots: 2, priority: 'low', stopAfter: '10%' },
+      name: 'pages',
+      cwd: '/home/ada',
+      env: { A: '1' },
+      inputs: ['a'],
+      outputs: ['b'],
+      outputFolder: '/out',
+      overwrite: true,
+      newOnly: true,
+      firstOnly: true,
+      resultsTo: 'done',
+      after: ['81:ended'],
+      gather: ['82'],
+      lock: 'x',
+      retries: 0,
+      timeoutMs: 60_000,
+      on: 'desk',
+      needs: 'gpu',
+      notOn: ['attic'],
+      prefer: ['tag:studio'],
+      policy: 'round-robin',
+      slots: 2,
+      priority: 'low',
+      stopAfter: '10%',
       ...Object.fromEntries(
         copiedFieldNames.map((name) => {
           const { kind } = jobFields[name];
@@ -310,7 +313,11 @@ describe('the submit form', () => {
           ];
         }),
       ),
-      ...{ memoryBytes: 1_500_000_000, exclude: ['*.log'], gitignore: true, project: true, ...fileDefaults },
+      memoryBytes: 1_500_000_000,
+      exclude: ['*.log'],
+      gitignore: true,
+      project: true,
+      ...fileDefaults,
     } as const;
     // These two fields are left out above because they are alternatives to `outputs` and `policy`.
     expect(

@@ -5,8 +5,15 @@ import { english } from '../../../shared/language/message.ts';
 import { TrialRun } from '../../../src-renderer/state/trial-run.svelte.ts';
 
 const whole: Submission = {
-  ...{ argv: ['gzip', '-k', '{file}'], cwd: '/home/ada', each: { type: 'files', globs: ['*.txt'] } },
-  ...{ name: 'pack', outputs: ['*.gz'], after: ['81'], resultsTo: 'done', retries: 3, needs: 'gpu' },
+  argv: ['gzip', '-k', '{file}'],
+  cwd: '/home/ada',
+  each: { type: 'files', globs: ['*.txt'] },
+  name: 'pack',
+  outputs: ['*.gz'],
+  after: ['81'],
+  resultsTo: 'done',
+  retries: 3,
+  needs: 'gpu',
 };
 
 /** Returns a fake node that immediately reports the trial job in `answer.state`, and records submit and cancel calls. */

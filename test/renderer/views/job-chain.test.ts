@@ -7,8 +7,16 @@ it('lists only the jobs and steps of one dependency chain, each below its depend
   const [some = expect.unreachable('a job')] = demoJobs('full', 0);
   const job = (id: number, after: string[] = []) => ({ ...some, id, name: `job ${id}`, after });
   const step = (id: number, waits: string, after: NonNullable<Plan['step']>['after'], run: number | null): Plan => ({
-    ...{ id, name: `step ${id}`, command: 'true', folder: '/', when: { type: 'after', text: '' }, nextAt: null },
-    ...{ state: 'active', missed: 'run', overlap: false, step: { group: 1, after, waits } },
+    id,
+    name: `step ${id}`,
+    command: 'true',
+    folder: '/',
+    when: { type: 'after', text: '' },
+    nextAt: null,
+    state: 'active',
+    missed: 'run',
+    overlap: false,
+    step: { group: 1, after, waits },
     runs: run === null ? [] : [{ dueAt: 0, state: 'going', job: run, reason: '' }],
   });
   const jobs = [job(7), job(5, ['3:succeeded', '4:ended']), job(4, ['3:succeeded']), job(3), job(2)];

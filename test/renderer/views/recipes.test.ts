@@ -9,7 +9,12 @@ import { estimateAloneMs } from '../../../src-renderer/views/tasks/time-saved.ts
 import { testPrograms } from '../../programs-registry.ts';
 
 const saved = (name: string, endings: readonly string[], isOwn = false): SavedJob => ({
-  ...{ name, about: '', fields: [], text: '', takesFiles: name !== 'everywhere', endings: [...endings] },
+  name,
+  about: '',
+  fields: [],
+  text: '',
+  takesFiles: name !== 'everywhere',
+  endings: [...endings],
   ...(isOwn ? { by: { id: nodeId('ada'), name: 'ada' }, at: wallTime(1) } : { by: null, at: null }),
 });
 const jobs = [

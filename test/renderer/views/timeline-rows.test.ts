@@ -13,7 +13,9 @@ import {
 type Attempt = readonly [task: number, machine: number, state: TaskState, from: number, to: number | null];
 
 const timelineOf = (attempts: readonly Attempt[], jobs: readonly number[] = []): SwarmTimeline => ({
-  ...{ since: 0, isWhole: true, jobs: [] },
+  since: 0,
+  isWhole: true,
+  jobs: [],
   machines: ['attic', 'studio'].map((name) => ({ id: name, name })),
   attempts: {
     job: attempts.map((_, place) => jobs[place] ?? 1),

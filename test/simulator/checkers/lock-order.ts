@@ -47,7 +47,8 @@ export class LockOrderChecker implements Checker {
       if (this.#queue.length === 0) this.#assignedFirst.add(`job ${event.key.job}`);
     }
     if (event.type !== 'lock-granted' || event.name !== jobLock) return;
-    const [claim, job] = [`${event.session} ${event.owner}`, `job ${/^attempt:(\d+)/.exec(event.owner)?.[1]}`];
+    const claim = `${event.session} ${event.owner}`;
+    const job = `job ${/^attempt:(\d+)/.exec(event.owner)?.[1]}`;
     const [first] = this.#queue;
     if (first !== undefined && first !== claim && first !== job && !this.#assignedFirst.has(job))
       this.#fail('lock order', `slot ${slot} grants the lock to ${claim}, ahead of ${first}`);

@@ -72,7 +72,9 @@ export class LockChecker implements Checker {
 
   /** Called when a machine sends a renewal. Returns the function to call if it is acknowledged. */
   onRenewalSent(session: SessionId, renewal: number, machine: NodeRun['machine']): () => void {
-    const [sentAt, agreedSlot, term] = [this.#now(), this.#agreedSlot, this.#latestTerm];
+    const sentAt = this.#now();
+    const agreedSlot = this.#agreedSlot;
+    const term = this.#latestTerm;
     return () => {
       const lease = this.#everLeased.get(session);
       const logged = lease?.renewal ?? 0;

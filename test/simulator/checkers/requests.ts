@@ -59,7 +59,8 @@ export class RequestChecker implements Checker {
   }
 
   #checkNoEffect(name: string): void {
-    const [code, effect] = [this.#definiteFailures.get(name), this.#effects.get(name)];
+    const code = this.#definiteFailures.get(name);
+    const effect = this.#effects.get(name);
     if (code !== undefined && effect?.isRefused === false)
       this.#fail('failed has no effect', `${name} failed with ${code}, and takes effect at slot ${effect.slot}`);
   }

@@ -20,7 +20,10 @@ it.each([
   };
   void ada.jobs!.submit(
     {
-      ...{ type: 'job-submitted', submitter: ada.node, taskCount: 1, signature: 'ab'.repeat(64) },
+      type: 'job-submitted',
+      submitter: ada.node,
+      taskCount: 1,
+      signature: 'ab'.repeat(64),
       spec: spec({ argv: ['work', '100'] }),
       manifest: contentHash('0'.repeat(64)),
     },

@@ -50,7 +50,8 @@ describe('a job whose program is broken on ben', () => {
 
   async function start({ spec = {}, busyMs = 0, submitter = 0, count = 12, failsAfterMs = 100 } = {}) {
     world = await worldWith([machineWith(2, 8), machineWith(2, 8)]);
-    const [ada, ben] = [world.machines[0]!, world.machines[1]!];
+    const ada = world.machines[0]!;
+    const ben = world.machines[1]!;
     ben.quirk = () => ({ ms: failsAfterMs, outcome: { type: 'exited', exitCode: 1 } });
     if (busyMs > 0) await submitTasks(world, equalTasks(2, busyMs), { on: ada.node });
     await world.pass(1_000);

@@ -90,7 +90,8 @@ export async function simulateRecovery(seed: number, way: Way): Promise<readonly
   const interpreter = pick(random, [['sh', '-c'], ['python3', '-c'], ['python3'], ['conda', 'run']]);
   const rest = pick(random, [[], ['{index}']]);
   const specOf = (script: string) => ({ argv: [...interpreter, script, ...rest], ...assignedBy(way) });
-  const [machine, slowMs] = [world.machines.at(-1)!, between(random, 30_000, 60_000)];
+  const machine = world.machines.at(-1)!;
+  const slowMs = between(random, 30_000, 60_000);
   if (cause === 'later warm-up') await shareOfLast(world, specOf('a.py'));
   machine.quirk = () => ({ ms: slowMs });
   await shareOfLast(world, specOf('a.py'));

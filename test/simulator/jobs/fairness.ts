@@ -36,7 +36,9 @@ export const tasksAround = (
   inputBytes = 0,
 ): SimTask[] =>
   Array.from({ length: Math.ceil(count) }, () => ({
-    ...{ workMs: workMs * between(world.random, 0.7, 1.3), inputBytes, resultBytes: 0 },
+    workMs: workMs * between(world.random, 0.7, 1.3),
+    inputBytes,
+    resultBytes: 0,
     memory: { peakBytes: gibibytes * gibibyte, delayMs: 0, growMs: Math.min(workMs / 2, 1_500 * gibibytes) },
   }));
 
@@ -60,7 +62,8 @@ function drawsFor(seed: number, mix: Mix) {
 export async function simulateWideTask(seed: number, mix: Mix): Promise<readonly string[]> {
   const { random, ways } = drawsFor(seed, mix);
   const width = (['slots', 'cores', 'declared memory', 'learned memory', 'cards'] as const)[seed % 5]!;
-  const [slots, workMs] = [pick(random, [4, 4, 8, 8, 16, 64]), between(random, 10_000, 30_000)];
+  const slots = pick(random, [4, 4, 8, 8, 16, 64]);
+  const workMs = between(random, 10_000, 30_000);
   const hardware = Array.from({ length: 2 + random.below(2) }, () => machineWith(slots, 8));
   const world = await worldWithCards(hardware, 4, seed);
   const [narrow, wide]: readonly Partial<JobSpec>[] = {
@@ -71,7 +74,8 @@ export async function simulateWideTask(seed: number, mix: Mix): Promise<readonly
     cards: [{ gpus: 1 }, { gpus: 4 }],
   }[width];
   const isHeavy = width === 'learned memory';
-  const [submitter, urgency] = [pick(random, world.machines), pick(random, [{}, { priority: 'high' } as const])];
+  const submitter = pick(random, world.machines);
+  const urgency = pick(random, [{}, { priority: 'high' } as const]);
   const submitWide = () =>
     submitTasks(
       world,
@@ -116,7 +120,8 @@ export async function simulateShares(seed: number, mix: Mix) {
   const { random, ways } = drawsFor(seed, mix);
   const scarce = (['cards', 'slots', 'memory', 'cores'] as const)[seed % 4]!;
   const slots = { cards: 16, slots: pick(random, [1, 2, 3, 5]), memory: 64, cores: 4 }[scarce];
-  const [cards, workers] = [pick(random, [1, 1, 3]), pick(random, [1, 1, 2])];
+  const cards = pick(random, [1, 1, 3]);
+  const workers = pick(random, [1, 1, 2]);
   const world = await worldWithCards(
     [0, 1, 2].map((at) => machineWith(at < workers ? slots : 0, 8)),
     cards,
@@ -129,7 +134,8 @@ export async function simulateShares(seed: number, mix: Mix) {
     [longMs / ratio, longMs],
   ]);
   const sizes = [1, scarce === 'memory' ? 2 : scarce === 'cores' ? pick(random, [2, 4]) : 1];
-  const [units, spanMs] = [workers * { cards, slots, memory: 6, cores: slots }[scarce], 30 * longMs];
+  const units = workers * { cards, slots, memory: 6, cores: slots }[scarce];
+  const spanMs = 30 * longMs;
   const jobs: JobId[] = [];
   for (const [at, size] of sizes.entries()) {
     const tasks = tasksAround(

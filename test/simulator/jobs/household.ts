@@ -34,15 +34,14 @@ export async function simulateHousehold(seed: number, schedule = drawSchedule(se
   await world.pass(1_000 * schedule.seconds);
   while (!world.isSettled && queue.now < 1_000 * (schedule.seconds + 3_600)) await world.pass(10_000);
   const attempts = world.runs.map((run, at) => ({
-    ...{
-      run,
-      id: String(at),
-      task: `${run.spec.name}.${run.key.index}`,
-      machine: run.node,
-      from: run.from,
-      to: run.to,
-    },
-    ...{ workedSeconds: run.seconds, finished: run.end === 'succeeded' },
+    run,
+    id: String(at),
+    task: `${run.spec.name}.${run.key.index}`,
+    machine: run.node,
+    from: run.from,
+    to: run.to,
+    workedSeconds: run.seconds,
+    finished: run.end === 'succeeded',
   }));
   const listings = machines.map(({ node, jobs }) => {
     const known = jobs?.stores.all.flatMap(({ state }) => state.tasks.jobs()) ?? [];
@@ -53,13 +52,11 @@ export async function simulateHousehold(seed: number, schedule = drawSchedule(se
   });
   world.end();
   return checkObservations({
-    ...{
-      schedule,
-      attempts,
-      endedAt: queue.now / 1_000,
-      listings: Object.fromEntries(listings),
-      errors: world.violations,
-    },
+    schedule,
+    attempts,
+    endedAt: queue.now / 1_000,
+    listings: Object.fromEntries(listings),
+    errors: world.violations,
     results: attempts.flatMap(({ run, id, task }) =>
       world.isAccepted(run) ? { task, attempt: id, intact: true } : [],
     ),

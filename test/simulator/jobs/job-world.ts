@@ -125,7 +125,10 @@ export class JobWorld {
       return 2 * reached.length > this.machines.length ? (reached.at(-1)?.node ?? null) : null;
     };
     return {
-      ...{ owner: null, session: null, state: this.consensus, holdsLease: () => false },
+      owner: null,
+      session: null,
+      state: this.consensus,
+      holdsLease: () => false,
       get writer() {
         return coordinator();
       },
@@ -178,7 +181,8 @@ export class JobWorld {
           );
     for (const { id, taskCount } of owner === node && this.checksResults ? tasks.jobs() : [])
       for (const { index, state, attempts } of tasks.tasksPage(id, 0, taskCount).tasks) {
-        const [name, token] = [`${id}.${index}`, state === 'succeeded' ? attempts.at(-1)?.token : undefined];
+        const name = `${id}.${index}`;
+        const token = state === 'succeeded' ? attempts.at(-1)?.token : undefined;
         if ((this.#accepted.get(name) ?? token) !== token) this.violate(`the accepted result of ${name} was replaced`);
         if (attempts.filter((attempt) => attempt.state === 'succeeded').length > 1)
           this.violate(`${name} counts twice`);

@@ -229,10 +229,8 @@ describe.each(assignmentModes)('with %s assignment', (way) => {
 
   it('a job that depends on a job of another machine runs after it, or is cancelled', async () => {
     const first = await submit(ben, 1, 20);
-    const [next, never] = [
-      await submit(ada, 1, 1, { after: [`${first}:succeeded`] }),
-      await submit(ada, 1, 1, { after: [`${first}:failed`] }),
-    ];
+    const next = await submit(ada, 1, 1, { after: [`${first}:succeeded`] });
+    const never = await submit(ada, 1, 1, { after: [`${first}:failed`] });
     await pass(8);
     expect(world.runs).toHaveLength(1);
     await pass(15);

@@ -35,18 +35,18 @@ export async function simulateLoad(seed: number, way: Way) {
   checkMemory(world);
   for (const { memory } of world.machines) {
     if (chance(random, 0.5)) continue;
-    const [fromMs, share] = [between(random, 0, 200_000), between(random, 0.2, 0.6)];
+    const fromMs = between(random, 0, 200_000);
+    const share = between(random, 0.2, 0.6);
     world.queue.after(fromMs, () => memory.changeOwnerBytes(share * memory.totalBytes));
     world.queue.after(fromMs + between(random, 90_000, 200_000), () => memory.changeOwnerBytes(memory.totalBytes / 10));
   }
   const largestBytes = Math.max(...world.machines.map(({ memory }) => memory.totalBytes));
   const jobs: JobId[] = [];
   for (let left = 1 + random.below(3); left > 0; left--) {
-    const [workMs, peakBytes] = [
-      spread(10_000, 90_000),
-      spread(0.05 * gibibyte, Math.min(8 * gibibyte, largestBytes / 4)),
-    ];
-    const [delayMs, range] = [pick(random, [0, 0, 0, 1_000, workMs / 10]), pick(random, [1.02, 1.1, 1.4])];
+    const workMs = spread(10_000, 90_000);
+    const peakBytes = spread(0.05 * gibibyte, Math.min(8 * gibibyte, largestBytes / 4));
+    const delayMs = pick(random, [0, 0, 0, 1_000, workMs / 10]);
+    const range = pick(random, [1.02, 1.1, 1.4]);
     const growMs = Math.max((1_500 * peakBytes) / gibibyte, spread(1_000, workMs / 2));
     const tasks = Array.from({ length: Math.round(spread(16, 120)) }, (): SimTask => {
       const memory = { peakBytes: peakBytes * spread(1 / range, range), delayMs, growMs };
@@ -106,7 +106,9 @@ export async function simulateIdleHolder(seed: number, way: Way): Promise<readon
     argv: ['holder'],
     ...(chance(random, 0.3) && ({ once: true, assign: 'balanced' } as const)),
   };
-  const [hasShrunk, waits, restShare] = [chance(random, 0.6), chance(random, 0.5), pick(random, [0.001, 0.01, 0.2])];
+  const hasShrunk = chance(random, 0.6);
+  const waits = chance(random, 0.5);
+  const restShare = pick(random, [0.001, 0.01, 0.2]);
   if (!hasShrunk) await finish(world, await submitTasks(world, [task], spec));
   const memory = hasShrunk
     ? { ...task.memory, shrinks: { atMs: 25_000, bytes: curve(restShare).peakBytes } }

@@ -10,7 +10,9 @@ import { submitTasks, worldWith } from './speedup.ts';
 
 const tasksOf = (count: number, gibibytes: number, { workMs = 20_000, delayMs = 0, growMs = 5_000 } = {}): SimTask[] =>
   Array.from({ length: count }, () => ({
-    ...{ workMs, inputBytes: 0, resultBytes: 0 },
+    workMs,
+    inputBytes: 0,
+    resultBytes: 0,
     memory: { peakBytes: gibibytes * gibibyte, delayMs, growMs },
   }));
 

@@ -81,7 +81,8 @@ function checkedMerge(own: Log, other: Log, isOwner: boolean): Log {
         side.job(task.job).blocked === true || merged.job(task.job).blocked !== true,
         'a released job is not blocked again',
       );
-      const [now, ours] = [merged.task(task.job, task.index), own.state.tasks.task(task.job, task.index)];
+      const now = merged.task(task.job, task.index);
+      const ours = own.state.tasks.task(task.job, task.index);
       const ownerHasDecided = isOwner && ours !== null && isFinal(ours);
       assert(
         task.attempts.every(({ token }) => now.attempts.some((attempt) => attempt.token === token)) ||
@@ -132,7 +133,9 @@ export function simulateMerges(seed: number): void {
     for (let steps = random.below(20); steps > 0; steps--) act(log, random, number === 1);
     return log;
   };
-  const [ada, ben, cleo] = [branch(1), branch(2), branch(3)];
+  const ada = branch(1);
+  const ben = branch(2);
+  const cleo = branch(3);
   const deputies = [checkedMerge(ben, cleo, false), checkedMerge(cleo, ben, false)] as const;
   assert.deepEqual(outcomesOf(deputies[0]), outcomesOf(deputies[1]), 'deputies agree, whichever of them merges');
   const [one, other] = deputies.map((log) => outcomesOf(checkedMerge(ada, log, true)));

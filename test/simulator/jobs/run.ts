@@ -115,7 +115,8 @@ export async function runJobs(firstSeed: number, seeds: number, stopsAtFailure =
   let failed = 0;
   for (const [name, rates] of Object.entries(jobFaultProfiles))
     for (const way of assignmentModes) {
-      let [all, wasted] = [0, 0];
+      let all = 0;
+      let wasted = 0;
       for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
         const { violations, seconds, wastedSeconds } = await simulateJobs(seed, way, rates);
         all += seconds;

@@ -62,7 +62,9 @@ export class SimLinks {
   /** Resolves when the bytes have arrived, or the signal aborts. */
   async transfer({ from, to, bytes, priority, task, signal }: SimTransfer): Promise<void> {
     if (bytes === 0 || from === to || signal?.aborted === true) return;
-    const [sender, receiver, clock] = [this.endpoint(from), this.endpoint(to), this.#clock];
+    const sender = this.endpoint(from);
+    const receiver = this.endpoint(to);
+    const clock = this.#clock;
     const flow = sender.link.open(to);
     const progress = task && receiver.transferProgress.track(task, bytes);
     const ended = Promise.withResolvers<void>();

@@ -93,7 +93,11 @@ export class SimMachine {
     });
     const memoryReports = new MemoryReports({ self, clock, broadcast: world.links.broadcastOf(self) });
     const jobs: JobManager = new JobManager({
-      ...{ self, stores, consensus, clock, logger },
+      self,
+      stores,
+      consensus,
+      clock,
+      logger,
       run: sessionId(`${self}#1.${++this.#boot}`),
       name: () => self,
       nameOf: (node) => node,
@@ -130,7 +134,10 @@ export class SimMachine {
       shared: machineCapacity(slots, world.consensus.inventory.attributesOf(self)),
     }));
     const governor = new MemoryGovernor({
-      ...{ self, clock, stores, memoryReports },
+      self,
+      clock,
+      stores,
+      memoryReports,
       view: jobs.view,
       meter: this.memory,
       isSuspended: () => false,
@@ -226,7 +233,11 @@ export class SimMachine {
     attended?: true,
   ): Promise<JobId | null> {
     const answer = await this.jobs?.submit({
-      ...{ type: 'job-submitted', submitter: this.node, taskCount, attended, signature: 'ab'.repeat(64) },
+      type: 'job-submitted',
+      submitter: this.node,
+      taskCount,
+      attended,
+      signature: 'ab'.repeat(64),
       spec: spec({ argv: ['work', String(seconds)], ...change }),
       manifest: contentHash('0'.repeat(64)),
     });

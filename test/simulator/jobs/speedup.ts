@@ -87,7 +87,8 @@ export function lowerBoundMs({ machines: [submitter, ...others], tasks }: Situat
         sum(tasks.map(({ workMs }) => workMs)) - 1
     );
   };
-  let [low, high] = [0, 1e9];
+  let low = 0;
+  let high = 1e9;
   while (high - low > 1) [low, high] = isEnough((low + high) / 2) ? [low, (low + high) / 2] : [(low + high) / 2, high];
   return high;
 }
@@ -111,7 +112,9 @@ export function randomSituation(seed: number): Situation {
       bytesPerMs,
     };
   });
-  const [workMs, inputBytes, sizeRange] = [spread(500, 30_000), spread(2e5, 1e8), pick(random, [1, 1.3, 4])];
+  const workMs = spread(500, 30_000);
+  const inputBytes = spread(2e5, 1e8);
+  const sizeRange = pick(random, [1, 1.3, 4]);
   const resultShare = pick(random, race ? [0, 0.3, 1, 3] : [0, 0.1, 0.3]);
   const tasks = Array.from({ length: Math.round(spread(1, 200)) }, (): SimTask => {
     const size = spread(1 / sizeRange, sizeRange);

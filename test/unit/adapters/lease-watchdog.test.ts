@@ -16,7 +16,8 @@ function pass(ms: number): void {
 
 beforeEach(() => {
   vi.useFakeTimers();
-  [nowMs, ended] = [0, 0];
+  nowMs = 0;
+  ended = 0;
   guard = new LeaseWatchdog(
     () => (ended += 1),
     () => nowMs,

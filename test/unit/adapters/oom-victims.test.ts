@@ -16,7 +16,9 @@ it.each([
   ['the system can swap', machine(0, 1_000), 0, 50, false],
   ['the task shrinks much later', machine(0), 0, 3_000, false],
 ])('the task that shrinks most, when %s', (_, before, kills, at, isVictim) => {
-  const [victims, large, small] = [new OomVictims(0), {}, {}];
+  const victims = new OomVictims(0);
+  const large = {};
+  const small = {};
   victims.sample(0, before, 0);
   victims.resized(at, large, 900 * mebibyte, mebibyte);
   victims.resized(at, small, 200 * mebibyte, 0);

@@ -9,7 +9,8 @@ import { isReportFrame, ReportFrames } from '../../../src-main/adapters/libp2p/r
 import { reportBroadcast } from '../../../src-main/services/common/report-broadcast.ts';
 import { encodeFrames } from '../../../src-main/wire/frame.ts';
 
-const [member, removed] = [nodeId('member'), nodeId('removed')];
+const member = nodeId('member');
+const removed = nodeId('removed');
 
 it('exchanges reports only with members, and ignores broken, oversized and unknown ones', () => {
   const sent = new Map<NodeId, Uint8Array>();
@@ -60,7 +61,9 @@ it('sends a slow peer only the latest report of each topic, after all other fram
 
 it('publishes as gossip below level 38 and as frames from then on, and listens to both', () => {
   const channel = () => ({ publish: vi.fn(), subscribe: vi.fn() });
-  const [gossip, frames, handler] = [channel(), channel(), vi.fn()];
+  const gossip = channel();
+  const frames = channel();
+  const handler = vi.fn();
   let level = 37;
   const reports = reportBroadcast(gossip, frames, () => level);
   reports.subscribe('news', handler);

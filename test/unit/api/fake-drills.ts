@@ -11,7 +11,13 @@ export function fakeOutages(
   framed: (view: DrillsView) => Frames extends AsyncIterable<infer Frame> ? Frame : never,
 ): SkeinServices['outages'] {
   const outage: DrillReport = {
-    ...{ id: 'o1', machine, by, seenBy: by, beganAt: 1_795_435_200_000, forMs: 60_000, state: 'over' },
+    id: 'o1',
+    machine,
+    by,
+    seenBy: by,
+    beganAt: 1_795_435_200_000,
+    forMs: 60_000,
+    state: 'over',
     steps: [
       { afterMs: 6_200, kind: 'noticed', text: `${by.name} notices that ${machine.name} is silent` },
       { afterMs: 61_000, kind: 'back', text: `${machine.name} is back` },

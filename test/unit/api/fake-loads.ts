@@ -9,8 +9,11 @@ export const fakeLoads =
         ...machine,
         state: 'here',
         told: {
-          ...{ stepMs: step * 60_000, lastAt },
-          ...{ cores: [null, 0.5], memoryBytes: [null, 2 * 1_024 ** 3], tasks: [null, 3] },
+          stepMs: step * 60_000,
+          lastAt,
+          cores: [null, 0.5],
+          memoryBytes: [null, 2 * 1_024 ** 3],
+          tasks: [null, 3],
         },
       },
     ],

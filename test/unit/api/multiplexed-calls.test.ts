@@ -40,7 +40,8 @@ let routed = 0;
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'skein-trunk-'));
-  [programs, ends] = [[], []];
+  programs = [];
+  ends = [];
   const agent = new ServiceHttpAgent();
   const calls = (): ServiceEndpoint[] => {
     routed += 1;
@@ -67,7 +68,12 @@ afterEach(async () => {
 });
 
 const routeTo = ({ name, isRepeatable, mayBeCommand, port, told }: Instance): ServiceEndpoint => ({
-  ...{ instance: name, machine: name, speaks: 'http', isRepeatable, reason: '', isOnlyOne: programs.length === 1 },
+  instance: name,
+  machine: name,
+  speaks: 'http',
+  isRepeatable,
+  reason: '',
+  isOnlyOne: programs.length === 1,
   mayBeCommand,
   open: () => localSockets.connect({ port }, 1_000),
   end: (succeeded) => void told.push(succeeded),
@@ -184,7 +190,8 @@ it('retries only repeatable calls when an instance dies', async () => {
   await untilMultiplexed();
   await start('cleo', echo);
   const headers = { 'x-die': '1' };
-  const [careful, read] = [answerTo('order', { headers }), answerTo('', { headers, method: 'GET' })];
+  const careful = answerTo('order', { headers });
+  const read = answerTo('', { headers, method: 'GET' });
   await waitFor(() => expect(asked.length).toBe(2));
   ben.kill();
   await expect(careful).rejects.toMatchObject({ code: 'unknown-outcome' });
@@ -255,7 +262,8 @@ it('delivers a response of any length in full, with backpressure', async () => {
 it.each(['trunk', 'HTTP'])(
   'over %s, a call ends when its caller aborts or it times out, and the instance is notified',
   async (way) => {
-    let [arrived, left] = [0, 0];
+    let arrived = 0;
+    let left = 0;
     await start('ben', async (request) => {
       if (request.method === 'GET') return echo(request);
       arrived += 1;

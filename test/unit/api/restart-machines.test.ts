@@ -40,7 +40,8 @@ async function restart(
   first: Partial<Machine>,
   { installed = false, holder = '', waiters = [] as object[], meanwhile = (_: Machine): unknown => null } = {},
 ) {
-  const [a, b] = [Object.assign(new Machine('a'), first), new Machine('b')];
+  const a = Object.assign(new Machine('a'), first);
+  const b = new Machine('b');
   const peers = () =>
     [a, b].map(({ id, busyUntil }) => ({
       id,
@@ -70,7 +71,9 @@ async function restart(
   } as unknown as SkeinClient;
   const texts: string[] = [];
   for await (const outcome of restartMachines(peers(), {
-    ...{ installed, drain: true, signal: new AbortController().signal },
+    installed,
+    drain: true,
+    signal: new AbortController().signal,
     connect: async () => client,
     sleep: async () => void vi.advanceTimersByTime(5_000),
     onProgress: () => void meanwhile(a),

@@ -30,7 +30,10 @@ describe('the speedup bench', () => {
 
   it("judges a phone's film and Skein's own costs, and marks a rival's wrong result", () => {
     const table = judgeSpeedup({
-      ...{ workload: 'phone-film', megabits: 50, bytesPerSecond: 6e6, parallelFault: 'frames are missing' },
+      workload: 'phone-film',
+      megabits: 50,
+      bytesPerSecond: 6e6,
+      parallelFault: 'frames are missing',
       seconds: { skein: 61, xargs: 100, bound: 50, parallel: 70 },
       ownSeconds: { skein: 13, checkout: 20 },
       firstStartSeconds: { skein: 4, checkout: 6 },

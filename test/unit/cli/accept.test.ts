@@ -10,7 +10,13 @@ afterEach(() => cli.stop());
 type PolicyChange = Parameters<SkeinClient['policy']['set']>[0];
 const policy = { accepts: { from: 'everyone' as const }, slots: 2 };
 const question = {
-  ...{ id: 81, jobs: [81, 83], name: 'cut', program: 'ffmpeg', command: 'ffmpeg -i {file}', tasks: 12, since: 0 },
+  id: 81,
+  jobs: [81, 83],
+  name: 'cut',
+  program: 'ffmpeg',
+  command: 'ffmpeg -i {file}',
+  tasks: 12,
+  since: 0,
   machine: { id: 'b', name: 'berta' },
 };
 

@@ -24,7 +24,8 @@ it('prints the same help for a command whether it is loaded alone or with all ot
   const names = (/local words="([^"]+)"/.exec(script)?.[1] ?? '').split(' ');
   expect(names).toEqual(expect.arrayContaining(['run', 'lock', 'version', 'uninvite']));
   for (const name of names) {
-    const [alone, among] = [await cli.skein([name, '--help']), await cli.skein(['help', name])];
+    const alone = await cli.skein([name, '--help']);
+    const among = await cli.skein(['help', name]);
     expect({ name, ...alone }).toEqual({ name, ...among });
   }
 });

@@ -6,8 +6,14 @@ import { cliHarness, type CliHarness } from './cli-harness.ts';
 
 const provenance = { consistency: 'quorum', ageMs: 0, slot: 120 } as const;
 const entry: KvEntry = {
-  ...{ key: 'site/title', value: 'Geese', created: 40, revision: 55, version: 2 },
-  ...{ endsWith: null, by: anna, at: noon },
+  key: 'site/title',
+  value: 'Geese',
+  created: 40,
+  revision: 55,
+  version: 2,
+  endsWith: null,
+  by: anna,
+  at: noon,
 };
 
 let harness: CliHarness | null = null;

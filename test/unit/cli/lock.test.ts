@@ -32,7 +32,8 @@ async function start(
   let isEnding = false;
   const released = Promise.withResolvers<void>();
   const loss = Promise.withResolvers<string>();
-  const [guarded, over]: [number[], number[]] = [[], []];
+  const guarded: number[] = [];
+  const over: number[] = [];
   const hold: SkeinServices['locks']['hold'] = async function* (_input, call) {
     try {
       yield* events;

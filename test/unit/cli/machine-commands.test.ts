@@ -61,7 +61,8 @@ it('skein peer show --load shows the load history of a machine, or why it is una
 it('skein pause also accepts a time of day', async () => {
   const pause = vi.fn(async () => ({ accepts: { from: 'nobody' } as const, slots: 4 }));
   cli = await cliHarness({ policy: { pause } });
-  const [from, hour] = [Date.now(), (new Date().getHours() + 3) % 24];
+  const from = Date.now();
+  const hour = (new Date().getHours() + 3) % 24;
   expect((await cli.skein(['pause', 'until', `${hour}:05`])).err).toMatch(/paused for \d/);
   const [[{ forMs }] = [{ forMs: NaN }]] = pause.mock.calls as unknown as [{ forMs: number }][];
   const until = new Date(from + forMs + 1_000);

@@ -20,16 +20,16 @@ function run(
 ) {
   const errors: string[] = [];
   const code = runCli({
-    ...{
-      argv,
-      env: { ...process.env, SKEIN_HOME: cli.home },
-      cwd: cli.home,
-      stdin,
-      stdinKind: 'pipe',
-      wall: () => noon,
-    },
-    ...{ stdout: { write }, stderr: { write: (text) => errors.push(String(text)) } },
-    ...{ onInterrupt: () => () => undefined, onReaderGone: () => () => undefined },
+    argv,
+    env: { ...process.env, SKEIN_HOME: cli.home },
+    cwd: cli.home,
+    stdin,
+    stdinKind: 'pipe',
+    wall: () => noon,
+    stdout: { write },
+    stderr: { write: (text) => errors.push(String(text)) },
+    onInterrupt: () => () => undefined,
+    onReaderGone: () => () => undefined,
   });
   return { code, errors };
 }

@@ -19,7 +19,10 @@ beforeAll(async () => {
       },
       retry: async () => ({ retried: 0 }),
       dryRun: async () => ({
-        ...{ taskCount: 3, inputBytes: 2_058, warnings: ['.env looks like a secret.'], resultsFolder: '/photos' },
+        taskCount: 3,
+        inputBytes: 2_058,
+        warnings: ['.env looks like a secret.'],
+        resultsFolder: '/photos',
         files: [{ path: '.env', bytes: 10 }],
         tasks: ['a b', 'c'].map((path) => ({ label: path, argv: ['wc', path], files: [{ path, bytes: 1_024 }] })),
       }),

@@ -64,7 +64,9 @@ describe('an allowed command template', () => {
     const place = fc.nat(argv.length - 1);
     fc.assert(
       fc.property(place, fc.string(), (at, other) => {
-        const [changed, more, less] = [argv.with(at, other), argv.toSpliced(at, 0, other), argv.toSpliced(at, 1)];
+        const changed = argv.with(at, other);
+        const more = argv.toSpliced(at, 0, other);
+        const less = argv.toSpliced(at, 1);
         const isBlank = at === 3 || at === 5;
         const refused = isBlank || other === argv[at] ? [more, less] : [more, less, changed];
         expect(refused.filter((each) => matchesAllowedCommand(thumbs, each))).toEqual([]);
@@ -83,8 +85,11 @@ describe('an allowed command template', () => {
 
 describe('a command that works on results', () => {
   const sheet: AllowedCommand = {
-    ...{ name: 'sheet', argv: ['montage', '-tile', '{wide}x', '{results}', 'sheet.png'] },
-    ...{ numbers: ['wide'], words: [], input: false },
+    name: 'sheet',
+    argv: ['montage', '-tile', '{wide}x', '{results}', 'sheet.png'],
+    numbers: ['wide'],
+    words: [],
+    input: false,
   };
   const made = (...names: string[]): string[] => ['montage', '-tile', '4x', ...names, 'sheet.png'];
 

@@ -11,8 +11,14 @@ import { english } from '../../../shared/language/message.ts';
 
 const gibibyte = 1_024 ** 3;
 const machine: MachineAttributes = {
-  ...{ os: 'linux', arch: 'x64', processor: 'AMD Ryzen 5', cores: 6, memoryBytes: 7.6 * gibibyte },
-  ...{ diskBytes: 40 * gibibyte, graphics: ['NVIDIA GeForce RTX 3060'], tags: ['studio'] },
+  os: 'linux',
+  arch: 'x64',
+  processor: 'AMD Ryzen 5',
+  cores: 6,
+  memoryBytes: 7.6 * gibibyte,
+  diskBytes: 40 * gibibyte,
+  graphics: ['NVIDIA GeForce RTX 3060'],
+  tags: ['studio'],
 };
 const lacks = (typed: string): readonly string[] => {
   const needs = parseRequirementList(typed);

@@ -39,7 +39,9 @@ class Machine {
   readonly node: NodeMachine;
 
   constructor(id: NodeId, node: NodeMachine, clock: Clock) {
-    [this.#id, this.node, this.#clock] = [id, node, clock];
+    this.#id = id;
+    this.node = node;
+    this.#clock = clock;
     const journal: Journal = {
       bytes: 0,
       append: (_records, _how, done) => {
@@ -73,7 +75,8 @@ class Machine {
 
   openSession(): void {
     const program = { version: '1.0.0', supports: this.node.state.levels.level };
-    const [session, node] = [sessionId(`${this.#id}#i1.1`), this.#id];
+    const session = sessionId(`${this.#id}#i1.1`);
+    const node = this.#id;
     this.request({ type: 'session-opened', session, node, name: node, ttlMs: 20_000, capacity, program });
     this.#sentAt = this.#trustedFrom = this.#clock.now();
     const poll = (): void => {

@@ -14,7 +14,9 @@ function start(answer: (input: NodeInput) => readonly NodeEffect[] = () => []) {
   const inputs: NodeInput[] = [];
   const events: NodeEvent[] = [];
   const failures: Failure[] = [];
-  const [journal, transport, clock] = [new HeldJournal(), new FakeTransport(), new HeldClock()];
+  const journal = new HeldJournal();
+  const transport = new FakeTransport();
+  const clock = new HeldClock();
   const driver = createDriver({
     node: {
       step: (_now, input) => {

@@ -7,7 +7,8 @@ import type { Journal } from '../../../src-main/ports/journal.ts';
 import type { Logger } from '../../../src-main/ports/logger.ts';
 import type { FrameTransport } from '../../../src-main/ports/transport.ts';
 
-export const [self, peer] = [nodeId('a'), nodeId('b')];
+export const self = nodeId('a');
+export const peer = nodeId('b');
 
 export const fact = (slot: number): NodeDurableRecord => ({ type: 'committed', slot }) as unknown as NodeDurableRecord;
 export const message = (fromSlot: number): NodeMessage =>

@@ -10,7 +10,8 @@ import { LocalReplica, ManualClock, settled } from '../services/fakes.ts';
 const name = lockName('store');
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
 const program = { version: '', supports: supportedLevel };
-const [own, other] = [sessionId('self#aa.1'), sessionId('other#bb.1')];
+const own = sessionId('self#aa.1');
+const other = sessionId('other#bb.1');
 
 /** A lock client that records the notifications it receives. */
 class RecordingClient implements LockClient {
@@ -89,7 +90,14 @@ describe('the lock claims of one machine', () => {
   };
   const askElsewhere = (owner: string, wait = true): string =>
     replica.apply({
-      ...{ type: 'locks-requested', session: other, owner, label: '', wait, delayMs: 0, keeps: false, ticketed: true },
+      type: 'locks-requested',
+      session: other,
+      owner,
+      label: '',
+      wait,
+      delayMs: 0,
+      keeps: false,
+      ticketed: true,
       wishes: [{ name, mode: { type: 'exclusive' } }],
     }).type;
   const waiters = (): readonly LockWaiter[] => replica.state().locks.get(name)?.waiters ?? [];

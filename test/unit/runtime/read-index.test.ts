@@ -11,7 +11,8 @@ function start() {
 describe('read-index requests from services', () => {
   it('are each answered with their own result', async () => {
     const { ids, reads } = start();
-    const [first, second] = [reads.readIndex(), reads.readIndex()];
+    const first = reads.readIndex();
+    const second = reads.readIndex();
     const failure = { code: 'timed-out', message: 'nobody answered' } as const;
     reads.onEvent({ type: 'read-failed', id: ids[1] ?? 0, failure });
     reads.onEvent({ type: 'read-ready', id: ids[0] ?? 0, slot: slot(9) });

@@ -43,7 +43,8 @@ describe('requests of this machine', () => {
 
   it('resolve with the result of applying them', async () => {
     const { requests, sent, apply } = start();
-    const [first, second] = [requests.propose(command), requests.propose(command)];
+    const first = requests.propose(command);
+    const second = requests.propose(command);
     apply(sent[1], { type: 'refused', failure: { code: 'precondition-failed', message: 'renewed already' } });
     apply(sent[0], { type: 'tasks-changed', count: 2 });
     expect(await first).toEqual({ ok: true, value: { type: 'tasks-changed', count: 2 } });

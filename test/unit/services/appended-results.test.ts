@@ -7,7 +7,8 @@ import { AppendOffsets, appendedBytes } from '../../../src-main/services/files/r
 it.each([0, 2, 4])('adds each task’s lines once after a crash that left %i of their bytes', async (written) => {
   const folder = await makeTemporaryFolder('append');
   onTestFinished(() => rm(folder, { recursive: true }));
-  const [log, blob] = [join(folder, 'log'), join(folder, 'blob')];
+  const log = join(folder, 'log');
+  const blob = join(folder, 'blob');
   await Promise.all([writeFile(log, 'old\n'), writeFile(blob, 'old\nnew\n')]);
   const offsets = new AppendOffsets();
   const append = async (task: number) => {

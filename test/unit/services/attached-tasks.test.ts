@@ -9,11 +9,13 @@ import { ResumableStream } from '../../../src-main/services/jobs/attach/resumabl
 import { ManualClock } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
-const [submitter, worker] = ['ada' as NodeId, 'bob' as NodeId];
+const submitter = 'ada' as NodeId;
+const worker = 'bob' as NodeId;
 
 describe.each(['pipe', 'terminal'])('a task with a %s whose last output is not acknowledged', (interactive) => {
   async function endsWithoutConnection(hasClientLeft: boolean): Promise<boolean> {
-    const [clock, network] = [new ManualClock(), new StreamSwitch()];
+    const clock = new ManualClock();
+    const network = new StreamSwitch();
     const work = { key: { job: 1, index: 0, attempt: 1 }, submitter, spec: { interactive } } as AttemptWork;
     const { stream } = new AttachedTasks(network.bulkConnectionsOf(worker), {} as LocalSockets, clock).add(work);
     void stream.chunks[Symbol.asyncIterator]().next();

@@ -21,7 +21,10 @@ describe('reporting attempts', () => {
   let reports: AttemptReporter;
   beforeEach(() => {
     clock = new ManualClock();
-    [next, hasWaiting, sent, answered] = [0, true, [], Promise.resolve()];
+    next = 0;
+    hasWaiting = true;
+    sent = [];
+    answered = Promise.resolve();
     reports = new AttemptReporter({
       clock,
       logger: silentLogger,
@@ -62,7 +65,8 @@ describe('reporting attempts', () => {
   });
 
   it('batches results until the local queue is empty when the job has no more tasks to assign', async () => {
-    [next, hasWaiting] = [1, false];
+    next = 1;
+    hasWaiting = false;
     for (const index of [0, 1, 2]) reports.finished(ended(index));
     await clock.advance(50);
     expect(entries()).toEqual([]);

@@ -17,11 +17,16 @@ const job = jobId(1);
 
 /** A task of the consensus log runs here, and the machine is cut off until its session has expired. */
 async function afterExpiry(change: Partial<JobSpec>) {
-  const [clock, replica] = [new ManualClock(), new LocalReplica()];
+  const clock = new ManualClock();
+  const replica = new LocalReplica();
   const around = { self: replica.self, replica, clock, logger: silentLogger };
   const sessionManager = new SessionManager({
-    ...{ ...around, name: 'me', ttlMs: 20_000, capacity: () => capacity(1) },
-    ...{ firstRecord: { incarnation: 'aa', boot: 1 }, nextRecord: async () => ({ incarnation: 'aa', boot: 2 }) },
+    ...around,
+    name: 'me',
+    ttlMs: 20_000,
+    capacity: () => capacity(1),
+    firstRecord: { incarnation: 'aa', boot: 1 },
+    nextRecord: async () => ({ incarnation: 'aa', boot: 2 }),
   });
   const started: SupervisedAttempt[] = [];
   const end = Promise.withResolvers<AttemptEnd>();

@@ -13,19 +13,34 @@ it('a machine publishes its attributes once all support that and again on signif
   const clock = new ManualClock();
   const replica = new LocalReplica();
   const sessionManager = new SessionManager({
-    ...{ self: replica.self, name: 'me', ttlMs, replica, clock, logger: silentLogger },
+    self: replica.self,
+    name: 'me',
+    ttlMs,
+    replica,
+    clock,
+    logger: silentLogger,
     capacity: () => ({ slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } }),
     firstRecord: { incarnation: 'aa', boot: 1 },
     nextRecord: async () => ({ incarnation: 'aa', boot: 2 }),
   });
   const facts: Omit<MachineAttributes, 'tags'> = {
-    ...{ os: 'linux', arch: 'x64', processor: 'Ryzen', cores: 8, memoryBytes: 8_000, diskBytes: 1_000, graphics: [] },
+    os: 'linux',
+    arch: 'x64',
+    processor: 'Ryzen',
+    cores: 8,
+    memoryBytes: 8_000,
+    diskBytes: 1_000,
+    graphics: [],
   };
   let diskBytes = 1_000;
   let tags: readonly string[] = [];
   let wake: WakeOnLanInfo | null = null;
   const attributePublisher = new AttributePublisher({
-    ...{ replica, sessionManager, logger: silentLogger, tags: () => tags, wakeable: () => wake },
+    replica,
+    sessionManager,
+    logger: silentLogger,
+    tags: () => tags,
+    wakeable: () => wake,
     survey: async () => ({ ...facts, diskBytes }),
   });
   const told = (): readonly MachineAttributes[] =>

@@ -12,7 +12,8 @@ import { BlobExchange } from '../../../src-main/services/files/transfer/blob-exc
 import { pacing, ManualClock, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
-const [submitter, worker] = [nodeId('submitter'), nodeId('worker')];
+const submitter = nodeId('submitter');
+const worker = nodeId('worker');
 const network = new StreamSwitch();
 const clock = new ManualClock();
 /** The connections that the worker opened. */

@@ -34,7 +34,8 @@ describe('a large blob', () => {
     root = await mkdtemp(join(tmpdir(), 'skein-exchange-'));
     network = new StreamSwitch();
     given.clear();
-    [told, named] = [[], []];
+    told = [];
+    named = [];
     content = randomBytes(pieces * pieceBytes - 5);
     await writeFile(join(root, 'file'), content);
     const { store } = await machine(submitter);
@@ -79,7 +80,9 @@ describe('a large blob', () => {
   }
 
   it('is fetched from the nearest announced provider when the submitter is offline, unless it is private', async () => {
-    const [near, far, other] = [nodeId('near'), nodeId('far'), nodeId('other')];
+    const near = nodeId('near');
+    const far = nodeId('far');
+    const other = nodeId('other');
     const sources = () => [submitter];
     for (const name of [near, far]) {
       const { exchange } = await machine(name);
@@ -146,7 +149,8 @@ describe('a large blob', () => {
   });
 
   it('is fetched from the remaining sources when one goes offline', async () => {
-    const [first, second] = [await machine(nodeId('ada')), await machine(nodeId('bob'))];
+    const first = await machine(nodeId('ada'));
+    const second = await machine(nodeId('bob'));
     await first.exchange.fetch([staged.hash], { sources: () => [submitter], signal: never });
     network.cut.add(submitter);
     const sources = (): NodeId[] => [submitter, nodeId('ada')];

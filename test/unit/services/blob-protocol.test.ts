@@ -38,7 +38,8 @@ const asked = (everyMs: number): Promise<string> =>
     );
 
 it('waits for a piece as long as bytes keep arriving, however slowly, but times out on silence', async () => {
-  const [slow, silent] = [asked(20_000), asked(40_000)];
+  const slow = asked(20_000);
+  const silent = asked(40_000);
   await vi.advanceTimersByTimeAsync(65 * 20_000);
   expect(await slow).toBe('it came');
   expect(await silent).toBe('it was closed');

@@ -18,16 +18,20 @@ it('has a sentence for each procedure that changes a machine', () => {
 
 it('has a clause for each setting', () => {
   const all: Required<Omit<PolicyChange, 'base'>> = {
-    ...{ accepts: { from: 'nobody' }, only: [], anew: [], management: false, asks: false, answers: [], tags: [] },
-    ...{
-      cores: null,
-      memoryBytes: null,
-      slots: 0,
-      wakes: false,
-      staysAwake: false,
-      keepBytes: 0,
-      filesPerSecond: null,
-    },
+    accepts: { from: 'nobody' },
+    only: [],
+    anew: [],
+    management: false,
+    asks: false,
+    answers: [],
+    tags: [],
+    cores: null,
+    memoryBytes: null,
+    slots: 0,
+    wakes: false,
+    staysAwake: false,
+    keepBytes: 0,
+    filesPerSecond: null,
     when: { hours: '', onMains: false, nobodyHere: false },
   };
   const texts = [{}, ...Object.entries(all).map(([name, value]) => ({ [name]: value }))].map(settings);

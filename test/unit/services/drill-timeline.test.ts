@@ -21,11 +21,15 @@ beforeEach(() => {
 });
 
 function watch(): DrillTimeline {
-  const [anna, berta] = [machine('anna'), machine('berta')];
+  const anna = machine('anna');
+  const berta = machine('berta');
   return new DrillTimeline(
     { id: 'o1', machine: berta, by: anna, seenBy: anna, forMs: 30_000 },
     {
-      ...{ clock, state: () => log.state, coordinator: () => berta, changed: () => undefined },
+      clock,
+      state: () => log.state,
+      coordinator: () => berta,
+      changed: () => undefined,
       nameOf: (id) => ({ id, name: id }),
       isHere: (node) => connected.has(node),
     },

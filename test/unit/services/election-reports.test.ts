@@ -17,7 +17,8 @@ function swarmOf(ranks: readonly number[], learners = 0) {
   const announced = new Map(cluster.ids.map((id) => [id, [] as { text: string; details: string; at: number }[]]));
   const reportsOf = (self: NodeId): ElectionReports =>
     new ElectionReports({
-      ...{ self, clock },
+      self,
+      clock,
       rpc: {
         serve: (_type: unknown, handler: () => unknown) => handlers.set(self, handler),
         retry: (_type: unknown, _signal: unknown, attempt: () => unknown) => attempt(),

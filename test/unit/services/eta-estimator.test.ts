@@ -44,7 +44,8 @@ describe('the progress of a task', () => {
         isMember: () => true,
         changed: () => undefined,
       });
-    const [worker, submitter] = [machine('worker'), machine('submitter')];
+    const worker = machine('worker');
+    const submitter = machine('submitter');
     const job = jobId(7);
     const folder = { progress: 'progress', stdout: 'stdout', stderr: 'stderr' };
     const ends = [false, true].map((isPrivate, index) =>
@@ -67,7 +68,10 @@ describe('the progress of a task', () => {
 describe('the time left for a job', () => {
   /** A job on a machine with two slots; each command happens at the time of the clock. */
   function runJob(taskCount: number) {
-    const [clock, state, node, session] = [new ManualClock(), createState(), nodeId('w'), sessionId('w#aa.1')];
+    const clock = new ManualClock();
+    const state = createState();
+    const node = nodeId('w');
+    const session = sessionId('w#aa.1');
     const said = new Map<number, number>();
     let at = 0;
     const run = (command: Command): CommandResult => {
@@ -91,7 +95,8 @@ describe('the time left for a job', () => {
       clock,
     });
     return {
-      ...{ clock, said },
+      clock,
+      said,
       begin: (index: number): void => {
         run({ type: 'tasks-assigned', assignments: [{ job, index, attempt: 1, node, session, reason: '' }] });
         run({ type: 'attempts-progressed', session, changes: [{ ...keyOf(index), state: 'running' }] });

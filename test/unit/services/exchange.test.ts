@@ -4,7 +4,8 @@ import { nodeId } from '../../../shared/domain/ids.ts';
 import { streamPair } from './paired-streams.ts';
 import { writeMessage, StreamReader } from './raw-messages.ts';
 
-const [left, right] = [nodeId('left'), nodeId('right')];
+const left = nodeId('left');
+const right = nodeId('right');
 
 describe('messages on a stream', () => {
   it('arrive whole however they are fragmented, with raw bytes between them', async () => {

@@ -70,7 +70,8 @@ export function startExecutor({ root, clock, replica, store, programs, swarm, ro
 
   const exchange = new BlobExchange({
     ...pacing(),
-    ...{ ...common, ...emptyTable },
+    ...common,
+    ...emptyTable,
     bulk,
     level: () => supportedLevel,
     jobs: () => replica.state().tasks.jobs(),

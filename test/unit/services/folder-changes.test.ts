@@ -60,8 +60,14 @@ interface JobOptions extends Partial<GeneratedJob> {
 function submit(tasks: Tasks, { failedTask, ...options }: JobOptions = {}): Promise<SubmittedJob> {
   const tree = readTree(folder);
   const generated: GeneratedJob = {
-    ...{ form: 'files', command: 'make', sharedInputs: [...tree.keys()], appendsTo: [] },
-    ...{ apply: false, overwrite: false, isSentFromElsewhere: false, namesOutsideFolder: false },
+    form: 'files',
+    command: 'make',
+    sharedInputs: [...tree.keys()],
+    appendsTo: [],
+    apply: false,
+    overwrite: false,
+    isSentFromElsewhere: false,
+    namesOutsideFolder: false,
     tasks: tasks.map((operations, index) => ({ ownInputs: [], operations, hasFailed: index === failedTask })),
     ...options,
   };

@@ -27,7 +27,12 @@ async function writerFor(files: Record<string, string>) {
       unwrapResult(await store.putBytes(Buffer.from(text))),
     );
   return {
-    ...{ store, undo, log, writer, found, blob },
+    store,
+    undo,
+    log,
+    writer,
+    found,
+    blob,
     take: async (step: Step) => (await writer.run([step])).get(step)?.type,
     async replacing(name: string, text: string): Promise<Step> {
       const file = await blob(text);
@@ -62,7 +67,11 @@ describe('the writer', () => {
     const { log, writer, found, contents } = await writerFor({ a: 'a', b: 'b' });
     vi.spyOn(log.parked, 'write').mockRejectedValue(new Error('ENOSPC'));
     const renaming = async (name: string, newName: string): Promise<RenameStep> => ({
-      ...{ type: 'rename', name, newName, metadata: {}, lines: [] },
+      type: 'rename',
+      name,
+      newName,
+      metadata: {},
+      lines: [],
       expected: await found(name),
     });
     const outcomes = await writer.rotate([[await renaming('a', 'b'), await renaming('b', 'a')]]);

@@ -9,7 +9,12 @@ import { plainJob } from './fakes.ts';
 
 const mebibyte = 1_024 ** 2;
 const file = (path: string, mebibytes: number, hash = path): StagedEntry => ({
-  ...{ type: 'file', path, hash: contentHash(hash.repeat(64)), at: 0, mode: 0o644, modifiedMs: null },
+  type: 'file',
+  path,
+  hash: contentHash(hash.repeat(64)),
+  at: 0,
+  mode: 0o644,
+  modifiedMs: null,
   bytes: mebibytes * mebibyte,
 });
 

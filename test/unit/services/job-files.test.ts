@@ -35,10 +35,17 @@ every: day at 02:00
 missed: skip`;
     const { submission, later } = await readOne(text);
     expect(submission).toMatchObject({
-      ...{ name: 'thumbs', cwd: '/home/ada/jobs', outputFolder: '/home/ada/jobs/small', on: 'desk', private: true },
+      name: 'thumbs',
+      cwd: '/home/ada/jobs',
+      outputFolder: '/home/ada/jobs/small',
+      on: 'desk',
+      private: true,
       argv: ['convert', '{file}', '-resize', '800 x 800', '{stem}.webp'],
       each: { type: 'files', globs: ['*.png', '*.jpg'] },
-      ...{ outputs: ['{stem}.webp'], needs: 'gpu, ram>=8G', retries: 2, timeoutMs: 5_400_000 },
+      outputs: ['{stem}.webp'],
+      needs: 'gpu, ram>=8G',
+      retries: 2,
+      timeoutMs: 5_400_000,
       env: { VERSION: '1.10', DEBUG: 'true' },
     });
     expect(later).toEqual({ when: { type: 'every', text: 'day at 02:00' }, missed: 'skip', overlap: false });
@@ -92,7 +99,8 @@ steps:
       { name: 'shrink', after: [], submission: { retries: 5, env: { MOOD: 'calm', DEBUG: '0' } } },
       { name: 'sheet', after: [], submission: { retries: 2, gather: ['shrink'], env: { MOOD: 'wild', DEBUG: '0' } } },
       {
-        ...{ name: 'tell', after: ['sheet:ended', '81'] },
+        name: 'tell',
+        after: ['sheet:ended', '81'],
         submission: { list: { type: 'lines', path: '/home/ada/jobs/made/names.txt' } },
       },
     ]);
@@ -154,10 +162,22 @@ each-file: '{names}'`;
   ];
   it.each(each)('round-trips the job that it was generated from: %j', async (one) => {
     const submission = submissionSchema.parse({
-      ...{ name: '2024', cwd: '/srv/a b', each: one, env: { A: '1=2', B: 'true' }, inputs: ['lib'], retries: 3 },
+      name: '2024',
+      cwd: '/srv/a b',
+      each: one,
+      env: { A: '1=2', B: 'true' },
+      inputs: ['lib'],
+      retries: 3,
       argv: ['sh', '-c', 'echo "$A"\necho it\'s {}'],
-      ...{ outputs: ['*.gz', '{stem}'], outputFolder: '/srv/out', on: ['desk', 'attic'], timeoutMs: 90_500 },
-      ...{ assign: 'decentralized', priority: 'low', stopAfter: '10%', after: ['81:ended'], private: true },
+      outputs: ['*.gz', '{stem}'],
+      outputFolder: '/srv/out',
+      on: ['desk', 'attic'],
+      timeoutMs: 90_500,
+      assign: 'decentralized',
+      priority: 'low',
+      stopAfter: '10%',
+      after: ['81:ended'],
+      private: true,
     });
     const later = { when: { type: 'at', text: 'tomorrow 7:00' }, missed: 'run', overlap: true } as const;
     expect(await readOne(formatJobFile(submission, later))).toEqual({ submission, later });

@@ -43,8 +43,17 @@ type Change = Partial<CheckedSubmission>;
 const plan = (change: Change, using: FileStatReader = testFileStats) =>
   planSubmission(
     {
-      ...{ argv: ['true'], env: {}, cwd, inputs: [], each: { type: 'once' }, outputs: [] },
-      ...{ retries: 0, policy: 'least-loaded', slots: 1, namedFiles: true, ...change },
+      argv: ['true'],
+      env: {},
+      cwd,
+      inputs: [],
+      each: { type: 'once' },
+      outputs: [],
+      retries: 0,
+      policy: 'least-loaded',
+      slots: 1,
+      namedFiles: true,
+      ...change,
     },
     using,
     () => fail('not-found', 'no members'),

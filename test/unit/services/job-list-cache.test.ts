@@ -27,8 +27,13 @@ describe('the job list cached by a window', () => {
   };
   // The parts of a peer that the job view needs.
   const peer = {
-    ...{ replica, jobs: jobsOver(replica), membership: { member: () => ({ name: 'me' }), members: () => [] } },
-    ...{ clock: systemClock, transferProgress: unknown, etaEstimator: unknown, progress: unknown },
+    replica,
+    jobs: jobsOver(replica),
+    membership: { member: () => ({ name: 'me' }), members: () => [] },
+    clock: systemClock,
+    transferProgress: unknown,
+    etaEstimator: unknown,
+    progress: unknown,
     jobInfo: { sourceOf: () => undefined },
     delivery: { ...unknown, reasonOf: () => null },
     absentInputs: { reasonOf: () => null },

@@ -37,8 +37,12 @@ const peerWith = (hints = {}) =>
     },
     taskActivities: { of: () => 'running', busyWith: () => 0 },
     delivery: { reasonOf: none, stateOf: none, awaited: () => [] },
-    ...{ clock: systemClock, jobInfo: { sourceOf: none }, etaEstimator: { format: () => '', endOf: none } },
-    ...{ transferProgress: { progressOf: none }, progress: { of: none }, absentInputs: { reasonOf: none } },
+    clock: systemClock,
+    jobInfo: { sourceOf: none },
+    etaEstimator: { format: () => '', endOf: none },
+    transferProgress: { progressOf: none },
+    progress: { of: none },
+    absentInputs: { reasonOf: none },
   }) as unknown as ExplainDependencies & JobViewDependencies;
 const shown = (peer = peerWith(), id = 1) => english(jobView(peer, log.job(id)));
 const explained = async (peer = peerWith()) => english((await explain(peer, log.job(1), null)).sentence);

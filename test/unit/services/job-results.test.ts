@@ -170,7 +170,8 @@ describe('results', () => {
   });
 
   it('do not bring back a folder that is renamed while they are written, and stay owed', async () => {
-    const [inner, place] = [join(folder, 'new', 'inner'), store.extract.bind(store)];
+    const inner = join(folder, 'new', 'inner');
+    const place = store.extract.bind(store);
     vi.spyOn(store, 'extract').mockImplementationOnce((...args) =>
       rename(inner, `${inner}.away`).then(() => place(...args)),
     );
@@ -217,7 +218,8 @@ describe('results', () => {
   });
 
   it('are still recognised after their blobs have been evicted from the store', async () => {
-    const [one, two] = ['1'.repeat(5_000_000), '2'.repeat(5_000_000)];
+    const one = '1'.repeat(5_000_000);
+    const two = '2'.repeat(5_000_000);
     const first = await deliver([[await file('r.bin', one)]]);
     await store.prune(Number.MAX_SAFE_INTEGER, nothingRetained, ({ bytes }) => bytes > 1_000_000);
     await deliver([[await file('r.bin', two)]]);
@@ -309,7 +311,8 @@ describe('results', () => {
   });
 
   it('delay a stop by three seconds when the disk hangs, and are delivered after the next start', async () => {
-    const [clock, warn] = [new ManualClock(), vi.fn()];
+    const clock = new ManualClock();
+    const warn = vi.fn();
     await delivery.stop();
     restart({ clock, logger: { ...silentLogger, warn } });
     const noting = vi.spyOn(records, 'recordDelivered').mockReturnValue(new Promise(() => undefined));

@@ -10,7 +10,8 @@ import { normaliseRequest } from '../../../src-main/wire/command-codecs.ts';
 import { createSigner } from '../swarm/signers.ts';
 import { plainJob } from './fakes.ts';
 
-const [alice, mallory] = [createSigner(), createSigner()];
+const alice = createSigner();
+const mallory = createSigner();
 const swarm = swarmId('5'.repeat(64));
 const job = { submitter: alice.id, spec: plainJob, taskCount: 3, manifest: contentHash('ab'.repeat(32)) };
 const signature = signJob(alice, swarm, job);

@@ -123,7 +123,8 @@ it('forgets old commands without results only if they never ran with new-only, a
 });
 
 it('forgets folders that were deleted, but not those on an unplugged disk', async () => {
-  const [kept, folder] = [await record('command', 'out'), join(home, 'deleted')];
+  const kept = await record('command', 'out');
+  const folder = join(home, 'deleted');
   await record('command', 'out', { folder });
   await rm(folder, { recursive: true });
   await record('command', 'out', { folder: join(home, 'new') });

@@ -9,7 +9,9 @@ import { ManualClock } from './fakes.ts';
 it('remembers rates across a restart, and tells a machine that connects later', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'skein-links-'));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const [ada, ben, clock] = [nodeId('ada'), nodeId('ben'), new ManualClock()];
+  const ada = nodeId('ada');
+  const ben = nodeId('ben');
+  const clock = new ManualClock();
   const listeners: ((from: NodeId, bytes: Uint8Array) => void)[] = [];
   const open = async (self: NodeId): Promise<LinkRates> => {
     const rates = new LinkRates({

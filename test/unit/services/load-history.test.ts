@@ -10,7 +10,8 @@ import { StreamSwitch } from './paired-streams.ts';
 import { waitFor } from '../../wait-for.ts';
 
 const minuteMs = 60_000;
-const [anna, berta] = [nodeId('anna'), nodeId('berta')];
+const anna = nodeId('anna');
+const berta = nodeId('berta');
 let folder: string;
 let clock: ManualClock;
 beforeEach(async () => {
@@ -86,7 +87,10 @@ it('a machine answers load queries, its last answer is cached while it is offlin
   new LoadQueries({ ...common, self: berta, rpc: network.rpcOf(berta), connected: () => [anna] });
   let connected = [berta, nodeId('old')];
   const asker = new LoadQueries({
-    ...{ clock, history: await open(), self: anna, rpc: network.rpcOf(anna) },
+    clock,
+    history: await open(),
+    self: anna,
+    rpc: network.rpcOf(anna),
     connected: () => connected,
   });
   const span = { minutes: 4, step: 1 };

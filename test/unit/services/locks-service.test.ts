@@ -13,7 +13,12 @@ const ttlMs = 20_000;
 const capacity = { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } as const;
 
 const holdRequest = {
-  ...{ name: 'store', label: 'make', wait: true, also: [], permits: 1, delayMs: 15_000 },
+  name: 'store',
+  label: 'make',
+  wait: true,
+  also: [] as string[],
+  permits: 1,
+  delayMs: 15_000,
   mode: 'exclusive',
 } as const;
 

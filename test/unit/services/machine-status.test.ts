@@ -37,13 +37,20 @@ it.each<[Partial<MachineFacts>, string, string | RegExp]>([
 });
 
 it('a pause reaches a machine although a request is lost or it restarts, and then nothing more is sent', async () => {
-  const [ada, ben, clock] = [nodeId('ada'), nodeId('ben'), new ManualClock()];
+  const ada = nodeId('ada');
+  const ben = nodeId('ben');
+  const clock = new ManualClock();
   type Handler = (request: unknown, exchange: { peer: NodeId }) => unknown;
   const handlers = new Map<NodeId, Handler>();
-  let [isLossy, sent] = [false, 0];
+  let isLossy = false;
+  let sent = 0;
   let report: MachineReport = {
-    ...{ supports: 36, slots: 2, accepts: { from: 'nobody' }, limits: { only: [], asks: false } },
-    ...{ paused: null, managed: false },
+    supports: 36,
+    slots: 2,
+    accepts: { from: 'nobody' },
+    limits: { only: [], asks: false },
+    paused: null,
+    managed: false,
   };
   const start = (self: NodeId, other: NodeId): MachineReports => {
     const rpc = {
@@ -60,9 +67,11 @@ it('a pause reaches a machine although a request is lost or it restarts, and the
     queueMicrotask(() => reports.start());
     return reports;
   };
-  const [onAda, onBen] = [start(ada, ben), start(ben, ada)];
+  const onAda = start(ada, ben);
+  const onBen = start(ben, ada);
   await settled();
-  [isLossy, report] = [true, { ...report, paused }];
+  isLossy = true;
+  report = { ...report, paused };
   onBen.announce();
   await settled();
   expect(onAda.of(ben)?.paused).toBeNull();

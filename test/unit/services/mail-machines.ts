@@ -12,7 +12,8 @@ import { MemoryDisk } from '../../crash-states/memory-disk.ts';
 import { ManualClock, silentLogger } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
-export const [ada, ben] = [nodeId('ada'), nodeId('ben')];
+export const ada = nodeId('ada');
+export const ben = nodeId('ben');
 const never = new AbortController().signal;
 
 /** Machines with in-memory mailboxes, on a network that can be cut or told to drop a message. */
@@ -104,10 +105,14 @@ export class MailMachine {
     this.disk = disk;
     let isAlive = true;
     const common = {
-      ...{ ...world, self: this.self, diskRefusal: () => this.diskRefusal },
+      ...world,
+      self: this.self,
+      diskRefusal: () => this.diskRefusal,
       rpc: new PeerRpc({ ...world, streams: this.#machines.streamsOf(this.self, () => isAlive) }),
       store: new MailStore({
-        ...{ ...world, clock, diskRefusal: () => this.diskRefusal },
+        ...world,
+        clock,
+        diskRefusal: () => this.diskRefusal,
         open: () => openJournal('mail', { files: disk, lockPath: null }),
       }),
     };

@@ -14,7 +14,8 @@ let there: MailMachine;
 
 beforeEach(async () => {
   machines = new MailMachines();
-  [here, there] = [await machines.start(ada), await machines.start(ben)];
+  here = await machines.start(ada);
+  there = await machines.start(ben);
 });
 afterEach(() => {
   here.stop();
@@ -202,7 +203,8 @@ describe('reading', () => {
 
   it('serves one reader at a time; the next is told to wait and continues where the first left off', async () => {
     await here.send(ben, 'one');
-    const [first, second] = [reading(), reading()];
+    const first = reading();
+    const second = reading();
     expect(await first.next()).toBe('one');
     expect(await second.next()).toBe('behind');
     const next = second.next();
@@ -237,7 +239,8 @@ describe('under random faults', () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
         machines = new MailMachines();
-        [here, there] = [await machines.start(ada), await machines.start(ben)];
+        here = await machines.start(ada);
+        there = await machines.start(ben);
         const promised = new Set<string>();
         const confirmed = new Set<string>();
         const newest = new Map<string, number>();

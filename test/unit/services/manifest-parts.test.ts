@@ -15,8 +15,11 @@ import { ManualClock } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 import { temporaryStore } from './temporary-store.ts';
 
-const [ada, bob, cy] = [createSigner(), createSigner(), createSigner()];
-const [hash, otherHash] = [contentHash('a'.repeat(64)), contentHash('b'.repeat(64))];
+const ada = createSigner();
+const bob = createSigner();
+const cy = createSigner();
+const hash = contentHash('a'.repeat(64));
+const otherHash = contentHash('b'.repeat(64));
 const file = stagedFile({ path: 'in', mode: 0o644, modifiedMs: 1 }, { hash: otherHash, bytes: 5 });
 const manifest: JobManifest = {
   version: 1,
@@ -28,7 +31,8 @@ const manifest: JobManifest = {
 /** Ada has submitted a job that bob runs, and answers with `part`. Each request comes from a freshly started machine. */
 async function swarmWith(part: SignedPart, spec = {}) {
   const { root } = await temporaryStore();
-  const [network, clock] = [new StreamSwitch(), new ManualClock()];
+  const network = new StreamSwitch();
+  const clock = new ManualClock();
   const job = {
     id: 1,
     submitter: ada.id,

@@ -17,7 +17,8 @@ import { StreamSwitch } from './paired-streams.ts';
 import { levelOf } from '../../../src-main/core/levels/feature-levels.ts';
 import type { StagedEntry } from '../../../shared/domain/task.ts';
 
-const [ada, ben] = [nodeId('ada'), nodeId('ben')];
+const ada = nodeId('ada');
+const ben = nodeId('ben');
 
 describe('jobs that share many files', () => {
   let root: string;
@@ -80,7 +81,8 @@ describe('jobs that share many files', () => {
         sources: () => [ada],
         signal: new AbortController().signal,
       });
-    const [first, again] = [await get(one), await get(two)];
+    const first = await get(one);
+    const again = await get(two);
     expect(first).toMatchObject(await jobOver(600, 'one'));
     expect(again.submission).toBe('two');
     expect(again.shared).toBe(first.shared);

@@ -7,7 +7,10 @@ import { NodeReplica, type NodeReplicaOptions } from '../../../src-main/services
 
 const self = nodeId('a');
 const command = (type: 'put' | 'get'): Command => ({
-  ...{ type: 'kv-transacted', by: self, compares: [], elseOperations: [] },
+  type: 'kv-transacted',
+  by: self,
+  compares: [],
+  elseOperations: [],
   thenOperations: [type === 'put' ? { type, key: kvKey('k'), value: 'v', session: null } : { type, key: kvKey('k') }],
 });
 

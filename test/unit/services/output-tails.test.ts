@@ -27,7 +27,8 @@ const upTo = (count: number): number[] => Array.from({ length: count }, (_, inde
 
 describe('output tails being sent', () => {
   type TailMessage = Tail & { key: AttemptKey };
-  const [worker, submitter] = [nodeId('worker'), nodeId('submitter')];
+  const worker = nodeId('worker');
+  const submitter = nodeId('submitter');
 
   /** `answer` returns the response of the submitter to a message with `count` tails. */
   function sending(answer: (count: number) => object = (taken) => ({ taken })) {
@@ -42,7 +43,11 @@ describe('output tails being sent', () => {
       await writeMessage(stream, answer(1 + said.more.length));
     });
     const sender = new TailSender({
-      ...{ self: worker, rpc: network.rpcOf(worker), clock, logger: silentLogger, isAway: () => false },
+      self: worker,
+      rpc: network.rpcOf(worker),
+      clock,
+      logger: silentLogger,
+      isAway: () => false,
       outputFiles: { read: readOutput, tail: readTail },
     });
     const end = async (index: number, moreFollow: boolean, text?: string): Promise<void> => {

@@ -27,7 +27,9 @@ async function studio() {
   const remarks: (string | undefined)[] = [];
   const sh = (script: string) => promisify(execFile)('sh', ['-ec', script], { cwd: root });
   const context: FormatContext = {
-    ...{ folder: root, signal, remark: (text) => void remarks.push(english(text)) },
+    folder: root,
+    signal,
+    remark: (text) => void remarks.push(english(text)),
     run: async (argv, listeners) => unwrapResult(await runTool(argv, { cwd: root, signal, ...listeners })),
   };
   const cut = (name: string, options: string, more: Partial<CutRequest> = {}) => {

@@ -21,7 +21,10 @@ const hourMs = 3_600_000;
 const signs = { isOnBattery: false, isUserActive: false as boolean | null };
 const sharingPolicyOf = (policy: PolicyFile, clock: ManualClock, isShared = () => true): SharingMonitor =>
   new SharingMonitor({
-    ...{ policy, clock, isShared, slotsHeld: () => 0 },
+    policy,
+    clock,
+    isShared,
+    slotsHeld: () => 0,
     signs: {
       isOnBattery: async () => signs.isOnBattery,
       isUserActive: async () => signs.isUserActive,
@@ -213,8 +216,10 @@ describe('a change that started from an older policy', () => {
   let service: SkeinServices['policy'];
   beforeEach(async () => {
     home = await mkdtemp(join(tmpdir(), 'skein-policy-'));
-    const [policy, clock] = [await PolicyFile.open(home, 4), new ManualClock()];
-    const [sharing, changes] = [sharingPolicyOf(policy, clock), new ChangeNotifier(clock)];
+    const policy = await PolicyFile.open(home, 4);
+    const clock = new ManualClock();
+    const sharing = sharingPolicyOf(policy, clock);
+    const changes = new ChangeNotifier(clock);
     await policy.set({ limits: { ...noLimits, answers: [{ about: 'program', value: 'rm', yes: false }] } });
     service = createPolicyService({ holder, policy, sharing, changes, clock });
   });

@@ -123,7 +123,9 @@ describe('solving for several platforms', () => {
 });
 
 it('an allowed or approved program is not allowed from packages, unless the machine uses its own', () => {
-  const [submitter, desk, attic] = ['ada', 'desk', 'attic'] as [NodeId, NodeId, NodeId];
+  const submitter = 'ada' as NodeId;
+  const desk = 'desk' as NodeId;
+  const attic = 'attic' as NodeId;
   const environment = { packages: ['ffmpeg'], platforms: [], bytes: 0, readyOn: [], ownProgramsOn: [desk] };
   const spec = { argv: ['ffmpeg'], env: {}, environment };
   const approved = { ...noLimits, asks: true, answers: [{ about: 'program', value: 'ffmpeg', yes: true } as const] };

@@ -15,7 +15,9 @@ function tenMinutesAmong(
 ): { readonly messages: number; readonly pings: number } {
   const clock = new HeldClock();
   const peers = Array.from({ length: others }, (_, index) => nodeId(`peer-${index}`));
-  let [messages, pings, slot] = [0, 0, 0];
+  let messages = 0;
+  let pings = 0;
+  let slot = 0;
   const hints = new HintExchange({
     self: nodeId('self'),
     clock,
@@ -44,30 +46,37 @@ function tenMinutesAmong(
 
 test('a machine announces sleep or shutdown, and the others remember that until it publishes again', () => {
   const clock = new HeldClock();
-  const [ada, ben] = [nodeId('ada'), nodeId('ben')];
+  const ada = nodeId('ada');
+  const ben = nodeId('ben');
   let hear: (from: typeof ada, bytes: Uint8Array) => void = () => undefined;
   let isHere = true;
   const common = {
     clock,
-    ...{ isMember: () => true, running: () => 0, committed: () => 1, sync: () => null, members: () => '' },
-    ...{
-      ping: () => Promise.resolve(1),
-      ownLoad: () => 0,
-      ownSpeed: () => ({ core: 1 }),
-      ownMemory: () => 0.5,
-      reports: { of: () => null, isManaged: () => undefined, announce: () => undefined },
-      onLoadSampled: () => undefined,
-      sessions: () => createState().sessions,
-      renewed: () => undefined,
-      onMembersDigest: () => undefined,
-    },
+    isMember: () => true,
+    running: () => 0,
+    committed: () => 1,
+    sync: () => null,
+    members: () => '',
+    ping: () => Promise.resolve(1),
+    ownLoad: () => 0,
+    ownSpeed: () => ({ core: 1 }),
+    ownMemory: () => 0.5,
+    reports: { of: () => null, isManaged: () => undefined, announce: () => undefined },
+    onLoadSampled: () => undefined,
+    sessions: () => createState().sessions,
+    renewed: () => undefined,
+    onMembersDigest: () => undefined,
   };
   const there = new HintExchange({
-    ...{ ...common, self: ben, connected: () => [ada] },
+    ...common,
+    self: ben,
+    connected: () => [ada],
     broadcast: { publish: (_topic, bytes) => hear(ben, bytes), subscribe: () => undefined },
   });
   const here = new HintExchange({
-    ...{ ...common, self: ada, connected: () => (isHere ? [ben] : []) },
+    ...common,
+    self: ada,
+    connected: () => (isHere ? [ben] : []),
     broadcast: { publish: () => undefined, subscribe: (_topic, heard) => (hear = heard) },
   });
   there.start();
@@ -85,9 +94,16 @@ test('a machine announces sleep or shutdown, and the others remember that until 
   // Release 0.4 drops reports of over 256 bytes, and is recognised by sending no memory usage.
   let length = 0;
   const longest = new HintExchange({
-    ...{ ...common, self: ben, connected: () => [ada], running: () => 1_024, committed: () => 2 ** 40 },
-    ...{ ownLoad: () => 1 / 3, ownMemory: () => 1, ownSpeed: () => ({ core: 9_999_999, quota: 1 / 30 }) },
-    ...{ members: () => 'a'.repeat(12), sync: () => ({ p50Ms: 1e5 / 3, p99Ms: 1e5 / 3 }) },
+    ...common,
+    self: ben,
+    connected: () => [ada],
+    running: () => 1_024,
+    committed: () => 2 ** 40,
+    ownLoad: () => 1 / 3,
+    ownMemory: () => 1,
+    ownSpeed: () => ({ core: 9_999_999, quota: 1 / 30 }),
+    members: () => 'a'.repeat(12),
+    sync: () => ({ p50Ms: 1e5 / 3, p99Ms: 1e5 / 3 }),
     broadcast: { publish: (_topic, bytes) => (length = bytes.length), subscribe: () => undefined },
   });
   longest.unavailabilityOf = () => ({ why: 'hours', until: wallTime(2e12) });
@@ -101,7 +117,8 @@ test('a machine announces sleep or shutdown, and the others remember that until 
 });
 
 test('the total hint traffic does not grow with the number of machines', () => {
-  const [few, many] = [tenMinutesAmong(2), tenMinutesAmong(49)];
+  const few = tenMinutesAmong(2);
+  const many = tenMinutesAmong(49);
   expect(few.messages).toBeGreaterThan(250);
   expect(many.messages * 50).toBeLessThanOrEqual(few.messages * 5);
   expect(many.pings).toBeLessThanOrEqual(100);

@@ -11,7 +11,10 @@ it('a subscription continues when the peer is restarted after a disk failure', a
   const membership = { isMember: () => true, onChange: () => () => undefined };
   let runs = 0;
   const life = new PeerLifecycle({
-    ...{ self: nodeId('ada'), clock, logger: silentLogger, changes: new ChangeNotifier(clock) },
+    self: nodeId('ada'),
+    clock,
+    logger: silentLogger,
+    changes: new ChangeNotifier(clock),
     onArchived: () => Promise.resolve(),
     home: { root: 'home' },
     bindPermissions: async () => undefined,

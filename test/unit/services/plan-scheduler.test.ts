@@ -42,7 +42,10 @@ async function start(): Promise<void> {
       release: () => expect.unreachable('nothing is held'),
     },
     peer: () => ({ ledger: { disks: { missingFor } }, delivery: { stateOf } }) as never,
-    ...{ self: replica.self, replica, clock, logger: silentLogger },
+    self: replica.self,
+    replica,
+    clock,
+    logger: silentLogger,
     store: await PlanStore.open(home, silentLogger),
     submit: async (asked, { signal, recorded }) => {
       if (refusal !== null) throw new FailureError(refusal);
@@ -294,7 +297,9 @@ describe('a schedule', () => {
 
 describe('workflow steps', () => {
   const step = (name: string, after: readonly string[] = [], more: Partial<typeof submission> = {}) => ({
-    ...{ name, after, submission: { ...submission, name: undefined, outputs: ['*'], ...more } },
+    name,
+    after,
+    submission: { ...submission, name: undefined, outputs: ['*'], ...more },
   });
   const film = { name: 'film', overlap: false, steps: [step('shrink'), step('sheet', [], { gather: ['shrink'] })] };
   const stepStates = () => english(plans.list()).map(({ runs: [run], step: own }) => run?.state ?? own?.waits);

@@ -46,7 +46,8 @@ describe('pieces that are cut on demand', { timeout: 120_000 }, () => {
     const sizes = fc.record({ unit: fc.constantFrom('bytes', 'lines'), amount: fc.integer({ min: 1, max: 5 }) });
     await fc.assert(
       fc.asyncProperty(texts, sizes, fc.boolean(), async (text, size, hasHeader) => {
-        const [file, request] = [await select('in.csv', text), { size, hasHeader, results: [], command: [] }];
+        const file = await select('in.csv', text);
+        const request = { size, hasHeader, results: [], command: [] };
         expect(await cut(file, { ...request, isInPlace: true })).toEqual(
           await cut(file, { ...request, isInPlace: false }),
         );
@@ -91,7 +92,8 @@ describe('pieces that are released early', { timeout: 120_000 }, () => {
     request: CutRequest,
     contentOf: (piece: Buffer) => unknown = String,
   ) {
-    const [closed, sizes] = [new Array<StoredFile>(), new Array<number>()];
+    const closed = new Array<StoredFile>();
+    const sizes = new Array<number>();
     const early = await pieces.cut(file, request, operation, {
       outlined: async (outline) => sizes.push(...outline.sizes),
       closed: (at, piece) => void (closed[at] = piece),

@@ -52,7 +52,9 @@ test('a tampered post is rejected', () => {
 });
 
 describe('among machines', () => {
-  const [ada, ben, guest] = [createSigner(), createSigner(), createSigner()];
+  const ada = createSigner();
+  const ben = createSigner();
+  const guest = createSigner();
   const roleOf: TopicsOptions['roleOf'] = (node) => (node === guest.id ? 'observer' : 'worker');
   const clock = new ManualClock();
   const network = new StreamSwitch();
@@ -60,13 +62,19 @@ describe('among machines', () => {
   let running: Topics[];
 
   beforeEach(() => {
-    [hearers, running] = [[], []];
+    hearers = [];
+    running = [];
   });
   afterEach(() => Promise.all(running.map((topics) => topics.stop())));
 
   async function machine(signer: Signer, more: Partial<TopicsOptions> = {}): Promise<Topics> {
     const topics = new Topics({
-      ...{ signer, swarm, source: `${signer.id}#1`, clock, roleOf, logger: silentLogger },
+      signer,
+      swarm,
+      source: `${signer.id}#1`,
+      clock,
+      roleOf,
+      logger: silentLogger,
       broadcast: {
         publish: (_topic, bytes) => hearers.forEach((hear) => hear(signer.id, bytes)),
         subscribe: (_topic, hear) => void hearers.push(hear),
@@ -100,7 +108,8 @@ describe('among machines', () => {
   );
 
   test('an unordered post reaches the present subscribers at once, and is not replayed to later ones', async () => {
-    const [speaker, hearer] = [await machine(ada), await machine(ben, { connected: () => [ada.id] })];
+    const speaker = await machine(ada);
+    const hearer = await machine(ben, { connected: () => [ada.id] });
     await speaker.publish('news', '21.5 °C', 'none', never);
     await speaker.publish('news', 'tea at four', 'sender', never);
     await waitFor(() => expect(receivedBodies(hearer)).toHaveLength(2));
@@ -118,7 +127,8 @@ describe('among machines', () => {
   ])('at level %i a burst travels as %i messages, and others pass it on', async (level, count) => {
     const replica = new LocalReplica();
     vi.spyOn(replica.state().levels, 'level', 'get').mockReturnValue(level);
-    const [speaker, hearer] = [await machine(ada, { replica }), await machine(ben, { connected: () => [ada.id] })];
+    const speaker = await machine(ada, { replica });
+    const hearer = await machine(ben, { connected: () => [ada.id] });
     const heard = vi.fn();
     hearers.push(heard);
     const bodies = Array.from({ length: 300 }, (_, at) => String(at + 1));

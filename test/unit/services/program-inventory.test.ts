@@ -15,10 +15,14 @@ const x264 = [{ program: 'ffmpeg', features: ['h264'] }];
 async function machine() {
   const home = await makeTemporaryFolder('inventory');
   const state = { version: '6.1' as string | null, listing: ' V....D libx264 x\neng\n' as string | null };
-  const [clock, runs] = [new ManualClock(), new Array<string>()];
+  const clock = new ManualClock();
+  const runs = new Array<string>();
   const start = () =>
     new ProgramInventory({
-      ...{ home, clock, programs: testPrograms, logger: { warn: () => undefined } },
+      home,
+      clock,
+      programs: testPrograms,
+      logger: { warn: () => undefined },
       hasProgram: async (name) => existsSync(join(home, name)),
       programPath: async (name) => ({ file: existsSync(join(home, name)) ? join(home, name) : null, folders: home }),
       queryVersion: async (_program, _argument, isBackground) => {
@@ -78,7 +82,8 @@ it.each([
   const { home, state, clock, start, install, record } = await machine();
   await install(target, content);
   await symlink(join(home, target), join(home, program));
-  const [inventory, uses] = [start(), [{ program, features: [feature] }]];
+  const inventory = start();
+  const uses = [{ program, features: [feature] }];
   expect(await inventory.missing(uses)).toEqual([]);
   state.listing = '';
   await clock.advance(20_000);

@@ -25,8 +25,15 @@ beforeEach(async () => {
   ended = [];
   const record = { incarnation: 'aa', boot: 1 };
   const sessionManager = new SessionManager({
-    ...{ self: replica.self, name: 'me', ttlMs, replica, clock, logger: silentLogger, capacity: () => capacity },
-    ...{ firstRecord: record, nextRecord: async () => ({ ...record, boot: 2 }) },
+    self: replica.self,
+    name: 'me',
+    ttlMs,
+    replica,
+    clock,
+    logger: silentLogger,
+    capacity: () => capacity,
+    firstRecord: record,
+    nextRecord: async () => ({ ...record, boot: 2 }),
   });
   sessionManager.start();
   await settled();
@@ -37,7 +44,9 @@ beforeEach(async () => {
   const peer = { self: replica.self, replica, sessionManager, ...parts } as unknown as QueuesDependencies;
   deliveries = new MessageDeliveries(
     {
-      ...{ newMark: () => 'mark', watch: () => undefined, forget: () => undefined },
+      newMark: () => 'mark',
+      watch: () => undefined,
+      forget: () => undefined,
       end: ({ pid }) => new Promise((resolve) => void clock.setTimer(endingMs, () => resolve(void ended.push(pid)))),
     },
     clock,
@@ -78,7 +87,8 @@ it('holds the message of a dead consumer until its command has exited, and then 
 });
 
 it('kills the processes left by a failed command, but not those of a successful one', async () => {
-  const [first, second] = [await take(), await take()];
+  const first = await take();
+  const second = await take();
   await first.begin(7);
   await second.begin(8);
   await first.settle({ type: 'done' });
@@ -110,7 +120,8 @@ it('fails a message that is repeatedly abandoned by a client that does not call 
 });
 
 it('counts no try when the node stops, and starts no further message', async () => {
-  const [first, second] = [await take(), await take()];
+  const first = await take();
+  const second = await take();
   await first.begin();
   const drained = deliveries.drain();
   await expect(second.begin()).rejects.toMatchObject({ failure: { code: 'precondition-failed' } });

@@ -41,7 +41,8 @@ it('recovery requires naming exactly the unreachable machines, and gathers promi
 it('recovery readmits voters with new incarnations when they are all reachable and form a majority', async () => {
   household = await RecoveryTestSwarm.found({ anna: 'admin', boris: 'worker', chloe: 'worker' });
   household.coordinator = null;
-  const [boris, chloe] = [household.of('boris').id, household.of('chloe').id];
+  const boris = household.of('boris').id;
+  const chloe = household.of('chloe').id;
   household.renewed.add(boris);
   const { id, recovery } = household.of('anna');
   expect(await recovery.plan()).toMatchObject({

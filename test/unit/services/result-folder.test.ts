@@ -35,7 +35,9 @@ describe('results', () => {
   const readResult = (path: string): Promise<string> => readFile(join(folder, path), 'utf8');
 
   const firstResults = async () => ({
-    ...{ isUnnamed: false, submittedAt: Infinity, umask: 0o022 },
+    isUnnamed: false,
+    submittedAt: Infinity,
+    umask: 0o022,
     given: () => undefined,
     originOf: () => undefined,
     deliveredAmong: async () => new Set<string>(),
@@ -47,7 +49,11 @@ describe('results', () => {
         undoStoreIn(root, store).logOf(jobId(7), contentHash('7'.repeat(64)), folder),
         store,
       ),
-      ...{ apply: false, task: 0, attempt: '0#1', linkedInputs: [], hashed: new Map() },
+      apply: false,
+      task: 0,
+      attempt: '0#1',
+      linkedInputs: [],
+      hashed: new Map(),
       sources: () => ({ paths: [], isShared: true }),
       onNotable: async () => undefined,
     }),
@@ -56,8 +62,13 @@ describe('results', () => {
   it('that no pattern named never become configuration files in the home folder of the user', async () => {
     vi.stubEnv(process.platform === 'win32' ? 'USERPROFILE' : 'HOME', folder);
     const results = new ResultFolder(folder, {
-      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'linux' },
-      ...{ ...(await firstResults()), isUnnamed: true },
+      store,
+      mutex: new KeyedMutex(),
+      from: 'job 7',
+      overwrite: true,
+      platform: 'linux',
+      ...(await firstResults()),
+      isUnnamed: true,
     });
     const paths = ['.profile', '.ssh/config', 'Library/agent', 'plain', 'sub/.done'];
     await results.place(await Promise.all(paths.map((path) => file(path, path))), null);
@@ -73,7 +84,11 @@ describe('results', () => {
     const common = { type: 'file', hash, bytes: 20, mode: 0o644, modifiedMs: null } as const;
     await writeFile(join(folder, '5'), 'mine');
     const results = new ResultFolder(folder, {
-      ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: false, platform: 'linux' },
+      store,
+      mutex: new KeyedMutex(),
+      from: 'job 7',
+      overwrite: false,
+      platform: 'linux',
       ...(await firstResults()),
     });
     await results.place(
@@ -96,7 +111,11 @@ describe('results', () => {
       ];
       const place = async (from: string) => {
         const results = new ResultFolder(folder, {
-          ...{ store, mutex: new KeyedMutex(), from, overwrite: false, platform: 'linux' },
+          store,
+          mutex: new KeyedMutex(),
+          from,
+          overwrite: false,
+          platform: 'linux',
           ...(await firstResults()),
         });
         await results.place(entries, null);
@@ -120,7 +139,11 @@ describe('results', () => {
     ];
     for (let time = 0; time < 2; time++) {
       const windows = new ResultFolder(folder, {
-        ...{ store, mutex: new KeyedMutex(), from: 'job 7', overwrite: true, platform: 'win32' },
+        store,
+        mutex: new KeyedMutex(),
+        from: 'job 7',
+        overwrite: true,
+        platform: 'win32',
         ...(await firstResults()),
       });
       await windows.place(entries, null);

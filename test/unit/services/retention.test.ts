@@ -135,7 +135,8 @@ describe('on a full disk', () => {
   });
 
   it('results that arrive after one clean-up outlast the next', async () => {
-    const [manifest, running] = [await recorded('input'), retention()];
+    const manifest = await recorded('input');
+    const running = retention();
     await running.freeSpace(everything);
     await records.recordReceived(manifest, '0#1', { list: [await fileOf('result')], remarks: [] });
     await running.freeSpace(everything);
@@ -220,7 +221,8 @@ describe('on a full disk', () => {
   });
 
   it('a machine that starts without its log still knows which of its jobs had ended and which were retried', async () => {
-    const [over, again] = [submitted(await recorded('over')), submitted(await recorded('again'))];
+    const over = submitted(await recorded('over'));
+    const again = submitted(await recorded('again'));
     for (const job of [over, again]) finished(assigned(job), { type: 'exited', exitCode: 1 }, null);
     await retention().freeSpace(1);
     replica.apply({ type: 'tasks-retried', job: again, indices: null, by: 'me' });
@@ -231,7 +233,8 @@ describe('on a full disk', () => {
   });
 
   it('a submission whose record is lost keeps the files that it needs according to the log', async () => {
-    const [waiting, done] = [await recorded('waiting'), await recorded('done')];
+    const waiting = await recorded('waiting');
+    const done = await recorded('done');
     submitted(waiting);
     const key = assigned(submitted(done));
     const hold = store.hold();
@@ -310,11 +313,9 @@ describe('on a full disk', () => {
     }
 
     it('a delivered result after an hour, unused blobs after a day, and small blobs after a week', async () => {
-      const [result, unused, used] = [
-        await put('r'.repeat(large)),
-        await put('u'.repeat(large)),
-        await put('v'.repeat(large)),
-      ];
+      const result = await put('r'.repeat(large));
+      const unused = await put('u'.repeat(large));
+      const used = await put('v'.repeat(large));
       const contents = { result, unused, used, small: await put('small') };
       await expireSoon(store, [result]);
       await pass(0.9);
@@ -330,7 +331,8 @@ describe('on a full disk', () => {
     });
 
     it('the inputs of a failed job a week after its end, and never those of an unfinished job', async () => {
-      const [failing, waiting] = ['f'.repeat(large), 'w'.repeat(large)];
+      const failing = 'f'.repeat(large);
+      const waiting = 'w'.repeat(large);
       const failed = submitted(await recorded(failing));
       submitted(await recorded(waiting));
       const contents = { failing: await put(failing), waiting: await put(waiting) };

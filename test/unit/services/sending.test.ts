@@ -85,7 +85,8 @@ it('keeps each browser upload in its own folder for an hour', async () => {
   const clock = new ManualClock();
   clock.moveWall(Date.now() - clock.wall());
   const browserUploads = new BrowserUploads(join(root, 'uploads'), clock);
-  const [one, other] = ['0'.repeat(36), '1'.repeat(36)];
+  const one = '0'.repeat(36);
+  const other = '1'.repeat(36);
   const write = (upload: string, path: string, offset: number, text: string): Promise<void> =>
     browserUploads.write({ upload, path, offset, modifiedMs: 1_000 }, Readable.from([Buffer.from(text)]));
   await write(one, 'trip/a', 0, 'first');
@@ -118,7 +119,8 @@ it('gives files unique names that are valid on the platform, and omits symlinks 
 });
 
 describe('between two machines', () => {
-  const [ada, ben] = [nodeId('ada'), nodeId('ben')];
+  const ada = nodeId('ada');
+  const ben = nodeId('ben');
   let network: StreamSwitch;
   let ends: (() => void)[];
 
@@ -155,7 +157,8 @@ describe('between two machines', () => {
     };
     const exchange = new BlobExchange({
       ...pacing(),
-      ...{ ...common, ...emptyTable },
+      ...common,
+      ...emptyTable,
       bulk: network.bulkConnectionsOf(self),
       level: () => supportedLevel,
       jobs: () => [],
@@ -172,7 +175,9 @@ describe('between two machines', () => {
     });
     const outbox = new TransferOutbox({
       takes,
-      ...{ ...common, ...people, self },
+      ...common,
+      ...people,
+      self,
       isConnected: (node) => !network.cut.has(node),
       level: () => supportedLevel,
     });
@@ -201,7 +206,8 @@ describe('between two machines', () => {
     const full = { takes: () => Promise.resolve(false), hasLargeDisk: true };
 
     async function offered() {
-      const [here, there] = [await machine(ada, full), await machine(ben, full)];
+      const here = await machine(ada, full);
+      const there = await machine(ben, full);
       there.inbox.start();
       await mkdir(join(root, 'disk'));
       await writeFile(join(root, 'disk/film'), bytes);

@@ -7,7 +7,10 @@ import { ServiceConnector, type ServiceConnectorOptions } from '../../../src-mai
 import { failingInEnglish } from '../failing-in-english.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
-const [ada, ben, cleo, guest] = [nodeId('ada'), nodeId('ben'), nodeId('cleo'), nodeId('guest')];
+const ada = nodeId('ada');
+const ben = nodeId('ben');
+const cleo = nodeId('cleo');
+const guest = nodeId('guest');
 
 const connectorOf = (
   self: NodeId,
@@ -15,7 +18,10 @@ const connectorOf = (
   more: Partial<ServiceConnectorOptions> = {},
 ): ServiceConnector =>
   new ServiceConnector({
-    ...{ self, rpc: network.rpcOf(self), bulk: network.bulkConnectionsOf(self), sockets: localSockets },
+    self,
+    rpc: network.rpcOf(self),
+    bulk: network.bulkConnectionsOf(self),
+    sockets: localSockets,
     serviceRegistrar: { find: () => null, suspect: () => undefined },
     nameOf: () => 'desk',
     ...more,

@@ -12,7 +12,9 @@ import { ServiceRouter } from '../../../src-main/services/calls/service-router.t
 import { LocalReplica, ManualClock } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
-const [ada, desk, nas] = [nodeId('ada'), nodeId('desk'), nodeId('nas')];
+const ada = nodeId('ada');
+const desk = nodeId('desk');
+const nas = nodeId('nas');
 const terms = { speaks: 'http', version: '', tags: [], isRepeatable: false, isCommand: true } as const;
 const query = { service: 'pay', policy: 'two-random', on: null } as const;
 

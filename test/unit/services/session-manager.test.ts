@@ -55,8 +55,12 @@ describe('a session', () => {
   it('is renewed together with that of another machine once half of the interval has passed', async () => {
     const other = sessionId('other#aa.1');
     replica.apply({
-      ...{ type: 'session-opened', session: other, node: nodeId('other'), name: 'other', ttlMs },
-      ...{ capacity: { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } } },
+      type: 'session-opened',
+      session: other,
+      node: nodeId('other'),
+      name: 'other',
+      ttlMs,
+      capacity: { slots: 1, os: 'linux', arch: 'x64', memoryBytes: 1, accepts: { from: 'nobody' } },
       program: { version: '1.0.0', supports: supportedLevel },
     });
     const renewals = (): number => replica.commands.filter((command) => command.type === 'session-renewed').length;

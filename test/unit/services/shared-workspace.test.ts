@@ -21,7 +21,8 @@ it.each([-5_000, 0, 5_000])('tells a result from a set-up’s file if file times
   const store = unwrapResult(await openContentStore(root));
   const request = { submitter: 'anna' as NodeId, id: 'a', name: 'project', sharingKey: 'job' };
   const lease = new Workspaces(root, store, systemClock, silentLogger, () => 2).lease(request);
-  const [{ folder }, task] = [lease.workspace, await mkdtemp(join(root, 'task-'))];
+  const { folder } = lease.workspace;
+  const task = await mkdtemp(join(root, 'task-'));
 
   await lease.prepare(async () => {
     mkdirSync(folder, { recursive: true });

@@ -485,7 +485,8 @@ describe('files between submitter and worker', () => {
     const all = Buffer.from(Array.from({ length: 200_000 }, (_, at) => (at * 7) % 256));
     await mkdir(folder.root, { recursive: true });
     await writeFile(folder.stdout, all);
-    const [there, here] = [logsOf(worker), logsOf(replica.self)];
+    const there = logsOf(worker);
+    const here = logsOf(replica.self);
     const ask = {
       stream: 'stdout',
       offset: 1,

@@ -66,7 +66,8 @@ async function collected(parts: AsyncIterable<Uint8Array>): Promise<Buffer> {
 }
 
 it('streamed standard input reaches the worker unchanged, and a later attempt gets it from the first byte', async () => {
-  const [here, there] = [inputsOf(replica.self), inputsOf(worker)];
+  const here = inputsOf(replica.self);
+  const there = inputsOf(worker);
   const work = runJob();
   const giving = (async () => {
     for await (const offset of here.wanted(work.key.job, leaving.signal)) {
@@ -80,7 +81,8 @@ it('streamed standard input reaches the worker unchanged, and a later attempt ge
 });
 
 it('no input is requested before the process runs, and the input ends when the client disconnects', async () => {
-  const [here, there] = [inputsOf(replica.self), inputsOf(worker)];
+  const here = inputsOf(replica.self);
+  const there = inputsOf(worker);
   const work = runJob();
   const wanted = here.wanted(work.key.job, leaving.signal);
   let asked = false;

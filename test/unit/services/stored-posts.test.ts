@@ -32,7 +32,11 @@ class Machine {
     if (this.#runs > 0) void this.topics.stop();
     this.rpc = network.rpcOf(signer.id);
     this.topics = new Topics({
-      ...{ signer, swarm: swarm as SwarmId, source: `${signer.id}#1.${++this.#runs}`, clock, log: this.log },
+      signer,
+      swarm: swarm as SwarmId,
+      source: `${signer.id}#1.${++this.#runs}`,
+      clock,
+      log: this.log,
       broadcast: {
         publish: (_topic, bytes) => others().forEach((other) => other.#hear(signer.id, bytes)),
         subscribe: (_topic, hear) => void (this.#hear = hear),
@@ -79,10 +83,13 @@ const hears = (heard: unknown, expected: unknown) =>
 const numbered = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at));
 
 beforeEach(async () => {
-  [clock, network, ending] = [new ManualClock(), new StreamSwitch(), new AbortController()];
+  clock = new ManualClock();
+  network = new StreamSwitch();
+  ending = new AbortController();
   // A subscriber is only told of missed posts from after it has started.
   clock.moveWall(Date.now());
-  [ada, ben] = [new Machine(), new Machine()];
+  ada = new Machine();
+  ben = new Machine();
   machines = [ada, ben];
   await Promise.all([ada.boot(), ben.boot()]);
   await pass(1_000);
@@ -300,7 +307,8 @@ test('a subscriber that starts with its machine gets no old posts, unless it ask
   clock.moveWall(3_600_000);
   await Promise.all([ada.boot(), ben.boot()]);
   const live = { from: undefined };
-  const [plain, family] = [ben.listen('news', live), ben.listen('ne', { ...live, prefix: true })];
+  const plain = ben.listen('news', live);
+  const family = ben.listen('ne', { ...live, prefix: true });
   const since = ben.listen('news', { ...live, sinceMs: 7_200_000 });
   await ada.publish('close it');
   await hears(

@@ -10,7 +10,8 @@ const sizes = (size: number) => ({ least: size * mib, most: 2 * size * mib, own:
 const isPending = (work: Promise<unknown>) => Promise.race([work.then(() => false), turn(true)]);
 
 function diskOf100() {
-  const [clock, spec] = [new ManualClock(), {}];
+  const clock = new ManualClock();
+  const spec = {};
   const space = new TaskDiskSpace({ clock, takes: async (bytes) => bytes <= 100 * mib });
   return { clock, space, first: { spec } as AttemptWork, second: { spec } as AttemptWork };
 }
@@ -20,10 +21,8 @@ describe('a task on a small disk', () => {
     const { space, first, second } = diskOf100();
     await space.reserve(first, sizes(60), signal);
     const stop = new AbortController();
-    const [waiting, stopped] = [
-      space.reserve(second, sizes(60), signal),
-      space.reserve({ ...second }, sizes(60), stop.signal),
-    ];
+    const waiting = space.reserve(second, sizes(60), signal);
+    const stopped = space.reserve({ ...second }, sizes(60), stop.signal);
     expect(await isPending(waiting)).toBe(true);
     stop.abort('moved');
     await expect(stopped).rejects.toBe('moved');

@@ -388,7 +388,8 @@ describe('the executor', () => {
   });
 
   it('gives back a task that waits for a slot only when unassigned tasks do not keep the other machine busy', async () => {
-    const [indices, spec] = [[...Array(20).keys()], { ...plainJob, outputs: [] }];
+    const indices = [...Array(20).keys()];
+    const spec = { ...plainJob, outputs: [] };
     const job = submit({ submitter: replica.self, spec, taskCount: 20, manifest: await listOf(indices) });
     replica.state().levels.initialize(supportedLevel);
     const states = () => indices.slice(0, 4).map((index) => replica.state().tasks.task(job, index)?.state);

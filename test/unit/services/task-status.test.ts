@@ -22,7 +22,8 @@ import { ManualClock } from './fakes.ts';
 
 /** A job of four tasks on boris, as a third member sees it. */
 function createScene() {
-  const [log, clock] = [new Log(), new ManualClock()];
+  const log = new Log();
+  const clock = new ManualClock();
   log.open('boris', 4);
   log.submit(4);
   const keys = log.assignAll();
@@ -40,7 +41,11 @@ function createScene() {
   const files = new Map<NodeId, readonly [NodeId, OwedResults][]>();
   const member = (self: NodeId) =>
     new TaskActivities({
-      ...{ self, clock, tasks: () => log.state.tasks, isMember: () => true, changed: () => undefined },
+      self,
+      clock,
+      tasks: () => log.state.tasks,
+      isMember: () => true,
+      changed: () => undefined,
       isConnected: () => facts.isConnected,
       owed: () =>
         facts.results !== null && self === log.job(1).submitter ? [[jobId(1), facts.results, [[0, 1]]]] : [],
@@ -60,7 +65,8 @@ function createScene() {
         },
       },
     });
-  const [worker, submitter] = [member(node), member(log.job(1).submitter)];
+  const worker = member(node);
+  const submitter = member(log.job(1).submitter);
   const none = () => null;
   const viewer = member('chloe' as NodeId);
   const peer = {
@@ -79,11 +85,19 @@ function createScene() {
       view: { isConnected: () => facts.isConnected, workers: () => [], connected: () => new Set([node]) },
     },
     delivery: { reasonOf: none, stateOf: none, awaited: () => [] },
-    ...{ clock: systemClock, jobInfo: { sourceOf: () => facts }, etaEstimator: { format: () => '' } },
-    ...{ transferProgress: { progressOf: none }, progress: { of: none } },
+    clock: systemClock,
+    jobInfo: { sourceOf: () => facts },
+    etaEstimator: { format: () => '' },
+    transferProgress: { progressOf: none },
+    progress: { of: none },
   } as unknown as StatusSources;
   return {
-    ...{ log, clock, keys, facts, worker, submitter },
+    log,
+    clock,
+    keys,
+    facts,
+    worker,
+    submitter,
     job: (changes: Partial<Job> = {}) => english(readJobStatus(peer, { ...log.job(1), ...changes }, '')),
     machine: () => machineFacts(peer, node, swarmFacts(peer)),
     task: (index = 0) => english(readTaskStatus(peer, log.job(1), log.task(1, index))),

@@ -60,7 +60,10 @@ describe('a submission', () => {
     const manifests = new ManifestStore(store);
     const browserUploads = new BrowserUploads(join(root, 'coming'), clock);
     const jobUploads = new JobUploads({
-      ...{ home: join(root, 'uploads'), browserUploads, clock, logger: silentLogger },
+      home: join(root, 'uploads'),
+      browserUploads,
+      clock,
+      logger: silentLogger,
       planned: () => [],
     });
     // The parts of a peer that submitting needs.
@@ -95,8 +98,15 @@ describe('a submission', () => {
   const submit = () =>
     tasks.submit(
       {
-        ...{ argv: ['cat', 'input'], env: {}, cwd: root, inputs: ['input'], each: { type: 'once' }, outputs: [] },
-        ...{ retries: 0, policy: 'least-loaded', slots: 1 },
+        argv: ['cat', 'input'],
+        env: {},
+        cwd: root,
+        inputs: ['input'],
+        each: { type: 'once' },
+        outputs: [],
+        retries: 0,
+        policy: 'least-loaded',
+        slots: 1,
       },
       call,
     );
@@ -118,8 +128,15 @@ describe('a submission', () => {
   ])('that an older machine would misread is refused until that machine is updated: %j', async (each, what) => {
     const asked = tasks.submit(
       {
-        ...{ argv: ['echo', '{name}', '{dir}'], env: {}, cwd: root, inputs: [], each, outputs: [] },
-        ...{ retries: 0, policy: 'least-loaded', slots: 1 },
+        argv: ['echo', '{name}', '{dir}'],
+        env: {},
+        cwd: root,
+        inputs: [],
+        each,
+        outputs: [],
+        retries: 0,
+        policy: 'least-loaded',
+        slots: 1,
       },
       call,
     );

@@ -5,7 +5,8 @@ import { timeLimitOf } from '../../../src-main/services/jobs/run/execute/time-li
 import { spec } from '../core/state-machine/harness.ts';
 
 it('the time limit is a multiple of the typical run time once enough tasks have succeeded, capped by the fixed limit', () => {
-  const [slow, other] = [nodeId('slow'), nodeId('other')];
+  const slow = nodeId('slow');
+  const other = nodeId('other');
   const times = new RunTimes();
   const limit = (on = slow, timeoutMs: number | null = null): number | null =>
     timeLimitOf({ id: jobId(1), spec: spec({ timeoutUsual: 5, timeoutMs }) }, on, (job) => times.of(job));
@@ -17,8 +18,16 @@ it('the time limit is a multiple of the typical run time once enough tasks have 
         outputs: null,
         attempts: [
           {
-            ...{ number: 1, node, session: sessionId('s'), token: fencingToken(1), state: 'succeeded', reason: '' },
-            ...{ assignedAt: wallTime(0), startedAt: null, endedAt: wallTime(ms), outcome: null },
+            number: 1,
+            node,
+            session: sessionId('s'),
+            token: fencingToken(1),
+            state: 'succeeded',
+            reason: '',
+            assignedAt: wallTime(0),
+            startedAt: null,
+            endedAt: wallTime(ms),
+            outcome: null,
           },
         ],
       },

@@ -22,7 +22,8 @@ describe('files on their way', () => {
         isMember: () => true,
         changed: () => undefined,
       });
-    const [worker, submitter] = [machine('worker'), machine('submitter')];
+    const worker = machine('worker');
+    const submitter = machine('submitter');
     const job = jobId(7);
     const transfer = worker.track({ job, index: 3 }, 100 * mebibyte);
     for (let second = 1; second <= 3; second++) {

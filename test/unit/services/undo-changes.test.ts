@@ -70,7 +70,9 @@ async function deliveredJob() {
   for (const [name, text] of Object.entries(before)) given[name] = await put(name, text);
   const log = undoStoreIn(home, store).logOf(jobId(7), manifest, folder);
   await new FolderWriter(log, store).copies.compose([{ path: join(folder, 'edited.txt'), at: 0, bytes: 3 }], 0o644);
-  const [made, edit, task] = [await put('made/a.txt', 'a'), await put('held (from job 7).txt', 'edit'), 0];
+  const made = await put('made/a.txt', 'a');
+  const edit = await put('held (from job 7).txt', 'edit');
+  const task = 0;
   await put('log.txt', 'one\ntwo\n');
   const { isLines: _, ...text } = await describeText({ path: join(folder, 'log.txt'), at: 4, bytes: 4 });
   const deleted = (path: string, version: Version) => ({ path, given: version, isFromHere: true, isShared: false });
@@ -90,7 +92,10 @@ async function deliveredJob() {
     },
     { kind: 'placed', task, path: 'held (from job 7).txt', before: null, after: edit },
     {
-      ...{ kind: 'deleted', task, withheld: [], hasFailed: false },
+      kind: 'deleted',
+      task,
+      withheld: [],
+      hasFailed: false,
       files: [deleted('gone/a.txt', given['gone/a.txt']!), deleted('gone', { type: 'folder', mode: 0o755 })],
       results: [{ path: 'made/a.txt', version: made }],
     },
@@ -135,7 +140,8 @@ describe('apply and undo', () => {
       for (const each of earlier) await job.run(each);
       Object.assign(disk, { writes: 0, crashAt });
       await job.run(action).catch(() => undefined);
-      [hasCrashed, disk.crashAt] = [disk.writes >= crashAt, Infinity];
+      hasCrashed = disk.writes >= crashAt;
+      disk.crashAt = Infinity;
       // Either way must work from where the crash has left the folder.
       for (const next of crashAt % 2 === 0 ? (['apply', 'undo'] as const) : (['undo', 'apply'] as const)) {
         const { left } = await job.run(next);

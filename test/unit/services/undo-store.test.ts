@@ -64,7 +64,8 @@ describe('the copies for undo', () => {
 
 it('describes appended text by its first line, however long that is', async () => {
   const { root } = await temporaryStore();
-  const [path, head] = [join(root, 'list'), `${'a'.repeat(100_000)}\n`];
+  const path = join(root, 'list');
+  const head = `${'a'.repeat(100_000)}\n`;
   const text = head + 'b\n'.repeat(100_000);
   await writeFile(path, `old\n${text}`);
   expect(await describeText({ path, at: 4, bytes: text.length })).toEqual({

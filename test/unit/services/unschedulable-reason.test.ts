@@ -9,12 +9,19 @@ import type { Candidate } from '../../../src-main/services/jobs/views/machine-ob
 import { unschedulableReason } from '../../../src-main/services/jobs/views/unschedulable-reason.ts';
 import { plainJob } from './fakes.ts';
 
-const [ada, ben, carla] = [nodeId('ada'), nodeId('ben'), nodeId('carla')];
+const ada = nodeId('ada');
+const ben = nodeId('ben');
+const carla = nodeId('carla');
 type Changes = Partial<Worker & MachineState & Candidate>;
 const machine = (node: typeof ada, changes: Changes = {}): Candidate => ({
   worker: { node, name: node, session: sessionId('s'), slots: 2, accepts: { from: 'everyone' }, ...changes },
   state: { presence: 'online', paused: null, problem: undefined, unavailable: null, slots: 2, ...changes },
-  ...{ role: 'worker', refusal: null, hasReported: true, isManaged: false, isWakeable: false, ...changes },
+  role: 'worker',
+  refusal: null,
+  hasReported: true,
+  isManaged: false,
+  isWakeable: false,
+  ...changes,
 });
 const closed = { accepts: { from: 'nobody' } } as const;
 const paused = { paused: { until: null } };
@@ -23,8 +30,11 @@ const notOnAda = { on: null, notOn: [ada] };
 /** ada, an admin, has submitted a job for carla. ben has refused it. */
 function why(changes: Changes, spec: Partial<JobSpec> = {}, self = ada) {
   const job = {
-    ...{ id: jobId(7), submitter: ada, spec: { ...plainJob, argv: ['sort'], on: carla, ...spec } },
-    ...{ rejectedBy: new Map([[ben, 'refused: no GPU']]), lacking: new Set<never>() },
+    id: jobId(7),
+    submitter: ada,
+    spec: { ...plainJob, argv: ['sort'], on: carla, ...spec },
+    rejectedBy: new Map([[ben, 'refused: no GPU']]),
+    lacking: new Set<never>(),
   };
   const members = [machine(ada, { role: 'admin' }), machine(ben), machine(carla, changes)];
   return english(unschedulableReason(job, { self, members }, 0));
@@ -60,7 +70,10 @@ it('reports a pending approval in preference to the rejections of other machines
 
 it('advises every step that is needed, where it may be taken, and keeps what others are allowed', () => {
   const all: Changes = {
-    ...{ ...paused, slots: 0, role: 'submitter', isManaged: true },
+    ...paused,
+    slots: 0,
+    role: 'submitter',
+    isManaged: true,
     accepts: { from: 'listed', members: [ben, nodeId('removed')] },
     limits: { ...noLimits, only: ['lame'], cores: 1, asks: true },
   };

@@ -11,7 +11,8 @@ import {
 } from '../../../src-main/services/consensus/uptime-evidence-file.ts';
 import { silent } from '../runtime/fakes.ts';
 
-const [self, other] = [nodeId('self'), nodeId('other')];
+const self = nodeId('self');
+const other = nodeId('other');
 const seen = (own: number, others: number): UptimeRecord => ({
   hour: 500_000,
   passed: 40.5,

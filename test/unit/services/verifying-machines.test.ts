@@ -8,7 +8,8 @@ import { onVerifyingMachines } from '../../../src-main/services/jobs/submit/plan
 import { level35, level36 } from '../../released-levels.ts';
 import { spec } from '../core/state-machine/harness.ts';
 
-const [newer, older] = ['newer', 'older'] as [NodeId, NodeId];
+const newer = 'newer' as NodeId;
+const older = 'older' as NodeId;
 const versionOf = (node: NodeId) => ({ supports: node === older ? level35 : level36 });
 const peer = {
   self: newer,

@@ -20,8 +20,13 @@ function swarmOf(...names: readonly string[]) {
   replica.status = () => ({ ...status, config: config as never });
   const open = (name: string, supports: number): void => {
     replica.apply({
-      ...{ type: 'session-opened', session: sessionId(`${name}#aa.1`), node: nodeId(name), name, ttlMs: 1_000 },
-      ...{ capacity: capacity(1), program: { version: '', supports } },
+      type: 'session-opened',
+      session: sessionId(`${name}#aa.1`),
+      node: nodeId(name),
+      name,
+      ttlMs: 1_000,
+      capacity: capacity(1),
+      program: { version: '', supports },
     });
   };
   return { replica, membership, open };

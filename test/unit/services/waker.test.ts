@@ -7,7 +7,10 @@ import { Waker } from '../../../src-main/services/swarm/waker.ts';
 import { ManualClock } from './fakes.ts';
 import { StreamSwitch } from './paired-streams.ts';
 
-const [ada, ben, cleo, guest] = [nodeId('ada'), nodeId('ben'), nodeId('cleo'), nodeId('guest')];
+const ada = nodeId('ada');
+const ben = nodeId('ben');
+const cleo = nodeId('cleo');
+const guest = nodeId('guest');
 const minuteMs = 60_000;
 
 /** Ada and cleo are online and ben is not. Only cleo is on the same network as ben. */
@@ -21,12 +24,21 @@ function household(wake: Partial<NonNullable<MachineAttributes['wake']>> | null 
   const seen: { ben: number | null } = { ben: null };
   const card = { address: '3c:97:0e:11:22:33', network: '192.0.2.5/24' };
   const facts = {
-    ...{ os: 'linux', arch: 'x64', processor: '', cores: 4, memoryBytes: 1, diskBytes: 1, graphics: [], tags: [] },
+    os: 'linux',
+    arch: 'x64',
+    processor: '',
+    cores: 4,
+    memoryBytes: 1,
+    diskBytes: 1,
+    graphics: [],
+    tags: [],
     ...(wake === null ? {} : { wake: { cards: [card], slots: 2, members: [], hours: '', ...wake } }),
   };
   const wakerOf = (self: NodeId): Waker =>
     new Waker({
-      ...{ self, clock, rpc: network.rpcOf(self) },
+      self,
+      clock,
+      rpc: network.rpcOf(self),
       broadcast: {
         publish: (_topic, bytes) => listeners.forEach((listener) => listener(self, bytes)),
         subscribe: (_topic, listener) => void listeners.push(listener),

@@ -11,7 +11,8 @@ beforeEach(async () => {
 });
 
 it('changes only the manifest of a copy, and only for a Windows folder outside ASCII', async () => {
-  const [program, root] = [join(folder, 'micromamba.exe'), join(folder, 'Jürgen')];
+  const program = join(folder, 'micromamba.exe');
+  const root = join(folder, 'Jürgen');
   const original = `MZü<assembly ${'x'.repeat(500)}</assembly>end`;
   await writeFile(program, original);
   await writeFile(join(folder, 'msvcp140.dll'), '');

@@ -28,7 +28,8 @@ let isFull: boolean;
 beforeEach(async () => {
   root = await makeTemporaryFolder('work');
   const real = unwrapResult(await openContentStore(join(root, 'store')));
-  [written, isFull] = [[], false];
+  written = [];
+  isFull = false;
   store = Object.assign(Object.create(real) as ContentStore, {
     reclaim: (folder: string) => real.reclaim(folder),
     strip: real.strip.bind(real),

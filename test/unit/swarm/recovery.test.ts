@@ -16,7 +16,10 @@ import {
 } from '../../../src-main/swarm/recovery-approval.ts';
 import { createSigner } from './signers.ts';
 
-const [anna, boris, chloe, dora] = [createSigner(), createSigner(), createSigner(), createSigner()];
+const anna = createSigner();
+const boris = createSigner();
+const chloe = createSigner();
+const dora = createSigner();
 const swarm = swarmId('5a');
 const order = { swarm, epoch: 3, opener: anna.id, abandoned: [chloe.id], issuedAt: wallTime(9) };
 const record = signRecovery(anna, order);

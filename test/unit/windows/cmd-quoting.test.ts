@@ -39,8 +39,10 @@ function argumentsOf(line: string): readonly string[] {
     word = (word ?? '') + (slashes === undefined ? token : slashes.slice(0, slashes.length >> 1));
     if (slashes === undefined) continue;
     if (slashes.length % 2 === 1) word += '"';
-    else if (isQuoted && rest.startsWith('"')) [word, rest] = [`${word}"`, rest.slice(1)];
-    else isQuoted = !isQuoted;
+    else if (isQuoted && rest.startsWith('"')) {
+      word = `${word}"`;
+      rest = rest.slice(1);
+    } else isQuoted = !isQuoted;
   }
   return word === null ? words : [...words, word];
 }

@@ -103,7 +103,8 @@ test('links to folders cannot multiply without bound', () => {
 });
 
 test('links stay links where they can be created, and the probe leaves nothing behind', async () => {
-  const [entries, into] = [[file('a'), link('b', 'a')], await temporaryFolder()];
+  const entries = [file('a'), link('b', 'a')];
+  const into = await temporaryFolder();
   expect(english(await withLinkFallback(entries, into))).toEqual({ entries, remarks: [] });
   expect(await readdir(into)).toEqual([]);
 });

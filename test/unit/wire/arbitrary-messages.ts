@@ -30,7 +30,11 @@ const variant = (type: string, fields: Table = {}): fc.Arbitrary<unknown> =>
 const answer = fc.record({ about: fc.constantFrom(...consentSubjects), value: name, yes: fc.boolean() });
 const brief = fc.string({ maxLength: 60 });
 const allowed = fc.record({
-  ...{ name: brief, argv: few(name), numbers: few(brief), words: few(brief), input: fc.boolean() },
+  name: brief,
+  argv: few(name),
+  numbers: few(brief),
+  words: few(brief),
+  input: fc.boolean(),
 });
 const choice = { only: few(name), asks: fc.boolean(), answers: few(answer) };
 const limits = fc.oneof(fc.record(choice), fc.record({ ...choice, saved: few(allowed) }));
@@ -135,8 +139,14 @@ const large = fc.record({ hash, bytes: count, ticket: name, at: few(node).map((n
 const newMessage = fc.oneof(fc.record(plainMessage), fc.record({ ...plainMessage, large }));
 const wake = { cards: few(fc.record({ address: name, network: name })), slots: count, members: few(node), hours: name };
 const factsFields = {
-  ...{ os: name, arch: name, processor: name, cores: count, memoryBytes: count, diskBytes: count },
-  ...{ graphics: few(name), tags: few(text(20)) },
+  os: name,
+  arch: name,
+  processor: name,
+  cores: count,
+  memoryBytes: count,
+  diskBytes: count,
+  graphics: few(name),
+  tags: few(text(20)),
 };
 const machineFacts = fc.oneof(
   fc.record(factsFields),

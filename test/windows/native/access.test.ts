@@ -30,7 +30,8 @@ const user = expect.stringMatching(/^S-1-5-21-/) as unknown;
 
 it('a private pipe has a random name, is accessible only to this user, and serves requests', async () => {
   const listen = () => listenPrivately(createServer((_request, response) => response.writeHead(204).end()));
-  const [one, other] = [await listen(), await listen()];
+  const one = await listen();
+  const other = await listen();
   onTestFinished(async () => void (await Promise.all([one.close(), other.close()])));
   expect(one.path).toMatch(/skein-[0-9a-f]{32}$/);
   expect(one.path).not.toBe(other.path);

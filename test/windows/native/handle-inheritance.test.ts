@@ -6,7 +6,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { defaultProgram } from '../../../scripts/swarm/node-process.ts';
 import { win32 } from '../../../src-main/windows/win32.ts';
 
-const [GENERIC_WRITE, CREATE_NEW, HANDLE_FLAG_INHERIT] = [0x4000_0000, 1, 1];
+const GENERIC_WRITE = 0x4000_0000;
+const CREATE_NEW = 1;
+const HANDLE_FLAG_INHERIT = 1;
 
 it('a background node keeps no inheritable handle of the program that started it', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'skein-handles-'));

@@ -19,7 +19,8 @@ it('what a job on Windows does to its environment reaches no other job', limits,
       ),
     );
   const state = `[fs.existsSync('added'), fs.readFileSync('zstd.h', 'utf8') === 'changed'].join()`;
-  const [add, change] = [`fs.writeFileSync('added', '', { mode: 0o444 })`, `fs.writeFileSync('zstd.h', 'changed')`];
+  const add = `fs.writeFileSync('added', '', { mode: 0o444 })`;
+  const change = `fs.writeFileSync('zstd.h', 'changed')`;
   const installation = `fs.statSync('zstd.h').ctimeMs`;
   const first = await job(`${add}; ${installation}`);
   expect(await job(`${state} + ' ' + ${installation}`)).toBe(`false,false ${first}`);

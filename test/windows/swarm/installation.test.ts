@@ -6,7 +6,8 @@ import { runWindows, windowsPackage, windowsPath, wineEnvironment } from '../win
 import { succeed } from './mixed-swarm.ts';
 
 const root = await mkdtemp(join(tmpdir(), 'skein-'));
-const [lib, home] = [join(root, 'My Skein', 'lib'), join(root, 'Jürgen Łoś')];
+const lib = join(root, 'My Skein', 'lib');
+const home = join(root, 'Jürgen Łoś');
 const env = {
   NODE_OPTIONS: `${wineEnvironment.NODE_OPTIONS} --import file:///Z:${new URL('loopback-only.ts', import.meta.url).pathname}`,
 };

@@ -12,7 +12,8 @@ const onLinux = (name: string) => ({
   files: { [`bin/${name}`]: `#!/bin/sh\necho ${name} on Linux\n` },
 });
 const onWindows = (name: string, exitCode = 0) => ({
-  ...{ name, subdir: 'win-64' },
+  name,
+  subdir: 'win-64',
   files: {
     [`Scripts/${name}.bat`]: `@if "%~1"=="--version" exit ${exitCode | 0}\r\n@echo ${name} on %SYSTEM_NAME%\r\n`,
     'etc/conda/activate.d/name.bat': '@set SYSTEM_NAME=Windows\r\n',

@@ -101,7 +101,8 @@ export class MovedInputs {
   #takeBack(moved: MovedInput, bring: (to: string) => Promise<boolean>): Promise<void> {
     return (moved.returning ??= (async () => {
       const { blob } = moved;
-      const [temporary, hold] = [this.#store.temporary(), this.#store.holds.hold('task-input')];
+      const temporary = this.#store.temporary();
+      const hold = this.#store.holds.hold('task-input');
       hold.keep([blob.hash]);
       // After any error the blob is simply missing, and is fetched again when it is needed.
       await bring(temporary)

@@ -48,7 +48,8 @@ export async function copyKnownPieces(
   for (const { path, bytes, isVerified, indexes, common } of similar.slice(0, probesMax)) {
     await using file = await open(path).catch(() => null);
     if (file === null) continue;
-    let [next, misses] = [wanted.length, bytes === target.bytes ? missesMax : 0];
+    let next = wanted.length;
+    let misses = bytes === target.bytes ? missesMax : 0;
     const lane = async (): Promise<void> => {
       using buffer = borrowSharedBuffer(pieceBytes);
       for (let index = --next; index >= 0; index = --next) {

@@ -94,7 +94,8 @@ export class Backfill {
   }
 
   #openingOn(allocation: WorkerAllocation, job: Job, stays: (other: Job) => boolean): Opening | null {
-    const [capacity, wanted] = [allocatableTo(allocation, job.submitter), resourcesOn(allocation.worker, job)];
+    const capacity = allocatableTo(allocation, job.submitter);
+    const wanted = resourcesOn(allocation.worker, job);
     const leaving: Occupant[] = [];
     let { used } = allocation;
     for (const occupant of this.#occupantsOf(allocation)) {
@@ -114,7 +115,8 @@ export class Backfill {
 
   #reservationOf(job: Job, { allocation, leaving }: Opening, lockWait?: LockWait): Reservation {
     const { worker } = allocation;
-    const [capacity, wanted] = [allocatableTo(allocation, job.submitter), resourcesOn(worker, job)];
+    const capacity = allocatableTo(allocation, job.submitter);
+    const wanted = resourcesOn(worker, job);
     const freed = leaving.map(({ takes }) => takes).reduce(addResources, noResources);
     // If guesses about young tasks counted, each task that was let in could justify the next.
     const trusted = leaving.filter(({ isGuess, ageMs }) => !isGuess || ageMs >= oldShare * this.#shares.waitedMs(job));

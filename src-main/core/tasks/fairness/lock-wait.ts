@@ -32,7 +32,8 @@ export interface LockWait {
  * null if it may not: it has missed none, or the lock does not change hands, perhaps because the holder needs that room.
  */
 export function lockWaitOf(work: SharedWork & { lockOf(job: Job): JobLock | null }, job: Job): LockWait | null {
-  const [lock, now] = [work.lockOf(job), work.timeFor(job)];
+  const lock = work.lockOf(job);
+  const now = work.timeFor(job);
   if (lock === null || now === null || liveCount(job.counts) > 0) return null;
   const { holders, waiters, history } = lock;
   if (holders.length + waiters.length === 0) return null;

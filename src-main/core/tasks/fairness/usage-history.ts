@@ -19,7 +19,8 @@ interface Period {
 
 /** What a period contributes to a moving average. */
 export function weightOf({ ms, contestedMs }: Period, halfLifeMs: number): number {
-  const [whole, contested] = [1 - 2 ** (-ms / halfLifeMs), 1 - 2 ** (-Math.min(ms, contestedMs) / halfLifeMs)];
+  const whole = 1 - 2 ** (-ms / halfLifeMs);
+  const contested = 1 - 2 ** (-Math.min(ms, contestedMs) / halfLifeMs);
   return contested + uncontestedWeight * (whole - contested);
 }
 

@@ -14,7 +14,8 @@ const machinesNamed = 3;
 function tasksAllowed(job: Job, worker: Worker): number | null {
   const { memory } = worker;
   if (memory === undefined) return null;
-  const [capacity, task] = [capacityFor(worker, job.submitter), resourcesPerTask(job.spec)];
+  const capacity = capacityFor(worker, job.submitter);
+  const task = resourcesPerTask(job.spec);
   const others = (['slots', 'cores', 'gpus'] as const).flatMap((name) =>
     task[name] === 0 ? [] : Math.floor(capacity[name] / task[name]),
   );
@@ -46,7 +47,8 @@ export function describeMemoryLimits(job: Job, workers: readonly Worker[]): Text
 /** Gives the figures for a machine that has no memory for another task of the job; null if it has. */
 export function describeMemoryShortage(job: Job, { memory }: Worker, neededBytes = 0): Text | null {
   if (memory === undefined) return null;
-  const [needed, free] = [Math.max(neededBytes, memory.peakOf(job)), memory.budgetBytes - memory.takenBytes()];
+  const needed = Math.max(neededBytes, memory.peakOf(job));
+  const free = memory.budgetBytes - memory.takenBytes();
   if (needed === 0 || (memory.isPlaceFor(job, neededBytes) && Math.min(needed, memory.budgetBytes) <= free))
     return null;
   const figures = { needed: byteAmount(needed), free: byteAmount(Math.max(0, free - 1)) };

@@ -81,7 +81,8 @@ export class JobPeak {
   /** Takes the peaks that the running tasks have reached so far. */
   measured(now: number, running: readonly number[]): void {
     const bytes = Math.max(this.#unfinished.bytes, usualPeak([...this.#succeeded, ...running], this.#successes));
-    const [rose, tookMs] = [bytes - this.#rise.bytes, Math.max(1, now - this.#rise.at)];
+    const rose = bytes - this.#rise.bytes;
+    const tookMs = Math.max(1, now - this.#rise.at);
     if (rose > Math.max(growthStep.bytes, growthStep.share * bytes))
       this.#rise = { bytes, at: now, tookMs, bytesPerMs: rose / tookMs };
     this.#seenBytes = bytes;

@@ -101,7 +101,8 @@ class SwarmMemory {
   /** A task belongs where it fits, or else where it could once other programs end, or else on the largest machine. */
   #isPlaceFor(worker: Worker, job: Job, neededBytes: number): boolean {
     const prospectOn = (each: Worker): { readonly rank: number; readonly roomBytes: number } => {
-      const [bytes, budgetBytes] = [Math.max(neededBytes, this.#peakOn(each, job)), this.#budgetOf(each)];
+      const bytes = Math.max(neededBytes, this.#peakOn(each, job));
+      const budgetBytes = this.#budgetOf(each);
       const { swapBytes = 0, totalBytes = budgetBytes } = this.#measured.memoryOf(each.node) ?? {};
       const roomBytes = budgetBytes + (each.node === job.submitter ? swapBytes : 0);
       const isAttainable = bytes <= Math.max(roomBytes, attainableShare * totalBytes);

@@ -133,7 +133,12 @@ async function projectSubmission(context: CliContext, flags: HereFlags): Promise
   if (!isList && (given.newOnly ?? given.firstOnly ?? given.batch) !== undefined)
     throw usage('--new-only, --first-only and --batch need a list of tasks', "Add one, such as: --each-file '*.c'");
   return {
-    ...{ ...defaults, ...given, ...paths, argv, cwd: root, umask: process.umask() },
+    ...defaults,
+    ...given,
+    ...paths,
+    argv,
+    cwd: root,
+    umask: process.umask(),
     outputs: [...(given.noOutput === true ? [] : (defaults.outputs ?? [])), ...(paths.outputs ?? [])],
     env: { ...defaults.env, ...given.env },
     inputs: [...(defaults.inputs ?? []), ...(paths.inputs ?? [])],

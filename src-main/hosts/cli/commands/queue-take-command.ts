@@ -101,7 +101,10 @@ async function runOne(consumer: Consumer, delivery: Delivery, timeoutMs: number 
   const signal = AbortSignal.any([consumer.signal, delivery.lost]);
   if (signal.aborted || !(await delivery.begin({ guard: true }))) return;
   const outcome = await runForMessage(context, {
-    ...{ message, output, signal, timeoutMs },
+    message,
+    output,
+    signal,
+    timeoutMs,
     variables: { SKEIN_QUEUE: queue, SKEIN_MESSAGE: String(id), SKEIN_TRY: String(tries) },
     guard: mark === undefined ? undefined : { mark, watch: (pid) => delivery.begin({ pid }) },
   });

@@ -41,7 +41,10 @@ async function restart(context: CliContext, flags: RestartFlags): Promise<number
   const stop = new AbortController();
   const note = (line: string): void => void (context.format === 'json' || context.note(line));
   const series = restartMachines(machines, {
-    ...{ installed, drain, sleep, signal: stop.signal },
+    installed,
+    drain,
+    sleep,
+    signal: stop.signal,
     connect: async () => (await context.node()).client,
     onWarning: (text) => note(english(text)),
     onProgress: (_, text) => void (drain && context.note(english(text))),

@@ -87,7 +87,8 @@ async function split(
       `${file === undefined ? 'the file to split' : by === undefined ? '--by' : '--to'} is missing`,
       'For example: skein split film.mov --by 30s --to film.mp4 -- ffmpeg -i {} {out}',
     );
-  const [source, target] = [resolve(context.world.cwd, file), resolve(context.world.cwd, to)];
+  const source = resolve(context.world.cwd, file);
+  const target = resolve(context.world.cwd, to);
   if (source === target) throw usage('--to names the input file', 'Choose another name for the result.');
   const job: Submission = {
     name: basename(target).slice(0, 120),

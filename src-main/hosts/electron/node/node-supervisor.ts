@@ -78,7 +78,9 @@ export class NodeSupervisor {
   /** Starts a node that was stopped or has failed. */
   start(): void {
     if (this.#state.kind !== 'stopped' && this.#state.kind !== 'failed') return;
-    [this.#shouldStart, this.#crashes, this.#contestedStarts] = [true, 0, 0];
+    this.#shouldStart = true;
+    this.#crashes = 0;
+    this.#contestedStarts = 0;
     this.#setState({ kind: 'starting' });
   }
 
@@ -117,7 +119,9 @@ export class NodeSupervisor {
   async #monitor(connection: NodeConnection): Promise<void> {
     const { client } = connection;
     const since = performance.now();
-    [this.#connection, this.#shouldStart, this.#contestedStarts] = [connection, false, 0];
+    this.#connection = connection;
+    this.#shouldStart = false;
+    this.#contestedStarts = 0;
     try {
       const process = await processInfo(client);
       // A restart keeps the flags of the node that it replaces.

@@ -39,7 +39,8 @@ export class AppTray {
     if (image !== this.#shown.image) this.#tray.setImage(nativeImage.createFromPath(image));
     if (toolTip !== this.#shown.toolTip) this.#tray.setToolTip(toolTip);
     if (menu !== this.#shown.menu && entries !== null) this.#tray.setContextMenu(Menu.buildFromTemplate(entries));
-    [this.#model, this.#shown] = [model, { image, toolTip, menu }];
+    this.#model = model;
+    this.#shown = { image, toolTip, menu };
   }
 
   /** Unlike the Dock's badge, a text in the menu bar needs no permission. */

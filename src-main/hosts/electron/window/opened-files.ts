@@ -25,7 +25,8 @@ export class OpenedFileQueue {
   }
 
   async take(): Promise<OpenedFiles | null> {
-    const [paths, wasHidden] = [[...this.#paths], this.#wasHidden];
+    const paths = [...this.#paths];
+    const wasHidden = this.#wasHidden;
     if (paths.length === 0) return null;
     this.#paths.clear();
     const entries = await Promise.all(paths.map(readEntry));

@@ -10,7 +10,8 @@ export function fitBounds(bounds: Rectangle | null, area: Rectangle): Rectangle 
   const size = bounds ?? defaultSize;
   const width = clamp(size.width, minimumSize.width, area.width);
   const height = clamp(size.height, minimumSize.height, area.height);
-  const [spareX, spareY] = [area.width - width, area.height - height];
+  const spareX = area.width - width;
+  const spareY = area.height - height;
   return {
     x: clamp(bounds?.x ?? area.x + Math.round(spareX / 2), area.x, area.x + spareX),
     y: clamp(bounds?.y ?? area.y + Math.round(spareY / 2), area.y, area.y + spareY),

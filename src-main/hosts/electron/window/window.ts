@@ -68,7 +68,8 @@ export class AppWindow {
   }
 
   keepPage(on: boolean, isUnsaved: boolean): void {
-    [this.#keepsPage, this.#isUnsaved] = [on, isUnsaved];
+    this.#keepsPage = on;
+    this.#isUnsaved = isUnsaved;
     if (!on && !this.#isOpen) this.#destroy();
   }
 
@@ -154,7 +155,8 @@ export class AppWindow {
     const window = this.#window;
     // A Linux dock would show the last value for ever.
     if (this.#anchor === null) window?.setProgressBar(noProgress);
-    [this.#window, this.#isOpen] = [null, false];
+    this.#window = null;
+    this.#isOpen = false;
     // The caller may be one of the window's own events.
     setTimeout(() => window?.destroy());
   }

@@ -34,7 +34,7 @@ export async function applyEdits(run: ChangeRun): Promise<readonly Edit[]> {
       returned: 'edited',
       here: run.has(name, given) ? 'given' : run.has(name, null) ? 'nothing' : 'other',
       producer: isContested ? 'sibling' : undefined,
-      applies: true,
+      apply: true,
       isFromHere: true,
       isOpenDatabase: areOpen[index] === true,
     });

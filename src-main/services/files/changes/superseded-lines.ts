@@ -64,7 +64,8 @@ function rangesWithout(file: Buffer, end: number, texts: readonly AddedText[]): 
 /** The digests by which `AddedText.head` would name the lines of a file. Null for a file that is too large. */
 export async function digestsOfLines(path: string): Promise<ReadonlySet<string> | null> {
   if ((await stat(toFsPath(path))).size > fileBytesMax) return null;
-  const [file, digests] = [await readFile(toFsPath(path)), new Set<string>()];
+  const file = await readFile(toFsPath(path));
+  const digests = new Set<string>();
   for (let at = 0; at < file.length; at = endOfLine(file, at))
     digests.add(digestOfText(file.subarray(at, endOfLine(file, at))));
   return digests;

@@ -31,8 +31,11 @@ export const digestOfText = (text: Uint8Array): string => hash('sha256', text, '
 
 /** Describes text that was appended. `isLines` if it is whole lines of text, as opposed to binary data or part of a line. */
 export async function describeText(range: ByteRange): Promise<AddedText & { readonly isLines: boolean }> {
-  const [whole, head] = [createHash('sha256'), createHash('sha256')];
-  let [isInHead, isBinary, last] = [true, false, 0];
+  const whole = createHash('sha256');
+  const head = createHash('sha256');
+  let isInHead = true;
+  let isBinary = false;
+  let last = 0;
   for await (const chunk of readRange(range)) {
     whole.update(chunk);
     const end = chunk.indexOf(newline);

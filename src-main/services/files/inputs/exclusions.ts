@@ -39,7 +39,8 @@ export class Exclusions {
 
   /** Like `excludedBy`, for a path of unknown type. Calls `lstat` only if the type matters. */
   excludedAs(path: string): RuleSource | null {
-    const [asFile, asFolder] = [this.excludedBy(path, false), this.excludedBy(path, true)];
+    const asFile = this.excludedBy(path, false);
+    const asFolder = this.excludedBy(path, true);
     if (asFile === asFolder) return asFile;
     return lstatSync(toFsPath(path), { throwIfNoEntry: false })?.isDirectory() === true ? asFolder : asFile;
   }

@@ -126,7 +126,8 @@ async function walkFolder(
     (real, inside) =>
       rules?.enter(name, real, inside) ?? null;
   // Hot path for many thousands of entries: prefixes are computed once instead of calling `join` for each.
-  const [above, within] = [join(folder, sep), path === '' ? '' : `${path}/`];
+  const above = join(folder, sep);
+  const within = path === '' ? '' : `${path}/`;
   const folders = names.filter((_, at) => founds[at]?.type === 'folder').map((name) => above + name);
   const prefetched = new Map<string, typeof listing>();
   const prefetch = (): void => {
@@ -139,7 +140,8 @@ async function walkFolder(
   };
   prefetch();
   for (let at = 0; at < names.length && options.remaining() > 0; at++) {
-    const [name, found] = [names[at] ?? '', founds[at] ?? null];
+    const name = names[at] ?? '';
+    const found = founds[at] ?? null;
     if (found === null) continue;
     const absolute = above + name;
     const inner = within + name;
@@ -174,7 +176,8 @@ export async function selectLink(
   const written = isAbsolute(text) ? null : posix.join(posix.dirname(path), text);
   const stays = written !== null && !options.filesOnly && isBelow(written, tree?.path ?? '', '/');
   if (target === null) {
-    const [name, lost] = [readableName(path), readableName(text)];
+    const name = readableName(path);
+    const lost = readableName(text);
     options.remark(
       msg('files.brokenLink', { name, target: lost, detail: stays ? '' : phrase`, ${msg('files.andLeftOut')}` }),
     );

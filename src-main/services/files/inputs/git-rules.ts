@@ -65,7 +65,8 @@ export async function gitRulesFor(
 }
 
 function repositoriesOf(paths: readonly string[]): readonly string[] {
-  const [visited, roots] = [new Set(paths), new Array<string>()];
+  const visited = new Set(paths);
+  const roots = new Array<string>();
   for (const folder of visited)
     if (existsSync(join(folder, '.git'))) roots.push(folder);
     else visited.add(dirname(folder));

@@ -109,7 +109,8 @@ const inEitherCase = (glob: string): string =>
   );
 
 function bothCases(text: string): string {
-  const [lower, upper] = [text.toLowerCase(), text.toUpperCase()];
+  const lower = text.toLowerCase();
+  const upper = text.toUpperCase();
   return lower === upper || lower.length !== upper.length ? text : lower + upper;
 }
 

@@ -20,7 +20,8 @@ export function nodeStateIn(folder: string, listing?: readonly string[]): ((name
     return (name) =>
       homeFiles.has(name) || (!isAvoided(join(folder, name)) && isOnlyState(join(folder, name), layoutInHome(name)));
   const steps = locate(folder) ?? [];
-  const [top, last] = [steps[0], steps.at(-1)];
+  const top = steps[0];
+  const last = steps.at(-1);
   if (top === undefined || typeof last?.layout.entries !== 'object' || isAvoided(top.path)) return null;
   return (name) => isOnlyState(join(folder, name), layoutOfEntry(last.layout, name));
 }

@@ -120,7 +120,8 @@ export async function referenceEntries(
     selected.filter((entry) => entry.type === 'file'),
     store.statReader,
   );
-  const [entries, sources] = [new Array<StagedEntry>(), new Array<SourceFile>()];
+  const entries = new Array<StagedEntry>();
+  const sources = new Array<SourceFile>();
   for (const entry of selected) {
     if (entry.type !== 'file') {
       entries.push(entry);

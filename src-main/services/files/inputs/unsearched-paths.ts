@@ -38,7 +38,8 @@ export async function findUnsearchedPaths(
 ): Promise<readonly string[]> {
   if (!pattern.includes('*')) return [];
   const { glob, start } = parseGlob(pattern);
-  const [root, rest] = [resolve(cwd, start), glob.slice(start.length)];
+  const root = resolve(cwd, start);
+  const rest = glob.slice(start.length);
   const matches = compileGlobMatcher(rest);
   const depthMax = rest.includes('**') ? Infinity : rest.split('/').length;
   const base = pathWithin(cwd, root) === null ? root : cwd;
@@ -51,7 +52,8 @@ export async function findUnsearchedPaths(
     const entries: Entry[] = [];
     for (const entry of listed ?? []) {
       const name = nameFromBytes(entry.name);
-      const [names, path] = [[...folder, name], join(root, ...folder, name)];
+      const names = [...folder, name];
+      const path = join(root, ...folder, name);
       const target = entry.isSymbolicLink() ? await stat(toFsPath(path)).catch(() => entry) : entry;
       const isFolder = target.isDirectory();
       if (

@@ -92,7 +92,8 @@ export class LedgerTables {
   /** Appends the entries that `change` returns. */
   async write(id: TableId, change: (table: KeyedLog) => Promise<ReadonlyMap<string, unknown>>): Promise<void> {
     const { limits } = this.#options;
-    const [name, names] = [nameOf(id), await this.#list()];
+    const name = nameOf(id);
+    const names = await this.#list();
     await this.#use(name, async (table) => {
       const { bytes } = table;
       names.add(name);

@@ -127,7 +127,8 @@ export class PlacedFiles {
         for (const result of added) {
           const all = [result, ...before(result)];
           if (arrival === 'earlier') all.sort((one, other) => other.run.submittedAt - one.run.submittedAt);
-          const [latest, occupant] = [latestOfEachCommand(all), all.find((each) => inPlace.has(each))];
+          const latest = latestOfEachCommand(all);
+          const occupant = all.find((each) => inPlace.has(each));
           set(
             result.entry.path,
             all.filter((each) => each === occupant || latest.includes(each)),

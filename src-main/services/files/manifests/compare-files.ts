@@ -29,7 +29,8 @@ export async function isSameFile(path: string, staged: StagedFile, store: Conten
 export async function isSameContent(one: StagedFile, other: StagedFile, store: ContentStore): Promise<boolean> {
   if (one.bytes !== other.bytes) return false;
   if (one.hash === other.hash && one.at === other.at) return true;
-  const [left, right] = [await store.pathOf(one.hash), await store.pathOf(other.hash)];
+  const left = await store.pathOf(one.hash);
+  const right = await store.pathOf(other.hash);
   if (left === null || right === null) return false;
   return sameBytes({ path: left, at: one.at }, { path: right, at: other.at }, one.bytes);
 }
@@ -37,7 +38,8 @@ export async function isSameContent(one: StagedFile, other: StagedFile, store: C
 export async function sameBytes(left: FileOffset, right: FileOffset, bytes: number): Promise<boolean> {
   await using one = await open(toFsPath(left.path));
   await using other = await open(toFsPath(right.path));
-  const [here, there] = [Buffer.allocUnsafe(chunkBytes), Buffer.allocUnsafe(chunkBytes)];
+  const here = Buffer.allocUnsafe(chunkBytes);
+  const there = Buffer.allocUnsafe(chunkBytes);
   for (let done = 0; done < bytes;) {
     const length = Math.min(chunkBytes, bytes - done);
     const [{ bytesRead }, found] = await Promise.all([

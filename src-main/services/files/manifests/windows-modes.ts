@@ -9,7 +9,8 @@ import type { SwarmState } from '../../../core/state-machine/state.ts';
 import type { ContentStore } from '../../../ports/content-store.ts';
 import { filesOf } from '../../../formats/staged-entries.ts';
 
-const [writable, readOnly] = [0o666, 0o444];
+const writable = 0o666;
+const readOnly = 0o444;
 /** `#!`, ELF and 64-bit Mach-O. */
 const executableMagic = ['#!', '\x7fELF', '\xcf\xfa\xed\xfe'];
 const magicBytes = 4;

@@ -44,7 +44,8 @@ export function compileGlobMatcher(pattern: string): GlobMatcher {
 function expandBraces(pattern: string): readonly string[] {
   const group = /\{([^{}]*,[^{}]*)\}/.exec(pattern);
   if (group === null) return [pattern];
-  const [before, after] = [pattern.slice(0, group.index), pattern.slice(group.index + group[0].length)];
+  const before = pattern.slice(0, group.index);
+  const after = pattern.slice(group.index + group[0].length);
   return (group[1] ?? '').split(',').flatMap((part) => expandBraces(before + part + after));
 }
 
@@ -86,13 +87,24 @@ function matchesSegment(step: Exclude<Step, typeof globstar>, name: string): boo
   const chars = [...name];
   const [first] = step;
   if (chars[0] === '.' && (first === anyChars || first === undefined || !isLiteral(first, '.'))) return false;
-  let [at, taken, star, from] = [0, 0, -1, 0];
+  let at = 0;
+  let taken = 0;
+  let star = -1;
+  let from = 0;
   while (taken < chars.length) {
     const wanted = step[at];
-    if (wanted === anyChars) [star, from, at] = [at, taken, at + 1];
-    else if (wanted !== undefined && isInCharSet(wanted, chars[taken] ?? '')) [at, taken] = [at + 1, taken + 1];
-    else if (star >= 0) [at, from, taken] = [star + 1, from + 1, from + 1];
-    else return false;
+    if (wanted === anyChars) {
+      star = at;
+      from = taken;
+      at = at + 1;
+    } else if (wanted !== undefined && isInCharSet(wanted, chars[taken] ?? '')) {
+      at = at + 1;
+      taken = taken + 1;
+    } else if (star >= 0) {
+      at = star + 1;
+      from += 1;
+      taken = from;
+    } else return false;
   }
   return step.slice(at).every((rest) => rest === anyChars);
 }

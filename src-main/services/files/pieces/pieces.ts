@@ -230,7 +230,8 @@ export class Pieces {
 
   async #keep(path: string, { hold, signal }: Operation, isOutside = false): Promise<StoredFile> {
     const { store } = this.#options;
-    const [files, options] = [await this.#select([path]), { hold, signal, mayMove: true }];
+    const files = await this.#select([path]);
+    const options = { hold, signal, mayMove: true };
     if (isOutside && files[0] !== undefined && files[0].bytes > pieceBytes)
       return unwrapResult(await store.reference(files[0], options));
     const [stored] = unwrapResult(await store.stage(files, options));

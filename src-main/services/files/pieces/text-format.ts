@@ -31,7 +31,8 @@ export const textFormat: FileFormat = {
   units: ['bytes', 'lines'],
 
   async cut(source, { size: { unit, amount }, ...request }, { folder, signal, remark }, early) {
-    const [start, name] = [await readStart(toFsPath(source)), basename(source)];
+    const start = await readStart(toFsPath(source));
+    const name = basename(source);
     if (start.includes(0)) return uncut(msg('split.notText', { name }));
     const packed = request.results.find((path) => concatenable.test(path));
     const hasHeader = isTable(source) && request.hasHeader;
@@ -118,7 +119,9 @@ async function* countingLines(chunks: AsyncIterable<Buffer>, counted: { lines: n
 }
 
 async function* planRecords(chunks: AsyncIterable<Buffer>, options: RecordOptions): AsyncGenerator<PlannedPiece> {
-  let [headerBytes, start, end] = [0, 0, 0];
+  let headerBytes = 0;
+  let start = 0;
+  let end = 0;
   const piece = (): PlannedPiece => ({ type: 'range', bytes: headerBytes + end - start, headerBytes, start, end });
   for await (const { part, isHeader, endsPiece } of scanRecords(chunks, options)) {
     end += part.length;

@@ -23,7 +23,8 @@ export function appendRuleFor(files: AppendedFiles | undefined, path: string): R
 }
 
 function compileRules(files: AppendedFiles): (path: string) => Rule {
-  const [merged, kept] = [new Set(files.merged), new Set(files.kept)];
+  const merged = new Set(files.merged);
+  const kept = new Set(files.kept);
   const names = files.kept.flatMap((path) => (path.startsWith('*/') ? compileGlobMatcher(path.slice(2)) : []));
   const replaced = files.replaced.filter((path) => /[^*/]/.test(path)).map((path) => compileGlobMatcher(path));
   return (path) => {

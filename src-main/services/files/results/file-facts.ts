@@ -151,8 +151,8 @@ async function findingsOf(
       given?.type === 'file' &&
       entry.type === 'file' &&
       !changes.isWrittenByThisTask(path),
-    applies: policy.apply === true,
-    overwrites: policy.overwrite,
+    apply: policy.apply === true,
+    overwrite: policy.overwrite,
     editsInputs:
       !policy.isUnnamed || project !== undefined || (state !== undefined && entry.path.startsWith(`${state}/`)),
     isUnnamed: policy.isUnnamed,

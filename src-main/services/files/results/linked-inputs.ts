@@ -23,7 +23,8 @@ export async function linkedInputs(
   const links: [string, string][] = [];
   for (const { type, path } of sent) {
     if (type !== 'folder' || !named.has(path) || !(await isLink(join(cwd, path)))) continue;
-    const [target, home] = [await realPath(join(cwd, path)), await realFolder(homedir())];
+    const target = await realPath(join(cwd, path));
+    const home = await realFolder(homedir());
     if (target === null || target === home || pathWithin(target, home) !== null) continue;
     if (homeConfiguration.test(pathWithin(home, target)?.split('/')[0] ?? '')) continue;
     if (!target.split(/[\\/]/).some((name) => repository.test(name)))

@@ -141,7 +141,8 @@ export class PieceResults {
       );
     const isOutside =
       isJoined || names.some((name) => record.spilled.has(name)) || !(await takes(2 * totalFileBytes(results)));
-    const [hold, remarks] = [store.hold(), new Array<Text>()];
+    const hold = store.hold();
+    const remarks = new Array<Text>();
     try {
       // A home that was restored from a backup does not know how the cut ended.
       if (split.isBeingCut === true) throw failureError('precondition-failed', msg('split.notScanned'));

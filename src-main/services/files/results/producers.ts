@@ -66,7 +66,8 @@ export class Producers {
       !isSameTask;
     if (isLeftOut && (item.file !== undefined || (await this.#isReused(job, result)))) return 'sibling';
     // The steps of overlapping runs are submitted in any order.
-    const [theirs, ours] = [result.run.workflowStartedAt, run.workflowStartedAt];
+    const theirs = result.run.workflowStartedAt;
+    const ours = run.workflowStartedAt;
     if (theirs !== undefined && ours !== undefined && theirs !== ours && result.run.name === run.name)
       return theirs > ours ? 'later-run' : 'earlier-run';
     if (result.run.command === run.command && result.run.submittedAt > run.submittedAt) return 'later-run';

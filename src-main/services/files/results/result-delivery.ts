@@ -102,7 +102,8 @@ export class ResultDelivery {
 
   /** Why a job or its results wait for their folder; null if they do not. */
   reasonOf(id: JobId): DeliveryProblem | null {
-    const [job, logged] = [this.#jobs.get(id), this.#tasks.job(id)];
+    const job = this.#jobs.get(id);
+    const logged = this.#tasks.job(id);
     return job === undefined || logged === null ? null : describeFolderWait(job, logged);
   }
 
@@ -436,7 +437,11 @@ export class ResultDelivery {
     if (logged === null || !returnsFiles(logged.spec)) return this.#jobs.get(id);
     const { taskCount, manifest, spec, submittedAt } = logged;
     const job: OwnJob = {
-      ...{ id, taskCount, manifest, spec, submittedAt },
+      id,
+      taskCount,
+      manifest,
+      spec,
+      submittedAt,
       machine: new JobDelivery(),
       record: null,
       waits: '',

@@ -10,7 +10,8 @@ import { readlink } from '../paths/read-only-fs.ts';
 const linkMode = 0o120_777;
 const chunkBytes = 256 * 1_024;
 /** The range of dates that ZIP can store. */
-const [firstDate, lastDate] = [new Date(1980, 0, 2), new Date(2107, 11, 30)];
+const firstDate = new Date(1980, 0, 2);
+const lastDate = new Date(2107, 11, 30);
 const omittedNamesMax = 1_000;
 
 interface ZipEntry {

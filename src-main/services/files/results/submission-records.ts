@@ -366,20 +366,18 @@ export class SubmissionRecords {
 
 const newHistory = (record: SubmissionRecord): LiveHistory => ({
   ...record,
-  ...{
-    received: new AttemptNumberMap(),
-    delivered: new AttemptNumberMap(),
-    waiting: new AttemptNumberMap(),
-    postponed: new Set(),
-    listBlobs: [],
-    published: new Set(),
-    joined: new Set(),
-    spilled: new Set(),
-    appendOffsets: new AppendOffsets(),
-    notices: new ResultNotices(),
-    existingAtFirst: record.existing,
-    ended: false,
-  },
+  received: new AttemptNumberMap(),
+  delivered: new AttemptNumberMap(),
+  waiting: new AttemptNumberMap(),
+  postponed: new Set(),
+  listBlobs: [],
+  published: new Set(),
+  joined: new Set(),
+  spilled: new Set(),
+  appendOffsets: new AppendOffsets(),
+  notices: new ResultNotices(),
+  existingAtFirst: record.existing,
+  ended: false,
 });
 
 function parseRecordLine(line: string): LiveHistory | null {

@@ -81,7 +81,10 @@ export class TailSender {
     if (submitter === self || this.#waiting >= waitingMax || this.#stopping.signal.aborted) return;
     const { job } = key;
     const batch: Batch = this.#openBatches.get(job) ?? {
-      ...{ job, submitter, ended: [], texts: 0 },
+      job,
+      submitter,
+      ended: [],
+      texts: 0,
       cancel: clock.setTimer(folder === null ? emptyBatchDelayMs : batchDelayMs, () => this.#dispatch(batch)),
     };
     this.#openBatches.set(job, batch);

@@ -64,7 +64,7 @@ export interface StoreOutputsOptions {
   /** Wall-clock time at which the process started. */
   readonly startedAt?: number;
   /** Present if the changes that the patterns do not select are to be reported. */
-  readonly reports?: Pick<DifferenceOptions, 'returnsEdits' | 'unreported'> | undefined;
+  readonly reports?: Pick<DifferenceOptions, 'apply' | 'unreported'> | undefined;
 }
 
 /** The output files of an attempt. */
@@ -109,7 +109,7 @@ export async function storeOutputs(
     inputs,
     store,
     startedAt,
-    apply: reports?.returnsEdits,
+    apply: reports?.apply,
   });
   if (changed.length > limit)
     return fail(
@@ -196,7 +196,8 @@ const makeReadable = (path: string, mode: number): Promise<void> =>
 async function filterReadable(
   entries: readonly SelectedEntry[],
 ): Promise<{ readonly readable: readonly SelectedEntry[]; readonly remarks: readonly Text[] }> {
-  const [readable, remarks]: [SelectedEntry[], Text[]] = [[], []];
+  const readable: SelectedEntry[] = [];
+  const remarks: Text[] = [];
   for (const entry of entries) {
     const filePath = entry.type === 'file' && (entry.mode & 0o444) !== 0o444 ? entry.absolute : null;
     const mayRead =

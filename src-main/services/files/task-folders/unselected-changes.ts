@@ -18,7 +18,7 @@ export interface DifferenceOptions {
   readonly store: ContentStore;
   readonly statReader: FileStatReader;
   readonly startedAt: number | undefined;
-  readonly returnsEdits: boolean;
+  readonly apply: boolean;
   /** Inputs that Skein itself has replaced or removed. */
   readonly unreported: readonly string[];
 }
@@ -27,7 +27,7 @@ export interface DifferenceOptions {
 export async function findUnselectedChanges(
   root: string,
   selected: readonly SelectedEntry[],
-  { inputs, store, statReader, startedAt, returnsEdits, unreported }: DifferenceOptions,
+  { inputs, store, statReader, startedAt, apply, unreported }: DifferenceOptions,
 ): Promise<{ readonly edits: readonly SelectedEntry[]; readonly absent: readonly AbsentEntry[] }> {
   const found = new Map<string, FileStat>();
   for await (const [path, stat] of walkStats(root, '', statReader)) found.set(path, stat);
@@ -45,11 +45,8 @@ export async function findUnselectedChanges(
     if (await hasChanged(entry, given.get(entry.path) ?? null, store, startedAt)) edited.push(entry);
   // Files that the user did not ask for matter only if they may be all that is left of a deleted one.
   const created = deleted.length === 0 ? [] : others.flatMap(([path]) => (given.has(path) ? [] : path));
-  const withheld = [
-    ...(returnsEdits ? [] : edited.map(({ path }) => path)),
-    ...created.filter((path) => !isBytecode(path)),
-  ];
-  return { edits: returnsEdits ? edited : [], absent: absentEntries(deleted, withheld) };
+  const withheld = [...(apply ? [] : edited.map(({ path }) => path)), ...created.filter((path) => !isBytecode(path))];
+  return { edits: apply ? edited : [], absent: absentEntries(deleted, withheld) };
 }
 
 const absentEntries = (deleted: readonly string[], withheld: readonly string[]): readonly AbsentEntry[] => [
@@ -69,7 +66,8 @@ export async function* walkStats(
   const absolute = join(root, folder);
   const listing = await statReader.list(absolute, Number.MAX_SAFE_INTEGER).catch(nullIfNotFound(absolute));
   for (const [at, name] of listing?.names.entries() ?? []) {
-    const [path, stat] = [posix.join(folder, name), listing?.founds[at]];
+    const path = posix.join(folder, name);
+    const stat = listing?.founds[at];
     if (stat) yield [path, stat];
     if (stat?.type === 'folder') yield* walkStats(root, path, statReader);
   }

@@ -118,9 +118,14 @@ export class BlobExchange {
   async fetch(hashes: readonly ContentHash[], asked: BlobFetchOptions): Promise<Result<null>> {
     const { signal, givesUp } = asked;
     const { store, clock } = this.#options;
-    let [bytes, mostBytes, progressAt] = [0, 0, clock.now()];
+    let bytes = 0;
+    let mostBytes = 0;
+    let progressAt = clock.now();
     const arrived = (more: number): void => {
-      if ((bytes += more) > mostBytes) [mostBytes, progressAt] = [bytes, clock.now()];
+      if ((bytes += more) > mostBytes) {
+        mostBytes = bytes;
+        progressAt = clock.now();
+      }
       asked.arrived?.(more);
     };
     const options = { ...asked, arrived };
@@ -335,7 +340,8 @@ export class BlobExchange {
     const content = unwrapHomeWrite(await store.receive({ hash, bytes }, digests));
     const arrived = (more: number): void => this.#reportProgress(hash, more);
     const startedAt = clock.now();
-    let [resumedBytes, taken] = [0, 0];
+    let resumedBytes = 0;
+    let taken = 0;
     const count = (more: number): void => {
       taken += more;
       arrived(more);

@@ -53,7 +53,8 @@ export class BlobServer {
     // Double buffering: one piece is read from disk while the other is being sent.
     using first = new SendBuffer(connection);
     using second = new SendBuffer(connection);
-    let [piece, other] = [first, second];
+    let piece = first;
+    let other = second;
     for (;;) {
       const request = await readBlobFrame(connection, messages.blobRequest);
       const { hash } = request;

@@ -43,7 +43,9 @@ export function pacedReceiver(
   download: Download,
 ): BulkConnection {
   const head = Buffer.alloc(4);
-  let [sliceBytes, left, isReading] = [0, 0, false];
+  let sliceBytes = 0;
+  let left = 0;
+  let isReading = false;
   const demand = (): Demand => link.demandFor(download.priority(), download.bytesLeft());
   let sent = link.demandFor('awaited', 0);
   const send = (acknowledges: boolean, data: Uint8Array = new Uint8Array()): Promise<void> =>

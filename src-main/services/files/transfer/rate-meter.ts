@@ -23,7 +23,9 @@ export class RateMeter {
     const isFirst = now - this.#sampledAt > pauseMs;
     if (this.#bytes === 0 || this.#busyMs < sampleMs[isFirst ? 'first' : 'later']) return false;
     this.#samples = [...(isFirst ? [] : this.#samples), this.#bytes / this.#busyMs].slice(-samplesKept);
-    [this.#bytes, this.#busyMs, this.#sampledAt] = [0, 0, now];
+    this.#bytes = 0;
+    this.#busyMs = 0;
+    this.#sampledAt = now;
     return true;
   }
 

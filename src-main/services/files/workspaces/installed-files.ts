@@ -54,7 +54,8 @@ export class InstalledLinks {
   async create(workspace: string, installed: readonly string[]): Promise<void> {
     const paths = [...installed];
     for (const path of paths) {
-      const [target, at] = [join(workspace, path), await this.#inside(path)];
+      const target = join(workspace, path);
+      const at = await this.#inside(path);
       const found = await lstat(target).catch(() => null);
       const names = found?.isDirectory() && !isPackageFolder(workspace, path) ? await readdir(target) : null;
       const isOwn = names !== null && paths.length + names.length <= installed.length + ownEntriesMax;
@@ -94,7 +95,9 @@ export class InstalledLinks {
   ): Promise<'nothing' | 'added' | 'changed'> {
     const caches = installed.filter((path) => isCache(workspace, path));
     const { found } = await scanTree(workspace, {
-      ...{ statReader, ignore: { exclude: [], git: [] }, entriesMax: Infinity },
+      statReader,
+      ignore: { exclude: [], git: [] },
+      entriesMax: Infinity,
       override: (path) => !path.endsWith('__pycache__') && !caches.includes(path),
     });
     const hasBirthTimes = !(await isBirthTimeFaked());

@@ -88,7 +88,8 @@ export async function revertMirror(
   if (shared !== last.shared || last.touched.some(affectsIgnoreRules)) return null;
   const common = sharedWithParents.get(shared) ?? withParents(shared);
   sharedWithParents.set(shared, common);
-  const [items, oldItems] = [withParents(own), withParents(last.own)];
+  const items = withParents(own);
+  const oldItems = withParents(last.own);
   if ([...items.keys()].some((path) => last.ignored.has(path))) return null;
   const changed = [...last.touched, ...oldItems.keys(), ...items.keys()];
   const paths = [...new Set([...changed, ...parentsOf(changed)])].sort(compareText);
@@ -187,7 +188,9 @@ export async function scanKept(
   if (tops.length === 0) return new Map();
   const parents = parentsOf(tops);
   const { found } = await scanTree(root, {
-    ...{ statReader: store.statReader, ignore, entriesMax: Infinity },
+    statReader: store.statReader,
+    ignore,
+    entriesMax: Infinity,
     override: (path) => parents.has(path) || (!packages.has(path) && isInstalled(tops, path) && undefined),
   });
   return new Map([...found].filter(([path]) => !mirrored.has(path) && !parents.has(path)));

@@ -289,7 +289,9 @@ export class Workspace {
     const spared = packages === undefined ? installed.filter((path) => !isPackageFolder(this.folder, path)) : [];
     const parents = parentsOf(spared);
     const { found } = await scanTree(this.folder, {
-      ...{ statReader: this.#store.statReader, ignore: noPatterns, entriesMax: Infinity },
+      statReader: this.#store.statReader,
+      ignore: noPatterns,
+      entriesMax: Infinity,
       override: (path) => parents.has(path) || isInstalled(spared, path),
     });
     const touched = [...found].flatMap(([path, { type, changedMs }]) =>

@@ -47,7 +47,8 @@ export class CatchUpGuard {
   observe(): void {
     const { clock, stores, isOnline, connected, consensus } = this.#options;
     // The monotonic clock may stop during sleep.
-    const [wall, online] = [clock.wall(), isOnline()];
+    const wall = clock.wall();
+    const online = isOnline();
     if (wall - this.#observedAt > sleepMs || (online && !this.#wasOnline)) {
       const jobs = stores.all.flatMap(({ owner, state }) => (owner === null ? [] : state.tasks.jobs()));
       this.#earlierJobs = new Set(jobs.flatMap(({ id, endedAt }) => (endedAt === null ? id : [])));
@@ -58,7 +59,8 @@ export class CatchUpGuard {
       this.#isStale = false;
       this.#until = clock.now() + catchUpMs / 3;
     }
-    [this.#observedAt, this.#wasOnline] = [wall, online];
+    this.#observedAt = wall;
+    this.#wasOnline = online;
     if (online) this.#onlineAt = wall;
   }
 

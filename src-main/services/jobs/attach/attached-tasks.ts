@@ -50,7 +50,10 @@ export class AttachedTasks {
   add(work: AttemptWork): Attachment {
     const name = attemptFolderName(work.key);
     const entry: Entry = {
-      ...{ work, client: null, connections: 0, cancelTimeout: () => undefined },
+      work,
+      client: null,
+      connections: 0,
+      cancelTimeout: () => undefined,
       stream: new ResumableStream(this.#clock),
       interrupt: new AbortController(),
       close: () => {

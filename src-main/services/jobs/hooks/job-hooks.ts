@@ -103,7 +103,8 @@ export class JobHooks {
         [...this.#waiting.values()].some((hook) => hook.manifest === manifest && hook.kind === kind)
       )
         continue;
-      const [name, hook] = [crypto.randomUUID(), { kind, manifest, target, cwd: submission.cwd, madeAt: clock.wall() }];
+      const name = crypto.randomUUID();
+      const hook = { kind, manifest, target, cwd: submission.cwd, madeAt: clock.wall() };
       await this.#fileOf(name).write(hook);
       this.#waiting.set(name, hook);
       this.#timer.within(pollMs);

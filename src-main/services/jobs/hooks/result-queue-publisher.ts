@@ -193,12 +193,15 @@ export class ResultQueuePublisher {
     const latest = task.attempts.at(-1);
     const delivered = (await results?.pathsOf(decidingAttemptName(task))) ?? { places: [], count: 0 };
     const body = {
-      ...{ job: job.id, task: task.index },
+      job: job.id,
+      task: task.index,
       element: item === undefined ? null : labelOf(item).slice(0, elementCharsMax),
-      ...{ state: task.state, reason: english(currentWording(task.reason)).slice(0, reasonCharsMax) },
+      state: task.state,
+      reason: english(currentWording(task.reason)).slice(0, reasonCharsMax),
       exitCode: exitCodeOf(latest?.outcome ?? null),
       machine: latest === undefined ? null : this.#options.nameOf(latest.node),
-      ...{ files: takeUpToChars(delivered.places, filesCharsMax), fileCount: delivered.count },
+      files: takeUpToChars(delivered.places, filesCharsMax),
+      fileCount: delivered.count,
     };
     const key = `result ${job.id}.${decidingAttemptName(task)} ${job.manifest.slice(0, 16)}`;
     return { body: JSON.stringify(body), priority: 0, key, retries, delayMs: 0 };

@@ -85,7 +85,10 @@ export class CopyDelays {
         yield frame;
       }
     } finally {
-      if (delay !== undefined) [delay.waiters, delay.leftAt] = [delay.waiters - 1, this.#options.clock.now()];
+      if (delay !== undefined) {
+        delay.waiters = delay.waiters - 1;
+        delay.leftAt = this.#options.clock.now();
+      }
     }
   }
 

@@ -150,7 +150,8 @@ class JobCopy {
   }
 
   update(job: Job, candidates: readonly NodeId[]): void {
-    [this.#job, this.#candidates] = [job, candidates];
+    this.#job = job;
+    this.#candidates = candidates;
     this.#releaseFinished();
     void this.#report();
     if (!this.#isCopying && this.#options.clock.now() >= this.#retryAt) void this.#tryToCopy();
@@ -184,7 +185,9 @@ class JobCopy {
   async #tryToCopy(): Promise<void> {
     this.#isCopying = true;
     await this.#copy().catch((error: unknown) => this.#fail(error, retryMs.failed));
-    [this.#isCopying, this.#unverified, this.#current] = [false, 0, null];
+    this.#isCopying = false;
+    this.#unverified = 0;
+    this.#current = null;
     await this.#report();
   }
 

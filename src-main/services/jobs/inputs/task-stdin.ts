@@ -12,8 +12,13 @@ import { renameFile } from '../../../os/single-files.ts';
 
 /** A stored blob as the standard input of one task. */
 export const asStdinFile = ({ hash, at, bytes }: StoredFile): StagedFile => ({
-  ...{ type: 'file', path: stdinStagingPath, hash, at, bytes },
-  ...{ mode: 0o600, modifiedMs: null },
+  type: 'file',
+  path: stdinStagingPath,
+  hash,
+  at,
+  bytes,
+  mode: 0o600,
+  modifiedMs: null,
 });
 
 /** Selects the local file that every task of a submission reads as standard input. */

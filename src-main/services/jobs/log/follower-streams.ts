@@ -200,7 +200,8 @@ export class FollowerStreams {
       } else {
         // An unfinished job may have changed at the follower and then changed back here, so it is always sent.
         const snapshot = copy.snapshot((job) => job.endedAt === null || digests.get(job.id) !== jobDigest(job));
-        [known, digests] = [copy.slot, jobDigests(copy)];
+        known = copy.slot;
+        digests = jobDigests(copy);
         await writeUpdate(stream, { type: 'snapshot', snapshot });
       }
     }

@@ -142,7 +142,8 @@ export class JobLogManager {
     stream: Exchange,
   ): Promise<void> {
     const { roleOf, isRemoved, folders, clock } = this.#options;
-    const [owner, isCurrent] = [author ?? stream.peer, service === requests.followLog];
+    const owner = author ?? stream.peer;
+    const isCurrent = service === requests.followLog;
     const mayWrite = stream.peer === owner || (isCurrent && mayWriteLogs(roleOf(stream.peer)));
     const isKnown = roleOf(owner) !== null || isRemoved(owner);
     const upstream = new WriterStream(stream, { epoch: edition, level }, clock);

@@ -56,7 +56,8 @@ export class JobLogStorage {
     this.#replayedJobs = 0;
     const parts: Uint8Array[] = [];
     for (const record of records) {
-      const [kind, body] = [record[0], record.subarray(1)];
+      const kind = record[0];
+      const body = record.subarray(1);
       if (kind === recordKinds.entry) {
         const logged = unwrapResult(decodeLogEntry(body));
         updatedAt = logged.at;

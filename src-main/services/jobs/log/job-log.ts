@@ -116,7 +116,11 @@ export class JobLog implements JobStore {
     this.#loading = 'running';
     try {
       const stored = await this.#disk?.load(this.owner);
-      if (stored) [this.#copy, this.#storedAt, this.#epoch] = [stored.copy, stored.updatedAt, `${run}/stored`];
+      if (stored) {
+        this.#copy = stored.copy;
+        this.#storedAt = stored.updatedAt;
+        this.#epoch = `${run}/stored`;
+      }
       this.#loading = 'done';
       this.#fault = null;
       this.#options.emit({ type: 'state-replaced', slot: this.#copy.slot });
@@ -169,7 +173,8 @@ export class JobLog implements JobStore {
       return upstream.decline();
     }
     this.#upstream?.close();
-    [this.#upstream, this.#isInSync] = [upstream, false];
+    this.#upstream = upstream;
+    this.#isInSync = false;
     try {
       await this.#stepDown();
       await upstream.handshake(this.#copy, this.#epoch, service === requests.followLog && this.#epoch !== '');
@@ -185,7 +190,9 @@ export class JobLog implements JobStore {
     } finally {
       upstream.close();
       if (this.#upstream === upstream) {
-        [this.#upstream, this.#isInSync, this.#silentSince] = [null, false, clock.now()];
+        this.#upstream = null;
+        this.#isInSync = false;
+        this.#silentSince = clock.now();
         emit({ type: 'contact-changed' });
       }
     }

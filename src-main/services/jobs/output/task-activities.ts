@@ -202,7 +202,8 @@ export class TaskActivities {
   #record(node: NodeId, report: Report): void {
     const { clock, changed } = this.#options;
     if (isEmpty(report) && !this.#reports.has(node)) return;
-    const [before, text] = [this.#reports.get(node)?.text, JSON.stringify(report)];
+    const before = this.#reports.get(node)?.text;
+    const text = JSON.stringify(report);
     if (isEmpty(report)) this.#reports.delete(node);
     else this.#reports.set(node, { at: clock.now(), text, ...indexed(report) });
     this.#timer.within(repeatMs);

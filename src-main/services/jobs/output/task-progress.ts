@@ -18,7 +18,8 @@ const repeatMs = 3_000;
 const lineBytesMax = 1_024;
 const pollsPerOutputScan = 3;
 /** How much is read from the start and from the end of each output stream. */
-const [headBytes, tailBytes] = [16_384, 4_096];
+const headBytes = 16_384;
+const tailBytes = 4_096;
 const textCharsMax = 80;
 
 /** The progress that a task reports. */

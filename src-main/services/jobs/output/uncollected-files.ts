@@ -80,7 +80,8 @@ export function suggestOutputPattern(
 function substitutePlaceholder(path: string, candidates: readonly (readonly [string, string])[]): string {
   for (const [text, placeholder] of candidates)
     for (let at = path.indexOf(text); text !== '' && at >= 0; at = path.indexOf(text, at + 1)) {
-      const [before, after] = [path.slice(0, at), path.slice(at + text.length)];
+      const before = path.slice(0, at);
+      const after = path.slice(at + text.length);
       if (!/[\p{L}\p{N}]$/u.test(before) && !/^[\p{L}\p{N}]/u.test(after)) return `${before}${placeholder}${after}`;
     }
   return path;

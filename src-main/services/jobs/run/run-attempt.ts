@@ -27,7 +27,8 @@ export async function runAttempt(
   signal: AbortSignal,
 ): Promise<AttemptEnd> {
   const { store, clock } = prepare;
-  const [hold, pin] = [store.hold(), store.hold('task-input')];
+  const hold = store.hold();
+  const pin = store.hold('task-input');
   let workspace: TaskWorkspace | undefined;
   let times = { startedAt: 0, since: clock.now() };
   try {

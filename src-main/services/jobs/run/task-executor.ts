@@ -117,7 +117,9 @@ export class TaskExecutor {
       changed: () => this.#capacity.admit(),
     });
     this.#suspender = new TaskSuspender({
-      ...{ clock, limiter: this.#capacity, rest: options.rest },
+      clock,
+      limiter: this.#capacity,
+      rest: options.rest,
       mayGoElsewhere: ({ key }) => this.#capacityElsewhere()(key),
     });
     this.#unstarted = new UnstartedTasks({

@@ -85,7 +85,8 @@ export class EtaEstimator {
   #typicalMs({ id, taskCount, counts }: Job): number | null {
     const started = taskCount - counts.waiting;
     const step = Math.max(1, started / samplesMax);
-    let [sum, ended] = [0, 0];
+    let sum = 0;
+    let ended = 0;
     for (let at = 0; at < started; at += step) {
       const task = this.#options.tasks().task(id, Math.floor(at));
       const attempt = task?.state === 'succeeded' ? task.attempts.at(-1) : undefined;
@@ -101,7 +102,9 @@ const isPrefetched = ({ reason }: Attempt): boolean => codeOf(reason) === 'place
 const slotTakenAt = (attempt: Attempt): number =>
   (isPrefetched(attempt) ? attempt.startedAt : null) ?? attempt.assignedAt;
 
-const [secondMs, minuteMs, hourMs] = [1_000, 60_000, 3_600_000];
+const secondMs = 1_000;
+const minuteMs = 60_000;
+const hourMs = 3_600_000;
 
 /** Formats a remaining time, rounded to match the precision of an estimate: “about 4 min left”. */
 export function formatJobTimeLeft(leftMs: number): Text {

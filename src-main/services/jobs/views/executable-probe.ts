@@ -42,7 +42,8 @@ export async function probePlacementOutlook(
     missing = new Map(),
   }: { readonly isUrgent?: boolean; readonly missing?: ReadonlyMap<NodeId, string[]> } = {},
 ): Promise<PlacementOutlook> {
-  const [lacking, where] = [new Set<NodeId>(), new Set<NodeId>()];
+  const lacking = new Set<NodeId>();
+  const where = new Set<NodeId>();
   const job = { spec, submitter: peer.self, rejectedBy: new Map<NodeId, string>(), lacking, where };
   if (spec.environment !== undefined) return job;
   for (const [node, { length }] of missing) if (length > 0) lacking.add(node);

@@ -66,7 +66,11 @@ function candidateOf(
   const facts = swarm.state.inventory.attributesOf(node);
   return {
     worker: {
-      ...{ ...logged, session: sessionId(''), node, name, facts },
+      ...logged,
+      session: sessionId(''),
+      node,
+      name,
+      facts,
       slots: state.slots ?? Infinity,
       accepts: report?.accepts ?? logged?.accepts ?? { from: 'everyone' },
       // Only the log has the owner's answers and the commands of saved jobs.

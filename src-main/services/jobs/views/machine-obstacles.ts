@@ -74,7 +74,9 @@ export function obstaclesOn(job: PlaceableJob, candidate: Candidate, now: number
 const obstacle = (reason: Text | null, step: Step): Obstacle[] => (reason === null ? [] : [{ reason, step }]);
 
 const setting = (action: Step['action'], text: Text, ...flags: NonNullable<Step['args']>): Step => ({
-  ...{ action, text, by: 'manager' },
+  action,
+  text,
+  by: 'manager',
   args: ['accept', 'commands', ...flags],
 });
 
@@ -124,7 +126,9 @@ function permissionObstacles({ submitter }: PlaceableJob, { worker, role, state,
   const members = [...(accepts.from === 'listed' ? accepts.members : []), submitter].map((id) => ({ node: id }));
   return [
     ...obstacle(runsTasks(role) ? null : msg('machine.wrongRole'), {
-      ...{ action: 'set-role', text: msg('machine.setRole', { name }), by: 'admin' },
+      action: 'set-role',
+      text: msg('machine.setRole', { name }),
+      by: 'admin',
       args: ['peer', 'role', { node }, 'worker'],
     }),
     ...obstacle(
@@ -149,11 +153,9 @@ function limitObstacles(job: PlaceableJob, { name, node, limits = noLimits }: Wo
       setting('raise-limit', msg('machine.shareMemory', { name }), '--memory', memoryNeeded),
     ),
     ...obstacle(why({ asks, answers }), {
-      ...{
-        action: 'approve',
-        text: msg(findConsent(limits, work) === false ? 'machine.declined' : 'machine.approve', { name }),
-        by: 'owner',
-      },
+      action: 'approve',
+      text: msg(findConsent(limits, work) === false ? 'machine.declined' : 'machine.approve', { name }),
+      by: 'owner',
       args: job.id === undefined ? undefined : ['accept', String(job.id)],
     }),
   ];

@@ -127,7 +127,8 @@ function missingMachine(peer: AbsenceDependencies, job: Job, selectedTask: Task 
       }),
       hint: '',
     };
-  const [name, isAway] = [nameOf(peer, job.submitter), describeAbsence(peer, job.submitter)];
+  const name = nameOf(peer, job.submitter);
+  const isAway = describeAbsence(peer, job.submitter);
   return {
     reason: view.needsSubmitter(job)
       ? msg('status.assignerUnreachable', { name, isAway })

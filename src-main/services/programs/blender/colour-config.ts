@@ -30,7 +30,8 @@ export async function findColourConfig(
   const config = resolve(folder, named);
   const text = await readFile(config, 'utf8').catch(() => null);
   if (text === null) return { ...none, unreadable: [config] };
-  const [searched, luts] = [['.'], new Set<string>()];
+  const searched = ['.'];
+  const luts = new Set<string>();
   // An archive contains its LUTs.
   visit(parseDocument(config.endsWith('.ocioz') ? '' : text), {
     Pair(_, { key, value }, parents) {

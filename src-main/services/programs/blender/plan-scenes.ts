@@ -51,7 +51,9 @@ export async function planScenes(reader: SceneReader, plan: TaskPlan, context: P
     ),
   );
   const all = await readScenes({ self: machines.self, scenes: reader }, selected, {
-    ...{ files, installations, signal: submitting?.signal },
+    files,
+    installations,
+    signal: submitting?.signal,
     ask: submitting && ((questions, version) => askMember(questions, version, stats, submitting)),
   });
   const linked = linkedScenes(all, isUpload);
@@ -165,7 +167,10 @@ function tasksOf(
   const items = scenes.flatMap((scene, at) => {
     const { item, file, report } = scene;
     const project = JSON.stringify({
-      ...{ scene: file.path, root: layout.root, engine: report?.engine, runsScripts: report?.runsScripts },
+      scene: file.path,
+      root: layout.root,
+      engine: report?.engine,
+      runsScripts: report?.runsScripts,
       missing: new Set(missingOf(scene).map(({ path }) => path)).size,
     });
     const namedFiles = needed[at]?.filter((each) => !isShared(each)) ?? [];
@@ -195,7 +200,9 @@ async function askMember(
     questions.flatMap(({ scene, libraries }) => [scene, ...libraries].map(({ path }) => path)),
   );
   const items = questions.map(({ scene, libraries }, index) => ({
-    ...{ file: null, line: scene.path.replace(/.*\//, ''), index },
+    file: null,
+    line: scene.path.replace(/.*\//, ''),
+    index,
     named: { project: JSON.stringify({ scene: scene.path, root: layout.root }) },
     namedFiles: layout.place([scene, ...libraries]),
   }));

@@ -60,9 +60,10 @@ async function mp4Damage(file: FileBytes): Promise<Text | null> {
 }
 
 async function aviDamage({ size, read }: FileBytes): Promise<Text | null> {
-  for (let [at, framesEnd] = [12, 0]; at + 8 <= size;) {
+  for (let at = 12, framesEnd = 0; at + 8 <= size;) {
     const chunk = await read(at, 12);
-    const [name, bytes] = [chunk.toString('latin1', 0, 4) + chunk.toString('latin1', 8), chunk.readUInt32LE(4)];
+    const name = chunk.toString('latin1', 0, 4) + chunk.toString('latin1', 8);
+    const bytes = chunk.readUInt32LE(4);
     if (chunk.readUInt32LE() === 0)
       return at < endOfContents(Math.min(size, framesEnd)) && !(await read(at, 512)).some(Boolean)
         ? msg('verify.zeros')

@@ -2,7 +2,8 @@ import type { FileBytes } from './file-bytes.ts';
 
 const blockBytes = 64 * 1_024;
 const headerBytesMax = 12;
-const [segmentId, clusterId] = ['18538067', '1f43b675'];
+const segmentId = '18538067';
+const clusterId = '1f43b675';
 /** The IDs of a segment, of its children, and of those of a cluster. */
 const knownId =
   /^(18538067|114d9b74|1549a966|1654ae6b|1f43b675|1c53bb6b|1941a469|1043a770|1254c367|5854|e[7c]|a[037b]|bf)/;
@@ -12,10 +13,14 @@ const knownId =
  * where the last element ends, which is beyond the end of a file that is cut off.
  */
 export async function liveMatroskaBytes({ size, read }: FileBytes): Promise<number> {
-  let [start, block] = [0, await read(0, blockBytes)];
+  let start = 0;
+  let block = await read(0, blockBytes);
   let at = Math.max(0, block.indexOf(segmentId, 0, 'hex'));
   while (at < size) {
-    if (at + headerBytesMax > start + blockBytes) [start, block] = [at, await read(at, blockBytes)];
+    if (at + headerBytesMax > start + blockBytes) {
+      block = await read(at, blockBytes);
+      start = at;
+    }
     const header = block.subarray(at - start);
     const first = header.toString('hex', 0, Math.min(4, size - at));
     const idBytes = (knownId.exec(first)?.[0].length ?? 0) / 2;

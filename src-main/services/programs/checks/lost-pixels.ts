@@ -26,7 +26,7 @@ export async function checkPixels(conversion: Conversion, log: string): Promise<
 async function paddingLengths(path: string): Promise<readonly number[]> {
   await using file = await openBytes(path);
   const lengths = new Set<number>();
-  for (let [start, zeros] = [0, 0]; start < file.size; start += blockBytes) {
+  for (let start = 0, zeros = 0; start < file.size; start += blockBytes) {
     const block = await file.read(start, blockBytes + 1);
     for (let at = 0; at < blockBytes; at++) {
       if (zeros >= paddingBytesMin && block[at] === 0xff && block[at + 1] === 0xd9) lengths.add(zeros);

@@ -34,7 +34,7 @@ export const topBoxes = (file: FileBytes): Promise<readonly Box[]> => boxesIn(fi
 
 export async function boxesIn({ read }: FileBytes, parent: Omit<Box, 'type'>): Promise<readonly Box[]> {
   const boxes = [];
-  for (let [at, count] = [parent.contents, 0]; at < parent.end && count < partsMax; count++) {
+  for (let at = parent.contents, count = 0; at < parent.end && count < partsMax; count++) {
     const box = await read(at, 16);
     const isLarge = box.readUInt32BE() === 1;
     const bytes = isLarge ? Number(box.readBigUInt64BE(8)) : box.readUInt32BE();
@@ -46,7 +46,7 @@ export async function boxesIn({ read }: FileBytes, parent: Omit<Box, 'type'>): P
 }
 
 async function endsInChunk({ size, read }: FileBytes): Promise<boolean> {
-  for (let [at, count] = [0, 0]; at < size && count < partsMax; count++) {
+  for (let at = 0, count = 0; at < size && count < partsMax; count++) {
     const chunk = await read(at, 8);
     const bytes = chunk.readUInt32LE(4);
     // A program that writes to a pipe states about 2 or 4 GiB.

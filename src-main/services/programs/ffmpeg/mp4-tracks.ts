@@ -113,7 +113,8 @@ const sensorData = msg('verify.sensorData');
 
 /** Names a track that is left out, unless FFmpeg writes its content anew or it has none. */
 export function lostTrack(stream: Stream, { chapters }: Media): readonly Text[] {
-  const [type, track] = [stream.codec_type, describe(stream)];
+  const type = stream.codec_type;
+  const track = describe(stream);
   if (isPicture(stream)) return [msg('split.lostVideo', { track })];
   if (type === 'audio') return [msg('split.lostSound', { track })];
   if (type === 'subtitle') return [msg('split.lostSubtitles', { track })];

@@ -27,7 +27,8 @@ export const toneMapPlaceholder: FilePlaceholder = {
   values: Object.values(toneMapFilters),
   async fill(files) {
     const { dynamicRangeOf } = await import('./dynamic-range.ts');
-    const [values, unknown] = [new Array<string>(), new Array<string>()];
+    const values = new Array<string>();
+    const unknown = new Array<string>();
     for (const file of files) {
       const range = await dynamicRangeOf(file.absolute);
       // The sample file of a preview is empty.

@@ -31,8 +31,11 @@ export async function readHeifColours(file: FileBytes): Promise<{ icc?: Buffer |
 export async function hasFurtherPictures(file: FileBytes): Promise<boolean> {
   try {
     const meta = await readMeta(file);
-    const [pitm, iref, iinf] = [child(meta, 'pitm'), child(meta, 'iref'), child(meta, 'iinf')];
-    const [parts, width] = [new Set([pitm.readUIntBE(4, idBytes(pitm))]), idBytes(iref)];
+    const pitm = child(meta, 'pitm');
+    const iref = child(meta, 'iref');
+    const iinf = child(meta, 'iinf');
+    const parts = new Set([pitm.readUIntBE(4, idBytes(pitm))]);
+    const width = idBytes(iref);
     for (const { type, body } of boxesIn(iref.subarray(4))) {
       if (type === 'thmb' || type === 'auxl') parts.add(body.readUIntBE(0, width));
       if (type === 'dimg')
@@ -59,7 +62,7 @@ export async function hasSharedParts(file: FileBytes): Promise<boolean> {
 }
 
 async function readMeta({ read }: FileBytes): Promise<Buffer> {
-  for (let [at, count] = [0, 0]; count < 16; count++) {
+  for (let at = 0, count = 0; count < 16; count++) {
     const box = await read(at, 16);
     const bytes = box.readUInt32BE() === 1 ? Number(box.readBigUInt64BE(8)) : box.readUInt32BE();
     if (bytes < 8) break;
@@ -85,16 +88,21 @@ const idBytes = (box: Buffer): number => (box[0] === 0 ? 2 : 4);
 
 /** Those of the primary item, then those of its first tile. A gain map or a depth map has others. */
 function colourBoxes(meta: Buffer): readonly Buffer[] {
-  const [pitm, iref, iprp] = [child(meta, 'pitm'), child(meta, 'iref'), child(meta, 'iprp')];
+  const pitm = child(meta, 'pitm');
+  const iref = child(meta, 'iref');
+  const iprp = child(meta, 'iprp');
   const primary = pitm.readUIntBE(4, idBytes(pitm));
   const tile = [...boxesIn(iref.subarray(4))]
     .find(({ type, body }) => type === 'dimg' && body.readUIntBE(0, idBytes(iref)) === primary)
     ?.body.readUIntBE(idBytes(iref) + 2, idBytes(iref));
-  const [ipma, properties] = [child(iprp, 'ipma'), [...boxesIn(child(iprp, 'ipco'))]];
+  const ipma = child(iprp, 'ipma');
+  const properties = [...boxesIn(child(iprp, 'ipco'))];
   const indexBytes = 1 + (ipma.readUInt8(3) % 2);
-  const [own, ofTile] = [new Array<Buffer>(), new Array<Buffer>()];
+  const own = new Array<Buffer>();
+  const ofTile = new Array<Buffer>();
   for (let at = 8; at < ipma.length;) {
-    const [item, count] = [ipma.readUIntBE(at, idBytes(ipma)), ipma.readUInt8(at + idBytes(ipma))];
+    const item = ipma.readUIntBE(at, idBytes(ipma));
+    const count = ipma.readUInt8(at + idBytes(ipma));
     at += idBytes(ipma) + 1;
     for (const end = at + count * indexBytes; at < end; at += indexBytes) {
       const property = properties[(ipma.readUIntBE(at, indexBytes) % 2 ** (8 * indexBytes - 1)) - 1];

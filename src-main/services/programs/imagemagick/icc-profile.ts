@@ -44,7 +44,8 @@ export function iccProfile(primaries: keyof typeof colorants): Buffer {
   ];
   let size = 132 + 12 * tags.length;
   const table = tags.map(([name, { length }]) => pack(name, (size += length) - length, length));
-  const [version, date] = [4 << 24, [(2_025 << 16) + 1, 1 << 16, 0]];
+  const version = 4 << 24;
+  const date = [(2_025 << 16) + 1, 1 << 16, 0];
   const header = pack(
     size,
     0,

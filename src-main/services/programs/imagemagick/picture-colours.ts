@@ -42,7 +42,7 @@ export async function ping(
 async function mayBeCmyk({ read }: FileBytes): Promise<boolean> {
   const magic = (await read(0, 2)).toString('latin1');
   if (magic !== '\xff\xd8') return ['II', 'MM', '8B'].includes(magic);
-  for (let [at, count] = [2, 0]; count < jpegSegmentsMax; count++) {
+  for (let at = 2, count = 0; count < jpegSegmentsMax; count++) {
     const segment = await read(at, 10);
     if (segment[0] !== 0xff) break;
     if ([0xc0, 0xc1, 0xc2].includes(segment.readUInt8(1))) return segment[9] === 4;

@@ -13,7 +13,8 @@ const enteredXmp =
 /** Each format's mark for its XMP. */
 const xmpMark = /http:\/\/ns\.adobe\.com\/xap\/1\.0\/|<x:xmpmeta|Raw profile type xmp|XML:com\.adobe\.xmp/;
 /** In an extended WebP file. */
-const [flagsOffset, xmpFlag] = [20, 0x04];
+const flagsOffset = 20;
+const xmpFlag = 0x04;
 
 const textOf = async (file: FileBytes): Promise<string> =>
   (await file.read(0, Math.min(file.size, searchedBytesMax))).toString('latin1');

@@ -13,7 +13,8 @@ export { BaseWindow, BrowserWindow } from './window.ts';
 
 // The app imports these, but what it does with them is the same on every system.
 const ignore = (): void => undefined;
-export const [MessageChannelMain, shell] = [null, null];
+export const MessageChannelMain = null;
+export const shell = null;
 const display = () => ({ workArea: { x: 0, y: 0, width: 1_440, height: 900 } });
 export const screen = Object.assign(new EventEmitter(), { getPrimaryDisplay: display, getDisplayMatching: display });
 export const protocol = { registerSchemesAsPrivileged: ignore };

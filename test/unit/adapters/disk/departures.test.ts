@@ -68,7 +68,8 @@ describe('exporting a large blob to a file', () => {
   });
 
   it('creates two independent files when the blob is exported twice', async () => {
-    const [one, other] = [await place('one'), await place('other')];
+    const one = await place('one');
+    const other = await place('other');
     expect(one.ino).not.toBe(other.ino);
     expect(await isWhole(join(root, 'other'))).toBe(true);
   });

@@ -70,7 +70,8 @@ describe('files stored as multi-piece or shared blobs', () => {
     ['inserted', 0, 777],
     ['deleted', 777, 0],
   ])('need only the piece in which bytes were %s, when an earlier version is stored', async (_, removed, added) => {
-    const [before, at] = [randomBytes(4 * pieceBytes + 9_999), pieceBytes + 5];
+    const before = randomBytes(4 * pieceBytes + 9_999);
+    const at = pieceBytes + 5;
     const after = Buffer.concat([before.subarray(0, at), randomBytes(added), before.subarray(at + removed)]);
     const receiver = unwrapResult(await openContentStore(join(root, 'receiver')));
     const first = await files(before);

@@ -5,7 +5,9 @@ import { DialSchedule } from '../../../../src-main/adapters/libp2p/dial-schedule
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-const [smaller, self, larger] = [nodeId('a'), nodeId('b'), nodeId('c')];
+const smaller = nodeId('a');
+const self = nodeId('b');
+const larger = nodeId('c');
 
 function setUp(isolated = false) {
   const state = { needed: true };

@@ -81,7 +81,8 @@ it('rejects public keys, forged removals and records from observers', async () =
 });
 
 it('the libp2p datastore records only members, and only the latest provided blobs of each', async () => {
-  const [member, stranger] = [await createIdentity(), await createIdentity()];
+  const member = await createIdentity();
+  const stranger = await createIdentity();
   const noted = new Set<string>();
   type Notes = Parameters<typeof limitDatastore>[0];
   type Key = Parameters<Notes['put']>[0];

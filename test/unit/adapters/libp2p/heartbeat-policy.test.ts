@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { nodeId, type NodeId } from '../../../../shared/domain/ids.ts';
 import { HeartbeatPolicy } from '../../../../src-main/adapters/libp2p/heartbeat-policy.ts';
 
-const [self, peer] = [nodeId('self'), nodeId('peer')];
+const self = nodeId('self');
+const peer = nodeId('peer');
 
 /**
  * Returns after how many seconds of silence on a link a heartbeat is due, and after how many the peer counts as

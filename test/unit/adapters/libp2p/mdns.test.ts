@@ -50,7 +50,10 @@ function start(name: string, known: number, service: MdnsService = members): str
   const none = (): void => undefined;
   const discovery = new MdnsDiscovery(
     {
-      ...{ service, texts: () => [name], known: () => known, onTexts: (texts) => heard.push(...texts) },
+      service,
+      texts: () => [name],
+      known: () => known,
+      onTexts: (texts) => heard.push(...texts),
       logger: { debug: none, info: none, warn: none, error: none },
     },
     openSocket,
@@ -166,7 +169,9 @@ it.each([members, nearbyService])(
     const none = (): void => undefined;
     const discovery = new MdnsDiscovery(
       {
-        ...{ service, texts: () => [...about, ...links.flat().map(record)], onTexts: none },
+        service,
+        texts: () => [...about, ...links.flat().map(record)],
+        onTexts: none,
         logger: { debug: none, info: none, warn: none, error: none },
       },
       ({ address }) =>

@@ -27,7 +27,9 @@ it.each([0, 1_199, 1_200, 65_519])(
 );
 
 it('a Node without chacha20-poly1305 exchanges messages of every size with one that has it', async () => {
-  const [nonce, ad, key] = [randomBytes(12), randomBytes(32), randomBytes(32)];
+  const nonce = randomBytes(12);
+  const ad = randomBytes(32);
+  const key = randomBytes(32);
   // The WebAssembly implementation works in chunks of 512 bytes.
   const messages = [0, 1_199, 1_200, 1_535, 1_536, 1_537, 16_384, 65_519].map((length) => {
     const plaintext = randomBytes(length);

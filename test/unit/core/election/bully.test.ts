@@ -6,7 +6,9 @@ import { seededRandom } from '../../../../src-main/core/machine/random.ts';
 import { instant } from '../../../../src-main/core/machine/time.ts';
 import { lanTiming } from '../../../../src-main/core/machine/timing.ts';
 
-const [low, middle, high] = [nodeId('low'), nodeId('middle'), nodeId('high')];
+const low = nodeId('low');
+const middle = nodeId('middle');
+const high = nodeId('high');
 const voters = [
   { node: low, rank: 1 },
   { node: middle, rank: 2 },

@@ -180,8 +180,14 @@ describe('KvStore', () => {
   it('enforces the total and the per-session key limits', () => {
     const kv = new Store();
     const entries = Array.from({ length: kvKeysMax }, (_, at): KvEntry => ({
-      ...{ key: kvKey(`k${at}`), value: '', created: slot(1), revision: slot(1), version: 1 },
-      ...{ session: at < kvKeysPerSessionMax ? run('a') : null, by: machine('a'), at: wallTime(1) },
+      key: kvKey(`k${at}`),
+      value: '',
+      created: slot(1),
+      revision: slot(1),
+      version: 1,
+      session: at < kvKeysPerSessionMax ? run('a') : null,
+      by: machine('a'),
+      at: wallTime(1),
     }));
     kv.store = KvStore.restore({ entries, history: { compactedThrough: slot(1), changes: [] } });
     expect(kv.do([put('k99999', '', run('a'))])).toMatchObject({ failure: { code: 'limit-reached' } });

@@ -7,7 +7,9 @@ import type { Result } from '../../../../shared/domain/failure.ts';
 import type { LogMoment } from '../../../../src-main/core/machine/time.ts';
 import { machine, run, token } from '../state-machine/harness.ts';
 
-const [x, y, z] = [lockName('x'), lockName('y'), lockName('z')];
+const x = lockName('x');
+const y = lockName('y');
+const z = lockName('z');
 const shared: LockMode = { type: 'shared' };
 const exclusive: LockMode = { type: 'exclusive' };
 const permit = (permits: number): LockMode => ({ type: 'permit', permits });

@@ -255,7 +255,8 @@ describe('voter selection by overlapping online hours', () => {
 
   it('leaves the vote with a sleeping home base, and passes it to one that is awake', () => {
     const hours = { a: 100, b: 100 };
-    const [plain, base] = [(node: string) => candidate(node), (node: string) => homeBase(node, { rank: 150 })];
+    const plain = (node: string) => candidate(node);
+    const base = (node: string) => homeBase(node, { rank: 150 });
     expect(choose(seats('a'), [base('a'), plain('b')], { ...suspends, hours })).toBeNull();
     expect(choose(seats('a'), [plain('a'), base('b')], { ...suspends, hours: { a: 100, b: 10 } })).toBe('b');
     expect(choose(seats('a'), [candidate('a', { pin: 'never', rank: 0 }), plain('b')], suspends)).toBe('b');

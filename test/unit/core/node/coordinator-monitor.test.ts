@@ -6,7 +6,9 @@ import { CoordinatorMonitor } from '../../../../src-main/core/node/coordinator-m
 import type { VoterConfig } from '../../../../src-main/core/paxos/voters.ts';
 import { RankTable } from '../../../../src-main/core/ranks/rank-table.ts';
 
-const [anna, boris, chloe] = [nodeId('anna'), nodeId('boris'), nodeId('chloe')];
+const anna = nodeId('anna');
+const boris = nodeId('boris');
+const chloe = nodeId('chloe');
 const incarnation = 'i1';
 const seat = (node: typeof anna): VoterConfig['voters'][number] => ({ node, incarnation, rank: 100 });
 const three: VoterConfig = {

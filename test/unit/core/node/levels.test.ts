@@ -48,7 +48,12 @@ class Swarm extends Cluster {
     const session = sessionId(`${node}#i1.${boot}`);
     const program = { version: `0.${supports}`, supports };
     this.ask(node, {
-      ...{ type: 'session-opened', session, node, name: `machine ${node}`, ttlMs: 600_000, capacity: capacity(1) },
+      type: 'session-opened',
+      session,
+      node,
+      name: `machine ${node}`,
+      ttlMs: 600_000,
+      capacity: capacity(1),
       program,
     });
     this.advance(1_000);
@@ -266,8 +271,13 @@ describe('a machine whose version is too old', () => {
       type: 'received',
       from: nodeId('node-a'),
       message: {
-        ...{ type: 'snapshot-part', slot: 9 as never, config: founding.config, chain: null },
-        ...{ offsetChars: 0, totalChars: text.length, text },
+        type: 'snapshot-part',
+        slot: 9 as never,
+        config: founding.config,
+        chain: null,
+        offsetChars: 0,
+        totalChars: text.length,
+        text,
       },
     });
     expect(effects.flatMap((effect) => (effect.type === 'emit' ? effect.event.type : effect.type))).toEqual([
@@ -283,7 +293,11 @@ describe('a machine whose version is too old', () => {
     const recovered = { snapshot: { ...founding, state: takeSnapshot(state) }, facts: [] };
     const start = (supports: number): string[] => {
       const machine = createNode({
-        ...{ self: { node: old, incarnation: 'i1' }, recovered, seed: 1, members: admins(old), supports },
+        self: { node: old, incarnation: 'i1' },
+        recovered,
+        seed: 1,
+        members: admins(old),
+        supports,
         wall: () => 0 as never,
       });
       const effects = machine.step(instant(0), { type: 'started' });

@@ -5,7 +5,8 @@ import { OutstandingRequests } from '../../../../src-main/core/node/outstanding-
 import { ProposalQueue } from '../../../../src-main/core/node/proposal-queue.ts';
 import type { Request } from '../../../../src-main/core/state-machine/command.ts';
 
-const [a, b] = [nodeId('a'), nodeId('b')];
+const a = nodeId('a');
+const b = nodeId('b');
 
 const renewal = (sequence: number): Request => ({
   client: 'a#i1.1',

@@ -14,7 +14,8 @@ const request = (sequence: number): Request => ({
 
 it('withdraws only a request that was never sent, not one that is due to be sent again', () => {
   const outstanding = new OutstandingRequests(1_000);
-  const [sent, unsent] = [request(1), request(2)];
+  const sent = request(1);
+  const unsent = request(2);
   outstanding.add(sent);
   outstanding.markSent(instant(0), coordinator, sent);
   outstanding.add(unsent);

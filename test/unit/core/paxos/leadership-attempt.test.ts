@@ -5,7 +5,9 @@ import type { Ballot } from '../../../../src-main/core/paxos/ballot.ts';
 import { Replica } from '../../../../src-main/core/paxos/replica.ts';
 import { surroundings } from './replica-pair.ts';
 
-const [self, left, right] = [nodeId('a'), nodeId('b'), nodeId('c')];
+const self = nodeId('a');
+const left = nodeId('b');
+const right = nodeId('c');
 const now = instant(0);
 
 /** Returns a candidate among three voters that has sent its prepare. */

@@ -45,7 +45,8 @@ it('a learner that missed entries asks once, and is then sent the following ones
 });
 
 it('a learner that reports no progress must ask again once the send window is used up', () => {
-  const [log, out] = [new SlotLog<string>(), new EffectList<string>()];
+  const log = new SlotLog<string>();
+  const out = new EffectList<string>();
   const learner = new Learner(log, out, () => 400_000);
   const config = { epoch: 0, id: 1, firstSlot: slot(1), voters: [], cuts: [] };
   log.install({ slot: slot(1), config, state: '', chain: null });

@@ -62,8 +62,13 @@ describe('a message whose machine is lost', () => {
     const program = { version: 'test', supports: level };
     const open = (name: string, boot = 1) =>
       letters.log.full({
-        ...{ type: 'session-opened', session: run(name, boot), node: machine(name) },
-        ...{ name, ttlMs: 20_000, capacity: capacity(1), program },
+        type: 'session-opened',
+        session: run(name, boot),
+        node: machine(name),
+        name,
+        ttlMs: 20_000,
+        capacity: capacity(1),
+        program,
       });
     open('a');
     open('b');

@@ -7,7 +7,8 @@ import type { Command } from '../../../../src-main/core/state-machine/command.ts
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { createState } from '../../../../src-main/core/state-machine/state.ts';
 
-const [anna, boris] = [nodeId('anna'), nodeId('boris')];
+const anna = nodeId('anna');
+const boris = nodeId('boris');
 const at = wallTime(1_000_000_000);
 const dayLater = wallTime(at + bandMoveCooldownMs);
 

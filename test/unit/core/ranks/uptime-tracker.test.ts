@@ -5,7 +5,9 @@ import { instant } from '../../../../src-main/core/machine/time.ts';
 import { UptimeTracker } from '../../../../src-main/core/ranks/uptime-tracker.ts';
 import { RankTable } from '../../../../src-main/core/ranks/rank-table.ts';
 
-const [self, present, absent] = [nodeId('self'), nodeId('present'), nodeId('absent')];
+const self = nodeId('self');
+const present = nodeId('present');
+const absent = nodeId('absent');
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const epoch = 1_800_000_000_000;

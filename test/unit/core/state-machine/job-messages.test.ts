@@ -48,7 +48,8 @@ describe('a job over queue messages', () => {
     const { events } = log.finish('b', again, { type: 'exited', exitCode: 3 });
     expect(events).toContainEqual({ type: 'queue-changed', queue });
     expect(log.state.queues.get(queue)?.get(1)).toMatchObject({
-      ...{ place: { type: 'resting' }, tries: 1 },
+      place: { type: 'resting' },
+      tries: 1,
       reason: expect.stringMatching(/^task 1\.0 failed/),
     });
     cancel(null);

@@ -5,7 +5,9 @@ import { findLocalHolder } from '../../../../src-main/core/locks/local-handoff.t
 import { restoreSnapshot, takeSnapshot } from '../../../../src-main/core/state-machine/snapshot.ts';
 import { Log, run } from './harness.ts';
 
-const [name, job, session] = [lockName('disk'), jobId(1), run('a')];
+const name = lockName('disk');
+const job = jobId(1);
+const session = run('a');
 
 /** A job that waits between two clients of its own machine. */
 function betweenClients(): Log {

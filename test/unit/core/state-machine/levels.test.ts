@@ -9,8 +9,13 @@ import { capacity, Log, machine, run } from './harness.ts';
 
 function open(log: Log, name: string, supports: number, boot = 1) {
   return log.do({
-    ...{ type: 'session-opened', session: run(name, boot), node: machine(name), name, ttlMs: 20_000 },
-    ...{ capacity: capacity(1), program: { version: `0.${supports}`, supports } },
+    type: 'session-opened',
+    session: run(name, boot),
+    node: machine(name),
+    name,
+    ttlMs: 20_000,
+    capacity: capacity(1),
+    program: { version: `0.${supports}`, supports },
   });
 }
 

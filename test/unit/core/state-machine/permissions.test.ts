@@ -18,7 +18,10 @@ function ask(log: Log, role: Role, command: Command): CommandResult {
 }
 
 const transaction = (...thenOperations: KvOperation[]): Command => ({
-  ...{ type: 'kv-transacted', by: nodeId('x'), compares: [], elseOperations: [] },
+  type: 'kv-transacted',
+  by: nodeId('x'),
+  compares: [],
+  elseOperations: [],
   thenOperations,
 });
 function jobOf(result: CommandResult): JobId {

@@ -12,7 +12,8 @@ let log: Log;
 /** Three machines with two slots each: ada has a graphics card, ben has a lot of memory, and cleo has neither. */
 beforeEach(() => {
   log = new Log();
-  const [plain, card] = [[], ['NVIDIA GeForce RTX 3060']];
+  const plain: string[] = [];
+  const card = ['NVIDIA GeForce RTX 3060'];
   for (const [name, memory, graphics, tags] of [
     ['ada', 8, card, ['studio']],
     ['ben', 64, plain, ['studio']],

@@ -205,7 +205,8 @@ describe('place', () => {
     log.submit(1_000);
     log.state.levels.raise(level, []);
     for (const key of log.assignAll()) log.finish(log.task(1, key.index)?.attempts[0]?.node ?? '', key);
-    const [pace, task] = [new PrefetchDepth(), log.task(1, 0)];
+    const pace = new PrefetchDepth();
+    const task = log.task(1, 0);
     for (let end = 0; end < ends; end++) {
       const at = wallTime(end * apartMs);
       pace.recordEnded(log.job(1), { ...task, attempts: [{ ...task.attempts[0]!, assignedAt: at, endedAt: at }] });
@@ -223,7 +224,8 @@ describe('place', () => {
     const log = swarm({ a: 1 });
     log.submit(20);
     for (const key of log.assignAll()) log.finish('a', key);
-    const [pace, task] = [new PrefetchDepth(), log.task(1, 0)];
+    const pace = new PrefetchDepth();
+    const task = log.task(1, 0);
     const perSlotAfter = (ms: number): number => {
       const attempts = (task?.attempts ?? []).map((attempt) => ({
         ...attempt,

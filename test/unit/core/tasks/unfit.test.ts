@@ -72,7 +72,7 @@ it('machines agree on which tasks are requeued, whether or not they restored a s
 it('the per-worker result counts survive a snapshot', () => {
   submit(8);
   for (const key of log.assignAll()) log.finish(log.task(1, key.index).attempts[0]?.node ?? '', key);
-  const [text = ''] = [takeSnapshot(log.state)];
+  const text = takeSnapshot(log.state);
   const restored = restoreSnapshot(text);
   expect(restored.ok && takeSnapshot(restored.value)).toEqual(text);
 });

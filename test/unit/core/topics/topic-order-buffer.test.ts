@@ -10,8 +10,13 @@ import {
 import fc from '../../../seeded-check.ts';
 
 const post = (source: string, number: number, after: TopicPost['after'] = {}): TopicPost => ({
-  ...{ sender: nodeId(source), source, number, after },
-  ...{ at: wallTime(number), body: `${source}${number}`, signature: '' },
+  sender: nodeId(source),
+  source,
+  number,
+  after,
+  at: wallTime(number),
+  body: `${source}${number}`,
+  signature: '',
 });
 const describeDeliveries = (news: readonly TopicDelivery[]): string[] =>
   news.map((one) => (one.type === 'post' ? one.post.body : `${one.count} of ${one.sender} missed`));

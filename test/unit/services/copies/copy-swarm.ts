@@ -41,7 +41,8 @@ export class CopySwarm {
   /** Starts a machine, or restarts it from its `earlierHome`. */
   async add(name: string, earlierHome?: string) {
     const { clock, replica, network, removed, offer } = this;
-    const [self, session] = [nodeId(name), sessionId(`${name}#aa.1`)];
+    const self = nodeId(name);
+    const session = sessionId(`${name}#aa.1`);
     const home = earlierHome ?? (await mkdtemp(join(tmpdir(), 'skein-copies-')));
     const store = unwrapResult(await openContentStore(join(home, 'content')));
     const disk = { bytes: 2 ** 40 };
@@ -54,7 +55,10 @@ export class CopySwarm {
     });
     await copies.load();
     const exchange: BlobExchange = new BlobExchange({
-      ...{ ...base, ...emptyTable, ...pacing(), bulk: network.bulkConnectionsOf(self) },
+      ...base,
+      ...emptyTable,
+      ...pacing(),
+      bulk: network.bulkConnectionsOf(self),
       level: () => supportedLevel,
       jobs: () => replica.state().tasks.jobs(),
       sharesList: (...access) => replicator.shares(...access),

@@ -30,7 +30,11 @@ async function library(spec = {}, { level = supportedLevel, bytes = batchBytes }
       connected: () => [machine.self, ...machine.connected()],
     });
     const inputs = new InputCopies({
-      ...{ ...machine, stores, view, manifests: new ManifestStore(machine.store), measureLoad: async () => load },
+      ...machine,
+      stores,
+      view,
+      manifests: new ManifestStore(machine.store),
+      measureLoad: async () => load,
       parts: {
         inputsOf: async (_job, _manifest, task) => items[task]?.inputs ?? [],
         prepareShared: async () => undefined,
@@ -63,7 +67,9 @@ it('the inputs of unfinished tasks cross the submitter’s link once, and a hold
   const { swarm, holder, run } = await library();
   run(0);
   run(2);
-  const [bo, cy, di] = [await holder('bo'), await holder('cy'), await holder('di')];
+  const bo = await holder('bo');
+  const cy = await holder('cy');
+  const di = await holder('di');
   await swarm.eventually(cy.logged).toEqual(complete);
   expect(bo.fetches).toEqual(['1 from ada, copy', '3 from ada, copy']);
   expect([cy.fetches, di.fetches]).toEqual([['1 from bo, copy', '3 from bo, copy'], []]);
@@ -207,7 +213,8 @@ it('a restarted holder pins its inputs again without the submitter, and never wi
 
 it('the inputs of a private job are copied only by machines that run it', async () => {
   const { swarm, job, holder } = await library({ private: true });
-  const [bo, cy] = [await holder('bo'), await holder('cy')];
+  const bo = await holder('bo');
+  const cy = await holder('cy');
   swarm.assign(job, 0, cy);
   await swarm.eventually(cy.logged).toEqual(complete);
   expect([bo.logged(), bo.store.bytes]).toEqual([undefined, 0]);

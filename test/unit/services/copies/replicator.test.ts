@@ -26,7 +26,9 @@ async function produce(
   job: JobId = swarm.submit({ state: 's' }),
   index = 0,
 ) {
-  const [file, hold, work] = [await by.file(`file ${index}`), by.store.hold(), swarm.assign(job, index, by)];
+  const file = await by.file(`file ${index}`);
+  const hold = by.store.hold();
+  const work = swarm.assign(job, index, by);
   if (kind === 'message') {
     const body = { hash: file.hash, bytes: file.bytes, ticket: randomUUID() };
     const at = [by.self, ...(await by.replicator.keep({ kind, ...body }, { priority: 'awaited' }))];
@@ -58,7 +60,8 @@ describe.each([
     ['is gone, before all are updated', level34],
   ])('is copied again when its producer %s', async (fate, level) => {
     const swarm = new CopySwarm(level);
-    const [bo, others] = [await swarm.add('bo'), await addAll(swarm, 'cy', 'di', 'ed', 'flo')];
+    const bo = await swarm.add('bo');
+    const others = await addAll(swarm, 'cy', 'di', 'ed', 'flo');
     const hash = await produce(swarm, bo, kind);
     expect(others.filter(keeps)).toHaveLength(wanted - 1);
     await swarm.clock.advance(1_000);
@@ -72,7 +75,8 @@ describe.each([
     'is reported by a handover until a machine has room for it (leaving: %s)',
     async (isLeaving) => {
       const swarm = new CopySwarm();
-      const [bo, cy] = [await swarm.add('bo'), await swarm.add('cy')];
+      const bo = await swarm.add('bo');
+      const cy = await swarm.add('cy');
       cy.disk.bytes = 1;
       const hash = await produce(swarm, bo, kind);
       bo.replicator.isLeaving = isLeaving;
@@ -86,7 +90,8 @@ describe.each([
 
   it('is not left to a machine that is leaving too', async () => {
     const swarm = new CopySwarm();
-    const [bo, cy] = [await swarm.add('bo'), await swarm.add('cy')];
+    const bo = await swarm.add('bo');
+    const cy = await swarm.add('cy');
     await produce(swarm, bo, kind);
     bo.replicator.isLeaving = cy.replicator.isLeaving = true;
     expect(await bo.replicator.handOver(signal)).toHaveLength(1);
@@ -106,7 +111,9 @@ describe.each([
 describe.each(['results', 'checkpoint', 'intermediate'] as const)('a task’s set of the kind %s', (kind) => {
   it('goes only to machines that run its job, if that is private', async () => {
     const swarm = new CopySwarm();
-    const [bo, cy, di] = [await swarm.add('bo'), await swarm.add('cy'), await swarm.add('di')];
+    const bo = await swarm.add('bo');
+    const cy = await swarm.add('cy');
+    const di = await swarm.add('di');
     const job = swarm.submit({ state: 's', private: true });
     swarm.assign(job, 1, cy);
     await produce(swarm, bo, kind, job);
@@ -125,7 +132,8 @@ describe.each(['results', 'checkpoint', 'intermediate'] as const)('a task’s se
 
   it('is refused by a machine whose disk it would more than half fill', async () => {
     const swarm = new CopySwarm();
-    const [bo, cy] = [await swarm.add('bo'), await swarm.add('cy')];
+    const bo = await swarm.add('bo');
+    const cy = await swarm.add('cy');
     cy.disk.bytes = 10;
     await produce(swarm, bo, kind);
     expect(keeps(cy)).toBe(false);
@@ -134,7 +142,9 @@ describe.each(['results', 'checkpoint', 'intermediate'] as const)('a task’s se
 
 it('a private checkpoint reaches the next worker through the submitter, and an older one does not replace it', async () => {
   const swarm = new CopySwarm();
-  const [ada, bo, cy] = [await swarm.add('ada'), await swarm.add('bo'), await swarm.add('cy')];
+  const ada = await swarm.add('ada');
+  const bo = await swarm.add('bo');
+  const cy = await swarm.add('cy');
   const work = swarm.assign(swarm.submit({ state: 's', private: true }), 0, bo);
   const options = { kind: 'checkpoint', hold: bo.store.hold(), signal, priority: 'copy' } as const;
   for (const workMs of [1, 3, 2]) await bo.files.put(work, [await bo.file(`s/${workMs}`)], { ...options, workMs });
@@ -150,7 +160,8 @@ it('a private checkpoint reaches the next worker through the submitter, and an o
 
 it('results count as handed over only when the holder’s log shows that their task has finished', async () => {
   const swarm = new CopySwarm();
-  const [bo, cy] = [await swarm.add('bo'), await swarm.add('cy')];
+  const bo = await swarm.add('bo');
+  const cy = await swarm.add('cy');
   const work = swarm.assign(swarm.submit(), 0, bo);
   const outputs = await bo.results.keep(work, { entries: [await bo.file('a')], remarks: [] }, bo.store.hold());
   const stranded = vi.fn();
@@ -177,7 +188,8 @@ it('the copy of a finished message stays while there is no quorum, and is releas
   const swarm = new CopySwarm();
   const bo = await swarm.add('bo');
   const hash = await produce(swarm, bo, 'message');
-  const [drop, age] = [vi.spyOn(bo.copies, 'drop'), vi.spyOn(bo.store, 'age')];
+  const drop = vi.spyOn(bo.copies, 'drop');
+  const age = vi.spyOn(bo.store, 'age');
   const noQuorum = vi.spyOn(swarm.replica, 'readIndex').mockResolvedValue(fail('no-coordinator', 'nobody answers'));
   swarm.replica.apply({ type: 'queue-purged', queue, failedOnly: false, by: 'bo' });
   await swarm.clock.advance(60_000);
@@ -201,11 +213,13 @@ it('releases a repaired copy that arrives after its message has finished', async
 
 it('results for an offline submitter survive a restart and are delivered individually, even if one fails', async () => {
   const swarm = new CopySwarm();
-  const [before, job] = [await swarm.add('bo'), swarm.submit()];
+  const before = await swarm.add('bo');
+  const job = swarm.submit();
   for (const index of [0, 1, 2]) await produce(swarm, before, 'results', job, index);
   before.stop();
   await writeFile(join(before.home, 'kept-results', 'half-written.new'), '{');
-  const [ada, bo] = [await swarm.add('ada'), await swarm.add('bo', before.home)];
+  const ada = await swarm.add('ada');
+  const bo = await swarm.add('bo', before.home);
   expect([await ada.results.areOnTheWay(job), await ada.results.areOnTheWay(swarm.submit())]).toEqual([true, false]);
   const receipt = { manifest: (await ada.file('list')).hash, fileCount: 1, bytes: 6 };
   swarm.offer.mockImplementation(async ({ key }) => (key.index === 1 ? Promise.reject(new Error('full')) : receipt));
@@ -217,7 +231,9 @@ it('results for an offline submitter survive a restart and are delivered individ
 
 it('deferred results are neither offered nor copied, stay within their quota, and are deleted when they expire', async () => {
   const swarm = new CopySwarm();
-  const [bo, cy, job] = [await swarm.add('bo'), await swarm.add('cy'), swarm.submit()];
+  const bo = await swarm.add('bo');
+  const cy = await swarm.add('cy');
+  const job = swarm.submit();
   swarm.isHome = true;
   const outputs = { entries: [await bo.file('large')], remarks: [] };
   const defer = (index: number) => bo.results.defer(swarm.assign(job, index, bo), outputs, bo.store.hold());

@@ -4,7 +4,8 @@ import { msg } from '../../../../../shared/language/msg.ts';
 
 /** The task was killed while its memory still grew, so the suggested limit is higher than the peak seen. */
 const headroomFactor = 1.25;
-const [gibibyte, sixteenth] = [1_024 ** 3, 1_024 ** 3 / 16];
+const gibibyte = 1_024 ** 3;
+const sixteenth = 1_024 ** 3 / 16;
 
 /**
  * Explains that a task was killed for exceeding its job's or its machine's memory limit, and suggests a `--memory`

@@ -38,7 +38,8 @@ const startUpMsMax = 300_000;
  * A checkpoint's list also has a second one, below one of these folders, which older versions ignore: normally the previous one,
  * and the newer one while the previous one is being tried.
  */
-const [previousFolder, newerFolder] = ['.skein-previous/', '.skein-newer/'];
+const previousFolder = '.skein-previous/';
+const newerFolder = '.skein-newer/';
 
 export interface CheckpointOptions extends StateFolderOptions {
   readonly taskFiles: Pick<TaskFiles, 'put' | 'latestCheckpoint'>;
@@ -102,7 +103,9 @@ export class Checkpoints {
       waitMs = pollMs;
       await this.#logFailure(async () => {
         const entries = await scanState(this.#options);
-        const [stamp, open, now] = [stampOf(entries), [...(await openFilesAmong(entries))], clock.now()];
+        const stamp = stampOf(entries);
+        const open = [...(await openFilesAmong(entries))];
+        const now = clock.now();
         openSince = new Map(open.map((path) => [path, openSince.get(path) ?? now]));
         const isQuiet = stamp === previous;
         previous = stamp;
@@ -140,7 +143,8 @@ export class Checkpoints {
 
   /** If the program fails on the previous checkpoint too, the cause is elsewhere, and the newer one counts again. */
   async #fallBack(transfer: Transfer): Promise<boolean> {
-    const [previous, newer] = [takenFrom(previousFolder, this.#list), takenFrom(newerFolder, this.#list)];
+    const previous = takenFrom(previousFolder, this.#list);
+    const newer = takenFrom(newerFolder, this.#list);
     if (previous.length > 0) await this.#put([...previous, ...placedIn(newerFolder, this.#current)], transfer);
     else if (newer.length > 0) await this.#put(newer, transfer);
     return previous.length > 0;

@@ -145,7 +145,8 @@ async function supervise(
   context.progressed('running');
   context.setActivity('running');
   const holders = new ProcessHolders(started.value);
-  const [forOwner, forCheckpoints] = [holders.add(), holders.add()];
+  const forOwner = holders.add();
+  const forCheckpoints = holders.add();
   const maySave = (): boolean =>
     state !== undefined && signal.reason instanceof PlannedMove && lock?.lost.aborted !== true;
   const kill = (): void => {

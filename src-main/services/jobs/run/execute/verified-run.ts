@@ -58,11 +58,9 @@ export async function runVerified(
   runCommand: (argv: readonly string[]) => Promise<ProcessExit | AttemptEnd>,
 ): Promise<VerifiedExit | AttemptEnd> {
   const { spec, item, request, programs, launcher } = task;
-  const [unit, verifier, output] = [
-    readVerifyMark(item.named).unit,
-    programs.get(spec.argv[0])?.verify,
-    spec.outputs[0],
-  ];
+  const unit = readVerifyMark(item.named).unit;
+  const verifier = programs.get(spec.argv[0])?.verify;
+  const output = spec.outputs[0];
   // The owner's rules have approved the file only if the command names it.
   if (!unit || !verifier || !output || !item.file || !placeholdersIn(spec.argv).includes('file'))
     return runCommand(request.argv);
@@ -143,11 +141,16 @@ async function probe(
 ): Promise<ProbeOutput | null> {
   signal.throwIfAborted();
   if (!(await launcher.hasProgram(argv[0] ?? '', request.env['PATH']))) return null;
-  const [stdoutPath, stderrPath] = [`${request.stdoutPath}-probe`, `${request.stderrPath}-probe`];
+  const stdoutPath = `${request.stdoutPath}-probe`;
+  const stderrPath = `${request.stderrPath}-probe`;
   const started = unwrapResult(
     await launcher.runner.start({
       ...request,
-      ...{ stdoutPath, stderrPath, outputBytesMax: probeBytesMax, isFollowed: false, appendsOutput: false },
+      stdoutPath,
+      stderrPath,
+      outputBytesMax: probeBytesMax,
+      isFollowed: false,
+      appendsOutput: false,
       argv: wrapNonUtf8Arguments(argv),
       // A probe says nothing about the memory that the job's command needs.
       measured: () => undefined,

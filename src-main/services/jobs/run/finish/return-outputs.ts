@@ -136,7 +136,7 @@ const storeResults = (
   complete: boolean,
 ): ReturnType<typeof storeOutputs> => {
   if (exit.hasNoResult === true) return Promise.resolve(ok({ entries: [], remarks: [] }));
-  const reports = { returnsEdits: manifest.returnsEdits === true, unreported: workspace?.editedInputs ?? [] };
+  const reports = { apply: manifest.returnsEdits === true, unreported: workspace?.editedInputs ?? [] };
   // The files of a failed task go to a folder of their own, so what it deleted does not matter.
   const options = {
     store,

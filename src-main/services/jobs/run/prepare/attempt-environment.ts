@@ -55,7 +55,11 @@ export async function prepareEnvironment(
   const onlyReads = setup === undefined && context.programs.installationOf(argv[0])?.download !== undefined;
   const writer = onlyReads ? undefined : writerOf(work);
   const request: EnvironmentRequest = {
-    ...{ submitter: work.submitter, build, specs, checks, env: baseEnvironment },
+    submitter: work.submitter,
+    build,
+    specs,
+    checks,
+    env: baseEnvironment,
     ...context.installer,
     writer,
     fetch: async (needsInstaller, hold, installing) => {

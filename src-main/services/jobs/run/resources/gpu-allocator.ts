@@ -50,7 +50,8 @@ export class GpuAllocator {
   /** What is used on a card that a task has counts as that task's. */
   refresh(): Promise<void> {
     const read = async (): Promise<void> => {
-      const [offered, taken] = [await this.offered, new Set(this.#taken)];
+      const offered = await this.offered;
+      const taken = new Set(this.#taken);
       const usage = offered.length === taken.size ? null : await this.#readUsage(offered[0]?.runtime ?? 'other');
       const usedOn = (gpu: Gpu): number => (taken.has(gpu) || this.#taken.has(gpu) ? 0 : (usage?.get(gpu.id) ?? 0));
       this.#memory = new Map(offered.map((gpu) => [gpu, { totalBytes: gpu.memoryBytes, usedBytes: usedOn(gpu) }]));
@@ -66,7 +67,9 @@ export class GpuAllocator {
 
   /** A process may choose among the visible cards, or none. If it names only hidden ones, it gets the visible ones. */
   async restrict(env: Variables): Promise<Variables> {
-    const [installed, owner, asked] = [await this.#installed, this.#owner, gpuVariablesOf(env)];
+    const installed = await this.#installed;
+    const owner = this.#owner;
+    const asked = gpuVariablesOf(env);
     const allowed = visibleGpus(installed, owner);
     const isAllowed = ({ id }: Gpu): boolean => allowed.some((gpu) => gpu.id === id);
     if (installed.length > 0 && installed.every((gpu) => gpu.runtime !== 'other' && isAllowed(gpu)))

@@ -350,7 +350,8 @@ export class MemoryGovernor {
   /** Returns the waiting tasks that the scheduler would not have assigned, had it known what it knows now. */
   #handBackSurplus(): void {
     const { clock, view } = this.#options;
-    const [memory, tasks] = [this.#asScheduled(), view.tasks()];
+    const memory = this.#asScheduled();
+    const tasks = view.tasks();
     if (memory === undefined) return;
     const shareOf = ({ work }: Claim): number => {
       const job = tasks.job(work.key.job);

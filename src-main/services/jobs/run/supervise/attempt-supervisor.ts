@@ -152,7 +152,8 @@ export class AttemptSupervisor {
   /** Starts an attempt that is not running here, or reports to its log why it cannot start. */
   #adopt(store: JobStore, key: AttemptKey): void {
     const { stores, self } = this.#options;
-    const [job, task] = [store.state.tasks.job(key.job), store.state.tasks.task(key.job, key.index)];
+    const job = store.state.tasks.job(key.job);
+    const task = store.state.tasks.task(key.job, key.index);
     const attempt = findAttemptByKey(task, key);
     if (job === null || task === null || attempt?.endedAt !== null || store.session === null) return;
     if (this.#running.has(attemptId(key)) || this.#ended.has(attemptId(key))) return;

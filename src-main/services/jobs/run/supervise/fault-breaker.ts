@@ -40,7 +40,10 @@ export class LocalFaultBreaker {
   }
 
   clear(): void {
-    if (!this.isPaused) [this.#last, this.#pauses] = [null, 0];
+    if (!this.isPaused) {
+      this.#last = null;
+      this.#pauses = 0;
+    }
   }
 
   stop(): void {

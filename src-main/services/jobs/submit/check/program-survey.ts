@@ -89,7 +89,10 @@ export async function surveyPrograms(
     return { missing, uses, forSplit, forTasks: null };
   const needs = uses.map((use) => needOf(programs, use.program, platformsOf(peer, nodes)));
   const forTasks = {
-    ...{ specs, nodes, script, platforms: platformsOf(peer, nodes) },
+    specs,
+    nodes,
+    script,
+    platforms: platformsOf(peer, nodes),
     title: [...new Set(needs.map(({ title }) => title))].join(', '),
     megabytes: needs.reduce((sum, { megabytes }) => sum + megabytes, 0),
   };

@@ -28,7 +28,8 @@ export async function findUnseenFiles(
     ...(plan.folders ?? []),
     ...plan.items.flatMap(({ folders = [] }) => folders),
   ].map(({ path }) => lossyName(path));
-  const [known, parents] = [new Set([...sent, ...definitions]), parentsOf([...sent, ...definitions])];
+  const known = new Set([...sent, ...definitions]);
+  const parents = parentsOf([...sent, ...definitions]);
   const unseen: string[] = [];
   const folders = [''];
   for (const folder of folders)

@@ -35,12 +35,14 @@ export class AppendTargets {
 
   record(isSent: (path: string) => boolean): AppendedFiles | undefined {
     if (this.#merged.size + this.#kept.size === 0) return undefined;
-    const [sent, unsent] = [[...this.#kept].filter(isSent), [...this.#kept].filter((path) => !isSent(path))];
+    const sent = [...this.#kept].filter(isSent);
+    const unsent = [...this.#kept].filter((path) => !isSent(path));
     return { merged: [...this.#merged, ...sent], kept: unsent, read: [...this.#read], replaced: [...this.#replaced] };
   }
 
   remarks(isSent: (path: string) => boolean): readonly Text[] {
-    const [withheld, outside] = [[...this.#withheld].filter((path) => !isSent(path)), [...this.#outside]];
+    const withheld = [...this.#withheld].filter((path) => !isSent(path));
+    const outside = [...this.#outside];
     return [
       ...(withheld.length === 0 ? [] : [msg('submit.appendsToUnsent', { names: formatNameList(withheld) })]),
       ...(outside.length === 0 ? [] : [msg('submit.appendsOutside', { names: formatNameList(outside) })]),

@@ -45,7 +45,8 @@ interface Job extends Pick<CheckedSubmission, 'env' | 'namedFiles' | 'project'> 
 export async function findWrittenFiles(job: Job, options: InputOptions): Promise<WrittenFiles> {
   const { argv, outputs, env, tasks, namedFiles = false } = job;
   const project = projectOf(job);
-  const [appended, folders] = [new AppendTargets(options), new OutputFolders(options)];
+  const appended = new AppendTargets(options);
+  const folders = new OutputFolders(options);
   const inProject = (path: string): string =>
     project === undefined || /^([/~]|\w:)/.test(path) ? path : posix.join(project.workdir, path);
   const own = tokenizeWithTargets(argv);

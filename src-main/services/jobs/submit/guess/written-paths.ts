@@ -27,7 +27,8 @@ export const normalizePath = (path: string): string =>
 export function writtenPathsOf(words: readonly CommandWord[], env: Readonly<Record<string, string>>): WrittenPaths {
   const variables = new Map(Object.entries({ PWD: '.', ...env }).map(([name, value]) => [name, [value]]));
   const paths = new Map<Use, string[]>();
-  const [mentioned, replaced] = [new Set<string>(), new Set<string>()];
+  const mentioned = new Set<string>();
+  const replaced = new Set<string>();
   // A subshell may undo a `cd`, so paths count in both folders.
   let folder = '.';
   let loop: string[] | undefined;
@@ -85,7 +86,8 @@ const valuesMax = 64;
 function withVariables(text: string, variables: ReadonlyMap<string, readonly string[]>): string[] {
   const match = /\$\{(\w+)(?::?[-=]([^{}]*))?\}|\$(\w+)/.exec(text);
   if (match === null) return [text.replace(unknownPart, '*')];
-  const [[whole, braced, otherwise, bare], { index }] = [match, match];
+  const [whole, braced, otherwise, bare] = match;
+  const { index } = match;
   const known = variables.get(braced ?? bare ?? '') ?? [];
   const values = known.length > 0 ? known : withVariables(otherwise ?? '*', variables);
   const ends = withVariables(text.slice(index + whole.length), variables);
@@ -109,7 +111,8 @@ function* usesOf(
   words: readonly CommandWord[],
 ): Generator<{ readonly word: CommandWord; readonly use: Use; readonly isConditional: boolean }> {
   let isConditional = false;
-  let [program, usual]: [string, Use] = ['', 'read'];
+  let program: string = '';
+  let usual: Use = 'read';
   for (const [at, word] of words.entries()) {
     const { text, role } = word;
     isConditional ||= /^(then|case|test|\[+)$/.test(text);

@@ -15,7 +15,8 @@ const number = /^[-+]?\d[\d.,]*$/;
  * number of header columns.
  */
 export function rowWarnings(rows: readonly TableFileRow[], width: number): readonly Text[] {
-  const [first, last] = [rows[0], rows.at(-1)];
+  const first = rows[0];
+  const last = rows.at(-1);
   // A short row may be a note below the table.
   const short = rows.find(({ cells }) => cells.length < width);
   const spaced = rows.find(({ cells }) => cells.some(hasSpacesAround));

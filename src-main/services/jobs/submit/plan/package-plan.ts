@@ -64,6 +64,8 @@ function literal(value: string, { items: [first], long }: SubmissionPlan): strin
 
 /** The environment of a job that is not solved yet, as if every platform had a build. */
 export const unsolvedEnvironment = (packages: readonly string[]): JobEnvironment => ({
-  ...{ packages, platforms: allPlatforms },
-  ...{ bytes: 0, readyOn: [] },
+  packages,
+  platforms: allPlatforms,
+  bytes: 0,
+  readyOn: [],
 });

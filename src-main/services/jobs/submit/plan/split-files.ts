@@ -36,7 +36,9 @@ export function checkSplit({ split, each, outputs, batch, matrix, stdin, workflo
   if (each.type !== 'files' || outputs.length === 0)
     throw usageError(msg('split.needsFiles'), msg('split.useSplitCommand'));
   refuseTogether('--split', {
-    ...{ '--batch': batch !== undefined, '--each': matrix !== undefined, stdin: stdin !== undefined },
+    '--batch': batch !== undefined,
+    '--each': matrix !== undefined,
+    stdin: stdin !== undefined,
     'each-result': workflow?.handOn !== undefined || workflow?.each !== undefined,
   });
 }
@@ -88,12 +90,10 @@ export async function withPieces(
   if (reason !== null) return withoutPieces(pieces, plan, reason);
   const readsStdin =
     !isAuto && !placeholdersIn(plan.spec.argv).some((name) => ['file', 'name', 'ext', '/'].includes(name));
-  const [items, splits, open, remarks] = [
-    new Array<PlannedItem>(),
-    new Array<SplitFile>(),
-    new Array<OpenCut>(),
-    new Array<Text>(),
-  ];
+  const items = new Array<PlannedItem>();
+  const splits = new Array<SplitFile>();
+  const open = new Array<OpenCut>();
+  const remarks = new Array<Text>();
   let planned: readonly PlannedShare[] = [];
   const shares = (unit: number): number[] => (planned = planPieces(machines, unit)).map(({ share }) => share);
   for (const item of plan.items) {
@@ -113,7 +113,10 @@ export async function withPieces(
     const isEarly = mayStartEarly && !isInPlace && file.bytes >= earlyBytesMin;
     const request = { size, slots, isInPlace, hasHeader: !noHeader.test(split), ...commandFor(plan, item) };
     const cut = new FileCut(file, request, {
-      ...{ pieces, store, ...operation, isOptional: isAuto },
+      pieces,
+      store,
+      ...operation,
+      isOptional: isAuto,
       remark: (text) => void remarks.push(text),
       turn: isEarly ? Promise.allSettled([open.at(-1)?.cut.result]) : undefined,
     });

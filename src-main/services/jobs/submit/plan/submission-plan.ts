@@ -182,7 +182,8 @@ export async function planSubmission(
     ? await findNamedFiles({ ...command, entries: requested, written }, selecting)
     : noNamedFiles;
   const items = elements.map((item, at) => {
-    const [namedFiles = [], folders = []] = [named.perTask[at], written.perTask[at]?.folders];
+    const namedFiles = named.perTask[at] ?? [];
+    const folders = written.perTask[at]?.folders ?? [];
     return { ...item, ...(namedFiles.length > 0 && { namedFiles }), ...(folders.length > 0 && { folders }) };
   });
   const namedFiles = new Map([...named.shared, ...named.perTask.flat()].map((file) => [file.path, file]));

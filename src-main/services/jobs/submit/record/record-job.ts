@@ -74,7 +74,8 @@ async function taskDescriber({ store, submissions }: ResultsPeer, recorded: Reco
   const mayExpire = !(record.newOnly ?? (job.taskCount > 1 || manifest.items[0]?.file !== undefined));
   return async (task: Task, results: DoneTask['results']): Promise<readonly [ElementKey, DoneTask] | null> => {
     const { index } = task;
-    const [item, split] = [taskItemAt(manifest, index), splitFileOf(record.splits, index)];
+    const item = taskItemAt(manifest, index);
+    const split = splitFileOf(record.splits, index);
     // The first piece stands for the whole file, once it holds the joined results.
     if (
       item === undefined ||
@@ -96,7 +97,10 @@ async function taskDescriber({ store, submissions }: ResultsPeer, recorded: Reco
     return [
       keyOf(item),
       {
-        ...{ run, index, shared, mayExpire },
+        run,
+        index,
+        shared,
+        mayExpire,
         results: isDiscarded ? 'discarded' : results,
         ...(split && { source: { bytes: split.source.bytes, modifiedMs: split.source.modifiedMs } }),
         ...(inputs.length > 0 && { inputs }),

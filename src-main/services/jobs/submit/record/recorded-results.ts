@@ -82,7 +82,8 @@ export class RecordedResults {
   async ofTask(task: Task): Promise<readonly PlacedResult[] | 'pending' | 'unknown'> {
     const { store, submissions, delivery } = this.#peer;
     const { job, record } = this;
-    const [name, failed] = [decidingAttemptName(task), task.state !== 'succeeded'];
+    const name = decidingAttemptName(task);
+    const failed = task.state !== 'succeeded';
     // The log does not say which tasks of a long job have results, so each of them sends a list.
     const isExpected = isLongJob(job) ? returnsFiles(job.spec) : (task.outputs?.fileCount ?? 0) > 0;
     if (!record.delivered.has(name)) return isExpected || delivery.isPending(job.id, name) ? 'pending' : [];

@@ -38,7 +38,8 @@ export async function withProjectList(
   for (const step of upstream) for (const { run } of (await step.results()).producers) runs.add(run.id);
   const index = await ResultIndex.of(peer, others, ({ id }) => !runs.has(id));
   const results = beyondLimits(others.filter((file) => index.find(file) !== undefined && !index.wasAppended(file)));
-  const [areItemsLarge, resultsStayed] = [itemPaths.size > 1 && beyondLimits(items).length > 0, results.length > 0];
+  const areItemsLarge = itemPaths.size > 1 && beyondLimits(items).length > 0;
+  const resultsStayed = results.length > 0;
   const unsent = new Set<SelectedEntry>([...(areItemsLarge ? items : []), ...results]);
   const { command } = identityOf(plan.spec);
   const own = await ResultIndex.of(

@@ -81,7 +81,8 @@ export function selectWholeJob({ replica, self }: Pick<ResultsPeer, 'replica' | 
 export async function ledgerTasksOf(peer: ResultsPeer, job: MutableJob): Promise<ReusedTasks> {
   const recorded = job.submitter === peer.self ? await RecordedResults.of(peer, job) : null;
   if (recorded === null) return [{ job: job.id }];
-  const [{ id, command, folder }, { splits }] = [recorded.run, recorded.record];
+  const { id, command, folder } = recorded.run;
+  const { splits } = recorded.record;
   const tasks =
     splits && [...Array(job.taskCount).keys()].filter((at) => (splitFileOf(splits, at)?.first ?? at) === at);
   return [...(await lineageOf(peer, job)).reused, { job: job.id, run: id, tasks }].map((set, at) =>

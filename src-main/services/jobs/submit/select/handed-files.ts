@@ -7,7 +7,14 @@ import type { SelectedFile } from '../../../files/inputs/folder-walk.ts';
 /** Presents results that lie on workers as input files that need no reading. */
 export const handedFiles = (files: Workflow['each'] = []): readonly SelectedFile[] =>
   files.map(({ path, mode, modifiedMs, hash, at, bytes }) => ({
-    ...{ type: 'file', path, mode, bytes, modifiedMs: modifiedMs ?? 0, changedMs: 0, device: 0, inode: 0 },
+    type: 'file',
+    path,
+    mode,
+    bytes,
+    modifiedMs: modifiedMs ?? 0,
+    changedMs: 0,
+    device: 0,
+    inode: 0,
     // No file has this path. It only tells different results with the same name apart.
     absolute: join('/', `${hash}-${at}`, path),
     stored: { hash: contentHash(hash), at, bytes },

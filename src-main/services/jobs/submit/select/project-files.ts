@@ -36,7 +36,8 @@ async function refuseHome(folder: string): Promise<void> {
 
 /** Whether a folder is the user's home, lies above it, or is the top of a disk. */
 export async function holdsHome(path: string): Promise<boolean> {
-  const [folder, home] = [await realFolder(path), await realFolder(homedir())];
+  const folder = await realFolder(path);
+  const home = await realFolder(homedir());
   return folder === home || folder === dirname(folder) || pathWithin(folder, home) !== null;
 }
 
@@ -86,7 +87,8 @@ export async function selectProjectFiles(
       (looksSecret(entry) || (extname(entry.path) === '' && (await containsPrivateKey(entry))))
     )
       secrets.add(entry);
-  const [entries, leftOut] = [all.filter((entry) => !secrets.has(entry)), [...secrets].map(({ path }) => path)];
+  const entries = all.filter((entry) => !secrets.has(entry));
+  const leftOut = [...secrets].map(({ path }) => path);
   const isInProject = (path: string): boolean => found.has(path);
   return {
     entries,

@@ -18,13 +18,15 @@ export async function withPortableLinks(
   const root = await realFolder(cwd);
   const sent = new Set(['.', ...selected.map(({ path }) => path)]);
   const folders = parentsOf(sent);
-  const [entries, names] = [new Array<SelectedEntry>(), new Array<string>()];
+  const entries = new Array<SelectedEntry>();
+  const names = new Array<string>();
   for (const entry of selected) {
     const real = entry.type === 'link' ? await realPath(join(root, entry.path)).catch(() => null) : null;
     if (entry.type !== 'link' || real === null) entries.push(entry);
     // Otherwise `--input` has named files behind the link, which becomes their folder.
     else if (!folders.has(entry.path)) {
-      const [parent, inside] = [posix.dirname(entry.path), real === root ? '.' : pathWithin(root, real)];
+      const parent = posix.dirname(entry.path);
+      const inside = real === root ? '.' : pathWithin(root, real);
       const written = isAbsolute(entry.target) ? '..' : posix.join(parent, entry.target);
       const isDetour = inside !== null && written.startsWith('..');
       entries.push(isDetour ? { ...entry, target: posix.relative(`/${parent}`, `/${inside}`) || '.' } : entry);

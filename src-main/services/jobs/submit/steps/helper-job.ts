@@ -60,7 +60,8 @@ async function outputOf(peer: LastErrorsDependencies, job: JobId, index: number,
     } as const;
     const { text, nextOffset } = await peer.outputReader.read(attempt.key, attempt.node, request, signal);
     if (text === '') break;
-    [output, offset] = [output + text, nextOffset];
+    output = output + text;
+    offset = nextOffset;
   }
   return output;
 }

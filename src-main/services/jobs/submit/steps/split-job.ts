@@ -55,7 +55,10 @@ async function cutFiles(
     peer,
     { ...plan, isPerTask: needsFolderPerTask(plan) },
     {
-      ...{ split, machines, hold, signal },
+      split,
+      machines,
+      hold,
+      signal,
       isInPlace: storage.own === 'in-place',
       // A surplus task must not count as a first success.
       mayStartEarly:

@@ -35,10 +35,15 @@ export function planClips(source: string, media: Media, packets: readonly Packet
   // In a piece of another container, FFmpeg may guess another frame rate, and encode at that.
   const rate = isMp4(source) ? undefined : media.streams.find(isPicture)?.r_frame_rate;
   return parts.map((part, at) => {
-    const [seconds = 0, end = hiddenEnd] = [spans[at]?.start, spans[at + 1]?.start];
+    const seconds = spans[at]?.start ?? 0;
+    const end = spans[at + 1]?.start ?? hiddenEnd;
     return {
-      ...{ type: 'clip', bytes: part.reduce((sum, { bytes }) => sum + bytes, 0) },
-      ...{ seconds, end: end === Infinity ? null : end, frames: part.filter(isShown).length, rate },
+      type: 'clip',
+      bytes: part.reduce((sum, { bytes }) => sum + bytes, 0),
+      seconds,
+      end: end === Infinity ? null : end,
+      frames: part.filter(isShown).length,
+      rate,
       ...(at === 0 && { head: { packets: part.length, offset: seconds - (Number(media.format.start_time) || 0) } }),
     };
   });

@@ -77,14 +77,16 @@ export function needsOverlap(packets: readonly Packet[]): boolean {
  */
 function possibleCuts(packets: readonly Packet[], mayOverlap = false): ReadonlySet<number> {
   const shown = packets.filter(isShown);
-  const [{ start }, last] = [spanOf(shown), shown.reduce((most, { seconds }) => Math.max(most, seconds), -Infinity)];
+  const { start } = spanOf(shown);
+  const last = shown.reduce((most, { seconds }) => Math.max(most, seconds), -Infinity);
   const isInTheWay = ({ seconds, isHidden }: Packet): boolean =>
     Number.isNaN(seconds) || (isHidden && (!mayOverlap || (seconds >= start && seconds <= last)));
   if (packets[0]?.isKey !== true || packets.some(isInTheWay)) return new Set();
   const earliest = earliestFrom(packets);
   const pause = Math.max(lengthToleranceSeconds, (1.5 * (last - start)) / shown.length);
   const cuts = new Set([0]);
-  let [latest, isOpen] = [start, false];
+  let latest = start;
+  let isOpen = false;
   for (const [at, { seconds, isKey }] of packets.entries()) {
     const first = earliest[at] ?? NaN;
     const isCut: boolean = isKey ? seconds < (earliest[at + 1] ?? NaN) : isOpen && first > latest;
@@ -110,13 +112,16 @@ export function chooseCuts(
 ): readonly number[] {
   const possible = possibleCuts(packets, mayOverlap);
   if (possible.size === 0) return [];
-  const [{ start }, end] = [spanOf(packets.filter(isShown)), packets.findLast(isShown)?.seconds ?? 0];
-  const [step, shares] = [stepOf(size, end - start), plannedShares(size, end - start, (end - start) / possible.size)];
+  const { start } = spanOf(packets.filter(isShown));
+  const end = packets.findLast(isShown)?.seconds ?? 0;
+  const step = stepOf(size, end - start);
+  const shares = plannedShares(size, end - start, (end - start) / possible.size);
   const bounds = shares && boundsOf(shares, end - start);
   const after = (position: number): number =>
     bounds ? (bounds.find((bound) => bound > position) ?? Infinity) : (Math.floor(position / step) + 1) * step;
   const cuts: number[] = [];
-  let [bytes, next] = [0, after(0)];
+  let bytes = 0;
+  let next = after(0);
   for (const [at, packet] of packets.entries()) {
     const position = size.unit === 'bytes' ? bytes : packet.seconds - start + 0.001;
     if (position >= next && possible.has(at) && end - packet.seconds > tailSeconds) {
@@ -145,14 +150,17 @@ export function chooseTargets(
   const picture = media.streams.find(isPicture);
   const seconds = parseClock(picture?.duration ?? picture?.tags?.['DURATION'] ?? media.format.duration);
   const [frames = NaN, per = NaN] = picture?.avg_frame_rate?.split('/').map(Number) ?? [];
-  const [rate, keys, { start, end }] = [frames / per, sample.filter(({ isKey }) => isKey), spanOf(sample)];
+  const rate = frames / per;
+  const keys = sample.filter(({ isKey }) => isKey);
+  const { start, end } = spanOf(sample);
   const groupSeconds = ((keys.at(-1)?.seconds ?? NaN) - start) / (keys.length - 1);
   const isSteady = Math.abs(sample.length / (end - start) / rate - 1) < 0.03;
   // An MP4 file counts the frames that are hidden at its end too.
   const isTrimmed = Number(picture?.nb_frames) - seconds * rate > 0.75;
   if (size.unit === 'bytes' || !isSteady || isTrimmed || possibleCuts(sample).size < Math.max(2, keys.length))
     return null;
-  const [step, planned] = [stepOf(size, seconds), plannedShares(size, seconds, groupSeconds)];
+  const step = stepOf(size, seconds);
+  const planned = plannedShares(size, seconds, groupSeconds);
   if (planned === undefined && !(step >= groupSeconds && seconds > step)) return null;
   const length = planned?.length ?? Math.ceil((seconds - tailSeconds) / step);
   checkPieceCount(length);

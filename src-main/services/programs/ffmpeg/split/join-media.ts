@@ -91,7 +91,8 @@ async function withCommonTimeBase(piece: string, { run }: FormatContext): Promis
 
 /** Throws unless each frame of the joined video is as far into its piece as before. */
 function checkTimes(whole: Part, parts: readonly Part[], seconds: readonly number[]): void {
-  let [frame, start] = [0, 0];
+  let frame = 0;
+  let start = 0;
   for (const [at, { times }] of parts.entries()) {
     for (const time of times)
       if (Math.abs((whole.times[frame++] ?? 0) - start - time) > lengthToleranceSeconds)
@@ -171,7 +172,8 @@ async function measureParts(
 
 /** The lengths are taken from the source, so that rounding errors do not add up. Throws if a result has another. */
 function pieceLength(part: Part, at: number, { starts = [], end, frames }: SplitFile): number {
-  const [from = 0, to = end ?? from + part.seconds] = [starts[at], starts[at + 1]];
+  const from = starts[at] ?? 0;
+  const to = starts[at + 1] ?? end ?? from + part.seconds;
   // If the picture starts after the sound, an encoder may fill the gap with copies of the first frame.
   const frame = part.seconds / part.frames;
   const expected = frames?.[at] ?? part.frames;

@@ -74,7 +74,8 @@ export function whatPiecesWouldHide({ format, streams }: Media, { packets, strea
     });
   if (streamCount > streams.length) return msg('split.moreThanOneTrack');
   const picture = streams.find(isPicture);
-  const [seconds, expected] = [spanOf(packets).end, parseClock(picture?.duration ?? picture?.tags?.['DURATION'])];
+  const seconds = spanOf(packets).end;
+  const expected = parseClock(picture?.duration ?? picture?.tags?.['DURATION']);
   // The last frame of a slide show may last as long as the others, whatever its packet says.
   const pause = packets.reduce(
     (most, packet, at) => Math.max(most, packet.seconds - (packets[at - 1] ?? packet).seconds),

@@ -24,7 +24,8 @@ export async function lengthDifferences(
 ): Promise<readonly Text[]> {
   const differences: Text[] = [];
   for (const [, from, to] of log.matchAll(/^ +Stream #0:(\d+) -> #0:(\d+) /gm)) {
-    const [had, has] = [trackAt(source, from), trackAt(result, to)];
+    const had = trackAt(source, from);
+    const has = trackAt(result, to);
     if (had === undefined || has === undefined) continue;
     const counted = async (): Promise<Track> => trackAt(await countSource(), from) ?? had;
     if (had.type === 'audio') differences.push(...(await soundDifference(had, has, counted)));

@@ -11,15 +11,15 @@ const headerSchema = z.object({
   format: z.object({ duration: text, format_name: z.string() }),
   streams: z.array(
     z.object({
-      ...{ index: z.int(), codec_type: text, duration: text },
-      ...{
-        start_time: text,
-        nb_frames: text,
-        avg_frame_rate: text,
-        codec_name: text,
-        sample_rate: text,
-        field_order: text,
-      },
+      index: z.int(),
+      codec_type: text,
+      duration: text,
+      start_time: text,
+      nb_frames: text,
+      avg_frame_rate: text,
+      codec_name: text,
+      sample_rate: text,
+      field_order: text,
       disposition: z.record(z.string(), z.number()),
       tags: z.optional(z.record(z.string(), z.string())),
     }),
@@ -101,7 +101,8 @@ export async function countedLengths(
   >();
   let end = 0;
   for (const [, index, pts, dts, duration, flags = ''] of listing.matchAll(/^(\d+),(.+?),(.+?),(.+?),(\w+)/gm)) {
-    const [time, seconds] = [Number(pts === 'N/A' ? dts : pts), Number(duration) || 0];
+    const time = Number(pts === 'N/A' ? dts : pts);
+    const seconds = Number(duration) || 0;
     // Discarded packets, and those before the first key frame, are never shown.
     if (Number.isNaN(time) || flags.includes('D') || !(counted.has(Number(index)) || flags.includes('K'))) continue;
     const track = counted.get(Number(index)) ?? {
@@ -146,7 +147,8 @@ export function findShortTrack(
   types: readonly string[],
 ): { readonly seconds: number; readonly expected: number } | null {
   for (const type of types) {
-    const [had, has] = [lengthsOf(source, type), lengthsOf(result, type)];
+    const had = lengthsOf(source, type);
+    const has = lengthsOf(result, type);
     // A command that picks one of several tracks may have picked the shortest.
     const wanted = had.length <= has.length ? had : [Math.min(...had)];
     for (const [at, expected] of wanted.entries()) {
